@@ -278,7 +278,7 @@ public sealed class ElectionTests
     public void OnLeaderTick_ApartFromTheQuorumThatAnswered_GoesOn()
     {
         Suspect suspect = Create(2);
-        while (_effects.SendsNow.Count == 0)
+        for (Patience patience = default; _effects.SendsNow.Count == 0; patience.Spend())
         {
             suspect.LeaderTick(Living, hasRival: true);
         }

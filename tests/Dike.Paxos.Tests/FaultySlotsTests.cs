@@ -265,7 +265,7 @@ public sealed class FaultySlotsTests
 
     private Dictionary<ReplicaId, Prepare> Stand(Replica replica)
     {
-        while (!_effects.SendsAfterSync.Exists(send => send.Message is Prepare))
+        for (Patience patience = default; !_effects.SendsAfterSync.Exists(send => send.Message is Prepare); patience.Spend())
         {
             replica.Tick(_effects);
             foreach (Send probe in _effects.SendsNow.Where(send => send.Message is Probe).ToArray())

@@ -19,7 +19,7 @@ public sealed class ReadRoundsTests
             _replica.PeerChanged(new ReplicaId(peer), true, true, _effects);
         }
 
-        while (_effects.Writes.Count == 0)
+        for (Patience patience = default; _effects.Writes.Count == 0; patience.Spend())
         {
             _replica.Tick(_effects);
             foreach (Send send in _effects.SendsNow.Where(send => send.Message is Probe).ToArray())

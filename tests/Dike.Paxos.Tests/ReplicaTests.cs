@@ -266,7 +266,7 @@ public sealed class ReplicaTests
             var effects = new Effects();
             replica.Start(effects);
             replica.PeerChanged(Peer, isUp: true, isQuorumConnected: true, effects);
-            while (!effects.SendsNow.Exists(send => send.Message is Probe))
+            for (Patience patience = default; !effects.SendsNow.Exists(send => send.Message is Probe); patience.Spend())
             {
                 replica.Tick(effects);
             }

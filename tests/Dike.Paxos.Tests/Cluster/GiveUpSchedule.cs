@@ -355,7 +355,7 @@ internal sealed class GiveUpSchedule
     private void Settle()
     {
         bool isMoving = true;
-        while (isMoving)
+        for (Patience patience = default; isMoving; patience.Spend())
         {
             isMoving = false;
             for (int index = 0; index < _members.Length; index++)

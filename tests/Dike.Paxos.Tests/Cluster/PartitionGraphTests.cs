@@ -123,7 +123,7 @@ public sealed class PartitionGraphTests(ITestOutputHelper output)
         {
             _graph = graph;
             _cluster = new TestCluster(size, Options);
-            while (!_cluster[size - 1].Replica.IsLeader)
+            for (Patience patience = default; !_cluster[size - 1].Replica.IsLeader; patience.Spend())
             {
                 _cluster.Run(1);
             }

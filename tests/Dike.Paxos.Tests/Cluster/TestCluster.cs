@@ -248,7 +248,7 @@ internal sealed class TestCluster
     public void Settle()
     {
         bool moved = true;
-        while (moved)
+        for (Patience patience = default; moved; patience.Spend())
         {
             moved = false;
             for (int index = 0; index < Size; index++)
