@@ -84,7 +84,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
     {
         if (routes.Ring(request.Ring) is not RingRoute ring)
         {
-            return Missing(call, () => Fail.NoRing(request.Ring, request.Machine, settings.ClusterName));
+            return Missing(call, request.Ring, request.Machine);
         }
 
         if (ring.Machine != request.Machine)
@@ -94,6 +94,12 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
 
         PartitionRoute partition = ring.Partitions[KeyRing.PartitionOf(request.Key, ring.Partitions.Length)];
         bool anyMember = request.Method.IsQuery && request.Consistency == Consistency.Stale && call.Hint is null;
+        if (!anyMember && call.Hint is null && routes.LeaderOf(partition.Group) is string leader && !call.WasTried(leader) && links.ReadyTo(leader) is NodeLink ready)
+        {
+            // The first of the candidates, without an enumerator: nearly every call goes there.
+            return new Placement(PlacementKind.Send, ready, partition.Group);
+        }
+
         IEnumerable<string> candidates = anyMember ? RouteCache.AnyMember(partition, call.Id) : routes.Candidates(partition);
         return PlaceAtMember(call, partition.Group, candidates, now);
     }
@@ -102,7 +108,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
     {
         if (routes.Ring(request.Ring) is not RingRoute ring)
         {
-            return Missing(call, () => Fail.NoRing(request.Ring, request.Ring, settings.ClusterName));
+            return Missing(call, request.Ring, request.Ring);
         }
 
         if (request.Partition >= ring.Partitions.Length)
@@ -114,7 +120,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         return PlaceAtMember(call, partition.Group, routes.Candidates(partition), now);
     }
 
-    private Placement Missing(PendingCall call, Func<Exception> error)
+    private Placement Missing(PendingCall call, string ring, string machine)
     {
         (long tables, int times) = call.Missing;
         if (routes.Complete > tables)
@@ -124,7 +130,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         }
 
         return call.Missing.Times >= TablesToProveMissing
-            ? new Placement(PlacementKind.Fail, Error: error())
+            ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(ring, machine, settings.ClusterName))
             : new Placement(PlacementKind.WantRoutes);
     }
 

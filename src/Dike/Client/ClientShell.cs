@@ -10,7 +10,7 @@ namespace Dike.Client;
 /// The thin asynchronous skin of <see cref="ClientCore"/>: owns connections, the timer and the tasks of callers, and lets one thread at a time into the
 /// core. Always holds: whoever calls the core holds the lock, and re-arms the timer before letting go of it.
 /// </summary>
-internal sealed class ClientShell : IClientShell, IFrameReceiver, IAsyncDisposable
+internal sealed class ClientShell : IClientShell, IAsyncDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
 
@@ -45,33 +45,33 @@ internal sealed class ClientShell : IClientShell, IFrameReceiver, IAsyncDisposab
     /// <summary>Sends one call and waits for its answer.</summary>
     /// <exception cref="DikeException">It ended without one.</exception>
     /// <exception cref="DikeCanceledException">The caller stopped waiting, or the client was disposed.</exception>
-    public async Task<Frame> CallAsync(CallRequest request, CancellationToken cancellationToken)
+    public Task<Frame> CallAsync(CallRequest request, CancellationToken cancellationToken) => CallAsync(request, new FrameCaller(), cancellationToken);
+
+    /// <inheritdoc cref="CallAsync(CallRequest, CancellationToken)"/>
+    public Task<TResult> CallAsync<TResult>(CallRequest request, Caller<TResult> caller, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
         {
-            throw new DikeCanceledException(CommandId.None, Outcome.NotApplied, cancellationToken);
+            return Caller<TResult>.Failed(new DikeCanceledException(CommandId.None, Outcome.NotApplied, cancellationToken));
         }
 
-        long id;
-        Task<Frame> answer;
         lock (_lock)
         {
-            ObjectDisposedException.ThrowIf(_isDisposed, typeof(DikeClient));
-            (id, answer) = _pending.Add();
+            if (_isDisposed)
+            {
+                return Caller<TResult>.Failed(new ObjectDisposedException(typeof(DikeClient).FullName));
+            }
+
+            long id = _pending.Add(caller);
             _core.Begin(id, request, Now);
             ArmTimer();
+            if (cancellationToken.CanBeCanceled && _pending.Contains(id))
+            {
+                caller.Registration = CancelOn(id, cancellationToken);
+            }
         }
 
-        if (!cancellationToken.CanBeCanceled || answer.IsCompleted)
-        {
-            return await answer.ConfigureAwait(false);
-        }
-
-        CancellationTokenRegistration registration = cancellationToken.UnsafeRegister((_, token) => Cancel(id, token), null);
-        await using (registration.ConfigureAwait(false))
-        {
-            return await answer.ConfigureAwait(false);
-        }
+        return caller.Task;
     }
 
     public async ValueTask DisposeAsync()
@@ -110,19 +110,30 @@ internal sealed class ClientShell : IClientShell, IFrameReceiver, IAsyncDisposab
 
     void IClientShell.Complete(long callId, Frame? reply, Exception? error) => _pending.Complete(callId, reply, error);
 
-    void IFrameReceiver.OnFrame(TcpConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
+    private void OnFrames(long linkId, List<Frame> frames, List<ICaller> ended)
     {
-        Frame frame = FrameCodec.Read(kind, body);
         lock (_lock)
         {
-            _core.OnFrame((long)connection.Tag!, frame, Now);
-            ArmTimer();
+            _pending.Ended = ended;
+            try
+            {
+                TimeSpan now = Now;
+                foreach (Frame frame in frames)
+                {
+                    _core.OnFrame(linkId, frame, now);
+                }
+
+                ArmTimer();
+            }
+            finally
+            {
+                _pending.Ended = null;
+            }
         }
     }
 
-    void IFrameReceiver.OnClosed(TcpConnection connection, string reason)
+    private void OnClosed(long linkId, TcpConnection connection, string reason)
     {
-        long linkId = (long)connection.Tag!;
         lock (_lock)
         {
             // A connection that the core had cut is not known any more, and its end is no news.
@@ -171,15 +182,17 @@ internal sealed class ClientShell : IClientShell, IFrameReceiver, IAsyncDisposab
             else
             {
                 ClientLog.Connected(_logger, address);
-                connection.Tag = linkId;
                 _connections.Add(linkId, connection);
-                connection.Start(this, hasOwnThread: true);
+                connection.Start(new LinkReceiver(this, linkId), hasOwnThread: true);
                 _core.OnConnected(linkId, Now);
             }
 
             ArmTimer();
         }
     }
+
+    // A token that was cancelled just now calls back at once, on this thread; the lock lets it in again, and the core is between two calls.
+    private CancellationTokenRegistration CancelOn(long callId, CancellationToken cancellationToken) => cancellationToken.UnsafeRegister((_, token) => Cancel(callId, token), null);
 
     private void Cancel(long callId, CancellationToken cancellationToken)
     {
@@ -215,5 +228,35 @@ internal sealed class ClientShell : IClientShell, IFrameReceiver, IAsyncDisposab
 
         // Timers count whole milliseconds, rounded down: without one more the alarm would come just before it is due, again and again.
         _timer.Change(wait > TimeSpan.Zero ? wait + TimeSpan.FromMilliseconds(1) : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Gathers what one read of a connection brings, so that the lock is taken once for all of it.</summary>
+    private sealed class LinkReceiver(ClientShell shell, long linkId) : IFrameReceiver
+    {
+        private readonly List<Frame> _frames = [];
+        private readonly List<ICaller> _ended = [];
+
+        public void OnFrame(TcpConnection connection, FrameKind kind, ReadOnlySpan<byte> body) => _frames.Add(FrameCodec.Read(kind, body));
+
+        public void OnRead()
+        {
+            try
+            {
+                shell.OnFrames(linkId, _frames, _ended);
+            }
+            finally
+            {
+                _frames.Clear();
+                _ended.ForEach(PendingCalls.Resume);
+                _ended.Clear();
+            }
+        }
+
+        public void OnClosed(TcpConnection connection, string reason)
+        {
+            // Answers that came in front of a frame that is nonsense count all the same.
+            OnRead();
+            shell.OnClosed(linkId, connection, reason);
+        }
     }
 }

@@ -52,47 +52,60 @@ internal sealed class KeyChannel : ICallChannel
         _nextCommandId = options?.CommandId;
     }
 
-    public async Task<TResult> CallAsync<TArguments, TResult>(
+    public Task<TResult> CallAsync<TArguments, TResult>(
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(decode);
-        CallResult result = await SendAsync(method, arguments, encode, cancellationToken).ConfigureAwait(false);
-        return DecodeValue(method, result, decode);
+        return SendAsync(method, arguments, encode, new ValueCaller<TResult>(method, decode), cancellationToken);
     }
 
     public Task CallAsync<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode, CancellationToken cancellationToken) =>
-        SendAsync(method, arguments, encode, cancellationToken);
+        SendAsync(method, arguments, encode, new FrameCaller(), cancellationToken);
 
-    private async Task<CallResult> SendAsync<TArguments>(
-        MethodContract method, TArguments arguments, Encode<TArguments> encode, CancellationToken cancellationToken)
+    private Task<TResult> SendAsync<TArguments, TResult>(
+        MethodContract method, TArguments arguments, Encode<TArguments> encode, Caller<TResult> caller, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(method);
         ArgumentNullException.ThrowIfNull(encode);
-        byte[] encoded = EncodedArguments.Of(arguments, encode);
-        CommandId? userId = method.IsQuery ? null : (CommandId?)Interlocked.Exchange(ref _nextCommandId, null);
+        byte[] encoded;
+        try
+        {
+            encoded = EncodedArguments.Of(arguments, encode);
+        }
+#pragma warning disable CA1031 // What a codec or a getter of the user's throws belongs to who awaits the call, like every other end of it.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            return Caller<TResult>.Failed(error);
+        }
+
+        CommandId? userId = method.IsQuery || _nextCommandId is null ? null : (CommandId?)Interlocked.Exchange(ref _nextCommandId, null);
         var request = new KeyedRequest(_ring, _machine.Name, method, _consistency ?? method.Consistency, _key, encoded, userId)
         {
             Timeout = _timeout,
             MaxStaleness = _maxStaleness,
         };
-        return (CallResult)await _shell.CallAsync(request, cancellationToken).ConfigureAwait(false);
+        return _shell.CallAsync(request, caller, cancellationToken);
     }
 
-    private static TResult DecodeValue<TResult>(MethodContract method, CallResult result, Decode<TResult> decode)
+    private sealed class ValueCaller<TResult>(MethodContract method, Decode<TResult> decode) : Caller<TResult>
     {
-        using MemoryPackReaderOptionalState state = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
-        var reader = new MemoryPackReader(result.Value.Span, state);
-        try
+        protected override TResult ValueOf(Frame reply)
         {
-            return decode(ref reader);
-        }
-        catch (MemoryPackSerializationException e)
-        {
-            throw Fail.BadValue(method, CommandId.None, method.IsQuery ? Outcome.NotApplied : Outcome.Applied, e);
-        }
-        finally
-        {
-            reader.Dispose();
+            using MemoryPackReaderOptionalState state = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
+            var reader = new MemoryPackReader(((CallResult)reply).Value.Span, state);
+            try
+            {
+                return decode(ref reader);
+            }
+            catch (MemoryPackSerializationException e)
+            {
+                throw Fail.BadValue(method, CommandId.None, method.IsQuery ? Outcome.NotApplied : Outcome.Applied, e);
+            }
+            finally
+            {
+                reader.Dispose();
+            }
         }
     }
 }

@@ -2,32 +2,37 @@ using Dike.Wire;
 
 namespace Dike.Client;
 
-/// <summary>The callers that wait: one task per call id. Used under the lock of <see cref="ClientShell"/>.</summary>
+/// <summary>The callers that wait, by call id. Used under the lock of <see cref="ClientShell"/>.</summary>
 internal sealed class PendingCalls
 {
-    private readonly Dictionary<long, TaskCompletionSource<Frame>> _waiting = [];
+    private readonly Dictionary<long, ICaller> _waiting = [];
     private long _lastId;
 
-    public (long Id, Task<Frame> Answer) Add()
+    /// <summary>While set, takes the callers whose calls end, for whoever has the lock to let them go on behind it: most of them call again at once, and would wait for it.</summary>
+    public List<ICaller>? Ended { get; set; }
+
+    public static void Resume(ICaller caller) => ThreadPool.UnsafeQueueUserWorkItem(caller, preferLocal: false);
+
+    public long Add(ICaller caller)
     {
-        // Continuations must not run inside the lock, on the reading task of a connection.
-        var source = new TaskCompletionSource<Frame>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _waiting.Add(++_lastId, source);
-        return (_lastId, source.Task);
+        _waiting.Add(++_lastId, caller);
+        return _lastId;
     }
+
+    public bool Contains(long id) => _waiting.ContainsKey(id);
 
     public void Complete(long id, Frame? reply, Exception? error)
     {
-        WireFormat.Require((reply is null) != (error is null));
-        bool isKnown = _waiting.Remove(id, out TaskCompletionSource<Frame>? source);
+        bool isKnown = _waiting.Remove(id, out ICaller? caller);
         WireFormat.Require(isKnown);
-        if (error is null)
+        caller!.End(reply, error);
+        if (Ended is { } ended)
         {
-            source!.SetResult(reply!);
+            ended.Add(caller);
         }
         else
         {
-            source!.SetException(error);
+            Resume(caller);
         }
     }
 }

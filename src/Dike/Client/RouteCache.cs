@@ -37,9 +37,12 @@ internal sealed class RouteCache
         _addresses = table.Nodes.Where(node => node.Address.Length > 0).ToDictionary(node => node.Name, node => node.Address, StringComparer.Ordinal);
     }
 
-    public RingRoute? Ring(string name) => _rings.GetValueOrDefault(name);
+    public RingRoute? Ring(string name) => _rings.TryGetValue(name, out RingRoute? ring) ? ring : null;
 
     public string? AddressOf(string node) => _addresses.GetValueOrDefault(node);
+
+    /// <summary>The node that has last answered as the group's leader, or was said to be it.</summary>
+    public string? LeaderOf(int group) => _leaders.TryGetValue(group, out string? node) ? node : null;
 
     /// <summary>A node leads a group, or is said to. Requests that belong to no group have the number -1.</summary>
     public void LearnLeader(int group, string node)
@@ -61,7 +64,7 @@ internal sealed class RouteCache
     /// <summary>Whom to ask, best first: the leader as last heard, the leader of the table, then the members. A name may come twice.</summary>
     public IEnumerable<string> Candidates(PartitionRoute partition)
     {
-        if (_leaders.TryGetValue(partition.Group, out string? learned))
+        if (LeaderOf(partition.Group) is string learned)
         {
             yield return learned;
         }

@@ -46,10 +46,16 @@ internal sealed class Session(long start, ulong nonce)
     {
         WireFormat.Require(id.SessionStart == start && id.SessionNonce == nonce);
         WireFormat.Require(id.Sequence > AnsweredUpTo && id.Sequence <= _lastGiven);
-        _answeredAhead.Add(id.Sequence);
-        while (_answeredAhead.Remove(AnsweredUpTo + 1))
+        if (id.Sequence > AnsweredUpTo + 1)
+        {
+            _answeredAhead.Add(id.Sequence);
+            return;
+        }
+
+        do
         {
             AnsweredUpTo++;
         }
+        while (_answeredAhead.Remove(AnsweredUpTo + 1));
     }
 }

@@ -65,7 +65,7 @@ public sealed class MachineContract
     /// <summary>Finds a method by its number on the wire.</summary>
     /// <param name="tag">The number.</param>
     /// <returns>The method, or null if this contract has none with that number.</returns>
-    public MethodContract? Find(uint tag) => _byTag.GetValueOrDefault(tag);
+    public MethodContract? Find(uint tag) => _byTag.TryGetValue(tag, out MethodContract? method) ? method : null;
 
     /// <summary>How a value that was deferred is written.</summary>
     /// <exception cref="InvalidOperationException">No command of the machine can have deferred such a value.</exception>

@@ -51,9 +51,6 @@ internal sealed class TcpConnection : IAsyncDisposable
     /// <summary>Whether it ended because of what the other end sent, as opposed to going away. Final once <see cref="IFrameReceiver.OnClosed"/> is called.</summary>
     public bool IsHostile { get; private set; }
 
-    /// <summary>The owner's note of who is at the other end; set once after the handshake.</summary>
-    public object? Tag { get; set; }
-
     /// <summary>Bytes queued and not yet handed to the socket.</summary>
     public long QueuedBytes => _sender.QueuedBytes;
 

@@ -8,7 +8,7 @@ namespace Dike.Wire;
 /// Writes the primitive forms that every frame, peer message and log payload is made of: little-endian integers, length-prefixed UTF-8 and bytes.
 /// The format's single definition; <see cref="WireReader"/> is its mirror.
 /// </summary>
-internal sealed class WireWriter(IBufferWriter<byte> output)
+internal readonly struct WireWriter(IBufferWriter<byte> output)
 {
     public void Byte(byte value)
     {
