@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
@@ -176,9 +177,18 @@ internal sealed class Applier
 
     private void ApplyEntries(EntryBatch batch, Slot through, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        LogBatch decoded = Decode(batch);
+        // Borrowed: the entries take more memory than the payload that they are read from, and are needed only here.
+        LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
+        LogBatch decoded = Decode(batch, entries);
+        ApplyEntries(batch, decoded, through, applied, outputs);
+        Array.Clear(entries, 0, batch.Count);
+        ArrayPool<LogEntry>.Shared.Return(entries);
+    }
+
+    private void ApplyEntries(EntryBatch batch, LogBatch decoded, Slot through, List<AppliedCommand> applied, GroupOutputs outputs)
+    {
         bool isNew = batch.First == Applied + 1;
-        for (long index = Applied.Value + 1 - batch.First.Value; Applied < through; index++)
+        for (int index = (int)(Applied.Value + 1 - batch.First.Value); Applied < through; index++)
         {
             Slot slot = Applied + 1;
             int version = Version.Of(decoded.Header.MachineVersion, slot);
@@ -193,7 +203,7 @@ internal sealed class Applier
                 isNew = false;
             }
 
-            ApplyEntry(decoded.Entries[index], decoded.Header, version, slot, applied, outputs);
+            ApplyEntry(in decoded.Entries.AsSpan()[index], decoded.Header, version, slot, applied, outputs);
         }
     }
 
@@ -279,7 +289,9 @@ internal sealed class Applier
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
         // read again after a restart names an older boot, so nobody runs them a second time.
         bool isHolder = entry.Holder == _self;
-        StoredResult result = outcome.Result with { Print = CommandPrint.Of(entry), Reply = isHolder && outcome.Computation is not null ? new RunningReply() : null };
+        StoredResult result = outcome.Result;
+        result.Print = CommandPrint.Of(entry);
+        result.Reply = isHolder && outcome.Computation is not null ? new RunningReply() : null;
         ImmutableArray<Func<ReplyContext, ValueTask>> then = outcome.Tail?.Then ?? [];
         if (isHolder && (outcome.Computation is not null || then.Length > 0))
         {
@@ -293,7 +305,7 @@ internal sealed class Applier
     }
 
     /// <summary>Answers what the command has answered, now that it has succeeded: behind its own result, and in the order in which it gave the answers.</summary>
-    private void CompleteTickets(IReadOnlyList<Completion> completions, List<AppliedCommand> applied)
+    private void CompleteTickets(ReadOnlySpan<Completion> completions, List<AppliedCommand> applied)
     {
         foreach (Completion completion in completions)
         {
@@ -315,12 +327,12 @@ internal sealed class Applier
         }
     }
 
-    private static LogBatch Decode(EntryBatch batch)
+    private static LogBatch Decode(EntryBatch batch, LogEntry[] room)
     {
         LogBatch decoded;
         try
         {
-            decoded = BatchCodec.Decode(batch.Payload);
+            decoded = BatchCodec.Decode(batch.Payload, room);
         }
         catch (InvalidFrameException exception)
         {
@@ -330,8 +342,8 @@ internal sealed class Applier
                 exception);
         }
 
-        return decoded.Entries.Length == batch.Count
+        return decoded.Entries.Count == batch.Count
             ? decoded
-            : throw new GroupHaltedException(batch.First, $"the batch {batch} holds {decoded.Entries.Length} entries.");
+            : throw new GroupHaltedException(batch.First, $"the batch {batch} holds {decoded.Entries.Count} entries.");
     }
 }

@@ -271,6 +271,11 @@ internal sealed class ApplyLoop(Replica replica, Applier applier, ApplyGuard gua
 
     private void CompareCheckpoints(GroupOutputs outputs)
     {
+        if (applier.Passed.Count == 0)
+        {
+            return;
+        }
+
         // A replica that reads a long log again passes many; the others keep no more than so many either, but those with a state hash longer.
         int old = applier.Passed.Count - DivergenceWatch.Capacity;
         foreach (Checkpoint checkpoint in applier.Passed.Where((passed, index) => index >= old || passed.StateHash is not null))

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
 using Dike.Transport;
@@ -44,10 +46,10 @@ internal static class BatchCodec
     /// <summary>The least bytes of any entry.</summary>
     private const int MinEntryBytes = StateCheckBytes;
 
-    /// <summary>The most bytes that an entry adds to a payload.</summary>
-    public static int MaxSize(in LogEntry entry) => entry.Kind switch
+    /// <summary>The bytes that an entry adds to a payload.</summary>
+    public static int SizeOf(in LogEntry entry) => entry.Kind switch
     {
-        LogEntryKind.Command => CommandBytes + (3 * entry.Key.Length) + entry.Arguments.Length,
+        LogEntryKind.Command => CommandBytes + Encoding.UTF8.GetByteCount(entry.Key) + entry.Arguments.Length,
         LogEntryKind.StateCheck => StateCheckBytes,
         LogEntryKind.RaiseVersion => RaiseVersionBytes,
         LogEntryKind.SkipSlot => SkipSlotBytes,
@@ -72,7 +74,7 @@ internal static class BatchCodec
         int size = HeaderBytes;
         foreach (ref readonly LogEntry entry in entries)
         {
-            size += MaxSize(entry);
+            size += SizeOf(entry);
         }
 
         var output = new ArrayBufferWriter<byte>(size);
@@ -98,11 +100,15 @@ internal static class BatchCodec
             };
         }
 
-        return output.WrittenSpan.ToArray();
+        // The buffer has just the length of the payload, so it is the payload.
+        Invariant.Require(output.WrittenCount == size, $"{output.WrittenCount} bytes written, {size} expected");
+        return MemoryMarshal.TryGetArray(output.WrittenMemory, out ArraySegment<byte> written) && written.Array!.Length == size ? written.Array : output.WrittenSpan.ToArray();
     }
 
+    /// <param name="payload">The bytes.</param>
+    /// <param name="room">Takes the entries, if it is long enough.</param>
     /// <exception cref="InvalidFrameException">The payload is not one that this build can read; the message says what is strange.</exception>
-    public static LogBatch Decode(ReadOnlyMemory<byte> payload)
+    public static LogBatch Decode(ReadOnlyMemory<byte> payload, LogEntry[]? room = null)
     {
         var reader = new WireReader(payload.Span);
         ushort format = reader.UInt16();
@@ -117,8 +123,9 @@ internal static class BatchCodec
             throw new InvalidFrameException($"the batch's header {header} lies outside its ranges");
         }
 
-        var entries = new LogEntry[reader.Count(MinEntryBytes)];
-        for (int i = 0; i < entries.Length; i++)
+        int count = reader.Count(MinEntryBytes);
+        LogEntry[] entries = room?.Length >= count ? room : new LogEntry[count];
+        for (int i = 0; i < count; i++)
         {
             byte kind = reader.Byte();
             entries[i] = (LogEntryKind)kind switch
@@ -134,7 +141,7 @@ internal static class BatchCodec
         }
 
         reader.End();
-        return new LogBatch(header, entries);
+        return new LogBatch(header, new ArraySegment<LogEntry>(entries, 0, count));
     }
 
     private static WireWriter WriteCommand(WireWriter writer, in LogEntry entry)

@@ -54,9 +54,9 @@ internal sealed class CommandIntake(
     /// <summary>Which limit one more call would break, or null.</summary>
     public string? Limit(Call call)
     {
-        if (!call.IsQuery && applier.Sessions.Find(call.CommandId) is { } session && session.Open.Count >= options.MaxOpenResults)
+        if (!call.IsQuery && applier.Sessions.Find(call.CommandId) is { } session && session.Open.Length >= options.MaxOpenResults)
         {
-            return $"The session has {session.Open.Count} results whose arrival was not acknowledged; the limit is {options.MaxOpenResults}.";
+            return $"The session has {session.Open.Length} results whose arrival was not acknowledged; the limit is {options.MaxOpenResults}.";
         }
 
         return commands.Limit(call, reader.Waiting + deliveries.Waiting);

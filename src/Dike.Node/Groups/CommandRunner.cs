@@ -12,7 +12,7 @@ namespace Dike.Node.Groups;
 internal readonly record struct CommandOutcome(StoredResult Result, ReplyTail? Tail, ReplyComputation? Computation)
 {
     /// <summary>The answers that the command gave to tickets. None of a command that was rejected or failed: it leaves no trace.</summary>
-    public IReadOnlyList<Completion> Completions { get; init; } = [];
+    public Completion[] Completions { get; init; } = [];
 }
 
 /// <summary>
@@ -194,8 +194,8 @@ internal sealed class CommandRunner
             return;
         }
 
-        IReadOnlyList<TimerRequest> wanted = _scratch.ContextIfUsed?.Timers ?? [];
-        for (int ordinal = 0; ordinal < wanted.Count; ordinal++)
+        IReadOnlyList<TimerRequest>? wanted = _scratch.ContextIfUsed?.Timers;
+        for (int ordinal = 0; ordinal < wanted?.Count; ordinal++)
         {
             var id = new TimerId(_logTime + wanted[ordinal].Call.Delay.Ticks, _slot, ordinal);
             _timers.Add(new PendingTimer(id, _entry.Key, wanted[ordinal].Method, wanted[ordinal].Arguments));
@@ -248,6 +248,6 @@ internal sealed class CommandRunner
         StoredResult result = tail is { IsDeferred: true } ? StoredResult.Deferred(slot)
             : _scratch.Computation is not null ? StoredResult.Computed(slot, _entry.Holder)
             : StoredResult.Done(slot, _scratch.Result.ToArray());
-        return new CommandOutcome(result, tail, _scratch.Computation) { Completions = _scratch.ContextIfUsed?.Completions ?? [] };
+        return new CommandOutcome(result, tail, _scratch.Computation) { Completions = _scratch.ContextIfUsed is { } context ? [.. context.Completions] : [] };
     }
 }

@@ -25,7 +25,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
             _replies.Begin(applied.CommandId, applied.Result);
         }
 
-        if (applied.Result is { IsDeferred: false } answer)
+        if (_waits.Count > 0 && applied.Result is { IsDeferred: false } answer)
         {
             foreach (CallTicket ticket in _waits.Remove(applied.CommandId))
             {

@@ -85,4 +85,4 @@ internal readonly record struct BatchHeader(int MachineVersion, long LogTime, ul
 /// <summary>A decoded payload.</summary>
 /// <param name="Header">What all entries share.</param>
 /// <param name="Entries">One per slot.</param>
-internal readonly record struct LogBatch(BatchHeader Header, LogEntry[] Entries);
+internal readonly record struct LogBatch(BatchHeader Header, ArraySegment<LogEntry> Entries);

@@ -122,7 +122,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
     private void Add(in LogEntry entry, PendingCommand? pending, Moment now, GroupOutputs outputs)
     {
-        int size = BatchCodec.MaxSize(entry);
+        int size = BatchCodec.SizeOf(entry);
         if (_entries.Count > 0 && _batchBytes + size > options.MaxBatchBytes)
         {
             CloseBatch(now, outputs);

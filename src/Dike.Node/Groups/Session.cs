@@ -5,7 +5,7 @@ namespace Dike.Node.Groups;
 /// <summary>One caller's session in a group: which of its commands took effect here, and what they came to. Replicated state; owned by the <see cref="SessionTable"/>.</summary>
 internal sealed class Session(SessionId id)
 {
-    private readonly SortedList<ulong, StoredResult> _open = [];
+    private readonly OpenResults _open = new();
 
     public SessionId Id { get; } = id;
 
@@ -16,9 +16,9 @@ internal sealed class Session(SessionId id)
     public long LastUsed { get; private set; }
 
     /// <summary>Results the caller may still ask for, in the order of their sequences.</summary>
-    public IReadOnlyDictionary<ulong, StoredResult> Open => _open;
+    public ReadOnlySpan<(ulong Sequence, StoredResult Result)> Open => _open.All;
 
-    public StoredResult? Find(ulong sequence) => _open.GetValueOrDefault(sequence);
+    public StoredResult? Find(ulong sequence) => _open.Find(sequence);
 
     public void Use(long logTime)
     {
@@ -35,10 +35,7 @@ internal sealed class Session(SessionId id)
         }
 
         AnsweredUpTo = answeredUpTo;
-        while (_open.Count > 0 && _open.GetKeyAtIndex(0) <= answeredUpTo)
-        {
-            _open.RemoveAt(0);
-        }
+        _open.DropThrough(answeredUpTo);
     }
 
     /// <summary>Keeps the result of a command that was just executed. A second result for a sequence would mean a second execution.</summary>
@@ -52,19 +49,20 @@ internal sealed class Session(SessionId id)
     /// <summary>Puts the answer that a later command gave in the place of the open ticket. An answer that was given stays: a retry must get the same one.</summary>
     public void Complete(ulong sequence, StoredResult result)
     {
-        Invariant.Require(!result.IsDeferred && _open[sequence].IsDeferred, $"sequence {sequence} of session {Id}");
-        Invariant.Require(_open[sequence].Slot == result.Slot, $"ticket of slot {_open[sequence].Slot}, answer for slot {result.Slot}");
-        _open[sequence] = result with { Print = _open[sequence].Print };
+        StoredResult? ticket = Find(sequence);
+        Invariant.Require(!result.IsDeferred && ticket is { IsDeferred: true }, $"sequence {sequence} of session {Id}");
+        Invariant.Require(ticket.Slot == result.Slot, $"ticket of slot {ticket.Slot}, answer for slot {result.Slot}");
+        _open.Replace(sequence, result with { Print = ticket.Print });
     }
 
     /// <summary>Takes over the computations of this process from a session that is thrown away.</summary>
     public void AdoptReplies(Session other)
     {
-        foreach ((ulong sequence, StoredResult result) in other._open)
+        foreach ((ulong sequence, StoredResult result) in other.Open)
         {
             if (result.Reply is not null && Find(sequence) is { IsComputedElsewhere: true } own)
             {
-                _open[sequence] = own with { Reply = result.Reply };
+                _open.Replace(sequence, own with { Reply = result.Reply });
             }
         }
     }

@@ -100,7 +100,7 @@ internal sealed class SessionTable
     }
 
     /// <summary>Keeps the result of a command that <see cref="Admit"/> let through.</summary>
-    public void Store(CommandId commandId, StoredResult result) => _byId[SessionId.Of(commandId)].Value.Store(commandId.Sequence, result);
+    public void Store(CommandId commandId, StoredResult result) => Find(commandId)!.Store(commandId.Sequence, result);
 
     /// <summary>Whether the command has deferred its reply at <paramref name="slot"/> and nobody has given it yet.</summary>
     public bool IsOpenTicket(long slot, CommandId commandId) =>
@@ -122,11 +122,15 @@ internal sealed class SessionTable
     }
 
     /// <summary>The session as it is, without using it; for looking before anything is proposed.</summary>
-    public Session? Find(CommandId commandId) => _byId.GetValueOrDefault(SessionId.Of(commandId))?.Value;
+    public Session? Find(CommandId commandId) => NodeOf(SessionId.Of(commandId))?.Value;
+
+    // Commands come in runs of one session.
+    private LinkedListNode<Session>? NodeOf(SessionId id) => _byUse.Last is { } last && last.Value.Id == id ? last : _byId.GetValueOrDefault(id);
 
     private bool TryUse(SessionId id, long logTime, [NotNullWhen(true)] out Session? session)
     {
-        if (_byId.TryGetValue(id, out LinkedListNode<Session>? node))
+        LinkedListNode<Session>? node = NodeOf(id);
+        if (node is not null)
         {
             _byUse.Remove(node);
         }

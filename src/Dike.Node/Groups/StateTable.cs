@@ -35,7 +35,7 @@ internal sealed class StateTable(MachineType type)
     public void BeforeChange(string key, ReadOnlySpan<byte> state) => Capture?.BeforeChange(Place(key), state);
 
     /// <summary>The machine of a key, or null.</summary>
-    public object? Find(string key) => _machines.GetValueOrDefault(Place(key));
+    public object? Find(string key) => _machines.TryGetValue(Place(key), out object? machine) ? machine : null;
 
     /// <summary>Makes a machine in its initial state.</summary>
     public bool TryCreate([NotNullWhen(true)] out object? machine, [NotNullWhen(false)] out Exception? failure)

@@ -24,10 +24,10 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     public Holder Holder { get; init; }
 
     /// <summary>What the command said, see <see cref="CommandPrint"/>.</summary>
-    public ulong Print { get; init; }
+    public ulong Print { get; set; }
 
     /// <summary>The computation of this very process, or null. Not replicated: it is in no hash, and gone after a restart.</summary>
-    public RunningReply? Reply { get; init; }
+    public RunningReply? Reply { get; set; }
 
     /// <summary>What the handler's exception said here. Not replicated either: texts may depend on a replica's culture and build.</summary>
     public string? LocalMessage { get; init; }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups;
@@ -10,31 +11,37 @@ internal sealed class TicketList
 {
     public const int Capacity = 64;
 
-    private readonly List<CallTicket> _tickets = [];
+    // Nearly every command has one and no more; the list is made for the second.
+    private CallTicket _only;
+    private List<CallTicket>? _several;
 
-    public int Count => _tickets.Count;
+    public int Count => Tickets.Length;
 
-    public IReadOnlyList<CallTicket> All => _tickets;
+    public IReadOnlyList<CallTicket> All => Tickets.ToArray();
+
+    private ReadOnlySpan<CallTicket> Tickets => _several is not null ? CollectionsMarshal.AsSpan(_several) : _only.Owner is null ? [] : new ReadOnlySpan<CallTicket>(in _only);
 
     public void Add(CallTicket ticket)
     {
-        if (_tickets.Contains(ticket))
+        if (Count == 0)
         {
-            return;
+            (_only, _several) = (ticket, null);
+        }
+        else if (!Tickets.Contains(ticket))
+        {
+            (_only, _several) = (default, [.. Tickets[(Count == Capacity ? 1 : 0)..], ticket]);
         }
 
-        if (_tickets.Count == Capacity)
-        {
-            _tickets.RemoveAt(0);
-        }
-
-        _tickets.Add(ticket);
-        Invariant.Require(_tickets.Count <= Capacity, $"{_tickets.Count} tickets");
+        Invariant.Require(Count is > 0 and <= Capacity, $"{Count} tickets");
     }
 
-    public void Remove(object owner) => _tickets.RemoveAll(ticket => ReferenceEquals(ticket.Owner, owner));
+    public void Remove(object owner)
+    {
+        _several?.RemoveAll(ticket => ReferenceEquals(ticket.Owner, owner));
+        _only = ReferenceEquals(_only.Owner, owner) ? default : _only;
+    }
 
-    public void Clear() => _tickets.Clear();
+    public void Clear() => (_only, _several) = (default, null);
 
-    public List<CallTicket>.Enumerator GetEnumerator() => _tickets.GetEnumerator();
+    public ReadOnlySpan<CallTicket>.Enumerator GetEnumerator() => Tickets.GetEnumerator();
 }

@@ -44,9 +44,9 @@ internal sealed class DecidedLog(Action onRaised)
     private void Read(int group, EntryBatch batch, long now)
     {
         LogBatch decoded = BatchCodec.Decode(batch.Payload);
-        LogEntry[] entries = decoded.Entries;
+        ArraySegment<LogEntry> entries = decoded.Entries;
         VersionModel version = _versions.TryGetValue(group, out VersionModel? known) ? known : _versions[group] = new VersionModel();
-        for (int index = 0; index < entries.Length; index++)
+        for (int index = 0; index < entries.Count; index++)
         {
             if (entries[index].Kind == LogEntryKind.RaiseVersion && version.Raise(entries[index].VersionBefore, entries[index].Version))
             {

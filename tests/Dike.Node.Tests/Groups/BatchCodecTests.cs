@@ -25,7 +25,7 @@ public sealed class BatchCodecTests
         LogBatch batch = BatchCodec.Decode(BatchCodec.Encode(Header, [Command, LogEntry.StateCheck(5), Command with { Key = "k", Arguments = default }, LogEntry.RaiseVersion(0, 7), LogEntry.Skip(9), Timer, LogEntry.TakeSnapshot(7)]));
 
         Assert.Equal(Header, batch.Header);
-        Assert.Equal(7, batch.Entries.Length);
+        Assert.Equal(7, batch.Entries.Count);
         Assert.Equal(LogEntry.RaiseVersion(0, 7), batch.Entries[3]);
         Assert.Equal(LogEntry.Skip(9), batch.Entries[4]);
         Assert.Equal(Timer, batch.Entries[5]);
@@ -47,11 +47,11 @@ public sealed class BatchCodecTests
     }
 
     [Fact]
-    public void MaxSize_OfEveryKind_IsNotExceeded()
+    public void SizeOf_EveryKind_IsWhatIsWritten()
     {
         foreach (LogEntry entry in new[] { Command, LogEntry.StateCheck(1), LogEntry.RaiseVersion(1, 2), LogEntry.Skip(1), Timer, LogEntry.TakeSnapshot(1), Command with { Key = new string('€', 170) } })
         {
-            Assert.True(BatchCodec.Encode(Header, [entry]).Length <= BatchCodec.HeaderBytes + BatchCodec.MaxSize(entry));
+            Assert.Equal(BatchCodec.HeaderBytes + BatchCodec.SizeOf(entry), BatchCodec.Encode(Header, [entry]).Length);
         }
     }
 

@@ -34,7 +34,7 @@ public sealed class SessionTableTests
         Admit(Now, 2, answeredUpTo: 1);
 
         Assert.Equal(Admission.AlreadyAnswered, Admit(Now, 1));
-        Assert.Empty(_table.Find(Id(Now, 1))!.Open);
+        Assert.Empty(_table.Find(Id(Now, 1))!.Open.ToArray());
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class SessionTableTests
             Store(Now, sequence);
         }
 
-        Assert.Equal([1, 2, 3], _table.Find(Id(Now, 1))!.Open.Keys);
+        Assert.Equal([1, 2, 3], _table.Find(Id(Now, 1))!.Open.ToArray().Select(open => open.Sequence));
         Assert.Equal(Admission.Known, Admit(Now, 1));
     }
 

@@ -28,7 +28,7 @@ internal sealed class ResultChain
     }
 
     /// <summary>A command: what the session table said, what it came to, and the tickets it answered.</summary>
-    public void Advance(Slot slot, Admission admission, StoredResult? result, IReadOnlyList<Completion> completions)
+    public void Advance(Slot slot, Admission admission, StoredResult? result, ReadOnlySpan<Completion> completions)
     {
         Begin(slot, (byte)LogEntryKind.Command);
         Append((long)admission);

@@ -10,7 +10,7 @@ internal static class SlotText
     /// <summary>The entry at a slot of a batch, or null: a batch that speaks to the consensus core has none.</summary>
     /// <exception cref="InvalidFrameException">Another build wrote the batch.</exception>
     public static LogEntry? EntryAt(EntryBatch batch, Slot slot) =>
-        batch.Kind == EntryKind.Commands ? BatchCodec.Decode(batch.Payload).Entries[slot.Value - batch.First.Value] : null;
+        batch.Kind == EntryKind.Commands ? BatchCodec.Decode(batch.Payload).Entries[(int)(slot.Value - batch.First.Value)] : null;
 
     /// <summary>For a command its machine, method and key, and its id or that a timer runs it.</summary>
     public static string Describe(EntryBatch batch, LogEntry? entry, Applier applier)

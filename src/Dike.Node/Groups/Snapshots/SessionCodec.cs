@@ -14,7 +14,7 @@ internal static class SessionCodec
         writer.UInt64(session.Id.Nonce);
         writer.UInt64(session.AnsweredUpTo);
         writer.Int64(session.LastUsed);
-        writer.Int32(session.Open.Count);
+        writer.Int32(session.Open.Length);
         foreach ((ulong sequence, StoredResult result) in session.Open)
         {
             writer.UInt64(sequence);
