@@ -21,8 +21,14 @@ internal sealed class JournalFiles
     /// <summary>What large files leave free, for the documents and whatever else shares the disk: trying it out would take all of it, again and again.</summary>
     public const long SpareBytes = 4 << 20;
 
-    /// <summary>How many files that nobody needs any more wait to be used again. Each takes the space of a segment and saves that one is filled.</summary>
-    private const int MostSpares = 1;
+    /// <summary>
+    /// Files that nobody needs any more wait to be used again while the journal has no more than so many in all. Segments are given up several at a time, and each one that is deleted has to be filled anew:
+    /// that would double what is written.
+    /// </summary>
+    private const int MostFiles = 8;
+
+    /// <summary>On a disk with less free space than this, besides that of a snapshot, only one waits.</summary>
+    private const long AmpleBytes = 256 << 20;
     private readonly DataDirectory _directory;
     private readonly StoreIdentity _identity;
     private readonly string _path;
@@ -174,7 +180,8 @@ internal sealed class JournalFiles
             _spares.Enqueue(number);
         }
 
-        while (_spares.Count > MostSpares)
+        long mostSpares = Files.FreeBytes(_path) - _directory.SnapshotReserve < AmpleBytes ? 1 : Math.Max(1, MostFiles - (manifest.Last - first + 1));
+        while (_spares.Count > mostSpares)
         {
             Files.Delete(SegmentPath(_path, _spares.Dequeue()));
         }

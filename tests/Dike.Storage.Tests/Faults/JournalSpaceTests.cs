@@ -1,3 +1,4 @@
+using Dike.Paxos;
 using Dike.Storage.Files;
 using Dike.Testing.Compliance;
 
@@ -27,6 +28,25 @@ public sealed class JournalSpaceTests
         int used = disk.Operations.Count(operation => operation.StartsWith("rename ", StringComparison.Ordinal) && operation.EndsWith(".segment", StringComparison.Ordinal));
         Assert.True(used > 80 && made < 15, $"{used} segments in {made} files");
         Assert.Equal(0, JournalOnFaultyDisk.CutBlocks(disk)); // What an earlier use of the last file left behind is no torn tail.
+    }
+
+    /// <summary>A checkpoint frees several segments at once.</summary>
+    [Theory]
+    [InlineData(long.MaxValue, true)]
+    [InlineData(100 << 20, false)]
+    public async Task Append_CheckpointsAreRare_FillsNoFileAgainUnlessSpaceIsShort(long free, bool isKept)
+    {
+        FaultyFileSystem disk = new() { Free = free };
+        await using (JournalOnFaultyDisk journal = JournalOnFaultyDisk.Start(disk, Options with { PreparesAtOnce = true }))
+        {
+            for (int batch = 1; batch <= 10 * Rounds; batch++)
+            {
+                await journal.AppendAsync(batch % 28 == 0 ? new LogRecord(new GroupId(1), new CheckpointWrite(0, RecoveredState.Empty, Slot.None)) : LogWrites.Accept(1, 1, LogWrites.Payload(10, 1)));
+            }
+        }
+
+        int made = disk.Operations.Count(operation => operation.StartsWith("create ", StringComparison.Ordinal) && operation.Contains(".segment", StringComparison.Ordinal));
+        Assert.True(isKept == (made <= 8), $"{made} files were filled");
     }
 
     /// <summary>A group at rest that nobody asks for a checkpoint keeps everything from its records on.</summary>
