@@ -24,6 +24,7 @@ public interface ISnapshotStore
     /// Drops the snapshots of a group that stand behind a slot: a process that ended before its log named them has left them. If they stayed, the next one saved would push out
     /// the one that the log does name, and a crash before the log names the new one would leave a log whose beginning is nowhere.
     /// </summary>
+    /// <remarks>Called whenever a group is opened, before it saves anything. Until then a store may list snapshots that it had dropped before.</remarks>
     /// <param name="group">The group.</param>
     /// <param name="slot">The slot of the snapshot that the log starts behind; <see cref="Slot.None"/> if it starts at slot 1.</param>
     /// <exception cref="IOException">They could not be dropped.</exception>

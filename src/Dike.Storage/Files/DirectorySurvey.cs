@@ -32,7 +32,7 @@ internal sealed record DirectorySurvey
 
     public uint DocumentFormat { get; init; } = Files.DocumentFormat.Version;
 
-    public uint SnapshotFormat { get; init; } = SnapshotFooter.Version;
+    public uint SnapshotFormat { get; init; } = TableTrailer.Version;
 
     public ImmutableArray<DocumentSurvey> Documents { get; init; } = [];
 

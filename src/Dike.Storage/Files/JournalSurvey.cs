@@ -197,6 +197,8 @@ internal sealed class JournalSurvey
 
     private IEnumerable<SnapshotSurvey> ReadSnapshots()
     {
+        // Whether a start needs one shows in the snapshots that are missing.
+        _damages.AddRange(_snapshots.DamagedPacks.Select(damage => DamageOf(damage, stopsStart: false)));
         foreach ((GroupId group, Slot slot) in _snapshots.ListAll())
         {
             bool isNeeded = _groups.TryGetValue(group.Value, out SurveyedGroup? known) && known.Snapshot?.Slot == slot;

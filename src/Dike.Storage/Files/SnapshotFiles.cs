@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Globalization;
 using Dike.Paxos;
 using Dike.Storage.Files;
@@ -10,17 +8,25 @@ namespace Dike.Storage;
 /// Snapshots as files of a data directory, one each: blocks in whole pages, then a <see cref="SnapshotFooter"/>. Written beside, synced, renamed, and the directory synced,
 /// so a name that ends in <c>.snapshot</c> stands for a whole snapshot; what a crash left beside it is deleted at the next opening. Opened by the node.
 /// </summary>
+/// <remarks>Where there are hundreds of small ones, the older of them are gathered into packs, which are written in the same way: thousands of groups do not mean thousands of files.</remarks>
 public sealed class SnapshotFiles : ISnapshotStore
 {
     internal const string DirectoryName = "snapshots";
     private const string Suffix = ".snapshot";
-    private const string NewSuffix = ".new";
+    private const string PackSuffix = ".pack";
+    internal const string NewSuffix = ".new";
     private readonly DataDirectory _directory;
     private readonly IFileSystem _files;
     private readonly string _path;
+    private readonly List<LogDamagedException> _damagedPacks = [];
 
-    // The newest first. To read thousands of names anew for each of thousands of groups would hold up a start.
-    private readonly ConcurrentDictionary<GroupId, ImmutableArray<Slot>> _slots = [];
+    // Held while a snapshot gets its name and while a pack is made: no file changes under who copies it.
+    private readonly Lock _saving = new();
+
+    // Held for the index, and to open what it names: a file is deleted only when the index has ceased to name it. Never while something is written.
+    private readonly Lock _gate = new();
+    private readonly SnapshotIndex _index = new();
+    private long _lastPack;
     private long _drafts;
 
     private SnapshotFiles(DataDirectory directory)
@@ -33,6 +39,12 @@ public sealed class SnapshotFiles : ISnapshotStore
     /// <summary>Waits for so long while a snapshot is written: for who leaves the disk to commands half of the time. By default nothing is left to them.</summary>
     internal Action<TimeSpan> Rest { get; set; } = static _ => { };
 
+    /// <summary>How many small snapshots may have a file each; beyond it the older half is packed.</summary>
+    internal int MaxLoose { get; set; } = 256;
+
+    /// <summary>Why packs could not be read when the store was opened. Nobody knows which snapshots they hold.</summary>
+    internal IReadOnlyList<LogDamagedException> DamagedPacks => _damagedPacks;
+
     /// <summary>Opens the snapshots of a data directory.</summary>
     /// <param name="directory">The directory; stays open while the store is used.</param>
     /// <returns>The store.</returns>
@@ -42,14 +54,24 @@ public sealed class SnapshotFiles : ISnapshotStore
         ArgumentNullException.ThrowIfNull(directory);
         var store = new SnapshotFiles(directory);
         store._files.CreateDirectory(store._path);
-        foreach (string leftOver in store._files.FileNames(store._path).Where(name => name.EndsWith(Suffix + NewSuffix, StringComparison.Ordinal)))
+        string[] names = [.. store._files.FileNames(store._path).Order(StringComparer.Ordinal)];
+        foreach (string leftOver in names.Where(name => name.EndsWith(Suffix + NewSuffix, StringComparison.Ordinal) || name.EndsWith(PackSuffix + NewSuffix, StringComparison.Ordinal)))
         {
             store._files.Delete(Path.Combine(store._path, leftOver));
         }
 
-        foreach (IGrouping<GroupId, (GroupId Group, Slot Slot)> group in store.ListAll().GroupBy(static one => one.Group))
+        // Of two with one name the later counts: that of the higher pack, and a loose one before any in a pack.
+        foreach (string name in names.Where(name => name.EndsWith(PackSuffix, StringComparison.Ordinal)))
         {
-            store._slots[group.Key] = [.. group.Select(static one => one.Slot).OrderDescending()];
+            store.OpenPack(name);
+        }
+
+        foreach (string[] parts in names.Where(name => name.EndsWith(Suffix, StringComparison.Ordinal)).Select(name => name[..^Suffix.Length].Split('-')))
+        {
+            if (NumberOf(parts[0]) is <= int.MaxValue and long group && NumberOf(parts[^1]) is > 0 and long slot)
+            {
+                store._index.AddLoose(new SnapshotName(new GroupId((int)group), new Slot(slot)), mayBePacked: true);
+            }
         }
 
         return store;
@@ -67,88 +89,83 @@ public sealed class SnapshotFiles : ISnapshotStore
     /// <inheritdoc/>
     public void DropBehind(GroupId group, Slot slot)
     {
-        // A name that comes back after a crash is dropped again at the next opening; the sync of the next saved snapshot's name makes it final.
-        IReadOnlyList<Slot> there = List(group);
-        foreach (Slot unnamed in there.Where(one => one > slot))
-        {
-            _files.Delete(PathOf(group, unnamed));
-        }
-
-        _slots[group] = [.. there.Where(one => one <= slot)];
+        // What comes back, after a crash or out of a pack, is dropped again when the group is opened next, which is before it saves anything.
+        Keep(group, slot);
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<Slot> List(GroupId group) => _slots.GetValueOrDefault(group, []);
+    public IReadOnlyList<Slot> List(GroupId group)
+    {
+        lock (_gate)
+        {
+            return _index.SlotsOf(group);
+        }
+    }
 
     /// <inheritdoc/>
     public ISnapshotReader? Find(GroupId group, Slot slot, UInt128 contentHash)
     {
-        string path = PathOf(group, slot);
-        if (!_files.Exists(path))
+        SnapshotFileReader? found = OpenSnapshot(new SnapshotName(group, slot));
+        if (found?.Snapshot.ContentHash == contentHash)
         {
-            return null;
-        }
-
-        IStorageFile file = _files.Open(path, writable: false);
-        SnapshotFileReader? found = null;
-        try
-        {
-            NoteLength(file.Length);
-            SnapshotFooter footer = ReadFooter(file, group, slot);
-            found = footer.Snapshot.ContentHash == contentHash ? new SnapshotFileReader(file, footer) : null;
             return found;
         }
-        finally
-        {
-            if (found is null)
-            {
-                file.Dispose();
-            }
-        }
+
+        found?.Dispose();
+        return _damagedPacks is [var damage, ..] ? throw damage : null;
     }
 
     /// <summary>The snapshots of all groups, in order; for who looks at a whole directory.</summary>
-    internal IReadOnlyList<(GroupId Group, Slot Slot)> ListAll() =>
-    [
-        .. _files.FileNames(_path)
-            .Where(name => name.EndsWith(Suffix, StringComparison.Ordinal))
-            .Select(name => name[..^Suffix.Length].Split('-'))
-            .Select(parts => int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out int group)
-                && long.TryParse(parts[^1], NumberStyles.None, CultureInfo.InvariantCulture, out long slot) ? (Group: group, Slot: slot) : default)
-            .Where(one => one.Slot > 0)
-            .Order()
-            .Select(one => (new GroupId(one.Group), new Slot(one.Slot))),
-    ];
-
-    /// <summary>What a snapshot that is there says of itself; its blocks are not read.</summary>
-    /// <exception cref="LogDamagedException">It cannot be used.</exception>
-    internal SnapshotInfo Describe(GroupId group, Slot slot)
+    internal IReadOnlyList<SnapshotName> ListAll()
     {
-        using IStorageFile file = _files.Open(PathOf(group, slot), writable: false);
-        return ReadFooter(file, group, slot).Snapshot;
+        lock (_gate)
+        {
+            return [.. _index.All];
+        }
     }
 
-    internal string PathOf(GroupId group, Slot slot) => Path.Combine(_path, string.Create(CultureInfo.InvariantCulture, $"{group.Value}-{slot.Value:d20}{Suffix}"));
+    /// <summary>What a snapshot that is there says of itself; its blocks are not read.</summary>
+    /// <exception cref="IOException">It cannot be used.</exception>
+    internal SnapshotInfo Describe(GroupId group, Slot slot)
+    {
+        using SnapshotFileReader reader = OpenSnapshot(new SnapshotName(group, slot)) ?? throw new FileNotFoundException("It is gone.", PathOf(group, slot));
+        return reader.Snapshot;
+    }
+
+    /// <summary>The file that holds a snapshot, or would.</summary>
+    internal string PathOf(GroupId group, Slot slot)
+    {
+        var name = new SnapshotName(group, slot);
+        lock (_gate)
+        {
+            return _index.FindPacked(name)?.Pack.Path ?? LoosePathOf(name);
+        }
+    }
 
     /// <summary>A draft is written to its end: gives it its name, and drops what is older than the last two.</summary>
     internal void Adopt(string draft, GroupId group, SnapshotInfo snapshot, long length)
     {
-        try
+        var name = new SnapshotName(group, snapshot.Slot);
+        lock (_saving)
         {
-            _files.Rename(draft, PathOf(group, snapshot.Slot));
-        }
-        catch (IOException error) when (DiskFullException.IsCauseOf(error))
-        {
-            throw NoSpace(group, error.Message, error);
-        }
+            try
+            {
+                _files.Rename(draft, LoosePathOf(name));
+            }
+            catch (IOException error) when (DiskFullException.IsCauseOf(error))
+            {
+                throw NoSpace(group, error.Message, error);
+            }
 
-        _files.SyncDirectory(_path);
-        NoteLength(length);
-        Slot[] there = [.. List(group).Append(snapshot.Slot).Distinct().OrderDescending()];
-        _slots[group] = [.. there.Take(ISnapshotStore.Kept)];
-        foreach (Slot old in there.Skip(ISnapshotStore.Kept))
-        {
-            _files.Delete(PathOf(group, old));
+            _files.SyncDirectory(_path);
+            NoteLength(length);
+            lock (_gate)
+            {
+                _index.AddLoose(name, mayBePacked: snapshot.Bytes <= PackDraft.LargestSnapshot);
+            }
+
+            Keep(group, through: new Slot(long.MaxValue));
+            Pack();
         }
     }
 
@@ -174,12 +191,140 @@ public sealed class SnapshotFiles : ISnapshotStore
             IsLoss = isLoss,
         };
 
-    private static SnapshotFooter ReadFooter(IStorageFile file, GroupId group, Slot slot)
+    private static long? NumberOf(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    private string LoosePathOf(SnapshotName name) => Path.Combine(_path, string.Create(CultureInfo.InvariantCulture, $"{name.Group.Value}-{name.Slot.Value:d20}{Suffix}"));
+
+    private void OpenPack(string name)
     {
-        SnapshotFooter footer = SnapshotFooter.Read(file, out string? fault, out bool isOfAnotherRelease) ?? throw Damaged(file.Path, 0, fault!, isLoss: !isOfAnotherRelease);
-        return footer.Group == group && footer.Snapshot.Slot == slot
-            ? footer
-            : throw Damaged(file.Path, 0, $"it is the snapshot of slot {footer.Snapshot.Slot} of group {footer.Group}");
+        if (NumberOf(name[..^PackSuffix.Length]) is not long number)
+        {
+            return;
+        }
+
+        _lastPack = Math.Max(_lastPack, number);
+        try
+        {
+            using IStorageFile file = _files.Open(Path.Combine(_path, name), writable: false);
+            var pack = SnapshotPack.Read(file);
+            _index.AddPack(pack, pack.Entries);
+        }
+        catch (LogDamagedException damage)
+        {
+            // Told to whoever misses a snapshot: the groups that have theirs elsewhere go on.
+            _damagedPacks.Add(damage);
+        }
+    }
+
+    private SnapshotFileReader? OpenSnapshot(SnapshotName name)
+    {
+        IStorageFile file;
+        lock (_gate)
+        {
+            string path = PathOf(name.Group, name.Slot);
+            try
+            {
+                if (!_files.Exists(path))
+                {
+                    return null;
+                }
+
+                file = _files.Open(path, writable: false);
+            }
+            catch (FileNotFoundException)
+            {
+                // It was dropped, and its file deleted just now.
+                return null;
+            }
+
+            if (_index.FindPacked(name) is { } packed)
+            {
+                return new SnapshotFileReader(file, packed.Footer, packed.Offset);
+            }
+        }
+
+        try
+        {
+            NoteLength(file.Length);
+            var footer = SnapshotFooter.Read(file);
+            return footer.Group == name.Group && footer.Snapshot.Slot == name.Slot
+                ? new SnapshotFileReader(file, footer)
+                : throw Damaged(file.Path, 0, $"it is the snapshot of slot {footer.Snapshot.Slot} of group {footer.Group}");
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Keeps the last two of a group up to a slot, and drops the others.</summary>
+    private void Keep(GroupId group, Slot through)
+    {
+        List<string> unused;
+        lock (_gate)
+        {
+            IEnumerable<Slot> kept = _index.SlotsOf(group).Where(slot => slot <= through).Take(ISnapshotStore.Kept);
+            List<SnapshotName> dropped = [.. _index.SlotsOf(group).Except(kept).Select(slot => new SnapshotName(group, slot))];
+            unused = LoosePathsOf(dropped);
+            dropped.ForEach(_index.Remove);
+        }
+
+        unused.ForEach(_files.Delete);
+    }
+
+    private List<string> LoosePathsOf(IEnumerable<SnapshotName> names) => [.. names.Where(name => _index.FindPacked(name) is null).Select(LoosePathOf)];
+
+    /// <summary>Makes a pack if it is time for one, and deletes those that are empty. Only behind a sync of the directory: what has emptied them may be a name that a killed process had not synced.</summary>
+    private void Pack()
+    {
+        SnapshotName[] loose;
+        lock (_gate)
+        {
+            loose = _index.Candidates.Count > MaxLoose ? [.. _index.Candidates.SkipLast(MaxLoose / 2)] : [];
+        }
+
+        SnapshotPack? pack = loose.Length > 0 ? TryWritePack(loose) : null;
+        List<string> unused = [];
+        lock (_gate)
+        {
+            if (pack is not null)
+            {
+                PackedSnapshot[] kept = [.. pack.Entries.Where(entry => _index.Contains(entry.Name))];
+                unused = LoosePathsOf(kept.Select(entry => entry.Name));
+                _index.AddPack(pack, kept);
+            }
+
+            unused.AddRange(_index.TakeEmpty().Select(empty => empty.Path));
+        }
+
+        unused.ForEach(_files.Delete);
+    }
+
+    /// <returns>The pack, durable under its name; null if nothing can go into one, or there is no space: the next snapshot tries again.</returns>
+    private SnapshotPack? TryWritePack(SnapshotName[] loose)
+    {
+        using var draft = new PackDraft();
+        CopyInto(draft, loose.TakeWhile(_ => draft.Bytes < PackDraft.HalfBytes));
+        SnapshotName[] moved;
+        lock (_gate)
+        {
+            moved = [.. draft.Choose(_index.Packs).SelectMany(old => old.Entries).Where(entry => ReferenceEquals(_index.FindPacked(entry.Name), entry)).Select(entry => entry.Name)];
+        }
+
+        CopyInto(draft, moved);
+        return draft.TrySave(_files, Path.Combine(_path, string.Create(CultureInfo.InvariantCulture, $"{++_lastPack:d10}{PackSuffix}")), new Pace(Rest));
+    }
+
+    private void CopyInto(PackDraft draft, IEnumerable<SnapshotName> names)
+    {
+        foreach (SnapshotName name in names.Where(name => !draft.TryAdd(() => OpenSnapshot(name))))
+        {
+            lock (_gate)
+            {
+                _index.Pin(name);
+            }
+        }
     }
 
     // Two at once may note the smaller one; the next that is read or saved puts that right.

@@ -1,13 +1,11 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
-using System.IO.Hashing;
 using Dike.Paxos;
 
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// The end of a snapshot's file: what it is, the length of its blocks and a checksum of each, then one last page that says where all that begins. The only file that knows
-/// these bytes; see docs/storage.md. It is written last, so a file that was not written to its end has none.
+/// What a snapshot is, the length of its blocks and a checksum of each: the table at the end of its file, or its part of the table of a pack. The only file that knows these bytes; see docs/storage.md.
 /// </summary>
 /// <param name="Group">Whose it is.</param>
 /// <param name="Snapshot">What it is.</param>
@@ -15,15 +13,7 @@ namespace Dike.Storage.Files;
 /// <param name="Checksums">XxHash3-64 of each block.</param>
 internal sealed record SnapshotFooter(GroupId Group, SnapshotInfo Snapshot, int BlockBytes, ImmutableArray<ulong> Checksums)
 {
-    public const uint Version = 1;
-    public const int TrailerBytes = BlockFormat.BlockBytes;
     private const int FixedBytes = 48;
-    private const int TrailerUsed = 40;
-    private const int VersionAt = 8;
-    private const int LengthAt = 12;
-    private const int OffsetAt = 16;
-    private const int ChecksumAt = 24;
-    private const int OwnChecksumAt = 32;
 
     private static ReadOnlySpan<byte> Magic => "DIKESNAP"u8;
 
@@ -36,11 +26,12 @@ internal sealed record SnapshotFooter(GroupId Group, SnapshotInfo Snapshot, int 
     public int LengthOf(int index) => (int)Math.Min(BlockBytes, Snapshot.Bytes - ((long)index * BlockBytes));
 
     /// <summary>The footer and the trailer, as they stand behind the blocks.</summary>
-    public byte[] ToBytes()
+    public byte[] ToBytes() => TableTrailer.ToBytes(Magic, ToTable(), OffsetOf(Checksums.Length));
+
+    public byte[] ToTable()
     {
         byte[] members = MemberFormat.ToBytes(Snapshot.Members);
-        int used = FixedBytes + members.Length + (Checksums.Length * sizeof(ulong));
-        byte[] bytes = new byte[BlockFormat.RoundUp(used) + TrailerBytes];
+        byte[] bytes = new byte[FixedBytes + members.Length + (Checksums.Length * sizeof(ulong))];
         BinaryPrimitives.WriteInt32LittleEndian(bytes, Group.Value);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(4), Snapshot.Configuration.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(8), Snapshot.Slot.Value);
@@ -54,63 +45,31 @@ internal sealed record SnapshotFooter(GroupId Group, SnapshotInfo Snapshot, int 
             BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(FixedBytes + members.Length + (index * sizeof(ulong))), Checksums[index]);
         }
 
-        Span<byte> trailer = bytes.AsSpan(bytes.Length - TrailerBytes);
-        Magic.CopyTo(trailer);
-        BinaryPrimitives.WriteUInt32LittleEndian(trailer[VersionAt..], Version);
-        BinaryPrimitives.WriteInt32LittleEndian(trailer[LengthAt..], used);
-        BinaryPrimitives.WriteInt64LittleEndian(trailer[OffsetAt..], OffsetOf(Checksums.Length));
-        BinaryPrimitives.WriteUInt64LittleEndian(trailer[ChecksumAt..], XxHash3.HashToUInt64(bytes.AsSpan(0, bytes.Length - TrailerBytes)));
-        BinaryPrimitives.WriteUInt64LittleEndian(trailer[OwnChecksumAt..], XxHash3.HashToUInt64(trailer[..OwnChecksumAt]));
         return bytes;
     }
 
     /// <summary>Reads the footer of a file.</summary>
-    /// <returns>Null, with the reason in <paramref name="fault"/>, and whether the file is whole all the same, for the release that wrote it.</returns>
-    public static SnapshotFooter? Read(IStorageFile file, out string? fault, out bool isOfAnotherRelease)
+    /// <exception cref="LogDamagedException">The file is damaged, or of another release.</exception>
+    public static SnapshotFooter Read(IStorageFile file)
     {
-        isOfAnotherRelease = false;
-        byte[] trailer = new byte[TrailerBytes];
-        bool isWhole = file.Length >= TrailerBytes && file.Length % TrailerBytes == 0 && file.Read(trailer, file.Length - TrailerBytes) == TrailerBytes;
-        if (!isWhole || !trailer.AsSpan(0, Magic.Length).SequenceEqual(Magic) || trailer.AsSpan(TrailerUsed).ContainsAnyExcept((byte)0)
-            || XxHash3.HashToUInt64(trailer.AsSpan(0, OwnChecksumAt)) != BinaryPrimitives.ReadUInt64LittleEndian(trailer.AsSpan(OwnChecksumAt)))
-        {
-            fault = "its last page is not the end of a snapshot";
-            return null;
-        }
-
-        uint version = BinaryPrimitives.ReadUInt32LittleEndian(trailer.AsSpan(VersionAt));
-        int used = BinaryPrimitives.ReadInt32LittleEndian(trailer.AsSpan(LengthAt));
-        long offset = BinaryPrimitives.ReadInt64LittleEndian(trailer.AsSpan(OffsetAt));
-        isOfAnotherRelease = version != Version; // The page's own checksum fits.
-        fault = isOfAnotherRelease ? $"it has format version {version}, this build reads {Version}"
-            : used < FixedBytes || offset < 0 || offset + BlockFormat.RoundUp(used) + TrailerBytes != file.Length ? $"its length is {file.Length} bytes, its last page says otherwise"
-            : null;
-        if (fault is not null)
-        {
-            return null;
-        }
-
-        byte[] bytes = new byte[BlockFormat.RoundUp(used)];
-        if (file.Read(bytes, offset) != bytes.Length || XxHash3.HashToUInt64(bytes) != BinaryPrimitives.ReadUInt64LittleEndian(trailer.AsSpan(ChecksumAt)))
-        {
-            fault = "the checksum of its table of blocks does not fit";
-            return null;
-        }
-
-        return Parse(bytes.AsSpan(0, used), offset, out fault);
+        SnapshotFooter footer = Parse(TableTrailer.Read(file, Magic, out long offset), file.Path);
+        return footer.OffsetOf(footer.Checksums.Length) == offset
+            ? footer
+            : throw SnapshotFiles.Damaged(file.Path, 0, $"its {footer.Checksums.Length} blocks of {footer.BlockBytes} bytes do not end at offset {offset}");
     }
 
-    private static SnapshotFooter? Parse(ReadOnlySpan<byte> bytes, long offset, out string? fault)
+    /// <summary>Reads what <see cref="ToTable"/> wrote.</summary>
+    /// <exception cref="LogDamagedException">It makes no sense.</exception>
+    public static SnapshotFooter Parse(ReadOnlySpan<byte> bytes, string path)
     {
-        int blockBytes = BinaryPrimitives.ReadInt32LittleEndian(bytes[40..]);
-        int membersBytes = BinaryPrimitives.ReadInt32LittleEndian(bytes[44..]);
+        (int blockBytes, int membersBytes) = bytes.Length < FixedBytes ? (0, 0) : (BinaryPrimitives.ReadInt32LittleEndian(bytes[40..]), BinaryPrimitives.ReadInt32LittleEndian(bytes[44..]));
         ImmutableArray<Member> members = [];
-        fault = blockBytes < 1 || membersBytes < 0 || membersBytes > bytes.Length - FixedBytes
+        string? fault = blockBytes < 1 || membersBytes < 0 || membersBytes > bytes.Length - FixedBytes
             ? "its table of blocks makes no sense"
             : MemberFormat.TryRead(bytes.Slice(FixedBytes, membersBytes), out members);
         if (fault is not null)
         {
-            return null;
+            throw SnapshotFiles.Damaged(path, 0, fault);
         }
 
         ReadOnlySpan<byte> table = bytes[(FixedBytes + membersBytes)..];
@@ -127,8 +86,8 @@ internal sealed record SnapshotFooter(GroupId Group, SnapshotInfo Snapshot, int 
             BinaryPrimitives.ReadInt64LittleEndian(bytes[16..]),
             BinaryPrimitives.ReadUInt128LittleEndian(bytes[24..]));
         var footer = new SnapshotFooter(new GroupId(BinaryPrimitives.ReadInt32LittleEndian(bytes)), snapshot, blockBytes, checksums.ToImmutable());
-        bool fits = (snapshot.Bytes + blockBytes - 1) / blockBytes == footer.Checksums.Length && footer.OffsetOf(footer.Checksums.Length) == offset;
-        fault = fits ? null : $"it has {footer.Checksums.Length} blocks of {blockBytes} bytes for {snapshot.Bytes} bytes";
-        return fits ? footer : null;
+        return (snapshot.Bytes + blockBytes - 1) / blockBytes == footer.Checksums.Length
+            ? footer
+            : throw SnapshotFiles.Damaged(path, 0, $"it has {footer.Checksums.Length} blocks of {blockBytes} bytes for {snapshot.Bytes} bytes");
     }
 }

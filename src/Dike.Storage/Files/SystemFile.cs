@@ -25,7 +25,7 @@ internal sealed class SystemFile : IStorageFile
     {
         try
         {
-            return new SystemFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite), WriteMode.Flushed);
+            return new SystemFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete), WriteMode.Flushed);
         }
         catch (IOException error) when (ReadFault.IsCauseOf(error))
         {

@@ -4,7 +4,7 @@ namespace Dike.Benchmarks.Space;
 /// <param name="Files">How many files there are.</param>
 /// <param name="Bytes">Their lengths together.</param>
 /// <param name="JournalBytes">Of these, the journal.</param>
-/// <param name="SnapshotBytes">The newest snapshot of each group; a node keeps the one before it, too.</param>
+/// <param name="SnapshotBytes">The newest snapshot of each group; a node keeps the one before it, too. Of those in packs, which do not say from outside what is in them, half of the packs.</param>
 internal sealed record DiskUse(int Files, long Bytes, long JournalBytes, long SnapshotBytes)
 {
     /// <summary>Looks at a directory, while its node runs, too.</summary>
@@ -16,7 +16,8 @@ internal sealed record DiskUse(int Files, long Bytes, long JournalBytes, long Sn
         IEnumerable<long> newest = files.Where(file => file.Path.EndsWith(".snapshot", StringComparison.Ordinal))
             .GroupBy(file => Path.GetFileName(file.Path).Split('-')[0])
             .Select(ofGroup => ofGroup.MaxBy(file => file.Path).Bytes);
-        return new DiskUse(files.Length, files.Sum(file => file.Bytes), files.Where(file => file.Path.Contains(".segment", StringComparison.Ordinal)).Sum(file => file.Bytes), newest.Sum());
+        long packs = files.Where(file => file.Path.EndsWith(".pack", StringComparison.Ordinal)).Sum(file => file.Bytes);
+        return new DiskUse(files.Length, files.Sum(file => file.Bytes), files.Where(file => file.Path.Contains(".segment", StringComparison.Ordinal)).Sum(file => file.Bytes), newest.Sum() + (packs / 2));
     }
 
     private static long LengthOf(string path)

@@ -167,7 +167,9 @@ public sealed class FormatTests
     {
         ImmutableArray<Member> members = [new(new ReplicaId(2), 3, "one", 0x1122334455667788), new(new ReplicaId(0x01000004), 5, "two", 9)];
         var snapshot = new SnapshotInfo(new Slot(70), new ConfigurationId(6), members, 9000, new UInt128(0x0102030405060708, 0x1112131415161718));
-        AssertGolden("snapshot-footer", new SnapshotFooter(new GroupId(7), snapshot, 4096, [0xA1, 0xA2, 0xA3]).ToBytes());
+        var footer = new SnapshotFooter(new GroupId(7), snapshot, 4096, [0xA1, 0xA2, 0xA3]);
+        AssertGolden("snapshot-footer", footer.ToBytes());
+        AssertGolden("snapshot-pack", new SnapshotPack("", [footer, footer with { Group = new GroupId(8) }]).TableToBytes());
     }
 
     [Fact]
