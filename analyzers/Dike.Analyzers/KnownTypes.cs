@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis;
 namespace Dike.Analyzers;
 
 /// <summary>
-/// The types of Dike as one compilation sees them: what is a machine, a handler, reply code. Both analyzers create one per compilation
+/// The types of Dike as one compilation sees them: what is a machine, a handler, reply code. The analyzers create one per compilation
 /// and do nothing at all where <see cref="TryCreate"/> returns null, so a project without Dike pays one lookup.
 /// </summary>
 internal sealed class KnownTypes
@@ -37,6 +37,12 @@ internal sealed class KnownTypes
     public AttributeData? MachineAttribute(INamedTypeSymbol type) => Find(type, _stateMachine);
 
     public bool IsMachine(INamedTypeSymbol type) => MachineAttribute(type) is not null;
+
+    /// <summary>All machines in a namespace or type of the compilation, however deep.</summary>
+    public IEnumerable<INamedTypeSymbol> MachinesIn(INamespaceOrTypeSymbol container) =>
+        container.GetTypeMembers().Where(IsMachine)
+            .Concat(container.GetTypeMembers().SelectMany(MachinesIn))
+            .Concat((container as INamespaceSymbol)?.GetNamespaceMembers().SelectMany(MachinesIn) ?? []);
 
     /// <summary>Whether the members of the type are a machine's: it is one, or an abstract class with handlers or an export, from which machines derive.</summary>
     public bool IsPartOfMachine(INamedTypeSymbol type) =>

@@ -3,6 +3,7 @@ using Dike.Analyzers.Rules;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers;
 
@@ -17,7 +18,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
-        DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor,
+        DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -30,8 +31,19 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
             if (KnownTypes.TryCreate(start.Compilation) is { } types)
             {
                 start.RegisterSymbolAction(symbol => OnType(symbol, types), SymbolKind.NamedType);
+                var machines = new Lazy<IReadOnlyList<StateParts>>(() =>
+                    [.. types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Select(type => new StateParts(MachineShape.Of(type, types.MachineAttribute(type)!, start.Compilation)))]);
+                start.RegisterOperationAction(operation => OnCreation(operation, machines), OperationKind.ObjectCreation);
             }
         });
+    }
+
+    private static void OnCreation(OperationAnalysisContext context, Lazy<IReadOnlyList<StateParts>> machines)
+    {
+        if (DIKE0017_NestedComparer.Check((IObjectCreationOperation)context.Operation, context.ContainingSymbol.ContainingType, machines) is { } fault)
+        {
+            context.ReportDiagnostic(fault);
+        }
     }
 
     private static void OnType(SymbolAnalysisContext context, KnownTypes types)
@@ -60,6 +72,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0010_MachineMustBePartial.Check(machine))
                 .Concat(DIKE0011_AsyncHandler.Check(machine))
                 .Concat(DIKE0012_TypeNotSerializable.Check(machine))
-                .Concat(DIKE0013_HandlerSignature.Check(machine));
+                .Concat(DIKE0013_HandlerSignature.Check(machine))
+                .Concat(DIKE0016_StaticState.Check(machine));
     }
 }

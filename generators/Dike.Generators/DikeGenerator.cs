@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Generators.Emitting;
 using Dike.Generators.Models;
 using Dike.Generators.Parsing;
@@ -17,16 +18,29 @@ public sealed class DikeGenerator : IIncrementalGenerator
     /// <summary>The name of the step whose output is the machines' models; tests ask whether it was cached.</summary>
     internal const string MachinesStep = "Machines";
 
+    /// <summary>The step that reads the contract files.</summary>
+    internal const string ContractsStep = "Contracts";
+
+    /// <summary>The step whose output is the models with the ids of the contract files.</summary>
+    internal const string RecordedStep = "Recorded";
+
     /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context)
     {
         IncrementalValuesProvider<MachineModel> machines = context.SyntaxProvider
             .ForAttributeWithMetadataName(
                 KnownNames.StateMachineAttribute,
-                static (node, _) => node is ClassDeclarationSyntax or RecordDeclarationSyntax,
+                static (node, _) => node is ClassDeclarationSyntax or RecordDeclarationSyntax or StructDeclarationSyntax,
                 static (match, cancellationToken) =>
-                    MachineParser.Parse((INamedTypeSymbol)match.TargetSymbol, match.Attributes[0], match.SemanticModel.Compilation, cancellationToken))
+                    MachineParser.Parse(MachineShape.Of((INamedTypeSymbol)match.TargetSymbol, match.Attributes[0], match.SemanticModel.Compilation), match.SemanticModel.Compilation, cancellationToken))
             .WithTrackingName(MachinesStep);
-        context.RegisterSourceOutput(machines, static (output, machine) => output.AddSource(machine.HintName, MachineEmitter.Emit(machine)));
+        IncrementalValueProvider<ContractSet> contracts = context.AdditionalTextsProvider
+            .Where(static file => RecordedIds.IsContractFile(file.Path))
+            .Select(static (file, cancellationToken) => (file.Path, file.GetText(cancellationToken)?.ToString() ?? ""))
+            .Collect()
+            .Select(static (files, _) => RecordedIds.Read(files))
+            .WithTrackingName(ContractsStep);
+        IncrementalValuesProvider<MachineModel> recorded = machines.Combine(contracts).Select(static (both, _) => RecordedIds.Apply(both.Left, both.Right)).WithTrackingName(RecordedStep);
+        context.RegisterSourceOutput(recorded, static (output, machine) => output.AddSource(machine.HintName, MachineEmitter.Emit(machine)));
     }
 }

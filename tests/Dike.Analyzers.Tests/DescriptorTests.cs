@@ -7,7 +7,7 @@ namespace Dike.Analyzers.Tests;
 public sealed class DescriptorTests
 {
     private static readonly DiagnosticDescriptor[] Descriptors =
-        [.. new HandlerDeterminismAnalyzer().SupportedDiagnostics, .. new MachineShapeAnalyzer().SupportedDiagnostics];
+        [.. new HandlerDeterminismAnalyzer().SupportedDiagnostics, .. new MachineShapeAnalyzer().SupportedDiagnostics, .. new ContractAnalyzer().SupportedDiagnostics];
 
     public static TheoryData<string> Rules { get; } = [.. Descriptors.Select(descriptor => descriptor.Id)];
 

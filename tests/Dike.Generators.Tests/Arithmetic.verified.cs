@@ -4,10 +4,24 @@
 
 namespace Samples;
 
-/// <summary>The commands and queries of the state machine <c>Arithmetic</c>, on one key.</summary>
+/// <summary>The commands and queries, on one key, of the state machine <c>Arithmetic</c>.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public interface IArithmetic
 {
+    /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
+    const string Contract =
+        "Arithmetic machine | key | 1 | 1\n" +
+        "Arithmetic command Add | 9fd728c6 | (n: Int64) | Int64\n" +
+        "Arithmetic command AddAndMail | 43c32039 | (n: Int64; to: String) | Int64\n" +
+        "Arithmetic command Div | d24b5d15 | (n: Int64) | Int64\n" +
+        "Arithmetic command Mult | dc4e8de5 | (n: Int64) | Int64\n" +
+        "Arithmetic command Sub | 21c1eb89 | (n: Int64) | Int64\n" +
+        "Arithmetic query Read | 9b9a8d05 | () | Int64\n" +
+        "Arithmetic state value | 1 | Int64\n";
+
+    /// <summary>The SHA-256 of <see cref="Contract"/>, in hexadecimal.</summary>
+    const string ContractHash = "84a338533a52344e26bcfdd53a8856560d9a81d044d22b124be7860269c09a01";
+
     /// <summary>Adds to the value.</summary>
     /// <param name="n">The summand.</param>
     /// <returns>The sum.</returns>
@@ -37,11 +51,52 @@ public interface IArithmetic
     global::System.Threading.Tasks.Task<long> SubAsync(long n, global::System.Threading.CancellationToken cancellationToken = default);
 }
 
-/// <summary>Adds <c>dike.Arithmetic(key)</c> to <see cref="global::Dike.IDikeClient"/>.</summary>
+/// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>Arithmetic</c>.</summary>
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+public interface IArithmeticOneWay
+{
+    /// <summary>Adds to the value.</summary>
+    /// <param name="n">The summand.</param>
+    void Add(long n);
+
+    /// <summary>Adds, and says so by mail.</summary>
+    /// <param name="n">The summand.</param>
+    /// <param name="to">The address.</param>
+    void AddAndMail(long n, string to);
+
+    /// <summary>Command <c>Div</c>.</summary>
+    void Div(long n);
+
+    /// <summary>Command <c>Mult</c>.</summary>
+    void Mult(long n);
+
+    /// <summary>Command <c>Sub</c>.</summary>
+    void Sub(long n);
+}
+
+/// <summary>The queries, on one key at each of its replicas, of the state machine <c>Arithmetic</c>.</summary>
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+public interface IArithmeticReplicas
+{
+    /// <summary>Query <c>Read</c>.</summary>
+    /// <param name="cancellationToken">Stops the waiting, not the command.</param>
+    global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.ReplicaResult<long>>> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
+}
+
+/// <summary>The queries, on every key that has a state, of the state machine <c>Arithmetic</c>.</summary>
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+public interface IArithmeticPartitions : global::Dike.IKeyListing
+{
+    /// <summary>Query <c>Read</c>.</summary>
+    /// <param name="cancellationToken">Stops the waiting, not the command.</param>
+    global::System.Collections.Generic.IAsyncEnumerable<(string Key, long Result)> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
+}
+
+/// <summary>Adds <c>dike.Arithmetic(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/>.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public static class ArithmeticClientExtensions
 {
-    /// <summary>The state machine <c>Arithmetic</c> of one key. Cheap; sends nothing.</summary>
+    /// <summary>The commands and queries, on one key, of the state machine <c>Arithmetic</c>. Cheap; sends nothing.</summary>
     /// <param name="dike">The client of the cluster.</param>
     /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
     /// <param name="options">What to choose for calls through the result.</param>
@@ -49,6 +104,32 @@ public static class ArithmeticClientExtensions
     public static global::Samples.IArithmetic Arithmetic(
         this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>
         dike.Get<global::Samples.IArithmetic>(global::Samples.ArithmeticContract.Client, key, options);
+
+    /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>Arithmetic</c>. Cheap; sends nothing.</summary>
+    /// <param name="dike">The client of the cluster.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="options">What to choose for calls through the result.</param>
+    /// <returns>The typed client.</returns>
+    public static global::Samples.IArithmeticOneWay ArithmeticOneWay(
+        this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>
+        dike.Get<global::Samples.IArithmeticOneWay>(global::Samples.ArithmeticContract.OneWayClient, key, options);
+
+    /// <summary>The queries, on one key at each of its replicas, of the state machine <c>Arithmetic</c>. Cheap; sends nothing.</summary>
+    /// <param name="dike">The client of the cluster.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="options">What to choose for calls through the result.</param>
+    /// <returns>The typed client.</returns>
+    public static global::Samples.IArithmeticReplicas ArithmeticReplicas(
+        this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>
+        dike.Get<global::Samples.IArithmeticReplicas>(global::Samples.ArithmeticContract.ReplicasClient, key, options);
+
+    /// <summary>The queries, on every key that has a state, of the state machine <c>Arithmetic</c>. Cheap; sends nothing.</summary>
+    /// <param name="dike">The client of the cluster.</param>
+    /// <param name="options">What to choose for calls through the result.</param>
+    /// <returns>The typed client.</returns>
+    public static global::Samples.IArithmeticPartitions ArithmeticPartitions(
+        this global::Dike.IDikeClient dike, global::Dike.DikeCallOptions? options = null) =>
+        dike.Get<global::Samples.IArithmeticPartitions>(global::Samples.ArithmeticContract.PartitionsClient, "*", options);
 }
 
 /// <summary>The commands of the state machine <c>Arithmetic</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>
@@ -98,53 +179,65 @@ partial class Arithmetic : global::Dike.IStateMachine<global::Samples.Arithmetic
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Samples.Arithmetic>.Invoke(global::Samples.Arithmetic machine, ref global::Dike.MachineCall call)
     {
-        switch (call.Method)
+        // Nothing that the fields hold can change, so this is all it takes to undo a handler.
+        var before = machine.value;
+        try
         {
-            case 0x9fd728c6u: // Add
+            switch (call.Method)
             {
-                long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
-                call.EndOfArguments();
-                call.Complete(machine.Add(n), global::Samples.ArithmeticCodec.EncodeInt64);
-                return;
+                case 0x9fd728c6u: // Add
+                {
+                    long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
+                    call.EndOfArguments();
+                    call.Complete(machine.Add(n), global::Samples.ArithmeticCodec.EncodeInt64);
+                    return;
+                }
+                case 0x43c32039u: // AddAndMail
+                {
+                    long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
+                    string to = global::Samples.ArithmeticCodec.RequireValue(global::Samples.ArithmeticCodec.ReadString(ref call.Arguments), "to");
+                    call.EndOfArguments();
+                    call.Complete(machine.AddAndMail(n, to, call.Context), global::Samples.ArithmeticCodec.EncodeInt64);
+                    return;
+                }
+                case 0xd24b5d15u: // Div
+                {
+                    long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
+                    call.EndOfArguments();
+                    call.Complete(machine.Div(n), global::Samples.ArithmeticCodec.EncodeInt64);
+                    return;
+                }
+                case 0xdc4e8de5u: // Mult
+                {
+                    long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
+                    call.EndOfArguments();
+                    call.Complete(machine.Mult(n), global::Samples.ArithmeticCodec.EncodeInt64);
+                    return;
+                }
+                case 0x9b9a8d05u: // Read
+                {
+                    call.EndOfArguments();
+                    call.Complete(machine.Read(), global::Samples.ArithmeticCodec.EncodeInt64);
+                    return;
+                }
+                case 0x21c1eb89u: // Sub
+                {
+                    long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
+                    call.EndOfArguments();
+                    call.Complete(machine.Sub(n), global::Samples.ArithmeticCodec.EncodeInt64);
+                    return;
+                }
+                default:
+                    call.UnknownMethod();
+                    return;
             }
-            case 0x43c32039u: // AddAndMail
+        }
+        finally
+        {
+            if (!call.IsKept)
             {
-                long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
-                string to = global::Samples.ArithmeticCodec.RequireValue(global::Samples.ArithmeticCodec.ReadString(ref call.Arguments), "to");
-                call.EndOfArguments();
-                call.Complete(machine.AddAndMail(n, to, call.Context), global::Samples.ArithmeticCodec.EncodeInt64);
-                return;
+                machine.value = before;
             }
-            case 0xd24b5d15u: // Div
-            {
-                long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
-                call.EndOfArguments();
-                call.Complete(machine.Div(n), global::Samples.ArithmeticCodec.EncodeInt64);
-                return;
-            }
-            case 0xdc4e8de5u: // Mult
-            {
-                long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
-                call.EndOfArguments();
-                call.Complete(machine.Mult(n), global::Samples.ArithmeticCodec.EncodeInt64);
-                return;
-            }
-            case 0x9b9a8d05u: // Read
-            {
-                call.EndOfArguments();
-                call.Complete(machine.Read(), global::Samples.ArithmeticCodec.EncodeInt64);
-                return;
-            }
-            case 0x21c1eb89u: // Sub
-            {
-                long n = global::Samples.ArithmeticCodec.ReadInt64(ref call.Arguments);
-                call.EndOfArguments();
-                call.Complete(machine.Sub(n), global::Samples.ArithmeticCodec.EncodeInt64);
-                return;
-            }
-            default:
-                call.UnknownMethod();
-                return;
         }
     }
 
@@ -195,15 +288,26 @@ file static class ArithmeticContract
         1,
         1,
         "value:long",
-        "45e00d0f0b8b107c3647449f79eb748916e978499b42f182543b1f58dff30eba",
-        global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>(Method_9fd728c6, Method_43c32039, Method_d24b5d15, Method_dc4e8de5, Method_9b9a8d05, Method_21c1eb89));
+        global::Samples.IArithmetic.ContractHash,
+        global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>(Method_9fd728c6, Method_43c32039, Method_d24b5d15, Method_dc4e8de5, Method_9b9a8d05, Method_21c1eb89))
+    {
+        Text = global::Samples.IArithmetic.Contract,
+        Undo = global::Dike.UndoKind.Fields,
+        HasPackables = false,
+    };
 
     internal static readonly global::Dike.ClientContract<global::Samples.IArithmetic> Client = new(
+        Machine, static channel => new global::Samples.ArithmeticProxy(channel));
+    internal static readonly global::Dike.ClientContract<global::Samples.IArithmeticOneWay> OneWayClient = new(
+        Machine, static channel => new global::Samples.ArithmeticProxy(channel));
+    internal static readonly global::Dike.ClientContract<global::Samples.IArithmeticReplicas> ReplicasClient = new(
+        Machine, static channel => new global::Samples.ArithmeticProxy(channel));
+    internal static readonly global::Dike.ClientContract<global::Samples.IArithmeticPartitions> PartitionsClient = new(
         Machine, static channel => new global::Samples.ArithmeticProxy(channel));
 }
 
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
-file sealed class ArithmeticProxy : global::Samples.IArithmetic
+file sealed class ArithmeticProxy : global::Samples.IArithmetic, global::Samples.IArithmeticOneWay, global::Samples.IArithmeticReplicas, global::Samples.IArithmeticPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
     internal ArithmeticProxy(global::Dike.ICallChannel channel) => this._channel = channel;
@@ -213,19 +317,19 @@ file sealed class ArithmeticProxy : global::Samples.IArithmetic
 
     global::System.Threading.Tasks.Task<long> global::Samples.IArithmetic.AddAsync(long n, global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<long, long>(
-            global::Samples.ArithmeticContract.Method_9fd728c6,
-            n,
-            global::Samples.ArithmeticCodec.EncodeInt64,
-            global::Samples.ArithmeticCodec.DecodeInt64,
-            cancellationToken);
+            global::Samples.ArithmeticContract.Method_9fd728c6, n, global::Samples.ArithmeticCodec.EncodeInt64, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
+
+    void global::Samples.IArithmeticOneWay.Add(long n) =>
+        this._channel.Ring.SendOneWay<long>(
+            global::Samples.ArithmeticContract.Method_9fd728c6, n, global::Samples.ArithmeticCodec.EncodeInt64);
 
     global::System.Threading.Tasks.Task<long> global::Samples.IArithmetic.AddAndMailAsync(long n, string to, global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<(long, string), long>(
-            global::Samples.ArithmeticContract.Method_43c32039,
-            (n, to),
-            global::Samples.ArithmeticProxy.EncodeArguments_43c32039,
-            global::Samples.ArithmeticCodec.DecodeInt64,
-            cancellationToken);
+            global::Samples.ArithmeticContract.Method_43c32039, (n, to), global::Samples.ArithmeticProxy.EncodeArguments_43c32039, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
+
+    void global::Samples.IArithmeticOneWay.AddAndMail(long n, string to) =>
+        this._channel.Ring.SendOneWay<(long, string)>(
+            global::Samples.ArithmeticContract.Method_43c32039, (n, to), global::Samples.ArithmeticProxy.EncodeArguments_43c32039);
 
     internal static readonly global::Dike.Encode<(long, string)> EncodeArguments_43c32039 =
         static (ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, (long, string) arguments) =>
@@ -236,35 +340,45 @@ file sealed class ArithmeticProxy : global::Samples.IArithmetic
 
     global::System.Threading.Tasks.Task<long> global::Samples.IArithmetic.DivAsync(long n, global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<long, long>(
-            global::Samples.ArithmeticContract.Method_d24b5d15,
-            n,
-            global::Samples.ArithmeticCodec.EncodeInt64,
-            global::Samples.ArithmeticCodec.DecodeInt64,
-            cancellationToken);
+            global::Samples.ArithmeticContract.Method_d24b5d15, n, global::Samples.ArithmeticCodec.EncodeInt64, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
+
+    void global::Samples.IArithmeticOneWay.Div(long n) =>
+        this._channel.Ring.SendOneWay<long>(
+            global::Samples.ArithmeticContract.Method_d24b5d15, n, global::Samples.ArithmeticCodec.EncodeInt64);
 
     global::System.Threading.Tasks.Task<long> global::Samples.IArithmetic.MultAsync(long n, global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<long, long>(
-            global::Samples.ArithmeticContract.Method_dc4e8de5,
-            n,
-            global::Samples.ArithmeticCodec.EncodeInt64,
-            global::Samples.ArithmeticCodec.DecodeInt64,
-            cancellationToken);
+            global::Samples.ArithmeticContract.Method_dc4e8de5, n, global::Samples.ArithmeticCodec.EncodeInt64, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
+
+    void global::Samples.IArithmeticOneWay.Mult(long n) =>
+        this._channel.Ring.SendOneWay<long>(
+            global::Samples.ArithmeticContract.Method_dc4e8de5, n, global::Samples.ArithmeticCodec.EncodeInt64);
 
     global::System.Threading.Tasks.Task<long> global::Samples.IArithmetic.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<global::System.ValueTuple, long>(
-            global::Samples.ArithmeticContract.Method_9b9a8d05,
-            default(global::System.ValueTuple),
-            global::Samples.ArithmeticProxy.EncodeNothing,
-            global::Samples.ArithmeticCodec.DecodeInt64,
-            cancellationToken);
+            global::Samples.ArithmeticContract.Method_9b9a8d05, default(global::System.ValueTuple), global::Samples.ArithmeticProxy.EncodeNothing, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
+
+    global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.ReplicaResult<long>>> global::Samples.IArithmeticReplicas.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.Ring.ReadReplicasAsync<global::System.ValueTuple, long>(
+            global::Samples.ArithmeticContract.Method_9b9a8d05, default(global::System.ValueTuple), global::Samples.ArithmeticProxy.EncodeNothing, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
+
+    global::System.Collections.Generic.IAsyncEnumerable<(string Key, long Result)> global::Samples.IArithmeticPartitions.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.Ring.ReadKeysAsync<global::System.ValueTuple, long>(
+            global::Samples.ArithmeticContract.Method_9b9a8d05, default(global::System.ValueTuple), global::Samples.ArithmeticProxy.EncodeNothing, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
 
     global::System.Threading.Tasks.Task<long> global::Samples.IArithmetic.SubAsync(long n, global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<long, long>(
-            global::Samples.ArithmeticContract.Method_21c1eb89,
-            n,
-            global::Samples.ArithmeticCodec.EncodeInt64,
-            global::Samples.ArithmeticCodec.DecodeInt64,
-            cancellationToken);
+            global::Samples.ArithmeticContract.Method_21c1eb89, n, global::Samples.ArithmeticCodec.EncodeInt64, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
+
+    void global::Samples.IArithmeticOneWay.Sub(long n) =>
+        this._channel.Ring.SendOneWay<long>(
+            global::Samples.ArithmeticContract.Method_21c1eb89, n, global::Samples.ArithmeticCodec.EncodeInt64);
+
+    global::System.Collections.Generic.IAsyncEnumerable<string> global::Dike.IKeyListing.KeysAsync(string prefix, global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.Ring.KeysAsync(prefix, cancellationToken);
+
+    global::System.Threading.Tasks.Task<long> global::Dike.IKeyListing.CountAsync(global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.Ring.CountAsync(cancellationToken);
 }
 
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
@@ -306,51 +420,88 @@ file static class ArithmeticCodec
             return;
         }
 
-        // Strict: a lone surrogate has no bytes in UTF-8 and throws here instead of changing silently.
-        int length = StrictUtf8.GetByteCount(value);
-        WriteNumber(ref writer, length);
-        if (length > 0)
+        // Short text is not measured first: no character takes more than three bytes.
+        int room = sizeof(int) + (value.Length <= 256 ? 3 * value.Length : global::System.Text.Encoding.UTF8.GetByteCount(value));
+        var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(room), room);
+        if (global::System.Text.Unicode.Utf8.FromUtf16(value, bytes.Slice(sizeof(int)), out _, out int length, replaceInvalidSequences: false) == global::System.Buffers.OperationStatus.Done)
         {
-            StrictUtf8.GetBytes(value, global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(length), length));
+            WriteNumber(ref writer, length);
             writer.Advance(length);
+            return;
         }
-    }
 
-    private static readonly global::System.Text.UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+        // A lone surrogate has no bytes in UTF-8, and must not change silently.
+        WriteNumber(ref writer, ~value.Length);
+        WriteRaw<char>(ref writer, value);
+    }
 
     internal static string ReadText(ref global::MemoryPack.MemoryPackReader reader)
     {
-        if (!TryReadLength(ref reader, 1, out int length))
+        int length = ReadNumber<int>(ref reader);
+        if (length <= 0 || length > reader.Remaining)
         {
-            return null;
-        }
-
-        if (length == 0)
-        {
-            return "";
+            return length == 0 ? "" : length == -1 ? null : ReadBrokenText(ref reader, ~length);
         }
 
         var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateReadOnlySpan(ref reader.GetSpanReference(length), length);
-        if (!global::System.Text.Unicode.Utf8.IsValid(bytes))
-        {
-            throw Malformed("UTF-8 text");
-        }
-
-        string value = global::System.Text.Encoding.UTF8.GetString(bytes);
+        string value = global::System.Text.Ascii.IsValid(bytes) ? global::System.Text.Encoding.Latin1.GetString(bytes)
+            : global::System.Text.Unicode.Utf8.IsValid(bytes) ? global::System.Text.Encoding.UTF8.GetString(bytes)
+            : throw Malformed("UTF-8 text");
         reader.Advance(length);
         return value;
     }
 
-    internal static bool TryReadLength(ref global::MemoryPack.MemoryPackReader reader, int minimumSize, out int length)
+    private static string ReadBrokenText(ref global::MemoryPack.MemoryPackReader reader, int length)
     {
-        length = ReadNumber<int>(ref reader);
-        if (length == -1)
+        char[] characters = length > 0 && length <= reader.Remaining / sizeof(char) ? new char[length] : throw Malformed("length");
+        ReadRaw<char>(ref reader, characters);
+        string value = new string(characters);
+
+        // What has bytes in UTF-8 is never written so.
+        return value != global::System.Text.Encoding.UTF8.GetString(global::System.Text.Encoding.UTF8.GetBytes(value)) ? value : throw Malformed("UTF-16 text");
+    }
+
+    internal static void WriteRaw<T>(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<T> items)
+        where T : unmanaged
+    {
+        if (global::System.BitConverter.IsLittleEndian)
         {
-            return false;
+            WriteBytes(ref writer, global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items));
+            return;
         }
 
-        // Before anything is allocated: the bytes that remain bound what a hostile length can cost.
-        return length >= 0 && (long)length * minimumSize <= reader.Remaining ? true : throw Malformed("length");
+        foreach (T item in items)
+        {
+            WriteNumber(ref writer, item);
+        }
+    }
+
+    internal static void ReadRaw<T>(ref global::MemoryPack.MemoryPackReader reader, global::System.Span<T> items)
+        where T : unmanaged
+    {
+        ReadBytes(ref reader, global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items));
+        for (int index = 0; !global::System.BitConverter.IsLittleEndian && index < items.Length; index++)
+        {
+            items[index] = Reversed(items[index]);
+        }
+    }
+
+    internal static void WriteBytes(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length > 0)
+        {
+            bytes.CopyTo(global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(bytes.Length), bytes.Length));
+            writer.Advance(bytes.Length);
+        }
+    }
+
+    internal static void ReadBytes(ref global::MemoryPack.MemoryPackReader reader, global::System.Span<byte> bytes)
+    {
+        if (bytes.Length > 0)
+        {
+            global::System.Runtime.InteropServices.MemoryMarshal.CreateReadOnlySpan(ref reader.GetSpanReference(bytes.Length), bytes.Length).CopyTo(bytes);
+            reader.Advance(bytes.Length);
+        }
     }
 
     [global::System.Runtime.CompilerServices.MethodImplAttribute(global::System.Runtime.CompilerServices.MethodImplOptions.AggressiveInlining)]

@@ -51,12 +51,23 @@ public sealed class CachingTests
     }
 
     [Fact]
+    public void Run_ContractFileEdited_OnlyTheMachineWhoseIdsChangeIsGeneratedAgain()
+    {
+        CSharpCompilation compilation = Consumer.Compile(Files);
+        var file = new ContractFile("");
+        GeneratorDriver driver = Run(Consumer.Driver().AddAdditionalTexts([file]), compilation);
+        GeneratorRunResult result = Run(driver.ReplaceAdditionalText(file, new ContractFile("Counter machine | key | 1 | 1")), compilation).GetRunResult().Results.Single();
+        Assert.Equal(IncrementalStepRunReason.Modified, Assert.Single(result.TrackedSteps[DikeGenerator.ContractsStep]).Outputs.Single().Reason);
+        Assert.Single(OutputReasons(result), reason => reason != IncrementalStepRunReason.Cached);
+    }
+
+    [Fact]
     public void Models_WalkedByReflection_HoldNothingOfTheCompiler()
     {
         GeneratorRunResult result = Run(Consumer.Driver(), Consumer.Compile(Files)).GetRunResult().Results.Single();
         object[] models =
         [
-            .. result.TrackedSteps[DikeGenerator.MachinesStep].SelectMany(step => step.Outputs).Select(output => output.Value),
+            .. result.TrackedSteps[DikeGenerator.RecordedStep].SelectMany(step => step.Outputs).Select(output => output.Value),
         ];
         Assert.Equal(3, models.Length);
         var visited = new HashSet<object>(ReferenceEqualityComparer.Instance);

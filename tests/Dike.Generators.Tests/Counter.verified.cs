@@ -4,20 +4,49 @@
 
 namespace Small;
 
-/// <summary>The commands and queries of the state machine <c>Counter</c>, on one key.</summary>
+/// <summary>The commands and queries, on one key, of the state machine <c>Counter</c>.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public interface ICounter
 {
+    /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
+    const string Contract =
+        "Counter machine | key | 1 | 1\n" +
+        "Counter command Increment | c7b1c3c9 | () | Int32\n" +
+        "Counter state count | 1 | Int32\n";
+
+    /// <summary>The SHA-256 of <see cref="Contract"/>, in hexadecimal.</summary>
+    const string ContractHash = "8875916e592142477760adae3ece98411d2bb203209aab8e0834c490b3e30391";
+
     /// <summary>Command <c>Increment</c>.</summary>
     /// <param name="cancellationToken">Stops the waiting, not the command.</param>
     global::System.Threading.Tasks.Task<int> IncrementAsync(global::System.Threading.CancellationToken cancellationToken = default);
 }
 
-/// <summary>Adds <c>dike.Counter(key)</c> to <see cref="global::Dike.IDikeClient"/>.</summary>
+/// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>Counter</c>.</summary>
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+public interface ICounterOneWay
+{
+    /// <summary>Command <c>Increment</c>.</summary>
+    void Increment();
+}
+
+/// <summary>The queries, on one key at each of its replicas, of the state machine <c>Counter</c>.</summary>
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+public interface ICounterReplicas
+{
+}
+
+/// <summary>The queries, on every key that has a state, of the state machine <c>Counter</c>.</summary>
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+public interface ICounterPartitions : global::Dike.IKeyListing
+{
+}
+
+/// <summary>Adds <c>dike.Counter(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/>.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public static class CounterClientExtensions
 {
-    /// <summary>The state machine <c>Counter</c> of one key. Cheap; sends nothing.</summary>
+    /// <summary>The commands and queries, on one key, of the state machine <c>Counter</c>. Cheap; sends nothing.</summary>
     /// <param name="dike">The client of the cluster.</param>
     /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
     /// <param name="options">What to choose for calls through the result.</param>
@@ -25,6 +54,32 @@ public static class CounterClientExtensions
     public static global::Small.ICounter Counter(
         this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>
         dike.Get<global::Small.ICounter>(global::Small.CounterContract.Client, key, options);
+
+    /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>Counter</c>. Cheap; sends nothing.</summary>
+    /// <param name="dike">The client of the cluster.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="options">What to choose for calls through the result.</param>
+    /// <returns>The typed client.</returns>
+    public static global::Small.ICounterOneWay CounterOneWay(
+        this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>
+        dike.Get<global::Small.ICounterOneWay>(global::Small.CounterContract.OneWayClient, key, options);
+
+    /// <summary>The queries, on one key at each of its replicas, of the state machine <c>Counter</c>. Cheap; sends nothing.</summary>
+    /// <param name="dike">The client of the cluster.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="options">What to choose for calls through the result.</param>
+    /// <returns>The typed client.</returns>
+    public static global::Small.ICounterReplicas CounterReplicas(
+        this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>
+        dike.Get<global::Small.ICounterReplicas>(global::Small.CounterContract.ReplicasClient, key, options);
+
+    /// <summary>The queries, on every key that has a state, of the state machine <c>Counter</c>. Cheap; sends nothing.</summary>
+    /// <param name="dike">The client of the cluster.</param>
+    /// <param name="options">What to choose for calls through the result.</param>
+    /// <returns>The typed client.</returns>
+    public static global::Small.ICounterPartitions CounterPartitions(
+        this global::Dike.IDikeClient dike, global::Dike.DikeCallOptions? options = null) =>
+        dike.Get<global::Small.ICounterPartitions>(global::Small.CounterContract.PartitionsClient, "*", options);
 }
 
 /// <summary>The commands of the state machine <c>Counter</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>
@@ -51,17 +106,29 @@ partial class Counter : global::Dike.IStateMachine<global::Small.Counter>
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Small.Counter>.Invoke(global::Small.Counter machine, ref global::Dike.MachineCall call)
     {
-        switch (call.Method)
+        // Nothing that the fields hold can change, so this is all it takes to undo a handler.
+        var before = machine.count;
+        try
         {
-            case 0xc7b1c3c9u: // Increment
+            switch (call.Method)
             {
-                call.EndOfArguments();
-                call.Complete(machine.Increment(), global::Small.CounterCodec.EncodeInt32);
-                return;
+                case 0xc7b1c3c9u: // Increment
+                {
+                    call.EndOfArguments();
+                    call.Complete(machine.Increment(), global::Small.CounterCodec.EncodeInt32);
+                    return;
+                }
+                default:
+                    call.UnknownMethod();
+                    return;
             }
-            default:
-                call.UnknownMethod();
-                return;
+        }
+        finally
+        {
+            if (!call.IsKept)
+            {
+                machine.count = before;
+            }
         }
     }
 
@@ -102,15 +169,26 @@ file static class CounterContract
         1,
         1,
         "count:int",
-        "e3b3621f6f10806670910c227097a705fb4ab6901f1471f63d851bbc2df42045",
-        global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>(Method_c7b1c3c9));
+        global::Small.ICounter.ContractHash,
+        global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>(Method_c7b1c3c9))
+    {
+        Text = global::Small.ICounter.Contract,
+        Undo = global::Dike.UndoKind.Fields,
+        HasPackables = false,
+    };
 
     internal static readonly global::Dike.ClientContract<global::Small.ICounter> Client = new(
+        Machine, static channel => new global::Small.CounterProxy(channel));
+    internal static readonly global::Dike.ClientContract<global::Small.ICounterOneWay> OneWayClient = new(
+        Machine, static channel => new global::Small.CounterProxy(channel));
+    internal static readonly global::Dike.ClientContract<global::Small.ICounterReplicas> ReplicasClient = new(
+        Machine, static channel => new global::Small.CounterProxy(channel));
+    internal static readonly global::Dike.ClientContract<global::Small.ICounterPartitions> PartitionsClient = new(
         Machine, static channel => new global::Small.CounterProxy(channel));
 }
 
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
-file sealed class CounterProxy : global::Small.ICounter
+file sealed class CounterProxy : global::Small.ICounter, global::Small.ICounterOneWay, global::Small.ICounterReplicas, global::Small.ICounterPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
     internal CounterProxy(global::Dike.ICallChannel channel) => this._channel = channel;
@@ -120,11 +198,17 @@ file sealed class CounterProxy : global::Small.ICounter
 
     global::System.Threading.Tasks.Task<int> global::Small.ICounter.IncrementAsync(global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<global::System.ValueTuple, int>(
-            global::Small.CounterContract.Method_c7b1c3c9,
-            default(global::System.ValueTuple),
-            global::Small.CounterProxy.EncodeNothing,
-            global::Small.CounterCodec.DecodeInt32,
-            cancellationToken);
+            global::Small.CounterContract.Method_c7b1c3c9, default(global::System.ValueTuple), global::Small.CounterProxy.EncodeNothing, global::Small.CounterCodec.DecodeInt32, cancellationToken);
+
+    void global::Small.ICounterOneWay.Increment() =>
+        this._channel.Ring.SendOneWay<global::System.ValueTuple>(
+            global::Small.CounterContract.Method_c7b1c3c9, default(global::System.ValueTuple), global::Small.CounterProxy.EncodeNothing);
+
+    global::System.Collections.Generic.IAsyncEnumerable<string> global::Dike.IKeyListing.KeysAsync(string prefix, global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.Ring.KeysAsync(prefix, cancellationToken);
+
+    global::System.Threading.Tasks.Task<long> global::Dike.IKeyListing.CountAsync(global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.Ring.CountAsync(cancellationToken);
 }
 
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]

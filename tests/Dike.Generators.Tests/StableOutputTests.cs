@@ -51,16 +51,17 @@ public sealed class StableOutputTests
     }
 
     [Theory]
-    [InlineData("int n", "int amount")]
+    [InlineData("List<Pair> alpha", "IReadOnlyList<Pair> alpha")]
+    [InlineData("[Query] public List<Pair>", "[Query] public Pair[]")]
     [InlineData("= -1.5", "= 2.5")]
     [InlineData("[Query]", "/// <summary>Reads.</summary>\n[Query]")]
     [InlineData("Add(int n", "Add(CommandContext context, int n")]
     [InlineData("Reply<int> Add", "int Add")]
-    public void Contract_ChangeThatDoesNotReachTheWire_SameHash(string before, string after) => Assert.Equal(HashOf(Original), HashOf(Edit(before, after)));
+    public void Contract_ChangeOfNoLine_SameHash(string before, string after) => Assert.Equal(HashOf(Original), HashOf(Edit(before, after)));
 
     [Theory]
     [InlineData("int n", "long n")]
-    [InlineData("List<Pair> alpha", "IReadOnlyList<Pair> alpha")]
+    [InlineData("int n", "int amount")]
     [InlineData("int beta", "int gamma")]
     [InlineData("Add(", "Plus(")]
     [InlineData("[Query]", "[Command]")]
@@ -69,8 +70,7 @@ public sealed class StableOutputTests
     [InlineData("[StateMachine]", "[StateMachine(\"n\")]")]
     [InlineData("[StateMachine]", "[StateMachine(Scope = StateScope.Partition)]")]
     [InlineData("[StateMachine]", "[StateMachine(Version = 2)]")]
-    [InlineData("[Query] public List<Pair>", "[Query] public Pair[]")]
-    public void Contract_ChangeThatReachesTheWire_OtherHash(string before, string after) => Assert.NotEqual(HashOf(Original), HashOf(Edit(before, after)));
+    public void Contract_ChangeOfALine_OtherHash(string before, string after) => Assert.NotEqual(HashOf(Original), HashOf(Edit(before, after)));
 
     private static string Edit(string before, string after)
     {

@@ -4,20 +4,49 @@
 
 namespace Small;
 
-/// <summary>The commands and queries of the state machine <c>Window</c>, on one key.</summary>
+/// <summary>The commands and queries, on one key, of the state machine <c>Window</c>.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public interface IWindow
 {
+    /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
+    const string Contract =
+        "Window machine | key | 1 | 1\n" +
+        "Window command Put | 6568d080 | (n: Int64) | Int64\n" +
+        "Window snapshot | list<Int64>\n";
+
+    /// <summary>The SHA-256 of <see cref="Contract"/>, in hexadecimal.</summary>
+    const string ContractHash = "4d2535592f18507afb652ed8942026e52c5d320346d532e3fa870aed08914e8d";
+
     /// <summary>Command <c>Put</c>.</summary>
     /// <param name="cancellationToken">Stops the waiting, not the command.</param>
     global::System.Threading.Tasks.Task<long> PutAsync(long n, global::System.Threading.CancellationToken cancellationToken = default);
 }
 
-/// <summary>Adds <c>dike.Window(key)</c> to <see cref="global::Dike.IDikeClient"/>.</summary>
+/// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>Window</c>.</summary>
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+public interface IWindowOneWay
+{
+    /// <summary>Command <c>Put</c>.</summary>
+    void Put(long n);
+}
+
+/// <summary>The queries, on one key at each of its replicas, of the state machine <c>Window</c>.</summary>
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+public interface IWindowReplicas
+{
+}
+
+/// <summary>The queries, on every key that has a state, of the state machine <c>Window</c>.</summary>
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+public interface IWindowPartitions : global::Dike.IKeyListing
+{
+}
+
+/// <summary>Adds <c>dike.Window(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/>.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public static class WindowClientExtensions
 {
-    /// <summary>The state machine <c>Window</c> of one key. Cheap; sends nothing.</summary>
+    /// <summary>The commands and queries, on one key, of the state machine <c>Window</c>. Cheap; sends nothing.</summary>
     /// <param name="dike">The client of the cluster.</param>
     /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
     /// <param name="options">What to choose for calls through the result.</param>
@@ -25,6 +54,32 @@ public static class WindowClientExtensions
     public static global::Small.IWindow Window(
         this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>
         dike.Get<global::Small.IWindow>(global::Small.WindowContract.Client, key, options);
+
+    /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>Window</c>. Cheap; sends nothing.</summary>
+    /// <param name="dike">The client of the cluster.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="options">What to choose for calls through the result.</param>
+    /// <returns>The typed client.</returns>
+    public static global::Small.IWindowOneWay WindowOneWay(
+        this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>
+        dike.Get<global::Small.IWindowOneWay>(global::Small.WindowContract.OneWayClient, key, options);
+
+    /// <summary>The queries, on one key at each of its replicas, of the state machine <c>Window</c>. Cheap; sends nothing.</summary>
+    /// <param name="dike">The client of the cluster.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="options">What to choose for calls through the result.</param>
+    /// <returns>The typed client.</returns>
+    public static global::Small.IWindowReplicas WindowReplicas(
+        this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>
+        dike.Get<global::Small.IWindowReplicas>(global::Small.WindowContract.ReplicasClient, key, options);
+
+    /// <summary>The queries, on every key that has a state, of the state machine <c>Window</c>. Cheap; sends nothing.</summary>
+    /// <param name="dike">The client of the cluster.</param>
+    /// <param name="options">What to choose for calls through the result.</param>
+    /// <returns>The typed client.</returns>
+    public static global::Small.IWindowPartitions WindowPartitions(
+        this global::Dike.IDikeClient dike, global::Dike.DikeCallOptions? options = null) =>
+        dike.Get<global::Small.IWindowPartitions>(global::Small.WindowContract.PartitionsClient, "*", options);
 }
 
 /// <summary>The commands of the state machine <c>Window</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>
@@ -103,26 +158,44 @@ file static class WindowContract
         1,
         1,
         "ISnapshotState<long[]>",
-        "82910c25dead707f0519791290c61cab3c82979ce2937ce791c6f975ee3f8df8",
-        global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>(Method_6568d080)) { HasOwnSnapshot = true };
+        global::Small.IWindow.ContractHash,
+        global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>(Method_6568d080))
+    {
+        Text = global::Small.IWindow.Contract,
+        Undo = global::Dike.UndoKind.Export,
+        HasPackables = false,
+        HasOwnSnapshot = true,
+    };
 
     internal static readonly global::Dike.ClientContract<global::Small.IWindow> Client = new(
+        Machine, static channel => new global::Small.WindowProxy(channel));
+    internal static readonly global::Dike.ClientContract<global::Small.IWindowOneWay> OneWayClient = new(
+        Machine, static channel => new global::Small.WindowProxy(channel));
+    internal static readonly global::Dike.ClientContract<global::Small.IWindowReplicas> ReplicasClient = new(
+        Machine, static channel => new global::Small.WindowProxy(channel));
+    internal static readonly global::Dike.ClientContract<global::Small.IWindowPartitions> PartitionsClient = new(
         Machine, static channel => new global::Small.WindowProxy(channel));
 }
 
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
-file sealed class WindowProxy : global::Small.IWindow
+file sealed class WindowProxy : global::Small.IWindow, global::Small.IWindowOneWay, global::Small.IWindowReplicas, global::Small.IWindowPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
     internal WindowProxy(global::Dike.ICallChannel channel) => this._channel = channel;
 
     global::System.Threading.Tasks.Task<long> global::Small.IWindow.PutAsync(long n, global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<long, long>(
-            global::Small.WindowContract.Method_6568d080,
-            n,
-            global::Small.WindowCodec.EncodeInt64,
-            global::Small.WindowCodec.DecodeInt64,
-            cancellationToken);
+            global::Small.WindowContract.Method_6568d080, n, global::Small.WindowCodec.EncodeInt64, global::Small.WindowCodec.DecodeInt64, cancellationToken);
+
+    void global::Small.IWindowOneWay.Put(long n) =>
+        this._channel.Ring.SendOneWay<long>(
+            global::Small.WindowContract.Method_6568d080, n, global::Small.WindowCodec.EncodeInt64);
+
+    global::System.Collections.Generic.IAsyncEnumerable<string> global::Dike.IKeyListing.KeysAsync(string prefix, global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.Ring.KeysAsync(prefix, cancellationToken);
+
+    global::System.Threading.Tasks.Task<long> global::Dike.IKeyListing.CountAsync(global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.Ring.CountAsync(cancellationToken);
 }
 
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]

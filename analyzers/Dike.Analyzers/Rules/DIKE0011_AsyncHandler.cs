@@ -21,5 +21,5 @@ internal static class DIKE0011_AsyncHandler
     public static IEnumerable<Diagnostic> Check(MachineShape machine) =>
         from handler in machine.Handlers
         where handler.Problem == HandlerProblem.Asynchronous
-        select Diagnostic.Create(Descriptor, MachineLocation.Of(machine, handler.Method), handler.Method.Name);
+        select Diagnostic.Create(Descriptor, MachineLocation.Of(machine, handler.Method), ShapeFix.Of(ShapeEdit.MakeSynchronous, machine, handler.Method), handler.Method.Name);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
@@ -24,7 +25,7 @@ internal static class DIKE0012_TypeNotSerializable
         {
             ISymbol declared = member.Field.AssociatedSymbol ?? member.Field;
             string where = FaultPath.Of(member.Name, member.Field.Type, inState: true, machine.Types);
-            yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, member.Problem!);
+            yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, member.Problem!, ShapeFix.Of(ShapeEdit.MarkTransient, machine, declared));
         }
 
         foreach (SnapshotShape snapshot in machine.Snapshots.Where(snapshot => snapshot.Problem is not null))
@@ -65,8 +66,8 @@ internal static class DIKE0012_TypeNotSerializable
                 handler.Detail);
     }
 
-    private static Diagnostic Create(Location at, string what, string owner, string where, string problem) =>
-        Diagnostic.Create(Descriptor, at, what, owner, where.Contains('.') ? $"{where}: {problem}" : problem);
+    private static Diagnostic Create(Location at, string what, string owner, string where, string problem, ImmutableDictionary<string, string?>? fix = null) =>
+        Diagnostic.Create(Descriptor, at, fix, what, owner, where.Contains('.') ? $"{where}: {problem}" : problem);
 
     private static bool IsAtFault(ITypeSymbol type, HandlerShape handler, MachineShape machine) =>
         machine.Types.FindProblem(type, inState: false) == handler.Detail || handler.Detail.StartsWith(type.ToDisplayString(), StringComparison.Ordinal);

@@ -22,7 +22,16 @@ internal static class DIKE0013_HandlerSignature
         from handler in machine.Handlers
         let fault = Describe(handler)
         where fault is not null
-        select Diagnostic.Create(Descriptor, MachineLocation.Of(machine, handler.Method), handler.Method.Name, fault);
+        select Diagnostic.Create(Descriptor, MachineLocation.Of(machine, handler.Method), ShapeFix.Of(EditOf(handler), machine, handler.Method), handler.Method.Name, fault);
+
+    private static ShapeEdit EditOf(HandlerShape handler) => handler.Problem switch
+    {
+        HandlerProblem.Static => ShapeEdit.RemoveStatic,
+        HandlerProblem.NotAccessible => ShapeEdit.MakePublic,
+        HandlerProblem.ParameterModifier when handler.Method.Parameters.All(parameter => parameter.RefKind != RefKind.Out) => ShapeEdit.PassByValue,
+        HandlerProblem.DuplicateWireName => ShapeEdit.OwnWireName,
+        _ => ShapeEdit.None,
+    };
 
     private static string? Describe(HandlerShape handler) => handler.Problem switch
     {
@@ -39,6 +48,6 @@ internal static class DIKE0013_HandlerSignature
         HandlerProblem.WireName => $"'{handler.WireName}' is no wire name; use 1 to {WireNames.LongestName} letters, digits, '-', '_' and '.'",
         HandlerProblem.DuplicateWireName => $"another handler has the wire name '{handler.WireName}'; give one of them its own, as in [Command(\"name\")]",
         HandlerProblem.DuplicateClientMethod => "another handler has the same client method; rename one of them",
-        _ => null,
+        HandlerProblem.None or HandlerProblem.Asynchronous or HandlerProblem.ParameterType or HandlerProblem.ResultType => null,
     };
 }

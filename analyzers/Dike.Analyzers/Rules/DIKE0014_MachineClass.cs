@@ -22,13 +22,22 @@ internal static class DIKE0014_MachineClass
     {
         if (Describe(machine) is { } fault)
         {
-            yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine), machine.Type.Name, fault);
+            yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine), ShapeFix.Of(EditOf(machine)), machine.Type.Name, fault);
         }
     }
 
+    private static ShapeEdit EditOf(MachineShape machine) => machine.Problem switch
+    {
+        MachineProblem.Static => ShapeEdit.RemoveStatic,
+        MachineProblem.Abstract => ShapeEdit.RemoveAbstract,
+        MachineProblem.Struct => ShapeEdit.MakeClass,
+        MachineProblem.NoEmptyConstructor when machine.Type.InstanceConstructors.All(constructor => constructor.Parameters.Length > 0) => ShapeEdit.AddConstructor,
+        _ => ShapeEdit.None,
+    };
+
     private static string? Describe(MachineShape machine) => machine.Problem switch
     {
-        _ when machine.Type.TypeKind != TypeKind.Class => "it is a struct, and a machine is one object with one state; make it a class",
+        MachineProblem.Struct => "it is a struct, and a machine is one object with one state; make it a class",
         MachineProblem.Generic => "it is generic, or nested in a generic type, and a kind of machine has one state shape; write a class per type",
         MachineProblem.Static => "it is static, so it has no state; remove 'static'",
         MachineProblem.Abstract => "it is abstract, and the runtime has to make instances; remove 'abstract'",
@@ -38,9 +47,9 @@ internal static class DIKE0014_MachineClass
         MachineProblem.SeveralSnapshots => $"it implements {InterfacesOf(machine)}, and a machine has one state; put everything into one snapshot",
         MachineProblem.WireName => $"'{machine.WireName}' is no wire name; use 1 to {WireNames.LongestName} letters, digits, '-', '_' and '.'",
         MachineProblem.ClientName => $"'{machine.ClientName}' is no identifier; change ClientName",
-        MachineProblem.ClientNameTaken => $"a type 'I{machine.ClientName}' exists already; set ClientName to another name",
+        MachineProblem.ClientNameTaken => $"a type '{machine.TakenName}' exists already; set ClientName to another name",
         MachineProblem.Version => $"Version {machine.Version} and MinVersion {machine.MinVersion} must be 1 or more, MinVersion not above Version",
-        _ => null,
+        MachineProblem.None or MachineProblem.NotPartial or MachineProblem.StateType or MachineProblem.SnapshotType => null,
     };
 
     private static string InterfacesOf(MachineShape machine) =>

@@ -1,6 +1,6 @@
 namespace Dike.Analyzers.Rules;
 
-/// <summary>The two kinds of rules, and where a rule's page is.</summary>
+/// <summary>The kinds of rules, and where a rule's page is.</summary>
 internal static class RuleCategory
 {
     /// <summary>What a handler does must be equal on every replica.</summary>
@@ -8,6 +8,9 @@ internal static class RuleCategory
 
     /// <summary>What a machine must look like for the generator to serve it.</summary>
     public const string Shape = "Dike.Shape";
+
+    /// <summary>What was stored and sent by earlier builds must still be understood.</summary>
+    public const string Contract = "Dike.Contract";
 
     /// <summary>The page of a rule, from the root of the repository: its name is the rule's id.</summary>
     public static string HelpLink(string id) => $"analyzers/rules/{id}.md";

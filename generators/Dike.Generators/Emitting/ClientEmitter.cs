@@ -3,47 +3,57 @@ using static Dike.Generators.Emitting.GeneratedNames;
 
 namespace Dike.Generators.Emitting;
 
-/// <summary>Emits what callers use: the interface, the accessor on <c>IDikeClient</c>, and the file-local client behind the interface.</summary>
+/// <summary>Emits what callers use: the interfaces, their accessors on <c>IDikeClient</c>, and the file-local client behind them.</summary>
 internal static class ClientEmitter
 {
-    public static void EmitInterface(CodeWriter writer, MachineModel machine)
+    public static void EmitInterfaces(CodeWriter writer, MachineModel machine)
     {
-        writer.Line($"/// <summary>The commands and queries of the state machine <c>{machine.WireName}</c>, on one key.</summary>");
-        writer.Line(GeneratedCode).Open($"{machine.Accessibility} interface I{machine.ClientName}");
-        bool first = true;
-        foreach (HandlerModel handler in machine.Handlers)
+        foreach (ClientKind kind in ClientKind.Of(machine))
         {
-            if (!first)
+            writer.Line($"/// <summary>{kind.Summary} of the state machine <c>{machine.WireName}</c>.</summary>");
+            writer.Line(GeneratedCode).Open($"{machine.Accessibility} interface I{machine.ClientName}{kind.Suffix}{(kind.ListsKeys ? " : global::Dike.IKeyListing" : "")}");
+            if (kind.Suffix.Length == 0)
             {
-                writer.Line();
+                ContractEmitter.EmitConstants(writer, machine);
             }
 
-            first = false;
-            EmitDeclaration(writer, handler);
-        }
+            foreach (HandlerModel handler in machine.Handlers.Where(kind.Has))
+            {
+                EmitDeclaration(writer, kind, handler);
+            }
 
-        writer.Close().Line();
+            writer.Close().Line();
+        }
     }
 
-    public static void EmitAccessor(CodeWriter writer, MachineModel machine)
+    public static void EmitAccessors(CodeWriter writer, MachineModel machine)
     {
-        writer.Line($"/// <summary>Adds <c>dike.{machine.ClientName}(key)</c> to <see cref=\"global::Dike.IDikeClient\"/>.</summary>");
+        writer.Line($"/// <summary>Adds <c>dike.{machine.ClientName}(key)</c> and its siblings to <see cref=\"global::Dike.IDikeClient\"/>.</summary>");
         writer.Line(GeneratedCode).Open($"{machine.Accessibility} static class {machine.ClientName}ClientExtensions");
-        writer.Line($"/// <summary>The state machine <c>{machine.WireName}</c> of one key. Cheap; sends nothing.</summary>");
-        writer.Line("/// <param name=\"dike\">The client of the cluster.</param>");
-        writer.Line("/// <param name=\"key\">1 to 512 bytes of UTF-8, no lone surrogates.</param>");
-        writer.Line("/// <param name=\"options\">What to choose for calls through the result.</param>");
-        writer.Line("/// <returns>The typed client.</returns>");
-        writer.Line($"public static {machine.Interface} {Escape(machine.ClientName)}(");
-        writer.Line("    this global::Dike.IDikeClient dike, string key, global::Dike.DikeCallOptions? options = null) =>");
-        writer.Line($"    dike.Get<{machine.Interface}>({machine.ContractClass}.Client, key, options);");
+        foreach (ClientKind kind in ClientKind.Of(machine))
+        {
+            writer.Line($"/// <summary>{kind.Summary} of the state machine <c>{machine.WireName}</c>. Cheap; sends nothing.</summary>");
+            writer.Line("/// <param name=\"dike\">The client of the cluster.</param>");
+            if (kind.HasKey)
+            {
+                writer.Line("/// <param name=\"key\">1 to 512 bytes of UTF-8, no lone surrogates.</param>");
+            }
+
+            writer.Line("/// <param name=\"options\">What to choose for calls through the result.</param>");
+            writer.Line("/// <returns>The typed client.</returns>");
+            writer.Line($"public static {machine.Interface}{kind.Suffix} {Escape(machine.ClientName + kind.Suffix)}(");
+            writer.Line($"    this global::Dike.IDikeClient dike, {(kind.HasKey ? "string key, " : "")}global::Dike.DikeCallOptions? options = null) =>");
+            writer.Line($"    dike.Get<{machine.Interface}{kind.Suffix}>({machine.ContractClass}.{kind.Suffix}Client, {(kind.HasKey ? "key" : Text("*"))}, options);").Line();
+        }
+
         writer.Close().Line();
     }
 
     public static void EmitProxy(CodeWriter writer, MachineModel machine)
     {
         Dictionary<string, CodecModel> codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
-        writer.Line(GeneratedCode).Open($"file sealed class {machine.ClientName}Proxy : {machine.Interface}");
+        ClientKind[] kinds = ClientKind.Of(machine);
+        writer.Line(GeneratedCode).Open($"file sealed class {machine.ClientName}Proxy : {string.Join(", ", kinds.Select(kind => machine.Interface + kind.Suffix))}");
         writer.Line("private readonly global::Dike.ICallChannel _channel;");
         writer.Line($"internal {machine.ClientName}Proxy(global::Dike.ICallChannel channel) => this._channel = channel;").Line();
         if (machine.Handlers.Any(handler => handler.IsValid && handler.WireParameters.Count == 0))
@@ -54,7 +64,22 @@ internal static class ClientEmitter
 
         foreach (HandlerModel handler in machine.Handlers)
         {
-            EmitCall(writer, machine, handler, codecs);
+            foreach (ClientKind kind in kinds.Where(kind => kind.Has(handler)))
+            {
+                EmitCall(writer, machine, kind, handler, codecs);
+            }
+
+            if (handler.IsValid && HasOwnEncoder(handler.WireParameters))
+            {
+                EmitArgumentsEncoder(writer, machine, handler, codecs);
+            }
+        }
+
+        if (kinds.Any(kind => kind.ListsKeys))
+        {
+            writer.Line($"global::System.Collections.Generic.IAsyncEnumerable<string> global::Dike.IKeyListing.KeysAsync(string prefix, {TokenType} cancellationToken) =>");
+            writer.Line("    this._channel.Ring.KeysAsync(prefix, cancellationToken);").Line();
+            writer.Line($"{TaskType}<long> global::Dike.IKeyListing.CountAsync({TokenType} cancellationToken) =>").Line("    this._channel.Ring.CountAsync(cancellationToken);");
         }
 
         writer.Close().Line();
@@ -64,11 +89,12 @@ internal static class ClientEmitter
     public static (string Type, string Value, string Encode) ArgumentsOf(MachineModel machine, HandlerModel handler, Dictionary<string, CodecModel> codecs)
     {
         IReadOnlyList<ParameterModel> parameters = handler.WireParameters;
+        string own = $"{machine.ProxyClass}.EncodeArguments_{Suffix(handler.Tag)}";
         return parameters.Count switch
         {
             0 => ("global::System.ValueTuple", "default(global::System.ValueTuple)", $"{machine.ProxyClass}.EncodeNothing"),
-            1 => (codecs[parameters[0].Codec].Type, parameters[0].Name, $"{machine.CodecClass}.Encode{parameters[0].Codec}"),
-            _ => (TupleOf(parameters, codecs), $"({string.Join(", ", parameters.Select(parameter => parameter.Name))})", $"{machine.ProxyClass}.EncodeArguments_{Suffix(handler.Tag)}"),
+            1 => (codecs[parameters[0].Codec].Type, parameters[0].Name, HasOwnEncoder(parameters) ? own : $"{machine.CodecClass}.Encode{parameters[0].Codec}"),
+            _ => (TupleOf(parameters, codecs), $"({string.Join(", ", parameters.Select(parameter => parameter.Name))})", own),
         };
     }
 
@@ -83,31 +109,42 @@ internal static class ClientEmitter
         return name;
     }
 
-    private static void EmitDeclaration(CodeWriter writer, HandlerModel handler)
+    private static bool HasOwnEncoder(IReadOnlyList<ParameterModel> parameters) => parameters.Count > 1 || parameters.Any(parameter => parameter.IsAppended);
+
+    private static void EmitDeclaration(CodeWriter writer, ClientKind kind, HandlerModel handler)
     {
-        string token = TokenOf(handler);
-        foreach (string line in handler.Documentation)
+        foreach (string line in kind.Returns is null ? ScheduleEmitter.WithoutReturns(handler.Documentation) : handler.Documentation)
         {
             writer.Line("/// " + line);
         }
 
-        writer.Line($"/// <param name=\"{token}\">Stops the waiting, not the command.</param>");
+        if (kind.Returns is not null)
+        {
+            writer.Line($"/// <param name=\"{TokenOf(handler)}\">Stops the waiting, not the command.</param>");
+        }
+
         if (handler.Obsolete.Length > 0)
         {
             writer.Line(handler.Obsolete);
         }
 
-        IEnumerable<string> parameters = handler.WireParameters
-            .Select(parameter => $"{parameter.Type} {parameter.Name}{(parameter.Default is null ? "" : " = " + parameter.Default)}");
-        writer.Line($"{ReturnTypeOf(handler)} {handler.ClientMethod}({string.Join(", ", parameters.Append($"{TokenType} {token} = default"))});");
+        writer.Line(SignatureOf(kind, handler, owner: "") + ";").Line();
     }
 
-    private static void EmitCall(CodeWriter writer, MachineModel machine, HandlerModel handler, Dictionary<string, CodecModel> codecs)
+    /// <summary>With an owner it is that of an explicit implementation, which has no defaults.</summary>
+    private static string SignatureOf(ClientKind kind, HandlerModel handler, string owner)
     {
-        IReadOnlyList<ParameterModel> parameters = handler.WireParameters;
-        string token = TokenOf(handler);
-        string declared = string.Join(", ", parameters.Select(parameter => $"{parameter.Type} {parameter.Name}").Append($"{TokenType} {token}"));
-        writer.Line($"{ReturnTypeOf(handler)} {machine.Interface}.{handler.ClientMethod}({declared}) =>");
+        IEnumerable<string> parameters = handler.WireParameters.Select(parameter => Declare(parameter.Type, parameter.Name, parameter.Default));
+        return kind.Returns is null
+            ? $"void {owner}{handler.Name}({string.Join(", ", parameters)})"
+            : $"{kind.Returns(handler.ResultType)} {owner}{handler.ClientMethod}({string.Join(", ", parameters.Append(Declare(TokenType, TokenOf(handler), "default")))})";
+
+        string Declare(string type, string name, string? value) => value is null || owner.Length > 0 ? $"{type} {name}" : $"{type} {name} = {value}";
+    }
+
+    private static void EmitCall(CodeWriter writer, MachineModel machine, ClientKind kind, HandlerModel handler, Dictionary<string, CodecModel> codecs)
+    {
+        writer.Line(SignatureOf(kind, handler, $"{machine.Interface}{kind.Suffix}.") + " =>");
         if (!handler.IsValid)
         {
             writer.Line($"    throw new global::System.NotSupportedException({Text(PartEmitter.StubMessage(handler.Name))});").Line();
@@ -115,42 +152,28 @@ internal static class ClientEmitter
         }
 
         (string type, string arguments, string encode) = ArgumentsOf(machine, handler, codecs);
-        string generics = handler.ResultCodec.Length == 0 ? type : $"{type}, {codecs[handler.ResultCodec].Type}";
-        writer.Line($"    this._channel.CallAsync<{generics}>(");
-        writer.Line($"        {machine.ContractClass}.Method_{Suffix(handler.Tag)},");
-        writer.Line($"        {arguments},");
-        writer.Line($"        {encode},");
-        if (handler.ResultCodec.Length > 0)
-        {
-            writer.Line($"        {machine.CodecClass}.Decode{handler.ResultCodec},");
-        }
-
-        writer.Line($"        {token});").Line();
-        if (parameters.Count > 1)
-        {
-            EmitArgumentsEncoder(writer, machine, handler, type, codecs);
-        }
+        bool hasValue = kind.Returns is not null && handler.ResultCodec.Length > 0;
+        string rest = (hasValue ? $", {machine.CodecClass}.Decode{handler.ResultCodec}" : "") + (kind.Returns is null ? "" : ", " + TokenOf(handler));
+        writer.Line($"    this._channel.{kind.Member}<{(hasValue ? $"{type}, {codecs[handler.ResultCodec].Type}" : type)}>(");
+        writer.Line($"        {machine.ContractClass}.Method_{Suffix(handler.Tag)}, {arguments}, {encode}{rest});").Line();
     }
 
-    private static void EmitArgumentsEncoder(
-        CodeWriter writer, MachineModel machine, HandlerModel handler, string type, Dictionary<string, CodecModel> codecs)
+    private static void EmitArgumentsEncoder(CodeWriter writer, MachineModel machine, HandlerModel handler, Dictionary<string, CodecModel> codecs)
     {
-        string name = $"EncodeArguments_{Suffix(handler.Tag)}";
-        writer.Line($"internal static readonly global::Dike.Encode<{type}> {name} =");
+        IReadOnlyList<ParameterModel> parameters = handler.WireParameters;
+        string type = ArgumentsOf(machine, handler, codecs).Type;
+        writer.Line($"internal static readonly global::Dike.Encode<{type}> EncodeArguments_{Suffix(handler.Tag)} =");
         writer.Open($"    static (ref {Writer} writer, {type} arguments) =>");
-        for (int index = 0; index < handler.WireParameters.Count; index++)
-        {
-            CodecModel codec = codecs[handler.WireParameters[index].Codec];
-            writer.Line($"{machine.CodecClass}.Write{codec.Name}(ref writer, arguments.Item{Number(index + 1)}{(codec.IsRecursive ? ", 0" : "")});");
-        }
-
+        AppendedParts.EmitWrite(writer, [.. parameters.Select((parameter, index) => new WrittenPart(
+            codecs[parameter.Codec],
+            parameters.Count == 1 ? "arguments" : $"arguments.Item{Number(index + 1)}",
+            parameter.IsAppended ? parameter.Default : null,
+            value => $"{machine.CodecClass}.Write{parameter.Codec}(ref writer, {value}{(codecs[parameter.Codec].IsRecursive ? ", 0" : "")});"))]);
         writer.Close(";").Line();
     }
 
     private static string TupleOf(IEnumerable<ParameterModel> parameters, Dictionary<string, CodecModel> codecs) =>
         $"({string.Join(", ", parameters.Select(parameter => codecs[parameter.Codec].Type))})";
-
-    private static string ReturnTypeOf(HandlerModel handler) => handler.ResultType.Length == 0 ? TaskType : $"{TaskType}<{handler.ResultType}>";
 
     private static string TokenOf(HandlerModel handler) => FreeName(handler, "cancellationToken");
 

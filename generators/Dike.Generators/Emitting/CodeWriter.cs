@@ -11,9 +11,11 @@ internal sealed class CodeWriter
     /// <summary>Writes a line, or several; empty ones stay without indentation.</summary>
     public CodeWriter Line(string text = "")
     {
-        foreach (string line in text.Replace("\r", "").Split('\n'))
+        text = text.Replace("\r", "");
+        for (int start = 0, end; start <= text.Length; start = end + 1)
         {
-            _text.Append(' ', line.Length == 0 ? 0 : _depth * 4).Append(line).Append('\n');
+            end = text.IndexOf('\n', start) is >= 0 and int found ? found : text.Length;
+            _text.Append(' ', end == start ? 0 : _depth * 4).Append(text, start, end - start).Append('\n');
         }
 
         return this;

@@ -27,7 +27,7 @@ internal sealed class CodecEmitter
         new CodecEmitter(body, machine).EmitAll(machine.Codecs.Where(codec => !codec.IsPrivate));
         writer.Line(GeneratedCode).Open($"file static class {machine.ClientName}Codec");
         writer.Line(body.ToString().TrimEnd('\n')).Line();
-        SupportEmitter.Emit(writer, body + writer.ToString());
+        SupportEmitter.Emit(writer, writer.ToString());
         writer.Close();
     }
 

@@ -1,4 +1,6 @@
 using Dike.Generators.Models;
+using Dike.Generators.Parsing;
+using Dike.Generators.Shapes;
 using static Dike.Generators.Emitting.GeneratedNames;
 
 namespace Dike.Generators.Emitting;
@@ -26,17 +28,35 @@ internal static class ContractEmitter
         writer.Line($"    {Number(machine.Version)},");
         writer.Line($"    {Number(machine.MinVersion)},");
         writer.Line($"    {Text(machine.StateShape)},");
-        writer.Line($"    {Text(machine.Hash)},");
-        writer.Line($"    global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>({methods})){PropertiesOf(machine)};").Line();
-        writer.Line($"internal static readonly global::Dike.ClientContract<{machine.Interface}> Client = new(");
-        writer.Line($"    Machine, static channel => new {machine.ProxyClass}(channel));");
+        writer.Line($"    {machine.Interface}.ContractHash,");
+        writer.Line($"    global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>({methods}))");
+        writer.OpenBlock().Line(string.Join("\n", PropertiesOf(machine).Select(property => property + ","))).Close(";").Line();
+        foreach (ClientKind kind in ClientKind.Of(machine))
+        {
+            writer.Line($"internal static readonly global::Dike.ClientContract<{machine.Interface}{kind.Suffix}> {kind.Suffix}Client = new(");
+            writer.Line($"    Machine, static channel => new {machine.ProxyClass}(channel));");
+        }
+
         writer.Close().Line();
     }
 
-    /// <summary>What few machines have: tickets, whose values a later command writes, and a snapshot of their own.</summary>
-    private static string PropertiesOf(MachineModel machine)
+    /// <summary>On the interface, where tools find them without running anything.</summary>
+    public static void EmitConstants(CodeWriter writer, MachineModel machine)
     {
-        var properties = new List<string>();
+        string text = machine.IsValid ? ContractLines.Of(machine).ToString() : "";
+        writer.Line("/// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>").Line("const string Contract =");
+        writer.Line("    " + (text.Length == 0 ? Text("") : string.Join(" +\n    ", text.TrimEnd('\n').Split('\n').Select(line => Text(line + "\n")))) + ";").Line();
+        writer.Line("/// <summary>The SHA-256 of <see cref=\"Contract\"/>, in hexadecimal.</summary>").Line($"const string ContractHash = {Text(WireNames.HexHashOf(text))};").Line();
+    }
+
+    private static List<string> PropertiesOf(MachineModel machine)
+    {
+        List<string> properties =
+        [
+            $"Text = {machine.Interface}.Contract",
+            $"Undo = global::Dike.UndoKind.{machine.Undo}",
+            $"HasPackables = {(machine.Codecs.Any(codec => codec.HoldsReferences) ? "true" : "false")}",
+        ];
         if (machine.Deferred.Count > 0)
         {
             string codecs = string.Join(", ", machine.Deferred.Select(codec => $"global::Dike.DeferredCodec.Of({machine.CodecClass}.Encode{codec})"));
@@ -48,6 +68,6 @@ internal static class ContractEmitter
             properties.Add("HasOwnSnapshot = true");
         }
 
-        return properties.Count == 0 ? "" : $" {{ {string.Join(", ", properties)} }}";
+        return properties;
     }
 }

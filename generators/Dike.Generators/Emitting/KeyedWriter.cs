@@ -1,4 +1,5 @@
 using Dike.Generators.Models;
+using Dike.Generators.Shapes;
 using static Dike.Generators.Emitting.GeneratedNames;
 
 namespace Dike.Generators.Emitting;

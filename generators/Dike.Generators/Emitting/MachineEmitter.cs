@@ -14,8 +14,8 @@ internal static class MachineEmitter
             writer.Line($"namespace {machine.Namespace};").Line();
         }
 
-        ClientEmitter.EmitInterface(writer, machine);
-        ClientEmitter.EmitAccessor(writer, machine);
+        ClientEmitter.EmitInterfaces(writer, machine);
+        ClientEmitter.EmitAccessors(writer, machine);
         ScheduleEmitter.Emit(writer, machine);
         if (machine.CanBeExtended)
         {

@@ -59,8 +59,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
                 write.Line($"throw new {Malformed}({Text(message)});").Close().Line();
             }
 
-            write.Line($"writer.WriteObjectHeader({count});");
-            string header = emitter.Shared(codec, $"TryReadMembers(ref reader, {count}, {Text(codec.ContractType)})");
+            string header = emitter.Shared(codec, $"TryReadMembers(ref reader, {Number(codec.Parts.Count(part => !part.IsAppended))}, {count}, {Text(codec.ContractType)}, out int count)");
             read.Open($"if (!{header})").Line("return null;").Close().Line();
         }
 
@@ -80,11 +79,17 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     private void EmitMembers(CodecModel codec, string[] members, CodeWriter write, CodeWriter read)
     {
         string[] locals = LocalsOf(codec);
-        for (int index = 0; index < members.Length; index++)
+        var parts = new List<WrittenPart>();
+        foreach (int index in Enumerable.Range(0, members.Length))
         {
-            write.Line(emitter.WritePart(codec, index, "value." + members[index]));
-            read.Line($"{emitter.Part(codec, index).Type} {locals[index]} = {emitter.ReadPart(codec, index)};");
+            CodecPart part = codec.Parts[index];
+            string? absent = !part.IsAppended ? null : part.Absent == CodecPart.Initial ? $"new {codec.Type}().{part.Member}" : part.Absent;
+            parts.Add(new WrittenPart(emitter.Part(codec, index), "value." + members[index], absent, value => emitter.WritePart(codec, index, value)));
+            string type = emitter.Part(codec, index).Type;
+            read.Line($"{type} {locals[index]} = {(absent is null ? "" : $"count <= {Number(index)} ? ({type})({absent}) : ")}{emitter.ReadPart(codec, index)};");
         }
+
+        AppendedParts.EmitWrite(write, parts, hasHeader: codec.IsReference);
     }
 
     private static string Construct(CodecModel codec)

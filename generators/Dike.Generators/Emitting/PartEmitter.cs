@@ -67,6 +67,24 @@ internal static class PartEmitter
 
         Dictionary<string, CodecModel> codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
         writer.Open($"static void {self}.Invoke({machine.Type} machine, ref global::Dike.MachineCall call)");
+        string[] undone = machine.Undo == UndoKind.Fields ? [.. machine.State.Where(member => !member.IsReadOnly).Select(member => StateEmitter.Reference(member, "machine"))] : [];
+        if (undone.Length == 0)
+        {
+            EmitSwitch(writer, machine, codecs);
+        }
+        else
+        {
+            string fields = undone.Length == 1 ? undone[0] : $"({string.Join(", ", undone)})";
+            writer.Line("// Nothing that the fields hold can change, so this is all it takes to undo a handler.").Line($"var before = {fields};");
+            EmitSwitch(writer.Open("try"), machine, codecs);
+            writer.Close().Open("finally").Open("if (!call.IsKept)").Line($"{fields} = before;").Close().Close();
+        }
+
+        writer.Close().Line();
+    }
+
+    private static void EmitSwitch(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
+    {
         writer.Open("switch (call.Method)");
         foreach (HandlerModel handler in machine.Handlers.Where(handler => handler.IsValid))
         {
@@ -76,7 +94,7 @@ internal static class PartEmitter
         }
 
         writer.Line("default:").Line("    call.UnknownMethod();").Line("    return;");
-        writer.Close().Close().Line();
+        writer.Close();
     }
 
     private static void EmitCase(CodeWriter writer, MachineModel machine, HandlerModel handler, Dictionary<string, CodecModel> codecs)
@@ -94,7 +112,8 @@ internal static class PartEmitter
             string local = LocalOf(parameter.Name, handler);
             string read = $"{machine.CodecClass}.Read{codec.Name}(ref call.Arguments{(codec.IsRecursive ? ", 0" : "")})";
             string checkedRead = parameter.RefusesNull ? $"{machine.CodecClass}.RequireValue({read}, {Text(parameter.Name)})" : read;
-            writer.Line($"{codec.Type} {local} = {checkedRead};");
+            string absent = parameter.Default is null ? "" : $"call.Arguments.Remaining == 0 ? ({codec.Type})({parameter.Default}) : ";
+            writer.Line($"{codec.Type} {local} = {absent}{checkedRead};");
             arguments.Add(local);
         }
 
@@ -114,7 +133,7 @@ internal static class PartEmitter
     /// <summary>A local may not be called like a parameter of the method it stands in.</summary>
     private static string LocalOf(string name, HandlerModel handler)
     {
-        bool taken = name is "machine" or "call";
+        bool taken = name is "machine" or "call" or "before";
         while (taken)
         {
             name += "_";

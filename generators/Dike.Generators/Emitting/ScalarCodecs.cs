@@ -4,7 +4,7 @@ namespace Dike.Generators.Emitting;
 
 /// <summary>
 /// The bodies of the scalar codecs. Little-endian throughout, whatever the processor is. Equal values give equal bytes: a NaN is always the same one, a date keeps its kind
-/// but may not be local, text is strict UTF-8. What a reader accepts is checked: any other bytes are malformed, never a broken value.
+/// but may not be local, text is UTF-8 wherever it can be. What a reader accepts is checked: any other bytes are malformed, never a broken value.
 /// </summary>
 internal static class ScalarCodecs
 {

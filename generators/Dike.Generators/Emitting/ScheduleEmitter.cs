@@ -53,8 +53,8 @@ internal static class ScheduleEmitter
         }
     }
 
-    /// <summary>Nobody gets what a scheduled command returns.</summary>
-    private static IEnumerable<string> WithoutReturns(IEnumerable<string> documentation)
+    /// <summary>Nobody gets what a scheduled or one-way command returns.</summary>
+    public static IEnumerable<string> WithoutReturns(IEnumerable<string> documentation)
     {
         bool isInside = false;
         foreach (string line in documentation)

@@ -1,10 +1,11 @@
 using Dike.Generators.Models;
+using Dike.Generators.Shapes;
 using static Dike.Generators.Emitting.GeneratedNames;
 
 namespace Dike.Generators.Emitting;
 
 /// <summary>
-/// Emits export and import of the state: one byte of format, then the members in the order of their names, or the one value that the machine exports itself.
+/// Emits export and import of the state: one byte of format, then the members in the order of their ids, or the one value that the machine exports itself.
 /// Collections that the constructor made are refilled rather than replaced, so their comparers survive, and what else the constructor has given them to goes on seeing them.
 /// </summary>
 internal static class StateEmitter
@@ -39,6 +40,7 @@ internal static class StateEmitter
             writer.Line($"{ClassOf(codec, machine)}.Write{codec.Name}(ref writer, {value}{(codec.IsRecursive ? ", 0" : "")});");
         }
 
+        var parts = new List<WrittenPart>();
         foreach (StateMemberModel member in machine.State)
         {
             CodecModel codec = codecs[member.Codec];
@@ -46,9 +48,11 @@ internal static class StateEmitter
             string verb = mustCompare ? "Export" : CollectionForms.HasComparer(codec.Form) ? "WriteEntriesOf" : "Write";
             string initial = mustCompare ? $", {Reference(member, Initial)}" : "";
             string depth = codec.IsRecursive ? ", 0" : "";
-            writer.Line($"{ClassOf(codec, machine)}.{verb}{codec.Name}(ref writer, {Reference(member, "machine")}{initial}{depth});");
+            parts.Add(new WrittenPart(
+                codec, Reference(member, "machine"), member.IsAppended ? Reference(member, Initial) : null, value => $"{ClassOf(codec, machine)}.{verb}{codec.Name}(ref writer, {value}{initial}{depth});"));
         }
 
+        AppendedParts.EmitWrite(writer, parts);
         writer.Close().Line();
     }
 
@@ -73,7 +77,7 @@ internal static class StateEmitter
             string read = CollectionForms.IsRestorable(codec.Form)
                 ? $"{ClassOf(codec, machine)}.Restore{codec.Name}(ref reader, {value}{depth})"
                 : $"{ClassOf(codec, machine)}.Read{codec.Name}(ref reader{depth})";
-            writer.Line($"{Target(member)} = {read};");
+            writer.Line($"{(member.IsAppended ? "if (reader.Remaining > 0) " : "")}{Target(member)} = {read};");
         }
 
         if (machine.Snapshot is { } snapshot)
@@ -99,7 +103,7 @@ internal static class StateEmitter
     {
         StateMemberModel[] hidden = [.. machine.State.Where(member => member.Access == StateAccess.Accessor)];
         StateMemberModel[] refilled = [.. machine.State.Where(member => CollectionForms.IsRefilled(codecs[member.Codec].Form))];
-        bool isCompared = refilled.Length > 0 || machine.State.Any(member => MustCompare(member, codecs[member.Codec]));
+        bool isCompared = refilled.Length > 0 || machine.State.Any(member => member.IsAppended || MustCompare(member, codecs[member.Codec]));
         if (hidden.Length == 0 && !isCompared && !machine.Codecs.Any(codec => codec.IsPrivate))
         {
             return;
@@ -108,7 +112,7 @@ internal static class StateEmitter
         writer.Line().Line(GeneratedCode).Open($"private static class {PrivateClass}");
         if (isCompared)
         {
-            writer.Line("/// <summary>Shows what the constructor makes: comparers, and collections that all machines have in common. Never changed.</summary>");
+            writer.Line("/// <summary>Shows what the constructor makes: comparers, collections that all machines have in common, members that need not be written. Never changed.</summary>");
             writer.Line($"internal static readonly {machine.Type} Initial = new {machine.Type}();").Line();
         }
 
@@ -141,8 +145,10 @@ internal static class StateEmitter
             string value = Reference(member, "machine");
             IEnumerable<string> others = refilled.Take(index).Where(other => other.Codec == member.Codec).Select(other => Reference(other, "machine")).Prepend(Reference(member, Initial));
             string isShared = string.Join(" || ", others.Select(other => $"global::System.Object.ReferenceEquals({value}, {other})"));
-            string comparer = CollectionForms.HasComparer(codec.Form) ? value + ".Comparer" : "";
-            writer.Open($"if ({value} is not null && ({isShared}))").Line($"{Target(member)} = new {codec.Type}({comparer});").Close().Line();
+
+            // With its content, which stays if the state lacks the member. A copy of a stack is upside down.
+            string copy = CollectionForms.HasComparer(codec.Form) ? $"{value}, {value}.Comparer" : codec.Form == TypeForm.Stack ? $"new {codec.Type}({value})" : value;
+            writer.Open($"if ({value} is not null && ({isShared}))").Line($"{Target(member)} = new {codec.Type}({copy});").Close().Line();
         }
 
         writer.Close().Line();
@@ -156,7 +162,7 @@ internal static class StateEmitter
             ? $"global::System.Runtime.CompilerServices.Unsafe.AsRef(in {Reference(member, "machine")})"
             : Reference(member, "machine");
 
-    private static string Reference(StateMemberModel member, string machine) =>
+    public static string Reference(StateMemberModel member, string machine) =>
         member.Access == StateAccess.Accessor ? $"{PrivateClass}.{AccessorOf(member)}({machine})" : $"{machine}.{member.Name}";
 
     /// <summary>The name of a property that implements an interface explicitly contains dots.</summary>

@@ -30,12 +30,13 @@ internal static class SupportEmitter
     /// <summary>Emits what <paramref name="text"/> calls, and what that calls: each method may use those behind it in the list.</summary>
     public static void Emit(CodeWriter writer, string text)
     {
+        var callers = new List<string> { text };
         foreach ((string name, string method) in Methods)
         {
-            if (text.Contains(name + "(") || text.Contains(name + "<"))
+            if (callers.Any(caller => caller.Contains(name + "(") || caller.Contains(name + "<")))
             {
                 writer.Line(method.Replace("{Writer}", GeneratedNames.Writer).Replace("{Reader}", GeneratedNames.Reader)).Line();
-                text += method;
+                callers.Insert(0, method);
             }
         }
     }
@@ -63,41 +64,47 @@ internal static class SupportEmitter
                 return;
             }
 
-            // Strict: a lone surrogate has no bytes in UTF-8 and throws here instead of changing silently.
-            int length = StrictUtf8.GetByteCount(value);
-            WriteNumber(ref writer, length);
-            if (length > 0)
+            // Short text is not measured first: no character takes more than three bytes.
+            int room = sizeof(int) + (value.Length <= 256 ? 3 * value.Length : global::System.Text.Encoding.UTF8.GetByteCount(value));
+            var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(room), room);
+            if (global::System.Text.Unicode.Utf8.FromUtf16(value, bytes.Slice(sizeof(int)), out _, out int length, replaceInvalidSequences: false) == global::System.Buffers.OperationStatus.Done)
             {
-                StrictUtf8.GetBytes(value, global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(length), length));
+                WriteNumber(ref writer, length);
                 writer.Advance(length);
+                return;
             }
-        }
 
-        private static readonly global::System.Text.UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+            // A lone surrogate has no bytes in UTF-8, and must not change silently.
+            WriteNumber(ref writer, ~value.Length);
+            WriteRaw<char>(ref writer, value);
+        }
         """;
 
     private const string ReadText = """
         internal static string ReadText(ref {Reader} reader)
         {
-            if (!TryReadLength(ref reader, 1, out int length))
+            int length = ReadNumber<int>(ref reader);
+            if (length <= 0 || length > reader.Remaining)
             {
-                return null;
-            }
-
-            if (length == 0)
-            {
-                return "";
+                return length == 0 ? "" : length == -1 ? null : ReadBrokenText(ref reader, ~length);
             }
 
             var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateReadOnlySpan(ref reader.GetSpanReference(length), length);
-            if (!global::System.Text.Unicode.Utf8.IsValid(bytes))
-            {
-                throw Malformed("UTF-8 text");
-            }
-
-            string value = global::System.Text.Encoding.UTF8.GetString(bytes);
+            string value = global::System.Text.Ascii.IsValid(bytes) ? global::System.Text.Encoding.Latin1.GetString(bytes)
+                : global::System.Text.Unicode.Utf8.IsValid(bytes) ? global::System.Text.Encoding.UTF8.GetString(bytes)
+                : throw Malformed("UTF-8 text");
             reader.Advance(length);
             return value;
+        }
+
+        private static string ReadBrokenText(ref {Reader} reader, int length)
+        {
+            char[] characters = length > 0 && length <= reader.Remaining / sizeof(char) ? new char[length] : throw Malformed("length");
+            ReadRaw<char>(ref reader, characters);
+            string value = new string(characters);
+
+            // What has bytes in UTF-8 is never written so.
+            return value != global::System.Text.Encoding.UTF8.GetString(global::System.Text.Encoding.UTF8.GetBytes(value)) ? value : throw Malformed("UTF-16 text");
         }
         """;
 
@@ -171,15 +178,15 @@ internal static class SupportEmitter
         """;
 
     private const string TryReadMembers = """
-        internal static bool TryReadMembers(ref {Reader} reader, int expected, string type)
+        internal static bool TryReadMembers(ref {Reader} reader, int required, int all, string type, out int count)
         {
-            byte count = reader.ReadUnmanaged<byte>();
+            count = reader.ReadUnmanaged<byte>();
             if (count == 255)
             {
                 return false;
             }
 
-            return count == expected ? true : throw Malformed(type);
+            return count >= required && count <= all ? true : throw Malformed(type);
         }
         """;
 

@@ -5,7 +5,14 @@ namespace Dike.Generators.Models;
 /// <summary>One part of a codec's value: which codec writes it and, for members, its name.</summary>
 /// <param name="Codec">The name of the codec.</param>
 /// <param name="Member">The member's name, or the tag of a class of a union; empty for elements, keys and values.</param>
-internal sealed record CodecPart(string Codec, string Member);
+/// <param name="Id">A member's id, or the tag, or the value that a name of an enum stands for.</param>
+/// <param name="Absent">The expression for a member that data lacks; null if nothing can stand for it.</param>
+/// <param name="IsAppended">Whether the contract file says that data may lack it.</param>
+internal sealed record CodecPart(string Codec, string Member, decimal Id, string? Absent = null, bool IsAppended = false)
+{
+    /// <summary>Stands for the expression where that is the member of a newly made object.</summary>
+    public const string Initial = "initial";
+}
 
 /// <summary>How one type is written and read. Everything the emitter needs, as values.</summary>
 /// <param name="Name">The name that the generated methods carry, unique in the machine: <c>Int64</c> makes <c>WriteInt64</c> and <c>ReadInt64</c>.</param>
@@ -13,7 +20,7 @@ internal sealed record CodecPart(string Codec, string Member);
 /// <param name="ContractType">The type as the contract spells it.</param>
 /// <param name="Form">The form on the wire.</param>
 /// <param name="Scalar">The scalar's name; empty for other forms.</param>
-/// <param name="Parts">Element, key and value, members in the order of their names, or the classes of a union in the order of their tags.</param>
+/// <param name="Parts">Element, key and value, members in the order of their ids, or the classes of a union in the order of their tags.</param>
 /// <param name="ConstructorParts">For each constructor parameter the index of its part.</param>
 /// <param name="InitializerParts">The indices of the parts set behind the constructor.</param>
 /// <param name="MinimumSize">The smallest number of bytes a value takes; 1 or more.</param>
@@ -24,6 +31,7 @@ internal sealed record CodecPart(string Codec, string Member);
 /// <param name="NeedsDelegates">Whether arguments or results use it, through cached delegates.</param>
 /// <param name="HoldsReferences">Whether a value can hold objects that MemoryPack numbers in the order in which they are written.</param>
 /// <param name="IsReplaceable">Whether a state member uses it that commands can assign, and with it a collection with another comparer.</param>
+/// <param name="Names">The names of an enum.</param>
 internal sealed record CodecModel(
     string Name,
     string Type,
@@ -40,4 +48,5 @@ internal sealed record CodecModel(
     bool IsPrivate,
     bool NeedsDelegates,
     bool HoldsReferences,
-    bool IsReplaceable);
+    bool IsReplaceable,
+    EquatableArray<CodecPart> Names);

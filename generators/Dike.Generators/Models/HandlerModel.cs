@@ -10,6 +10,12 @@ namespace Dike.Generators.Models;
 /// <param name="Default">The default value as source text; null if there is none.</param>
 internal sealed record ParameterModel(string Name, string Type, string Codec, bool RefusesNull, string? Default)
 {
+    /// <summary>Whether it is a reference that may be null, or an <c>ImmutableArray</c>, whose default is written like one.</summary>
+    public bool TakesNull { get; init; }
+
+    /// <summary>Whether the contract file says that calls may lack it.</summary>
+    public bool IsAppended { get; init; }
+
     /// <summary>The context is made on the node and does not travel.</summary>
     public bool IsContext => Codec.Length == 0;
 }

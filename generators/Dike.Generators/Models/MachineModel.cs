@@ -20,7 +20,21 @@ internal enum StateAccess
 /// <param name="Codec">The codec's name.</param>
 /// <param name="Access">How to reach it.</param>
 /// <param name="IsReadOnly">Whether only the constructor assigns it, so that a collection keeps the comparer it got there.</param>
-internal sealed record StateMemberModel(string Name, string FieldName, string Class, string Codec, StateAccess Access, bool IsReadOnly);
+internal sealed record StateMemberModel(string Name, string FieldName, string Class, string Codec, StateAccess Access, bool IsReadOnly)
+{
+    public decimal Id { get; init; }
+
+    /// <summary>Whether the contract file says that states may lack it.</summary>
+    public bool IsAppended { get; init; }
+}
+
+/// <summary>The runtime's enum of this name.</summary>
+internal enum UndoKind
+{
+    Export,
+    Replay,
+    Fields,
+}
 
 /// <summary>What a machine exports and imports itself, instead of its fields.</summary>
 /// <param name="Codec">The codec's name.</param>
@@ -43,9 +57,9 @@ internal sealed record SnapshotModel(string Codec, bool RefusesNull);
 /// <param name="Version">The version of the handlers.</param>
 /// <param name="MinVersion">The oldest version it replays.</param>
 /// <param name="StateShape">The state as the contract spells it.</param>
-/// <param name="Hash">The hash of the contract.</param>
+/// <param name="Undo">What it takes to undo a command.</param>
 /// <param name="Handlers">In ordinal order of wire names.</param>
-/// <param name="State">In ordinal order of names.</param>
+/// <param name="State">In the order of their ids; until those of the contract file are applied, that of names.</param>
 /// <param name="Snapshot">What it exports itself; null if its members are the state.</param>
 /// <param name="Codecs">In ordinal order of names.</param>
 /// <param name="Deferred">The names of the codecs of deferred values, in ordinal order.</param>
@@ -65,7 +79,7 @@ internal sealed record MachineModel(
     int Version,
     int MinVersion,
     string StateShape,
-    string Hash,
+    UndoKind Undo,
     EquatableArray<HandlerModel> Handlers,
     EquatableArray<StateMemberModel> State,
     SnapshotModel? Snapshot,

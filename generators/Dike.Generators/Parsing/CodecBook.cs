@@ -15,6 +15,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private static readonly HashSet<string> SharedNames = new(StringComparer.Ordinal) { "Text", "Bytes", "Number", "Raw", "Flag", "Sorted" };
 
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    private readonly Dictionary<ITypeSymbol, Entry> _bySymbol = new(SymbolEqualityComparer.Default);
     private readonly HashSet<Entry> _deferred = [];
 
     /// <summary>Adds a type and all it is made of. The type must be free of problems.</summary>
@@ -28,7 +29,9 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     /// <summary>The codecs of what is deferred anywhere in the machine, in the order of their names. Valid after <see cref="Complete"/>.</summary>
     public IEnumerable<string> Deferred => _deferred.Select(entry => entry.Name).OrderBy(name => name, StringComparer.Ordinal);
 
-    public string NameOf(ITypeSymbol type) => _entries[TypeNames.ForCodec(type)].Name;
+    public string NameOf(ITypeSymbol type) => AddEntry(type).Name;
+
+    public string ContractTypeOf(ITypeSymbol type) => AddEntry(type).ContractType;
 
     /// <summary>Assigns names: types whose readable names coincide are told apart by number, in the order of their full names.</summary>
     public EquatableArray<CodecModel> Complete()
@@ -48,8 +51,13 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 
     private Entry AddEntry(ITypeSymbol type)
     {
+        if (_bySymbol.TryGetValue(type, out Entry? entry))
+        {
+            return entry;
+        }
+
         string key = TypeNames.ForCodec(type);
-        if (!_entries.TryGetValue(key, out Entry? entry))
+        if (!_entries.TryGetValue(key, out entry))
         {
             entry = new Entry(key, types.Classify(type));
             _entries.Add(key, entry);
@@ -62,7 +70,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             }
         }
 
-        return entry;
+        return _bySymbol[type] = entry;
     }
 
     private CodecModel ToModel(Entry entry)
@@ -72,10 +80,10 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         return new CodecModel(
             entry.Name,
             entry.Key,
-            TypeNames.ForContract(shape.Type),
+            entry.ContractType,
             shape.Form,
             shape.Scalar,
-            new(entry.Parts.Select((part, index) => new CodecPart(part.Name, MemberOf(shape, index)))),
+            new(entry.Parts.Select((part, index) => PartOf(shape, index, part.Name))),
             new(members?.ConstructorMembers ?? []),
             new(members?.InitializerMembers ?? []),
             MinimumSizeOf(entry),
@@ -85,15 +93,19 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             !compilation.IsSymbolAccessibleWithin(shape.Type, compilation.Assembly),
             entry.NeedsDelegates,
             HoldsReferences(entry, new HashSet<Entry>()),
-            entry.IsReplaceable);
+            entry.IsReplaceable,
+            new(shape.Form == TypeForm.Enum ? NamesOf(shape.Type) : []));
     }
 
-    private static string MemberOf(TypeShape shape, int index) => shape switch
+    private static CodecPart PartOf(TypeShape shape, int index, string codec) => shape switch
     {
-        { Object: { } members } => TypeNames.Identifier(members.Members[index].Name),
-        { Form: TypeForm.Union } => shape.Tags[index].ToString(CultureInfo.InvariantCulture),
-        _ => "",
+        { Object: { } members } => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? DefaultValues.OfMember(members, index) : null),
+        { Form: TypeForm.Union } => new(codec, shape.Tags[index].ToString(CultureInfo.InvariantCulture), shape.Tags[index]),
+        _ => new(codec, "", index + 1),
     };
+
+    private static IEnumerable<CodecPart> NamesOf(ITypeSymbol enumeration) => enumeration.GetMembers().OfType<IFieldSymbol>().Where(field => field.HasConstantValue)
+        .Select(field => new CodecPart("", field.Name, Convert.ToDecimal(field.ConstantValue, CultureInfo.InvariantCulture)));
 
     /// <summary>What a type's own code writes is not known, so each may have such objects.</summary>
     private static bool HoldsReferences(Entry entry, HashSet<Entry> visited) =>
@@ -116,6 +128,8 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private sealed class Entry(string key, TypeShape shape)
     {
         public string Key { get; } = key;
+
+        public string ContractType { get; } = key.Replace("global::", "");
 
         public TypeShape Shape { get; } = shape;
 

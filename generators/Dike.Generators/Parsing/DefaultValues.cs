@@ -1,6 +1,9 @@
 using System.Globalization;
+using Dike.Generators.Models;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Parsing;
 
@@ -24,6 +27,25 @@ internal static class DefaultValues
             ? nullable.TypeArguments[0]
             : parameter.Type;
         return type.TypeKind == TypeKind.Enum ? $"({TypeNames.ForCodec(type)})({Literal(value)})" : Literal(value);
+    }
+
+    /// <summary>What a member of a class is if it is not given: as in C#. Null where that is not known without making the object, or would be a null that its type excludes.</summary>
+    public static string? OfMember(ObjectShape shape, int index)
+    {
+        ObjectMember member = shape.Members[index];
+        if (shape.ConstructorMembers.IndexOf(index) is >= 0 and int parameter)
+        {
+            return Of(shape.Constructor.Parameters[parameter]);
+        }
+
+        if (shape.Constructor.Parameters.IsEmpty && !shape.Members.Any(one => one.IsRequired))
+        {
+            return CodecPart.Initial;
+        }
+
+        bool hasInitializer = member.Symbol.DeclaringSyntaxReferences.Any(
+            reference => reference.GetSyntax() is PropertyDeclarationSyntax { Initializer: not null } or VariableDeclaratorSyntax { Initializer: not null });
+        return hasInitializer || member.IsRequired || TypeNames.ExcludesNull(member.Type) ? null : "default";
     }
 
     private static string Literal(object value) => value switch

@@ -8,6 +8,8 @@ namespace Dike.Generators.Parsing;
 /// <summary>Turns handler shapes into models. A faulty handler becomes a stub if its signature can at least be spelled, so that its callers compile.</summary>
 internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, Compilation compilation)
 {
+    private readonly Dictionary<ITypeSymbol, string> _spelled = new(SymbolEqualityComparer.IncludeNullability);
+
     /// <summary>Adds the types of the valid handlers' arguments and results.</summary>
     public void AddCodecs(IEnumerable<HandlerShape> handlers)
     {
@@ -26,12 +28,17 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     }
 
     /// <summary>The handlers' models, in the order given. Call after the codecs have their names.</summary>
-    public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers) => handlers.Where(CanBeSpelled).Select(ToModel);
+    public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers) => WithoutTwins([.. handlers.Where(CanBeSpelled)]).Select(ToModel);
+
+    /// <summary>A stub has neither context nor <c>ref</c>, and may so come to look like another handler, which then stands for both.</summary>
+    private static IEnumerable<HandlerShape> WithoutTwins(HandlerShape[] handlers) =>
+        handlers.Where((handler, index) => handler.Problem == HandlerProblem.None || !handlers.Where((other, at) => at < index || other.Problem == HandlerProblem.None).Any(other =>
+            other.ClientMethod == handler.ClientMethod && other.WireParameters.Select(one => one.Type).SequenceEqual(handler.WireParameters.Select(one => one.Type), SymbolEqualityComparer.Default)));
 
     private bool CanBeSpelled(HandlerShape handler) => handler.Problem switch
     {
         HandlerProblem.None => true,
-        HandlerProblem.DuplicateClientMethod or HandlerProblem.CommandAndQuery or HandlerProblem.Generic or HandlerProblem.ParameterModifier => false,
+        HandlerProblem.DuplicateClientMethod or HandlerProblem.CommandAndQuery or HandlerProblem.Generic => false,
         _ => handler.WireParameters.Select(parameter => parameter.Type).Concat(handler.Result is null ? [] : [handler.Result]).All(IsSpellable),
     };
 
@@ -58,11 +65,11 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             SymbolEqualityComparer.Default.Equals(method.ContainingType, machine) ? "" : TypeNames.ForCodec(method.ContainingType),
             TypeNames.Identifier(handler.ClientMethod),
             wireName,
-            WireNames.TagOf(wireName),
+            handler.Tag,
             handler.IsQuery,
             SymbolNames.NamedArgument(handler.Attribute, "Consistency", 0),
             handler.Form,
-            handler.Result is null ? "" : TypeNames.ForClient(handler.Result),
+            handler.Result is null ? "" : Spell(handler.Result),
             handler.Result is null || !valid ? "" : codecs.NameOf(handler.Result),
             valid ? SignatureOf(handler) : "",
             new(method.Parameters.Select(parameter => ToModel(parameter, valid))),
@@ -74,15 +81,20 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
 
     private ParameterModel ToModel(IParameterSymbol parameter, bool valid) => new(
         TypeNames.Identifier(parameter.Name),
-        TypeNames.ForClient(parameter.Type),
+        Spell(parameter.Type),
         HandlerShape.IsContext(parameter) ? "" : valid ? codecs.NameOf(parameter.Type) : "-",
         TypeNames.ExcludesNull(parameter.Type),
-        DefaultValues.Of(parameter));
-
-    private static string SignatureOf(HandlerShape handler)
+        DefaultValues.Of(parameter))
     {
-        string parameters = string.Join(", ", handler.WireParameters.Select(parameter => TypeNames.ForContract(parameter.Type)));
-        return $"({parameters}) -> {(handler.Result is null ? "void" : TypeNames.ForContract(handler.Result))}";
+        TakesNull = parameter.Type.IsReferenceType ? !TypeNames.ExcludesNull(parameter.Type) : SymbolNames.Is(parameter.Type, "System.Collections.Immutable.ImmutableArray`1"),
+    };
+
+    private string Spell(ITypeSymbol type) => _spelled.TryGetValue(type, out string? text) ? text : _spelled[type] = TypeNames.ForClient(type);
+
+    private string SignatureOf(HandlerShape handler)
+    {
+        string parameters = string.Join(", ", handler.WireParameters.Select(parameter => codecs.ContractTypeOf(parameter.Type)));
+        return $"({parameters}) -> {(handler.Result is null ? "void" : codecs.ContractTypeOf(handler.Result))}";
     }
 
     private static string ObsoleteText(AttributeData attribute)

@@ -8,9 +8,9 @@ namespace Dike.Generators.Parsing;
 /// <summary>Turns one class marked as state machine into its model. The only place where symbols become values; called once per machine and edit.</summary>
 internal static class MachineParser
 {
-    public static MachineModel Parse(INamedTypeSymbol type, AttributeData attribute, Compilation compilation, CancellationToken cancellationToken)
+    public static MachineModel Parse(MachineShape machine, Compilation compilation, CancellationToken cancellationToken)
     {
-        var machine = MachineShape.Of(type, attribute, compilation);
+        INamedTypeSymbol type = machine.Type;
         cancellationToken.ThrowIfCancellationRequested();
 
         var book = new CodecBook(machine.Types, compilation);
@@ -32,9 +32,8 @@ internal static class MachineParser
         EquatableArray<CodecModel> codecs = book.Complete();
         EquatableArray<HandlerModel> handlers = new(handlerParser.Parse(machine.Handlers));
         string stateShape = snapshot is null
-            ? string.Join("; ", state.Select(member => $"{member.Name}:{TypeNames.ForContract(member.Field.Type)}"))
-            : $"ISnapshotState<{TypeNames.ForContract(snapshot.Type)}>";
-        string contract = ContractText.Of(machine, stateShape, handlers.Where(handler => handler.IsValid), codecs);
+            ? string.Join("; ", state.Select(member => $"{member.Name}:{book.ContractTypeOf(member.Field.Type)}"))
+            : $"ISnapshotState<{book.ContractTypeOf(snapshot.Type)}>";
         return new MachineModel(
             HintNameOf(type),
             NamespaceOf(type),
@@ -48,9 +47,9 @@ internal static class MachineParser
             machine.Version,
             machine.MinVersion,
             stateShape,
-            WireNames.HexHashOf(contract),
+            valid ? UndoKinds.Of(machine) : UndoKind.Export,
             handlers,
-            new(state.Select(member => ToModel(member, type, book))),
+            new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1 })),
             snapshot is null ? null : new SnapshotModel(book.NameOf(snapshot.Type), TypeNames.ExcludesNull(snapshot.Type)),
             codecs,
             new(book.Deferred),
@@ -123,7 +122,7 @@ internal static class MachineParser
 
     /// <summary>Whether the class can be the type argument of a method that stands beside it.</summary>
     private static bool CanBeNamed(INamedTypeSymbol type, Compilation compilation) =>
-        type is { IsStatic: false, IsGenericType: false, IsFileLocal: false } && compilation.IsSymbolAccessibleWithin(type, compilation.Assembly);
+        type is { IsStatic: false, IsValueType: false, IsGenericType: false, IsFileLocal: false } && compilation.IsSymbolAccessibleWithin(type, compilation.Assembly);
 
     /// <summary>The client is public where the machine and all types in its signatures are.</summary>
     private static bool IsPublic(MachineShape machine) =>

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Parsing;
 
-/// <summary>The three ways in which types are spelled: for callers, in codecs, and in the contract.</summary>
+/// <summary>How types are spelled for callers and in codecs.</summary>
 internal static class TypeNames
 {
     private static readonly SymbolDisplayFormat ClientFormat =
@@ -11,8 +11,6 @@ internal static class TypeNames
 
     private static readonly SymbolDisplayFormat CodecFormat =
         SymbolDisplayFormat.FullyQualifiedFormat.AddMiscellaneousOptions(SymbolDisplayMiscellaneousOptions.ExpandValueTuple);
-
-    private static readonly SymbolDisplayFormat ContractFormat = CodecFormat.WithGlobalNamespaceStyle(SymbolDisplayGlobalNamespaceStyle.Omitted);
 
     /// <summary>With nullability and tuple names.</summary>
     public static string ForClient(ITypeSymbol type) => type.ToDisplayString(ClientFormat);
@@ -22,8 +20,6 @@ internal static class TypeNames
 
     /// <summary>Whether the type, as it is declared, has no place for null.</summary>
     public static bool ExcludesNull(ITypeSymbol type) => type is { IsReferenceType: true, NullableAnnotation: NullableAnnotation.NotAnnotated };
-
-    public static string ForContract(ITypeSymbol type) => type.ToDisplayString(ContractFormat);
 
     /// <summary>The name as an identifier, escaped where it is a keyword somewhere.</summary>
     public static string Identifier(string name) =>

@@ -50,7 +50,10 @@ internal sealed record HandlerShape(
     IMethodSymbol Method, AttributeData Attribute, bool IsQuery, string WireName, ResultForm Form, ITypeSymbol? Result, HandlerProblem Problem, string Detail)
 {
     /// <summary>The parameters that travel: all but the context.</summary>
-    public ImmutableArray<IParameterSymbol> WireParameters => [.. Method.Parameters.Where(parameter => !IsContext(parameter))];
+    public ImmutableArray<IParameterSymbol> WireParameters { get; } = Method.Parameters.RemoveAll(IsContext);
+
+    /// <summary>The number on the wire.</summary>
+    public uint Tag { get; } = WireNames.TagOf(WireName);
 
     /// <summary>The method of the generated interface.</summary>
     public string ClientMethod => Method.Name.EndsWith("Async", StringComparison.Ordinal) ? Method.Name : Method.Name + "Async";

@@ -23,10 +23,14 @@ internal sealed class HandlerShapes(TypeClassifier types)
         [
             .. marked.Where(handler => !overridden.Contains(handler.Method))
                 .OrderBy(handler => handler.WireName, StringComparer.Ordinal)
-                .ThenBy(handler => handler.Method.ToDisplayString(), StringComparer.Ordinal),
+                .ThenBy(handler => handler.Method, SymbolNames.ByDisplay),
         ];
-        MarkDuplicates(handlers, handler => WireNames.TagOf(handler.WireName).ToString("x8", null), HandlerProblem.DuplicateWireName);
-        MarkDuplicates(handlers, ClientSignature, HandlerProblem.DuplicateClientMethod);
+        MarkDuplicates(handlers, handler => handler.Tag.ToString("x8", null), HandlerProblem.DuplicateWireName);
+        if (handlers.Select(handler => handler.ClientMethod).Distinct().Count() < handlers.Count)
+        {
+            MarkDuplicates(handlers, ClientSignature, HandlerProblem.DuplicateClientMethod);
+        }
+
         return [.. handlers];
     }
 

@@ -12,6 +12,7 @@ internal enum MachineProblem
     NotPartial,
     Generic,
     Static,
+    Struct,
     Abstract,
     HasBaseClass,
     NoEmptyConstructor,
@@ -38,6 +39,8 @@ internal sealed record StateMember(string Name, IFieldSymbol Field, bool IsPrope
 /// </summary>
 internal sealed class MachineShape
 {
+    private static readonly string[] InterfaceSuffixes = ["", "OneWay", "Replicas", "Partitions"];
+
     private MachineShape(INamedTypeSymbol type, AttributeData attribute, TypeClassifier types)
     {
         Type = type;
@@ -82,7 +85,13 @@ internal sealed class MachineShape
     public string Detail { get; private set; } = "";
 
     /// <summary>Whether generated code can add a part to the class at all.</summary>
-    public bool CanBeExtended => Problem is not (MachineProblem.NotPartial or MachineProblem.Generic or MachineProblem.Static);
+    public bool CanBeExtended => Problem is not (MachineProblem.NotPartial or MachineProblem.Generic or MachineProblem.Static or MachineProblem.Struct);
+
+    /// <summary>A type that would be generated and that the user has already, or null.</summary>
+    public string? TakenName => InterfaceSuffixes.Select(suffix => "I" + ClientName + suffix).FirstOrDefault(name => Type.ContainingNamespace.GetTypeMembers(name).Any(TakesTheName));
+
+    /// <summary>Whether it has fields that are no members of the state.</summary>
+    public bool HasOtherFields => MachineLevels.Of(Type).SelectMany(level => level.GetMembers()).Count(member => member is IFieldSymbol { IsStatic: false }) > State.Length;
 
     public static MachineShape Of(INamedTypeSymbol type, AttributeData attribute, Compilation compilation)
     {
@@ -117,7 +126,7 @@ internal sealed class MachineShape
             _ when !HasEmptyConstructor() => MachineProblem.NoEmptyConstructor,
             _ when !WireNames.IsLegal(WireName) => MachineProblem.WireName,
             _ when !SyntaxFacts.IsValidIdentifier(ClientName) => MachineProblem.ClientName,
-            _ when Type.ContainingNamespace.GetTypeMembers("I" + ClientName).Any(TakesTheName) => MachineProblem.ClientNameTaken,
+            _ when TakenName is not null => MachineProblem.ClientNameTaken,
             _ when Version < 1 || MinVersion < 1 || MinVersion > Version => MachineProblem.Version,
             _ => MachineProblem.None,
         };
@@ -126,9 +135,9 @@ internal sealed class MachineShape
 
     private MachineProblem FindUnextendable()
     {
-        if (Type.IsStatic)
+        if (Type.IsStatic || Type.TypeKind != TypeKind.Class)
         {
-            return MachineProblem.Static;
+            return Type.IsStatic ? MachineProblem.Static : MachineProblem.Struct;
         }
 
         for (INamedTypeSymbol? level = Type; level is not null; level = level.ContainingType)

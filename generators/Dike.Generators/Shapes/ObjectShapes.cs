@@ -104,7 +104,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         }
 
         bool settable = property.SetMethod is { } setter && IsAccessible(setter);
-        members.Add(new ObjectMember(property.Name, property.Type, settable, property.IsRequired));
+        members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired));
         return null;
     }
 
@@ -122,7 +122,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
         if (members.All(member => member.Name != field.Name))
         {
-            members.Add(new ObjectMember(field.Name, field.Type, !field.IsReadOnly, field.IsRequired));
+            members.Add(new ObjectMember(field, field.Type, !field.IsReadOnly, field.IsRequired));
         }
 
         return null;
@@ -134,7 +134,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         [
             .. type.InstanceConstructors
                 .OrderByDescending(constructor => constructor.Parameters.Length)
-                .ThenBy(constructor => constructor.ToDisplayString(), StringComparer.Ordinal),
+                .ThenBy(constructor => constructor, SymbolNames.ByDisplay),
         ];
         if (constructors.Any(constructor => IsPrimaryOfClass(constructor, type) && Match(constructor, members) is null))
         {
@@ -144,7 +144,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         IMethodSymbol? empty = constructors.FirstOrDefault(constructor => constructor.Parameters.IsEmpty);
         if (empty is not null && IsAccessible(empty) && members.All(member => member.IsSettable))
         {
-            return new ObjectShape([.. members], [], [.. Enumerable.Range(0, members.Count)]);
+            return new ObjectShape(empty, [.. members], [], [.. Enumerable.Range(0, members.Count)]);
         }
 
         return constructors
@@ -184,7 +184,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             }
         }
 
-        return new ObjectShape([.. members], [.. indices], [.. rest]);
+        return new ObjectShape(constructor, [.. members], [.. indices], [.. rest]);
     }
 
     /// <summary>A primary constructor's parameter that is no member may be captured: content that nobody can read from outside.</summary>
@@ -202,7 +202,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
     private static bool IsOfBaseLibrary(INamedTypeSymbol type)
     {
-        string space = type.ContainingNamespace?.ToDisplayString() ?? "";
+        string space = SymbolNames.NameOf(type.ContainingNamespace);
         return type.DeclaringSyntaxReferences.IsEmpty && (space == "System" || space.StartsWith("System.", StringComparison.Ordinal));
     }
 }

@@ -5,6 +5,9 @@ namespace Dike.Generators.Shapes;
 /// <summary>Questions about names and attributes of symbols, answered by metadata name so that nothing has to be resolved first.</summary>
 internal static class SymbolNames
 {
+    /// <summary>Breaks ties so that the order of the source decides nothing. Slow, and asked only where there is a tie.</summary>
+    public static readonly IComparer<ISymbol> ByDisplay = Comparer<ISymbol>.Create(static (one, other) => ReferenceEquals(one, other) ? 0 : string.CompareOrdinal(one.ToDisplayString(), other.ToDisplayString()));
+
     /// <summary>The name with namespaces, containing types and arity, as <c>System.Collections.Generic.List`1</c>.</summary>
     public static string MetadataNameOf(ITypeSymbol type)
     {
@@ -13,10 +16,14 @@ internal static class SymbolNames
             return MetadataNameOf(outer) + "+" + type.MetadataName;
         }
 
-        return type.ContainingNamespace is { IsGlobalNamespace: false } space ? space.ToDisplayString() + "." + type.MetadataName : type.MetadataName;
+        return type.ContainingNamespace is { IsGlobalNamespace: false } space ? NameOf(space) + "." + type.MetadataName : type.MetadataName;
     }
 
-    public static bool Is(ITypeSymbol type, string metadataName) => MetadataNameOf(type.OriginalDefinition) == metadataName;
+    public static bool Is(ITypeSymbol type, string metadataName) => metadataName.EndsWith(type.MetadataName, StringComparison.Ordinal) && MetadataNameOf(type.OriginalDefinition) == metadataName;
+
+    /// <summary>The full name; empty for none and for the global one. Asked for every type after every keystroke, and many times as fast as the compiler's own display.</summary>
+    public static string NameOf(INamespaceSymbol? space) =>
+        space?.ContainingNamespace is { IsGlobalNamespace: false } outer ? NameOf(outer) + "." + space.Name : space?.Name ?? "";
 
     public static AttributeData? FindAttribute(ISymbol symbol, string metadataName)
     {

@@ -64,7 +64,8 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
     /// <param name="inState">
     /// State must come back as it was: behind an interface a collection's comparer and order are unknown, so state members name the collection's class.
     /// </param>
-    public string? FindProblem(ITypeSymbol type, bool inState) => FindProblem(type, inState, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default));
+    public string? FindProblem(ITypeSymbol type, bool inState) =>
+        Classify(type).Form == TypeForm.Scalar ? null : FindProblem(type, inState, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default));
 
     /// <summary>The T of a <c>Deferred&lt;T&gt;</c>, or null for other types.</summary>
     public static ITypeSymbol? DeferredValueOf(ITypeSymbol type) =>

@@ -8,6 +8,10 @@ internal static class WireNames
 {
     public const int LongestName = 128;
 
+    // To make one takes longer than to hash a name.
+    [ThreadStatic]
+    private static SHA256? s_sha256;
+
     /// <summary>1 to 128 characters, letters, digits, <c>-</c>, <c>_</c> and <c>.</c>: names become parts of file names and URLs.</summary>
     public static bool IsLegal(string name) =>
         name.Length is >= 1 and <= LongestName && name.All(character => char.IsLetterOrDigit(character) || character is '-' or '_' or '.');
@@ -32,9 +36,5 @@ internal static class WireNames
         return hex.ToString();
     }
 
-    private static byte[] HashOf(string text)
-    {
-        using var sha256 = SHA256.Create();
-        return sha256.ComputeHash(Encoding.UTF8.GetBytes(text));
-    }
+    private static byte[] HashOf(string text) => (s_sha256 ??= SHA256.Create()).ComputeHash(Encoding.UTF8.GetBytes(text));
 }

@@ -13,6 +13,11 @@ internal static class CallCheck
             return $"The call is for the machine '{call.Machine}', the group runs '{contract.Name}'.";
         }
 
+        if (call.Scan is { NamesMethod: false })
+        {
+            return null;
+        }
+
         if (contract.Find(call.Method) is not { } method)
         {
             return $"The machine '{contract.Name}' has no method with the number {call.Method:x8} on this node. Build caller and node from the same contract.";
@@ -26,6 +31,12 @@ internal static class CallCheck
         if (call.Arguments.Length > options.MaxCommandBytes)
         {
             return $"The arguments of {contract.Name}.{method.Name} take {call.Arguments.Length} bytes, at most {options.MaxCommandBytes} are allowed.";
+        }
+
+        if (contract.Check(call.Method, call.Arguments.Span) == Fit.No)
+        {
+            // In the log they would be refused by this build and might be applied by a later one.
+            return $"The arguments are not those of {contract.Name}.{method.Name}{method.Signature} on this node: one is null that may not be, or the caller has another contract.";
         }
 
         return KeyRing.Invalid(call.Key) ?? (call.IsQuery ? null : InvalidId(call));

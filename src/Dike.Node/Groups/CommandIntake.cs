@@ -9,6 +9,9 @@ namespace Dike.Node.Groups;
 internal sealed class CommandIntake(
     Applier applier, PendingCommands commands, Deliveries deliveries, Reader reader, Leadership leadership, GroupOptions options)
 {
+    /// <summary>The contracts of the members that run another build, as far as they were ever linked to this process.</summary>
+    public BuildContracts[] OtherBuilds { get; set; } = [];
+
     /// <summary>Takes a command in: answers it, lets it join what waits already, or gathers it for the end of the turn.</summary>
     public void Submit(CallTicket ticket, Call call, Shortage? shortage, Moment now, GroupOutputs outputs)
     {
@@ -37,6 +40,10 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, Answer.Expired(ticket));
         }
+        else if (FindUnable(call) is { } unable)
+        {
+            Give(outputs, ticket, Answer.ContractMismatch(ticket, $"It is taken once all members of the group can apply it, and {unable}."));
+        }
         else if (shortage is not null)
         {
             Give(outputs, ticket, shortage.IsPassing ? Answer.NoQuorum(ticket, shortage.Reason) : Answer.Overloaded(ticket, shortage.Reason));
@@ -60,6 +67,17 @@ internal sealed class CommandIntake(
         }
 
         return commands.Limit(call, reader.Waiting + deliveries.Waiting);
+    }
+
+    private string? FindUnable(Call call)
+    {
+        string? unable = null;
+        for (int index = 0; unable is null && index < OtherBuilds.Length; index++)
+        {
+            unable = OtherBuilds[index].Refuse(applier.Contract, applier.Contract.Find(call.Method)!, call.Arguments.Span);
+        }
+
+        return unable;
     }
 
     /// <summary>Answers a retry whose result is in the applied state: it is decided, so any replica may tell it.</summary>

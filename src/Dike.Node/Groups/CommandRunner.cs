@@ -20,8 +20,8 @@ internal readonly record struct CommandOutcome(StoredResult Result, ReplyTail? T
 /// for each command that is to be executed, and for queries, which must not change anything.
 /// </summary>
 /// <remarks>
-/// A handler may throw or reject after it has changed its fields. That is undone by a pre-image: the key's state is exported before every command
-/// and imported after a failure. A key without a state has none to restore: its new machine is dropped. A command fails as well if the state that it leaves cannot be
+/// A handler may throw or reject after it has changed its fields. That is undone in the cheapest way that the types of the state allow, see <see cref="UndoKind"/>. A key without a state
+/// has none to restore: its new machine is dropped. A command fails as well if the state that it leaves cannot be
 /// exported: that state could be neither undone nor saved, so every later command on the key would fail, and the group would never have a snapshot again.
 /// </remarks>
 #pragma warning disable CA1001 // The scratch lives as long as the group; disposing it would only give two small objects back to a pool.
@@ -33,7 +33,8 @@ internal sealed class CommandRunner
     private readonly StateTable _states;
     private readonly TimerTable _timers;
     private readonly IHandlerNotes? _notes;
-    private readonly MachineCallScratch _scratch = new();
+    private readonly MachineCallScratch _scratch;
+    private readonly UndoPoints _undo;
 
     // What the context of the command being run is made from; one delegate for all commands, because few handlers ask for it.
     private readonly Func<CommandContext> _makeContext;
@@ -54,6 +55,8 @@ internal sealed class CommandRunner
         _timers = timers;
         _desk = new GroupTickets(sessions, type.Contract);
         _makeContext = MakeContext;
+        _scratch = new MachineCallScratch(type.Contract.HasPackables);
+        _undo = new UndoPoints(type);
     }
 
     /// <summary>Applies one command.</summary>
@@ -158,21 +161,27 @@ internal sealed class CommandRunner
 
     private CommandOutcome RunOnExisting(object machine)
     {
-        if (!_states.TryExportBefore(machine, out ReadOnlySpan<byte> state, out Exception? failure))
+        UndoPoint? point = null;
+        if (_type.Contract.Undo != UndoKind.Fields && !_undo.TryGet(machine, out point, out Exception? failure))
         {
             // Something else than a command has changed it, or another build has made it. It could not be restored, so the command is not run.
             return new CommandOutcome(StoredResult.Failed(_slot, failure), null, null);
         }
 
-        _states.BeforeChange(_entry.Key, state);
+        _states.BeforeChange(_entry.Key);
         CommandOutcome outcome = RunOn(machine);
         if (!outcome.Result.KeepsChanges)
         {
-            Undo();
+            Undo(point);
         }
         else if (IsForgotten())
         {
             _states.Drop(_entry.Key);
+            point?.Machine = null;
+        }
+        else if (_type.Contract.Undo == UndoKind.Replay)
+        {
+            point!.Add(new PastCommand(_slot, _entry.CommandId, _entry.Method, _entry.Arguments.Length, _scratch.ContextIfUsed), _entry.Arguments.Span);
         }
 
         return outcome;
@@ -181,8 +190,16 @@ internal sealed class CommandRunner
     private CommandOutcome RunOn(object machine)
     {
         CommandOutcome outcome = Invoke(machine, _entry.Method, _entry.Arguments.Span, _slot);
-        bool isKept = outcome.Result.KeepsChanges && !IsForgotten();
-        return isKept && !_states.TryExportAfter(machine, out Exception? failure) ? new CommandOutcome(StoredResult.Failed(_slot, failure), null, null) : outcome;
+        if (outcome.Result.Status == CallStatus.ContractMismatch && _type.Contract.Check(_entry.Method, _entry.Arguments.Span) == Fit.No)
+        {
+            // No leader proposes what its own build cannot read, so others have applied it.
+            throw new GroupHaltedException(
+                _slot,
+                $"this build cannot read the arguments of {_type.Contract.Name}.{_type.Contract.Find(_entry.Method)!.Name}: one with another contract has taken the command. Start this node with that build.");
+        }
+
+        bool mustExport = _type.Contract.Undo == UndoKind.Export && outcome.Result.KeepsChanges && !IsForgotten();
+        return mustExport && !_undo.TryRestart(machine, out _, out Exception? failure) ? new CommandOutcome(StoredResult.Failed(_slot, failure), null, null) : outcome;
     }
 
     /// <summary>The command has succeeded, so the timers that it has set are pending from now on. If it forgets its key, all timers of the key go, those among them.</summary>
@@ -202,14 +219,52 @@ internal sealed class CommandRunner
         }
     }
 
-    private void Undo()
+    /// <param name="point">Null where the dispatch table has put the fields back.</param>
+    private void Undo(UndoPoint? point)
     {
-        if (!_states.TryRestore(_entry.Key, out Exception? failure))
+        if (point is null)
+        {
+            return;
+        }
+
+        try
+        {
+            object machine = _type.Import(point.Export.WrittenSpan);
+            ReadOnlySpan<byte> arguments = point.Arguments;
+            foreach (ref readonly PastCommand command in point.Commands)
+            {
+                RunAgain(machine, command, arguments[..command.ArgumentBytes]);
+                arguments = arguments[command.ArgumentBytes..];
+            }
+
+            _states.Replace(_entry.Key, machine);
+
+            // Failures come in runs: the next one must not run all those commands once more.
+            point.Machine = point.Commands.IsEmpty ? machine : null;
+        }
+        catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
         {
             throw new GroupHaltedException(
                 _slot,
                 $"the command failed and the state of key '{_entry.Key}' before it cannot be imported again: {failure.GetType()}: {failure.Message}",
                 failure);
+        }
+        finally
+        {
+            DeferralScope.Leave();
+        }
+    }
+
+    /// <summary>Only what it does to the machine counts: its reply, timers and answers to tickets were taken the first time.</summary>
+    private void RunAgain(object machine, in PastCommand command, ReadOnlySpan<byte> arguments)
+    {
+        _scratch.Prepare(command.Context is { } context ? context.Again : null);
+        var call = new MachineCall(command.Method, arguments, _scratch);
+        DeferralScope.Enter(command.Slot.Value, command.CommandId);
+        _type.Invoke(machine, ref call);
+        if (!call.IsKept)
+        {
+            throw new InvalidOperationException($"The command of slot {command.Slot} is rejected when it runs again: its handler is not deterministic.");
         }
     }
 

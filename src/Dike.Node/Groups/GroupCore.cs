@@ -247,11 +247,12 @@ internal sealed class GroupCore
         return IsLeader;
     }
 
-    /// <summary>What the builds of all members can apply; null while one of them is not known.</summary>
-    public void MembersSupport(MemberVersions? support)
+    /// <summary>Which versions the builds of all members can apply, null while one of them is not known; and the contracts of those that have others than this one.</summary>
+    public void MembersSupport(MemberVersions? support, params BuildContracts[] others)
     {
         Enter();
         _versions.Support = support;
+        _intake.OtherBuilds = others;
         Leave();
     }
 

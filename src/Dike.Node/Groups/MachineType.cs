@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using MemoryPack;
 
 namespace Dike.Node.Groups;
@@ -18,13 +19,36 @@ internal abstract class MachineType
     /// <summary>Makes a machine from what <see cref="Export"/> wrote.</summary>
     /// <exception cref="InvalidOperationException">Another build has written more than this one reads, or the class imports by itself, and what it made is not what was exported.</exception>
     public abstract object Import(ReadOnlySpan<byte> state);
+
+    /// <summary>Replaces what a buffer holds by the machine's state.</summary>
+    /// <param name="machine">The machine.</param>
+    /// <param name="output">The buffer.</param>
+    /// <param name="failure">What the user's code threw, if it could not: alike on every replica, since their states are equal.</param>
+    public bool TryExport(object machine, ArrayBufferWriter<byte> output, [NotNullWhen(false)] out Exception? failure)
+    {
+        output.ResetWrittenCount();
+        failure = null;
+        try
+        {
+            Export(machine, ref output);
+        }
+        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
+        {
+            failure = exception;
+        }
+
+        return failure is null;
+    }
 }
 
 /// <inheritdoc/>
 internal sealed class MachineType<T> : MachineType
     where T : class, IStateMachine<T>
 {
-    public override MachineContract Contract => T.Contract;
+    // Only the code of packable types ever changes one.
+    private readonly MemoryPackWriterOptionalState _untouched = MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
+
+    public override MachineContract Contract { get; } = T.Contract;
 
     public override object Create() => T.Create();
 
@@ -32,8 +56,8 @@ internal sealed class MachineType<T> : MachineType
 
     public override void Export(object machine, ref ArrayBufferWriter<byte> output)
     {
-        using MemoryPackWriterOptionalState state = MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
-        var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, state);
+        using MemoryPackWriterOptionalState? own = Contract.HasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
+        var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, own ?? _untouched);
         T.Export((T)machine, ref writer);
         writer.Flush();
     }

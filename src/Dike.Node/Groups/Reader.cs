@@ -26,7 +26,11 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     public void Submit(CallTicket ticket, Call call, string? limit, Moment now, GroupOutputs outputs)
     {
         bool isLocal = call.Consistency == Consistency.Stale && leadership.HasCaughtUp(applier.Applied);
-        if (isLocal && call.MaxStalenessMs == 0)
+        if (call.Scan?.ReadIndex > applier.Applied.Value)
+        {
+            outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, $"it has applied slot {applier.Applied}, and the read index is {call.Scan.ReadIndex}")));
+        }
+        else if (isLocal && call.MaxStalenessMs == 0)
         {
             Run(ticket, call, outputs);
         }
@@ -103,5 +107,6 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     public void Abandon(object owner) => _queries.Abandon(owner);
 
-    private void Run(CallTicket ticket, Call call, GroupOutputs outputs) => outputs.Answers.Add((ticket, Answer.Of(ticket, applier.Query(call))));
+    private void Run(CallTicket ticket, Call call, GroupOutputs outputs) =>
+        outputs.Answers.Add((ticket, Answer.Of(ticket, call.Scan is { } scan ? Scans.Run(call, scan, applier) : applier.Query(call))));
 }

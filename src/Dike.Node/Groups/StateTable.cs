@@ -16,12 +16,7 @@ internal sealed class StateTable(MachineType type)
     // Kept in order all the time, because a snapshot that had to sort a million keys first would hold up the commands meanwhile.
     private readonly SortedSet<string> _keys = new(StringComparer.Ordinal);
 
-    // Used for one machine at a time; kept because both are needed around almost every command.
-    private ArrayBufferWriter<byte> _export = new(1024);
-    private ArrayBufferWriter<byte> _next = new(1024);
-
-    // The machine whose present state the first of them holds, or null.
-    private object? _exported;
+    private readonly ArrayBufferWriter<byte> _export = new();
 
     public int Count => _machines.Count;
 
@@ -31,8 +26,8 @@ internal sealed class StateTable(MachineType type)
     /// <summary>The snapshot that is being written of an earlier state, or null.</summary>
     public SnapshotWriter? Capture { get; set; }
 
-    /// <summary>The key's machine is about to run a command. <paramref name="state"/> is what it exports now.</summary>
-    public void BeforeChange(string key, ReadOnlySpan<byte> state) => Capture?.BeforeChange(Place(key), state);
+    /// <summary>The key's machine is about to run a command.</summary>
+    public void BeforeChange(string key) => Capture?.BeforeChange(Place(key));
 
     /// <summary>The machine of a key, or null.</summary>
     public object? Find(string key) => _machines.TryGetValue(Place(key), out object? machine) ? machine : null;
@@ -69,93 +64,27 @@ internal sealed class StateTable(MachineType type)
     }
 
     /// <summary>The keys with a machine that follow <paramref name="last"/>, or all, in ordinal order. Valid until the table changes.</summary>
-    public IEnumerable<string> KeysBehind(string? last)
-    {
-        if (last is null || _keys.Count == 0)
-        {
-            return _keys;
-        }
+    public IEnumerable<string> KeysBehind(string? last) => last is null ? _keys : KeysFrom(last).Where(key => key != last);
 
-        return string.CompareOrdinal(last, _keys.Max) < 0 ? _keys.GetViewBetween(last, _keys.Max).Where(key => key != last) : [];
-    }
-
-    /// <summary>Exports the machine's state before a command. It is there already if no other machine was exported since <see cref="TryExportAfter"/>.</summary>
-    /// <param name="machine">The machine; it is about to change.</param>
-    /// <param name="state">The state; valid until the next call.</param>
-    /// <param name="failure">What the user's code threw, if it could not.</param>
-    public bool TryExportBefore(object machine, out ReadOnlySpan<byte> state, [NotNullWhen(false)] out Exception? failure)
-    {
-        if (_exported != machine)
-        {
-            return TryExport(machine, out state, out failure);
-        }
-
-        _exported = null;
-        state = _export.WrittenSpan;
-        failure = null;
-        return true;
-    }
-
-    /// <summary>Exports the machine's state after a command. If it cannot be, the state before the command is still there for <see cref="TryRestore"/>.</summary>
-    public bool TryExportAfter(object machine, [NotNullWhen(false)] out Exception? failure)
-    {
-        _next.ResetWrittenCount();
-        try
-        {
-            type.Export(machine, ref _next);
-        }
-        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
-        {
-            failure = exception;
-            return false;
-        }
-
-        (_export, _next) = (_next, _export);
-        _exported = machine;
-        failure = null;
-        return true;
-    }
+    /// <summary>Those from <paramref name="first"/> on, likewise.</summary>
+    public IEnumerable<string> KeysFrom(string first) => _keys.Count > 0 && string.CompareOrdinal(first, _keys.Max) <= 0 ? _keys.GetViewBetween(first, _keys.Max) : [];
 
     /// <summary>Exports the machine's state.</summary>
     /// <param name="machine">The machine.</param>
     /// <param name="state">The state; valid until the next call.</param>
-    /// <param name="failure">What the user's code threw, if it could not: alike on every replica, since their states are equal.</param>
+    /// <param name="failure">What the user's code threw, if it could not.</param>
     public bool TryExport(object machine, out ReadOnlySpan<byte> state, [NotNullWhen(false)] out Exception? failure)
     {
-        _exported = null;
-        _export.ResetWrittenCount();
-        try
-        {
-            type.Export(machine, ref _export);
-        }
-        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
-        {
-            state = default;
-            failure = exception;
-            return false;
-        }
-
-        state = _export.WrittenSpan;
-        failure = null;
-        return true;
+        bool isExported = type.TryExport(machine, _export, out failure);
+        state = isExported ? _export.WrittenSpan : default;
+        return isExported;
     }
 
-    /// <summary>Replaces the key's machine by one with the state that the last <see cref="TryExportBefore"/> gave.</summary>
-    public bool TryRestore(string key, [NotNullWhen(false)] out Exception? failure)
+    /// <summary>Gives a key another machine in the place of the one that it has.</summary>
+    public void Replace(string key, object machine)
     {
-        Invariant.Require(_machines.ContainsKey(Place(key)));
-        try
-        {
-            _machines[Place(key)] = type.Import(_export.WrittenSpan);
-        }
-        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
-        {
-            failure = exception;
-            return false;
-        }
-
-        failure = null;
-        return true;
+        Invariant.Require(_machines.ContainsKey(Place(key)), $"key '{key}'");
+        _machines[Place(key)] = machine;
     }
 
     /// <summary>Makes a machine from what an export gave, and makes it the key's.</summary>

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Node.Identity;
 using Dike.Wire;
 
@@ -25,7 +26,7 @@ internal static class HandshakeRule
 
         return hello.ClusterName.Length > 0 && hello.ClusterName != local.ClusterName
             ? $"node '{self}' belongs to cluster '{local.ClusterName}', not to '{hello.ClusterName}'"
-            : RefuseByMembership(hello, local.Membership, self);
+            : RefuseByMembership(hello, local.Membership, self) ?? RefuseContracts(hello, local);
     }
 
     /// <summary>
@@ -64,6 +65,27 @@ internal static class HandshakeRule
         }
 
         return hello.Role == ConnectionRole.Peer ? RefuseMember(hello.NodeName, membership) : null;
+    }
+
+    /// <summary>Two builds that read the same bytes differently would each apply the log in its own way.</summary>
+    private static string? RefuseContracts(Hello hello, LocalNode local)
+    {
+        if (hello.Role != ConnectionRole.Peer || hello.Contracts == local.Contracts)
+        {
+            return null;
+        }
+
+        var theirs = new ContractSet(hello.Contracts);
+        foreach (ContractSheet own in new ContractSet(local.Contracts).Sheets)
+        {
+            if (theirs.Find(own.Machine) is { } other && ContractDiff.FindConflict(own, other) is { } conflict)
+            {
+                return $"the contracts of {own.Machine} are incompatible: from node '{local.Identity.Name}' to node '{hello.NodeName}', {conflict}. "
+                    + "Start both with builds whose contracts fit; 'dike contract diff' compares two";
+            }
+        }
+
+        return null;
     }
 
     /// <summary>What became of a member that was not there when another one had to go on alone: its log and that one's have parted for good.</summary>

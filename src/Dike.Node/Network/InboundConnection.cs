@@ -109,7 +109,7 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
         }
 
         // The Welcome is queued before the role is open: it is the first frame the other end sees.
-        connection.Send(acceptor.Local.MakeWelcome());
+        connection.Send(acceptor.Local.MakeWelcome(hello.Role));
         if (HandshakeRule.IsOwn(hello, acceptor.Local))
         {
             // A node that dials all seeds finds itself among them and learns from the Welcome which one it is. The connection never gets a role: whatever
@@ -124,7 +124,8 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
         {
             _member = acceptor.Local.Membership!.IndexOf(hello.NodeName);
             _link = acceptor.NextLink();
-            acceptor.Queue.Post(new LinkOpened(_member, hello.Incarnation, LinkDirection.Incoming, _link, null) { Reader = _reader });
+            BuildContracts? contracts = hello.Contracts == acceptor.Local.Contracts ? null : new BuildContracts(hello.NodeName, hello.Contracts);
+            acceptor.Queue.Post(new LinkOpened(_member, hello.Incarnation, LinkDirection.Incoming, _link, null) { Reader = _reader, Contracts = contracts });
         }
     }
 

@@ -28,6 +28,9 @@ internal sealed class LocalNode(
 
     public int MaxFrameBytes => maxFrameBytes;
 
+    /// <summary>The contracts of its machines.</summary>
+    public string Contracts { get; init; } = "";
+
     /// <summary>The cluster in which this node takes part, or null: set when its journal is recovered, and then members and clients are let in.</summary>
     public ClusterMembership? Membership { get => Volatile.Read(ref _membership); set => Volatile.Write(ref _membership, value); }
 
@@ -41,12 +44,14 @@ internal sealed class LocalNode(
         Hello.CurrentProtocol, role, clusterName, Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId)
     {
         EarlierStarts = EarlierStarts,
+        Contracts = role == ConnectionRole.Peer ? Contracts : "",
     };
 
-    public Welcome MakeWelcome() => new(
+    public Welcome MakeWelcome(ConnectionRole role) => new(
         Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId, DateTime.UtcNow.Ticks, maxFrameBytes)
     {
         EarlierStarts = EarlierStarts,
+        Contracts = role == ConnectionRole.Client ? Contracts : "",
     };
 
     private ImmutableArray<ulong> EarlierStarts => identity.Starts.IsEmpty ? [] : identity.Starts[1..];

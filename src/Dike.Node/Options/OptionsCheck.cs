@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Dike.Transport;
 
 namespace Dike.Node;
@@ -38,6 +39,7 @@ internal static class OptionsCheck
         ?? Range("Dike:Limits:MaxNodeInFlightBytes", options.Limits.MaxNodeInFlightBytes, 1 << 20, 1 << 30)
         ?? Range("Dike:Limits:MaxConnectionInFlightBytes", options.Limits.MaxConnectionInFlightBytes, 1 << 20, 1 << 30)
         ?? Range("Dike:Limits:MaxFrameBytes", options.Limits.MaxFrameBytes, 64 << 10, 256 << 20)
+        ?? Range("Dike:Limits:MaxFrameBytes, which must hold the contracts of all machines twice,", options.Limits.MaxFrameBytes, 2 * Encoding.UTF8.GetByteCount(options.StateMachines.Contracts), 256 << 20)
         ?? Range("Dike:Limits:MaxCommandBytes", options.Limits.MaxCommandBytes, 1 << 10, options.Limits.MaxFrameBytes / 2)
         ?? Range("Dike:Limits:MaxTimers", options.Limits.MaxTimers, 0, 1 << 20);
 

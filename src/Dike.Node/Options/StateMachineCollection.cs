@@ -57,6 +57,9 @@ public sealed class StateMachineCollection
     /// <summary>What is configured, by wire name.</summary>
     internal IReadOnlyDictionary<string, StateMachineOptions> Options => _options;
 
+    /// <summary>The contracts of all, as they are named in handshakes.</summary>
+    internal string Contracts => string.Concat(Names.Select(name => _byName[name].Contract.Text));
+
     internal Durability DurabilityOf(string name) => _options.TryGetValue(name, out StateMachineOptions? options) ? options.Durability : Durability.Synced;
 
     internal MachineType? Find(string name) => _byName.GetValueOrDefault(name);

@@ -80,6 +80,7 @@ internal sealed class NodeSide
         else
         {
             _readers[input.Member] = (input.Reader, 0);
+            _briefing.HasContracts(input.Member, input.Contracts);
         }
 
         if (_briefing.Linked(input.Member, input.Incarnation))

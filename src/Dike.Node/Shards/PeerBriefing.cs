@@ -15,6 +15,12 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
 {
     private readonly ulong[] _linked = new ulong[membership.Members.Length];
 
+    // Kept while a member is away: it most likely comes back with the same build.
+    private readonly BuildContracts?[] _contracts = new BuildContracts?[membership.Members.Length];
+
+    /// <summary>A member has named its contracts; null if they are those of this node.</summary>
+    public void HasContracts(int place, BuildContracts? contracts) => _contracts[place] = contracts;
+
     /// <summary>A link with this incarnation of a member has opened.</summary>
     /// <returns>Whether it is another one than before: the old one is gone for good.</returns>
     public bool Linked(int place, ulong incarnation)
@@ -131,7 +137,8 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
         }
 
         MemberVersions? support = isKnown ? new MemberVersions(highestMin, lowest) : null;
-        host.Step(static (core, versions, _, _) => core.MembersSupport(versions), support, now);
+        BuildContracts[] others = [.. host.Core.Members.Current.Select(member => _contracts.ElementAtOrDefault(membership.IndexOf(member.Node))).OfType<BuildContracts>()];
+        host.Step(static (core, builds, _, _) => core.MembersSupport(builds.support, builds.others), (support, others), now);
     }
 
     /// <summary>The places of a group's members, a bit each.</summary>

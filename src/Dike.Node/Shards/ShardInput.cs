@@ -15,6 +15,9 @@ internal sealed record LinkOpened(int Member, ulong Incarnation, LinkDirection D
 {
     /// <summary>Who reads an incoming link, if that is a thread that may have other things to do.</summary>
     public LinkReader? Reader { get; init; }
+
+    /// <summary>The contracts that were named on an incoming link, if they are others than this node's.</summary>
+    public BuildContracts? Contracts { get; init; }
 }
 
 internal sealed record LinkClosed(int Member, LinkDirection Direction, long Link, string Reason) : ShardInput;

@@ -27,7 +27,13 @@ internal sealed class SimulatedBuild(int version) : MachineType
     public override object Import(ReadOnlySpan<byte> state) => Bind(_inner.Import(state));
 
     private static MachineContract Of(MachineContract newest, int version) =>
-        new(newest.Name, newest.Scope, version, 1, newest.StateShape, newest.Hash, newest.Methods) { Deferred = newest.Deferred, HasOwnSnapshot = newest.HasOwnSnapshot };
+        new(newest.Name, newest.Scope, version, 1, newest.StateShape, newest.Hash, newest.Methods)
+        {
+            Deferred = newest.Deferred,
+            HasOwnSnapshot = newest.HasOwnSnapshot,
+            HasPackables = newest.HasPackables,
+            Undo = newest.Undo,
+        };
 
     private object Bind(object machine)
     {

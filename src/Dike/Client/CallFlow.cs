@@ -233,6 +233,9 @@ internal sealed class CallFlow(
                     call.WaitsForRoutes = true;
                     call.NotBefore = now + RouteRefresh.Pause;
                     break;
+                case PlacementKind.EndRound when call.Mismatch is var (link, reason):
+                    End(call, null, Fail.Mismatch(call, call.OutcomeIfNotNow, reason, link));
+                    return;
                 case PlacementKind.EndRound:
                     refresh.Want(now, correlations);
                     Pause(call, now);
@@ -260,6 +263,13 @@ internal sealed class CallFlow(
     private bool TrySend(PendingCall call, Placement placement, TimeSpan now)
     {
         NodeLink link = placement.Link!;
+        if (call.Request is KeyedRequest { Contract: { } contract } keyed && link.Contracts?.Refuse(contract, keyed.Method, keyed.Arguments.Span) is string mismatch)
+        {
+            // The others may have another build: this node may even be one that they refuse.
+            call.Unfit(link, mismatch, isLeader: call.Hint == link.NodeName);
+            return false;
+        }
+
         if (call.IsCommand && call.CommandId == CommandId.None)
         {
             Session session = sessions.Current(placement.Group, now);
@@ -305,6 +315,7 @@ internal sealed class CallFlow(
             keyed.Arguments)
         {
             MaxStalenessMs = BoundOf(keyed),
+            Scan = keyed.Aim?.Scan,
         },
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),
         CompareRequest => new CompareReplicas(correlation, group, timeoutMs),

@@ -1,3 +1,5 @@
+using Dike.Wire;
+
 namespace Dike.Client;
 
 /// <summary>What to do with a waiting call.</summary>
@@ -42,6 +44,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         {
             KeyedRequest keyed => PlaceKeyed(call, keyed, now),
             CompareRequest compare => PlaceCompare(call, compare, now),
+            RingRequest ring when routes.Ring(ring.Ring) is null => Missing(call, ring.Ring, ring.Machine),
             _ => PlaceAnywhere(call, now),
         };
     }
@@ -51,6 +54,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
     {
         (string? ring, string? key, int partition) = request switch
         {
+            KeyedRequest { Aim.Partition: int aimed } keyed => (keyed.Ring, null, aimed),
             KeyedRequest keyed => (keyed.Ring, keyed.Key, -1),
             CompareRequest compare => (compare.Ring, null, compare.Partition),
             _ => ((string?)null, (string?)null, -1),
@@ -92,7 +96,15 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             return new Placement(PlacementKind.Fail, Error: Fail.RingOfOtherMachine(ring, request.Machine));
         }
 
-        PartitionRoute partition = ring.Partitions[KeyRing.PartitionOf(request.Key, ring.Partitions.Length)];
+        PartitionRoute partition = ring.Partitions[request.Aim?.Partition ?? KeyRing.PartitionOf(request.Key, ring.Partitions.Length)];
+        if (request.Aim is { Node: string node } aim)
+        {
+            // What another replica says is no answer of the one that is meant.
+            bool isOnly = aim.Scan?.Kind == ScanKind.Replica;
+            call.Hint = isOnly ? null : call.Hint;
+            return PlaceAtMember(call, partition.Group, isOnly ? [node] : partition.Members.Prepend(node), now);
+        }
+
         bool anyMember = request.Method.IsQuery && request.Consistency == Consistency.Stale && call.Hint is null;
         if (!anyMember && call.Hint is null && routes.LeaderOf(partition.Group) is string leader && !call.WasTried(leader) && links.ReadyTo(leader) is NodeLink ready)
         {

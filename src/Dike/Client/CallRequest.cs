@@ -20,6 +20,24 @@ internal sealed record KeyedRequest(
 
     /// <summary>For a stale query, how old its answer may be; zero if there is no bound.</summary>
     public TimeSpan MaxStaleness { get; init; }
+
+    /// <summary>What the caller was built with, to be held against what the node was; null if that is left to the node.</summary>
+    public MachineContract? Contract { get; init; }
+
+    /// <summary>Null unless it is one of the queries to all partitions or replicas.</summary>
+    public Aim? Aim { get; init; }
+}
+
+/// <summary>Where one of the queries to all partitions or replicas goes, and what it wants there.</summary>
+/// <param name="Scan">Null for the query's plain value.</param>
+/// <param name="Partition">Null for that of the key.</param>
+/// <param name="Node">The member that is asked first; the only one for <see cref="ScanKind.Replica"/>.</param>
+internal sealed record Aim(Scan? Scan, int? Partition, string? Node);
+
+/// <summary>The routing table, once the client knows a ring of a machine.</summary>
+internal sealed record RingRequest(string Ring, string Machine) : CallRequest
+{
+    public override FrameKind AnswerKind => FrameKind.Routes;
 }
 
 /// <summary>The routing table as some node sees it now.</summary>

@@ -34,6 +34,9 @@ internal sealed class ClientCore
     /// <summary>Calls that have not ended.</summary>
     public int Count => _calls.Count;
 
+    /// <summary>A ring as the newest routing table has it, or null.</summary>
+    public RingRoute? Ring(string name) => _routes.Ring(name);
+
     /// <summary>Takes a call under an id that the shell has not used before. It may end before this returns.</summary>
     public void Begin(long id, CallRequest request, TimeSpan now) => _calls.Begin(id, request, now);
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dike.Client;
 
-/// <summary>Every diagnostic of the client, with fixed event ids from 100 on. Nothing per call.</summary>
+/// <summary>Every diagnostic of the client, with fixed event ids from 100 on. Nothing per call above Debug.</summary>
 internal static partial class ClientLog
 {
     [LoggerMessage(100, LogLevel.Debug, "Connected to {Address}.")]
@@ -16,4 +16,7 @@ internal static partial class ClientLog
 
     [LoggerMessage(103, LogLevel.Warning, "The connection to {Address} was cut: {Reason}")]
     public static partial void ConnectionCut(ILogger logger, string address, string reason);
+
+    [LoggerMessage(104, LogLevel.Debug, "A one-way command may be lost: {Reason}")]
+    public static partial void OneWayLost(ILogger logger, string reason);
 }

@@ -40,6 +40,8 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
 
     public ClientSettings Settings { get; }
 
+    public ILogger Logger => _logger;
+
     private TimeSpan Now => _time.GetElapsedTime(_startedAt);
 
     /// <summary>Sends one call and waits for its answer.</summary>
@@ -72,6 +74,15 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         }
 
         return caller.Task;
+    }
+
+    /// <inheritdoc cref="ClientCore.Ring"/>
+    public RingRoute? Ring(string name)
+    {
+        lock (_lock)
+        {
+            return _core.Ring(name);
+        }
     }
 
     public async ValueTask DisposeAsync()

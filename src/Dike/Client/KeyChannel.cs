@@ -52,6 +52,39 @@ internal sealed class KeyChannel : ICallChannel
         _nextCommandId = options?.CommandId;
     }
 
+    public IRingChannel Ring => new RingChannel(_shell, this);
+
+    /// <exception cref="ContractMismatchException">The bytes are no such value.</exception>
+    public static TResult DecodeValue<TResult>(MethodContract method, ReadOnlySpan<byte> value, Decode<TResult> decode)
+    {
+        using MemoryPackReaderOptionalState state = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
+        var reader = new MemoryPackReader(value, state);
+        try
+        {
+            return decode(ref reader);
+        }
+        catch (MemoryPackSerializationException e)
+        {
+            throw Fail.BadValue(method, CommandId.None, method.IsQuery ? Outcome.NotApplied : Outcome.Applied, e);
+        }
+        finally
+        {
+            reader.Dispose();
+        }
+    }
+
+    /// <summary>A call with the channel's key and options. A command takes the id that the caller chose, if that is still there.</summary>
+    public KeyedRequest RequestOf(MethodContract method, byte[] arguments)
+    {
+        CommandId? userId = method.IsQuery || _nextCommandId is null ? null : (CommandId?)Interlocked.Exchange(ref _nextCommandId, null);
+        return new KeyedRequest(_ring, _machine.Name, method, _consistency ?? method.Consistency, _key, arguments, userId)
+        {
+            Timeout = _timeout,
+            MaxStaleness = _maxStaleness,
+            Contract = _machine,
+        };
+    }
+
     public Task<TResult> CallAsync<TArguments, TResult>(
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
     {
@@ -79,33 +112,11 @@ internal sealed class KeyChannel : ICallChannel
             return Caller<TResult>.Failed(error);
         }
 
-        CommandId? userId = method.IsQuery || _nextCommandId is null ? null : (CommandId?)Interlocked.Exchange(ref _nextCommandId, null);
-        var request = new KeyedRequest(_ring, _machine.Name, method, _consistency ?? method.Consistency, _key, encoded, userId)
-        {
-            Timeout = _timeout,
-            MaxStaleness = _maxStaleness,
-        };
-        return _shell.CallAsync(request, caller, cancellationToken);
+        return _shell.CallAsync(RequestOf(method, encoded), caller, cancellationToken);
     }
 
     private sealed class ValueCaller<TResult>(MethodContract method, Decode<TResult> decode) : Caller<TResult>
     {
-        protected override TResult ValueOf(Frame reply)
-        {
-            using MemoryPackReaderOptionalState state = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
-            var reader = new MemoryPackReader(((CallResult)reply).Value.Span, state);
-            try
-            {
-                return decode(ref reader);
-            }
-            catch (MemoryPackSerializationException e)
-            {
-                throw Fail.BadValue(method, CommandId.None, method.IsQuery ? Outcome.NotApplied : Outcome.Applied, e);
-            }
-            finally
-            {
-                reader.Dispose();
-            }
-        }
+        protected override TResult ValueOf(Frame reply) => DecodeValue(method, ((CallResult)reply).Value.Span, decode);
     }
 }

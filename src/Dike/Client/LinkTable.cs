@@ -129,6 +129,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
 
         link.State = LinkState.Ready;
         link.NodeName = welcome.NodeName;
+        link.Contracts = new BuildContracts(welcome.NodeName, welcome.Contracts);
         link.MaxFrameBytes = Math.Min(settings.MaxFrameBytes, welcome.MaxFrameBytes);
         link.Problem = null;
         link.Failures = 0;

@@ -14,6 +14,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     private HashSet<string>? _tried;
     private SortedDictionary<string, string>? _notes;
 
+    private (NodeLink Link, string Reason, bool IsLeader)? _unfit;
+    private bool _wasSentInRound;
+
     public long Id { get; } = id;
 
     public CallRequest Request { get; } = request;
@@ -66,6 +69,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>What is known of each node from this call's attempts.</summary>
     public IReadOnlyDictionary<string, string> Notes => _notes ?? NoNotes;
 
+    /// <summary>Why another round would be of no use: the contract of the leader does not fit, or that of every node that was reached. Otherwise null.</summary>
+    public (NodeLink Link, string Reason)? Mismatch => _unfit is var (link, reason, isLeader) && (isLeader || !_wasSentInRound) ? (link, reason) : null;
+
     public void Identify(CommandId commandId, Session? session)
     {
         WireFormat.Require(IsCommand && CommandId == CommandId.None && commandId.Sequence > 0);
@@ -91,8 +97,20 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         (_notes ??= new SortedDictionary<string, string>(StringComparer.Ordinal))[node] = note;
     }
 
+    /// <summary>A node was not asked, because its contract does not fit the call.</summary>
+    /// <param name="link">The link to it.</param>
+    /// <param name="reason">What does not fit.</param>
+    /// <param name="isLeader">Whether another one has just named it as the leader.</param>
+    public void Unfit(NodeLink link, string reason, bool isLeader)
+    {
+        Tried(link.NodeName!, reason);
+        Hint = null;
+        _unfit = _unfit is { IsLeader: true } ? _unfit : (link, reason, isLeader);
+    }
+
     public void StartRound()
     {
+        (_unfit, _wasSentInRound) = (null, false);
         _tried?.Clear();
         HopsInRound = 0;
         Hint = null;
@@ -106,6 +124,7 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         Correlation = correlation;
         Group = group;
         Attempts++;
+        _wasSentInRound = true;
         link.Await(now);
     }
 

@@ -13,9 +13,13 @@ public sealed class CommandContext
     private readonly TicketDesk? _desk;
     private readonly int _timersLeft;
     private List<Completion>? _completions;
+    private List<(long Slot, CommandId CommandId)>? _found;
     private List<TimerRequest>? _timers;
     private DeterministicRandom? _random;
     private bool _frozen;
+
+    // The context of the first run, if this is that of a second one.
+    private CommandContext? _first;
 
     internal CommandContext(
         string kind, int partition, string key, long index, int version, DateTimeOffset time, ulong seed, CommandId commandId, TicketDesk? desk = null, int timersLeft = int.MaxValue)
@@ -216,7 +220,14 @@ public sealed class CommandContext
         }
 
         var call = new ScheduledCall(method.Name, arguments is ValueTuple ? null : arguments, delay);
-        (_timers ??= []).Add(new TimerRequest(call, method.Tag, EncodedArguments.Of(arguments, encode)));
+        var request = new TimerRequest(call, method.Tag, EncodedArguments.Of(arguments, encode));
+        if (machine.Check(method.Tag, request.Arguments) == Fit.No)
+        {
+            // No leader checks a timer, and arguments that cannot be read halt the replica that finds them.
+            throw new ArgumentException($"'{method.Name}' cannot be scheduled: an argument is null whose type does not allow it.", nameof(arguments));
+        }
+
+        (_timers ??= []).Add(request);
     }
 
     internal void Freeze()
@@ -224,6 +235,9 @@ public sealed class CommandContext
         _frozen = true;
         _random?.Freeze();
     }
+
+    /// <summary>A context in which the command does the same once more, although the tickets that it found open are answered by now.</summary>
+    internal CommandContext Again() => new(Kind, Partition, Key, Index, Version, Time, _seed, CommandId, _desk, _timersLeft) { _first = this };
 
     private Completion? FindCompletion<T>(Deferred<T> ticket) =>
         _completions?.Find(completion => completion.Slot == ticket.Slot && completion.CommandId == ticket.CommandId);
@@ -235,7 +249,18 @@ public sealed class CommandContext
             throw new InvalidOperationException("The command has been applied: a ticket is answered by the handler, not by its reply delegate.");
         }
 
-        return ticket.Slot > 0 && FindCompletion(ticket) is null && (_desk is null || _desk.IsOpen(ticket.Slot, ticket.CommandId));
+        return ticket.Slot > 0 && FindCompletion(ticket) is null && (_first is not null ? _first._found?.Contains((ticket.Slot, ticket.CommandId)) == true : IsOpenAtDesk(ticket.Slot, ticket.CommandId));
+    }
+
+    private bool IsOpenAtDesk(long slot, CommandId commandId)
+    {
+        bool isOpen = _desk is null || _desk.IsOpen(slot, commandId);
+        if (isOpen)
+        {
+            (_found ??= []).Add((slot, commandId));
+        }
+
+        return isOpen;
     }
 
     private DeterministicRandom CreateRandom()

@@ -6,6 +6,10 @@ namespace Dike;
 [EditorBrowsable(EditorBrowsableState.Advanced)]
 public interface ICallChannel
 {
+    /// <summary>The same machine, key and options, for calls that have no answer or several.</summary>
+    /// <exception cref="NotSupportedException">The channel is a fake that has none.</exception>
+    IRingChannel Ring => throw new NotSupportedException($"{GetType()} takes plain calls only. Implement {nameof(ICallChannel)}.{nameof(Ring)}, or return a fake of the generated interface from Get.");
+
     /// <summary>Sends one call and waits for its value.</summary>
     /// <typeparam name="TArguments">The arguments: nothing (<see cref="ValueTuple"/>), the one parameter's type, or a tuple of all.</typeparam>
     /// <typeparam name="TResult">The value's type.</typeparam>

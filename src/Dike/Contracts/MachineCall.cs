@@ -32,6 +32,9 @@ public ref struct MachineCall
     /// <summary>The context of the command. Made on first use, so handlers that do not ask for it do not pay for it. Not for queries.</summary>
     public readonly CommandContext Context => _scratch.Context;
 
+    /// <summary>Whether the handler has neither thrown nor rejected: what it has changed stays.</summary>
+    public readonly bool IsKept => _scratch.IsCompleted && _scratch.Tail?.Code is null;
+
     /// <summary>Says that all arguments were read.</summary>
     /// <exception cref="MemoryPackSerializationException">Bytes remain: caller and node disagree about the parameters.</exception>
     public readonly void EndOfArguments()

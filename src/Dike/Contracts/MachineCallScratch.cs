@@ -7,7 +7,8 @@ namespace Dike;
 /// The reusable part of a <see cref="MachineCall"/>: buffers and the outcome. A group keeps one; <see cref="Begin"/> resets it, and
 /// the group reads the outcome before the next call. Of one call nothing that could change the bytes of another survives.
 /// </summary>
-internal sealed class MachineCallScratch : IDisposable
+/// <param name="hasPackables">See <see cref="MachineContract.HasPackables"/>.</param>
+internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
 {
     private MemoryPackWriterOptionalState _writerState = MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
     private ArrayBufferWriter<byte> _result = new(256);
@@ -42,15 +43,11 @@ internal sealed class MachineCallScratch : IDisposable
     /// <summary>Resets everything for the coming call. The reader of its arguments is made after this, on the new <see cref="ReaderState"/>.</summary>
     public void Begin()
     {
-        // MemoryPack numbers the objects of a type with circular references in these states, and the numbers are in the bytes. Queries run here too, and
-        // on one replica only: numbers that went on from call to call would make the next command's value, which is replicated, differ between replicas.
-        // Rented anew because a state that is only Reset() has lost its options; the pool resets what it is given back.
-        // The old ones go back last, so that no exception on the way leaves this scratch with states that the pool lends to others.
-        MemoryPackWriterOptionalState writerState = _writerState;
-        MemoryPackReaderOptionalState readerState = ReaderState;
-        _writerState = MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
-        ReaderState = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
-        Return(writerState, readerState);
+        if (hasPackables)
+        {
+            RenewStates();
+        }
+
         _result.ResetWrittenCount();
         _context = null;
         IsCompleted = false;
@@ -75,6 +72,19 @@ internal sealed class MachineCallScratch : IDisposable
     }
 
     public void Dispose() => Return(_writerState, ReaderState);
+
+    private void RenewStates()
+    {
+        // MemoryPack numbers the objects of a type with circular references in these states, and the numbers are in the bytes. Queries run here too, and
+        // on one replica only: numbers that went on from call to call would make the next command's value, which is replicated, differ between replicas.
+        // Rented anew because a state that is only Reset() has lost its options; the pool resets what it is given back.
+        // The old ones go back last, so that no exception on the way leaves this scratch with states that the pool lends to others.
+        MemoryPackWriterOptionalState writerState = _writerState;
+        MemoryPackReaderOptionalState readerState = ReaderState;
+        _writerState = MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
+        ReaderState = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
+        Return(writerState, readerState);
+    }
 
     private static void Return(IDisposable writerState, IDisposable readerState)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Dike.Compatibility;
 
 namespace Dike;
 
@@ -9,6 +10,7 @@ namespace Dike;
 public sealed class MachineContract
 {
     private readonly FrozenDictionary<uint, MethodContract> _byTag;
+    private FrozenDictionary<uint, ArgumentLayout>? _layouts;
 
     /// <summary>Makes a contract.</summary>
     /// <param name="name">The wire name of the machine.</param>
@@ -16,7 +18,7 @@ public sealed class MachineContract
     /// <param name="version">The version of the handlers' behaviour, 1 or more.</param>
     /// <param name="minVersion">The oldest version this code can replay, 1 to <paramref name="version"/>.</param>
     /// <param name="stateShape">The shape of the state, for comparisons and messages.</param>
-    /// <param name="hash">A hash over all of the above and the methods, in hexadecimal.</param>
+    /// <param name="hash">The SHA-256 of <see cref="Text"/>, in hexadecimal.</param>
     /// <param name="methods">The commands and queries, in the order of their wire names.</param>
     public MachineContract(string name, StateScope scope, int version, int minVersion, string stateShape, string hash, params ImmutableArray<MethodContract> methods)
     {
@@ -48,7 +50,7 @@ public sealed class MachineContract
     /// <summary>The shape of the state, as <c>member:type</c> in the order of member names, or as <c>ISnapshotState&lt;type&gt;</c>.</summary>
     public string StateShape { get; }
 
-    /// <summary>A hash over the whole contract, in hexadecimal.</summary>
+    /// <summary>The SHA-256 of <see cref="Text"/>, in hexadecimal.</summary>
     public string Hash { get; }
 
     /// <summary>The commands and queries, in the order of their wire names.</summary>
@@ -62,10 +64,29 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool HasOwnSnapshot { get; init; }
 
+    /// <summary>The lines of the contract, as in contract files but without the hashes of bodies. Nodes tell them to each other and to clients; empty if nothing is to be compared.</summary>
+    public string Text { get; init; } = "";
+
+    /// <summary>What it takes to undo a command.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public UndoKind Undo { get; init; }
+
+    /// <summary>Whether arguments, results or state have types that bring their own MemoryPack code, which may number the objects that it writes. Default: true.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool HasPackables { get; init; } = true;
+
+    internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
+
     /// <summary>Finds a method by its number on the wire.</summary>
     /// <param name="tag">The number.</param>
     /// <returns>The method, or null if this contract has none with that number.</returns>
     public MethodContract? Find(uint tag) => _byTag.TryGetValue(tag, out MethodContract? method) ? method : null;
+
+    /// <summary>Whether this build can read the arguments of one of its methods.</summary>
+    internal Fit Check(uint tag, ReadOnlySpan<byte> arguments) => Text.Length == 0 ? Fit.Unknown : (_layouts ??= MakeLayouts())[tag].Check(arguments);
+
+    private FrozenDictionary<uint, ArgumentLayout> MakeLayouts() =>
+        Methods.ToFrozenDictionary(method => method.Tag, method => new ArgumentLayout(Sheet!, Sheet!.Find(LineKind.Command, method.Name)!));
 
     /// <summary>How a value that was deferred is written.</summary>
     /// <exception cref="InvalidOperationException">No command of the machine can have deferred such a value.</exception>

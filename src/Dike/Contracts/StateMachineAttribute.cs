@@ -5,7 +5,7 @@ namespace Dike;
 /// its <see cref="CommandAttribute"/> methods change it, its <see cref="QueryAttribute"/> methods read it.
 /// </summary>
 /// <remarks>Everything the handlers do must follow from state, arguments and <see cref="CommandContext"/> alone; the analyzers check that.</remarks>
-[AttributeUsage(AttributeTargets.Class, Inherited = false)]
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct, Inherited = false)] // On a struct the analyzer says why not, and has a fix.
 public sealed class StateMachineAttribute : Attribute
 {
     /// <summary>Uses the class name as the wire name.</summary>

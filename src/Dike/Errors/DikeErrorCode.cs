@@ -41,4 +41,7 @@ public enum DikeErrorCode
 
     /// <summary>A ring, partition or node of that name does not exist.</summary>
     NotFound = 13,
+
+    /// <summary>Some partitions could not be read for a query to all of them.</summary>
+    PartitionsFailed = 14,
 }

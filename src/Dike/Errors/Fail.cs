@@ -46,7 +46,7 @@ internal static class Fail
 
     public static ArgumentException? IfTooLarge(Call call, int maxFrameBytes, string parameter)
     {
-        long names = Encoding.UTF8.GetByteCount(call.Machine) + Encoding.UTF8.GetByteCount(call.Key);
+        long names = Encoding.UTF8.GetByteCount(call.Machine) + Encoding.UTF8.GetByteCount(call.Key) + (call.Scan?.Bytes ?? 0);
         long bytes = FrameHeader.Size + Call.FixedBodyBytes + names + call.Arguments.Length;
         return bytes <= maxFrameBytes
             ? null
@@ -94,6 +94,9 @@ internal static class Fail
         $"There is no ring '{ring}'{(clusterName.Length > 0 ? $" in the cluster '{clusterName}'" : "")}. Nothing was sent. "
         + $"Create it with Admin.CreateRingAsync(\"{machine}\", ...), or set DikeCallOptions.Ring.",
         CommandId.None);
+
+    public static PartitionsFailedException PartitionsFailed(RingRoute ring, SortedDictionary<int, DikeException> errors) => new(
+        $"{errors.Count} of the {ring.Partitions.Length} partitions of ring '{ring.Name}' could not be read; Errors has all reasons. Partition {errors.Keys.First()}: {errors.Values.First().Message}", errors);
 
     public static DikeNotFoundException NoPartition(RingRoute ring, int partition) => new(
         $"The ring '{ring.Name}' has the partitions 0 to {ring.Partitions.Length - 1}, not {partition}. Nothing was sent.", CommandId.None);
@@ -209,6 +212,7 @@ internal static class Fail
 
     private static string Name(PendingCall call) => call.Request switch
     {
+        KeyedRequest { Aim.Partition: int partition } keyed => $"Query {keyed.Machine}.{keyed.Method.Name} of partition {partition} in ring '{keyed.Ring}'",
         KeyedRequest keyed =>
             $"{(keyed.Method.IsQuery ? "Query" : "Command")} {keyed.Machine}.{keyed.Method.Name} of key '{ShortKey(keyed.Key)}' in ring '{keyed.Ring}'",
         CreateRingRequest ring => $"Creating ring '{ring.Name}'",

@@ -26,6 +26,9 @@ internal sealed record Call(
     /// <summary>For a stale query, how old its answer may be, in milliseconds; 0 if the caller set no bound.</summary>
     public int MaxStalenessMs { get; init; }
 
+    /// <summary>Null for commands and plain queries.</summary>
+    public Scan? Scan { get; init; }
+
     public static Call Read(ref WireReader reader) => new(
         reader.Int64(),
         reader.Int32(),
@@ -41,6 +44,7 @@ internal sealed record Call(
         reader.Bytes(int.MaxValue))
     {
         MaxStalenessMs = reader.Int32(),
+        Scan = Scan.Read(ref reader),
     };
 
     public override void Write(WireWriter writer)
@@ -60,6 +64,7 @@ internal sealed record Call(
         writer.String(Key);
         writer.Bytes(Arguments.Span);
         writer.Int32(MaxStalenessMs);
+        Scan.Write(writer, Scan);
     }
 
     public override string? Invalid()
@@ -82,6 +87,11 @@ internal sealed record Call(
         if (MaxStalenessMs < 0 || (MaxStalenessMs > 0 && (!IsQuery || Consistency != Consistency.Stale)))
         {
             return $"a bound of {MaxStalenessMs} ms belongs to stale queries only and is 0 or more";
+        }
+
+        if (Scan is not null && (!IsQuery || Scan.Kind > ScanKind.Replica))
+        {
+            return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
         }
 
         return InvalidId() ?? FrameLimits.InvalidName(Machine, "machine name") ?? KeyRing.Invalid(Key);

@@ -26,6 +26,9 @@ internal sealed record Hello(
 
     public override FrameKind Kind => FrameKind.Hello;
 
+    /// <summary>A member names the contracts of its machines here; empty from others.</summary>
+    public string Contracts { get; init; } = "";
+
     public static Hello Read(ref WireReader reader) => new(
         reader.UInt16(),
         (ConnectionRole)reader.Byte(),
@@ -37,6 +40,7 @@ internal sealed record Hello(
         reader.UInt64())
     {
         EarlierStarts = StartIds.Read(ref reader),
+        Contracts = reader.String(int.MaxValue),
     };
 
     public override void Write(WireWriter writer)
@@ -50,6 +54,7 @@ internal sealed record Hello(
         writer.UInt64(Boot);
         writer.UInt64(StartId);
         StartIds.Write(writer, EarlierStarts);
+        writer.String(Contracts);
     }
 
     // A protocol of another number is not nonsense: the node refuses it with a reason that names both.

@@ -10,10 +10,14 @@ internal sealed record Welcome(Guid ClusterId, string NodeName, ulong Incarnatio
     /// <inheritdoc cref="Hello.EarlierStarts"/>
     public ImmutableArray<ulong> EarlierStarts { get; init; } = [];
 
+    /// <summary>The contracts of the node's machines, for a client; empty for others.</summary>
+    public string Contracts { get; init; } = "";
+
     public static Welcome Read(ref WireReader reader) => new(
         reader.Guid(), reader.String(FrameLimits.MaxNameBytes), reader.UInt64(), reader.UInt64(), reader.UInt64(), reader.Int64(), reader.Int32())
     {
         EarlierStarts = StartIds.Read(ref reader),
+        Contracts = reader.String(int.MaxValue),
     };
 
     public override void Write(WireWriter writer)
@@ -26,6 +30,7 @@ internal sealed record Welcome(Guid ClusterId, string NodeName, ulong Incarnatio
         writer.Int64(Time);
         writer.Int32(MaxFrameBytes);
         StartIds.Write(writer, EarlierStarts);
+        writer.String(Contracts);
     }
 
     public override string? Invalid()

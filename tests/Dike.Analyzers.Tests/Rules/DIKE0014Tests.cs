@@ -9,7 +9,7 @@ public sealed class DIKE0014Tests
     [InlineData("[StateMachine] public static partial class {|DIKE0014:M|} { [Command] public static void A() { } }")]
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|}<T> { [Command] public void A() { } }")]
     [InlineData("public partial class Outer<T> { [StateMachine] public partial class {|DIKE0014:M|} { [Command] public void A() { } } }")]
-    [InlineData("[{|CS0592:StateMachine|}] public partial struct {|DIKE0014:M|} { [Command] public void A() { } }")]
+    [InlineData("[StateMachine] public partial struct {|DIKE0014:M|} { [Command] public void A() { } }")]
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|} { public M(int n) { } [Command] public void A() { } }")]
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|}(int n) { public M() : this(1) { } [Command] public int A() => n; }")]
     [InlineData("public class Base { } [StateMachine] public partial class {|DIKE0014:M|} : Base { [Command] public void A() { } }")]

@@ -117,8 +117,11 @@ public sealed class CanonicalTests
         Assert.Contains("Local", ExportAfter("List<DateTime>", "Value.Add(new DateTime(1, DateTimeKind.Local));")!.Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Export_LoneSurrogate_Refused() =>
-        Assert.IsAssignableFrom<ArgumentException>(ExportAfter("List<string>", "Value.Add(\"\\ud800\");"));
+    public void Import_WellFormedTextAsUtf16_Refused()
+    {
+        MachineProbe probe = MachineProbe.Of(Consumer.Of("[StateMachine] public partial class M { public string? Value; }").Load(), "M");
+        Assert.Throws<MemoryPack.MemoryPackSerializationException>(() => probe.Import(Convert.FromHexString("01FEFFFFFF6100")));
+    }
 
     private static Exception? ExportAfter(string type, string statement)
     {

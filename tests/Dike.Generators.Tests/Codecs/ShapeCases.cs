@@ -19,6 +19,8 @@ internal static class ShapeCases
         public class Derived : Base { public int Second; }
         public sealed record Tree(int Value, Tree? Left, Tree? Right);
         public sealed record Forest(List<Forest> Trees);
+        public sealed class Cell { public int Value; }
+        public sealed record Holder(Cell Cell);
         public record Box<T>(T Content);
         public class @class { public int @event { get; set; } public string @int = ""; }
         public static class Outer { public sealed record Person(double Weight); }
@@ -74,6 +76,8 @@ internal static class ShapeCases
         new("decimal", "-1.50m", "96000000000000000000000000000280"),
         new("string", "\"añ😀\"", "0700000061C3B1F09F9880"),
         new("string", "\"\"", "00000000"),
+        new("string", "\"a\\ud800\"", "FDFFFFFF610000D8"),
+        new("string", "new string('ñ', 300)"),
         new("string?", "null", "FFFFFFFF"),
         new("Guid", "new Guid(\"00112233-4455-6677-8899-aabbccddeeff\")", "33221100554477668899AABBCCDDEEFF"),
         new("DateTime", "new DateTime(1, DateTimeKind.Utc)", "010000000000000001"),
@@ -149,6 +153,8 @@ internal static class ShapeCases
         new("Shapes.Padded", "new() { A = 1, B = 2, C = true }", "01020000000000000001"),
         new("Shapes.Settable", "new() { Text = \"t\", Number = 1, Id = Guid.Empty }"),
         new("Shapes.ReadOnly", "new(3, \"x\")", "02030000000100000078"),
+        new("Shapes.Holder", "new(new() { Value = 1 })", "010101000000"),
+        new("ImmutableList<Shapes.Cell>", "[new() { Value = 1 }]", "010000000101000000"),
         new("Shapes.Derived", "new() { First = 1, Second = 2 }", "020100000002000000"),
         new("Shapes.Tree", "new(1, new(2, null, null), null)", "0303FFFF02000000FF01000000"),
         new("Shapes.Forest", "new([new([]), new([new([])])])"),

@@ -1,5 +1,7 @@
 using Dike.Generators.Shapes;
 using Dike.Generators.Tests.Consumers;
+using Dike.Node.Groups;
+using Dike.Wire;
 using MemoryPack;
 
 namespace Dike.Generators.Tests.Codecs;
@@ -62,6 +64,46 @@ public sealed class ShapeTests(ShapeMachines machines) : IClassFixture<ShapeMach
         }
     }
 
+    /// <summary>The leader's look at the bytes and the generated reader must agree: one that is too strict refuses good commands.</summary>
+    [Theory]
+    [MemberData(nameof(Cases), DisableDiscoveryEnumeration = true)]
+    public void Check_EachShapeAsArgument_FitsJustAsItIs(int number, ShapeCase shape)
+    {
+        MachineProbe probe = machines.Probe(number);
+        byte[] arguments = probe.Export(machines.Filled(number))[1..];
+        Fit FitOf(byte[] bytes) => probe.Contract.Check(WireNames.TagOf("Echo"), bytes);
+        if (probe.Contract.HasPackables)
+        {
+            Assert.Equal(shape.Value == "null" ? Fit.Yes : Fit.Unknown, FitOf(arguments));
+            return;
+        }
+
+        Assert.Equal(Fit.Yes, FitOf(arguments));
+        Assert.Equal(Fit.No, FitOf([.. arguments, 0]));
+        Assert.All(Enumerable.Range(0, arguments.Length), length => Assert.Equal(Fit.No, FitOf(arguments[..length])));
+    }
+
+    [Theory]
+    [MemberData(nameof(Cases), DisableDiscoveryEnumeration = true)]
+    public void Apply_HandlerFailsBehindEachStatement_StateIsUnchangedOnAllReplicas(int number, ShapeCase shape)
+    {
+        LoneReplica[] replicas = [new(machines.Probe(number)), new(machines.Probe(number))];
+        string filled = Convert.ToHexString(machines.Probe(number).Export(machines.Filled(number)));
+        Assert.All(replicas, replica => replica.Apply("Fill", []));
+        for (byte step = 0; step < 10; step++)
+        {
+            replicas[1].Restore();
+            foreach (LoneReplica replica in replicas)
+            {
+                StoredResult result = replica.Apply("Spoil", [(byte)(step / 2), (byte)(step % 2)]);
+                Assert.Equal(step % 2 == 0 ? (CallStatus.Failed, "System.InvalidOperationException") : (CallStatus.Rejected, "no"), (result.Status, result.Code));
+                Assert.True(filled == replica.State(), $"{shape}, step {step}: {replica.State()}");
+            }
+        }
+
+        Assert.Equal(replicas[0].Applier.Chain.Value, replicas[1].Applier.Chain.Value);
+    }
+
     /// <summary>Any byte changed to the worst values: refused or read as another value, but never another exception, and never more memory than the bytes justify.</summary>
     [Theory]
     [MemberData(nameof(Cases), DisableDiscoveryEnumeration = true)]
@@ -76,11 +118,13 @@ public sealed class ShapeTests(ShapeMachines machines) : IClassFixture<ShapeMach
             {
                 byte[] damaged = [.. bytes];
                 damaged[index] = damage;
-                Exception? thrown = Record.Exception(() => probe.Import(damaged));
-                Assert.True(thrown is null or MemoryPackSerializationException, $"{shape}, byte {index} = {damage:X2}: {thrown}");
+                if (Record.Exception(() => probe.Import(damaged)) is not (null or MemoryPackSerializationException) and var thrown)
+                {
+                    Assert.Fail($"{shape}, byte {index} = {damage:X2}: {thrown}");
+                }
             }
         }
 
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 64_000_000);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 32_000_000);
     }
 }

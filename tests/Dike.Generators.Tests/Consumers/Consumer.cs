@@ -70,9 +70,12 @@ internal sealed class Consumer
         parseOptions: ParseOptions,
         driverOptions: new GeneratorDriverOptions(IncrementalGeneratorOutputKind.None, trackIncrementalGeneratorSteps: true));
 
-    public static Consumer Of(params string[] sources)
+    public static Consumer Of(params string[] sources) => Recorded("", sources);
+
+    /// <summary>A project with these lines in its contract file.</summary>
+    public static Consumer Recorded(string contracts, params string[] sources)
     {
-        GeneratorDriver driver = Driver().RunGeneratorsAndUpdateCompilation(
+        GeneratorDriver driver = Driver().AddAdditionalTexts([new ContractFile(contracts)]).RunGeneratorsAndUpdateCompilation(
             Compile(sources), out Compilation output, out ImmutableArray<Diagnostic> reported, TestContext.Current.CancellationToken);
         Assert.Empty(reported);
         GeneratorDriverRunResult result = driver.GetRunResult();

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Reflection;
+using Dike.Node.Groups;
 using MemoryPack;
 
 namespace Dike.Generators.Tests.Consumers;
@@ -13,6 +14,8 @@ internal sealed record InvocationOutcome(bool IsUnknown, byte[] Value);
 internal abstract class MachineProbe
 {
     public abstract MachineContract Contract { get; }
+
+    public abstract MachineType Type { get; }
 
     public abstract object Create();
 
@@ -54,6 +57,8 @@ internal sealed class MachineProbe<T> : MachineProbe
     where T : class, IStateMachine<T>
 {
     public override MachineContract Contract => T.Contract;
+
+    public override MachineType Type => new MachineType<T>();
 
     public override object Create() => T.Create();
 

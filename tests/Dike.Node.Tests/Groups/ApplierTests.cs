@@ -188,11 +188,11 @@ public sealed class ApplierTests
     {
         Apply(_caller.Command(Ledger.Add, 0));
         State(_applier).Value = long.MinValue;
-        Apply(_caller.Command(Ledger.Add, 3, "other-key"));
+        Apply([.. Enumerable.Range(0, UndoPoints.Capacity).Select(other => _caller.Command(Ledger.Add, 3, $"takes-its-undo-point-{other}"))]);
         Apply(_caller.Command(Ledger.Add, 1), _caller.Command(Ledger.Add, 2, "other-key"));
 
-        Assert.Equal((CallStatus.Failed, "System.NotSupportedException"), (_applied[2].Result!.Status, _applied[2].Result!.Code));
-        Assert.Equal(CallStatus.Done, _applied[3].Result!.Status);
+        Assert.Equal((CallStatus.Failed, "System.NotSupportedException"), (_applied[^2].Result!.Status, _applied[^2].Result!.Code));
+        Assert.Equal(CallStatus.Done, _applied[^1].Result!.Status);
         Assert.NotEqual(default, StateHash.Compute(_applier.LogTime, _applier.Sessions, _applier.Timers, _applier.States));
     }
 

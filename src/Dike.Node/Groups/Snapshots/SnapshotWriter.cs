@@ -84,10 +84,10 @@ internal sealed class SnapshotWriter
     /// The key is about to change, or to go. What it was at the snapshot's slot must be kept now or is lost; a second change finds it kept and must not replace it by
     /// a state of a later slot, which would make a snapshot of no slot at all.
     /// </summary>
-    public void BeforeChange(string key, ReadOnlySpan<byte> state)
+    public void BeforeChange(string key)
     {
         bool isWritten = _last is not null && string.CompareOrdinal(key, _last) <= 0;
-        if (!isWritten && Failure is null && !_created.Contains(key) && !_preImages.ContainsKey(key))
+        if (!isWritten && Failure is null && !_created.Contains(key) && !_preImages.ContainsKey(key) && TryExport(key, out ReadOnlySpan<byte> state))
         {
             _preImages.Add(key, state.ToArray());
             _changed.Add(key);
@@ -212,18 +212,27 @@ internal sealed class SnapshotWriter
             _bytesAside -= preImage.Length + BytesPerKey;
             _writer.Bytes(preImage);
         }
-        else if (_states.TryExport(_states.Find(key)!, out ReadOnlySpan<byte> state, out Exception? failure))
+        else if (TryExport(key, out ReadOnlySpan<byte> state))
         {
             _writer.Bytes(state);
         }
         else
         {
-            Failure = $"The state of key '{key}' cannot be exported: {failure.GetType()}: {failure.Message}. There is no snapshot of slot {_slot}, and the log is not cut.";
             return;
         }
 
         _hash.Item(_item.WrittenSpan);
         EndItem();
+    }
+
+    private bool TryExport(string key, out ReadOnlySpan<byte> state)
+    {
+        if (!_states.TryExport(_states.Find(key)!, out state, out Exception? failure))
+        {
+            Failure = $"The state of key '{key}' cannot be exported: {failure.GetType()}: {failure.Message}. There is no snapshot of slot {_slot}, and the log is not cut.";
+        }
+
+        return failure is null;
     }
 
     private void Begin(SnapshotSection section, int items)

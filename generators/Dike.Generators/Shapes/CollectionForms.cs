@@ -1,8 +1,6 @@
-using Dike.Generators.Shapes;
+namespace Dike.Generators.Shapes;
 
-namespace Dike.Generators.Emitting;
-
-/// <summary>What the emitters must know about collections beyond their form.</summary>
+/// <summary>What there is to know about collections beyond their form.</summary>
 internal static class CollectionForms
 {
     /// <summary>Whether the collection has a comparer that a reader must have too.</summary>

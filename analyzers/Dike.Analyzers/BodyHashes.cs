@@ -1,0 +1,48 @@
+using System.Text;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Analyzers;
+
+/// <summary>
+/// A hash of what a handler says: its tokens, and those of the machine's own members that it names, and so on. By names alone, so a local that is called like a member brings that member in; that
+/// costs a hint too many at worst.
+/// </summary>
+internal sealed class BodyHashes(INamedTypeSymbol machine)
+{
+    private const int Digits = 8;
+
+    private readonly ILookup<string, ISymbol> _members = MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).ToLookup(member => member.Name, StringComparer.Ordinal);
+
+    public string Of(IMethodSymbol handler, CancellationToken cancellationToken)
+    {
+        var bodies = new List<string>();
+        var seen = new HashSet<string>(StringComparer.Ordinal) { handler.Name };
+        for (var open = new Stack<string>(seen); open.Count > 0;)
+        {
+            string name = open.Pop();
+            IEnumerable<SyntaxReference> declarations = _members[name].SelectMany(member => ((member as IMethodSymbol)?.PartialImplementationPart ?? member).DeclaringSyntaxReferences);
+            foreach (SyntaxNode body in declarations.SelectMany(reference => reference.GetSyntax(cancellationToken).ChildNodes()).Where(IsBody))
+            {
+                var text = new StringBuilder(name == handler.Name ? "" : name);
+                foreach (SyntaxToken token in body.DescendantTokens())
+                {
+                    text.Append(token.Text).Append(' ');
+                    if (token.IsKind(SyntaxKind.IdentifierToken) && seen.Add(token.ValueText))
+                    {
+                        open.Push(token.ValueText);
+                    }
+                }
+
+                // A checkout with other line ends is the same source.
+                bodies.Add(text.Replace("\r", "").ToString());
+            }
+        }
+
+        return WireNames.HexHashOf(string.Join("\n", bodies.OrderBy(body => body, StringComparer.Ordinal))).Substring(0, Digits);
+    }
+
+    private static bool IsBody(SyntaxNode part) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax;
+}

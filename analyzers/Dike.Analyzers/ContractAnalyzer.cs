@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Rules;
+using Dike.Compatibility;
+using Dike.Generators.Parsing;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Text;
+
+namespace Dike.Analyzers;
+
+/// <summary>Hosts the contract rules: makes the contract of each machine just as the generator does, and compares it with what the project's contract files say.</summary>
+[DiagnosticAnalyzer(LanguageNames.CSharp)]
+public sealed class ContractAnalyzer : DiagnosticAnalyzer
+{
+    /// <summary>The property of a diagnostic that holds the machine's present lines, for the fix.</summary>
+    internal const string LinesProperty = "Lines";
+
+    /// <inheritdoc/>
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
+    [
+        DIKE0020_ContractNotRecorded.Descriptor, DIKE0021_ContractBroken.Descriptor, DIKE0022_ContractExtended.Descriptor, DIKE0023_BehaviourChanged.Descriptor,
+        DIKE0024_ContractFileFaulty.Descriptor,
+    ];
+
+    /// <inheritdoc/>
+    public override void Initialize(AnalysisContext context)
+    {
+        context.EnableConcurrentExecution();
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.RegisterCompilationStartAction(OnStart);
+    }
+
+    private static void OnStart(CompilationStartAnalysisContext start)
+    {
+        if (KnownTypes.TryCreate(start.Compilation) is not { } types)
+        {
+            return;
+        }
+
+        (string Path, SourceText Text)[] files =
+            [.. start.Options.AdditionalFiles.Where(file => RecordedIds.IsContractFile(file.Path)).Select(file => (file.Path, file.GetText(start.CancellationToken) ?? SourceText.From("")))];
+        ContractSet recorded = RecordedIds.Read(files.Select(file => (file.Path, file.Text.ToString())));
+        start.RegisterSymbolAction(symbol => OnType(symbol, types, recorded), SymbolKind.NamedType);
+        if (files.Length > 0)
+        {
+            start.RegisterCompilationEndAction(end =>
+            {
+                HashSet<string> machines = [.. types.MachinesIn(end.Compilation.Assembly.GlobalNamespace).Select(type => SymbolNames.WireNameOf(type, types.MachineAttribute(type)!))];
+                foreach (Diagnostic fault in files.SelectMany(file => DIKE0024_ContractFileFaulty.Check(file.Path, file.Text, recorded, machines)))
+                {
+                    end.ReportDiagnostic(fault);
+                }
+            });
+        }
+    }
+
+    private static void OnType(SymbolAnalysisContext context, KnownTypes types, ContractSet files)
+    {
+        var type = (INamedTypeSymbol)context.Symbol;
+
+        // What is faulty has its one diagnostic, and would only seem to be removed.
+        if (types.MachineAttribute(type) is not { } attribute
+            || MachineShape.Of(type, attribute, context.Compilation) is not { Problem: MachineProblem.None } machine
+            || machine.Handlers.Any(handler => handler.Problem != HandlerProblem.None))
+        {
+            return;
+        }
+
+        var bodies = new BodyHashes(type);
+        ContractSheet bare = ContractLines.Of(RecordedIds.Apply(MachineParser.Parse(machine, context.Compilation, context.CancellationToken), files));
+        var present = new ContractSheet(
+            machine.WireName, bare.Lines.Concat(machine.Handlers.Select(handler => bare.Find(LineKind.Command, handler.WireName)!.WithBody(bodies.Of(handler.Method, context.CancellationToken)))));
+        ContractSheet? recorded = files.Find(machine.WireName);
+        IReadOnlyList<ContractChange> changes = ContractDiff.Of(recorded, present);
+        if (changes.Count == 0 && recorded!.Methods.Any(line => line.Body is null))
+        {
+            changes = [new ContractChange(ChangeVerdict.Compatible, "the handlers have bodies, whose hashes the file lacks", "")];
+        }
+
+        // Whoever records a harmless change must not record a break along with it.
+        bool isBroken = changes.Any(change => change.Verdict == ChangeVerdict.Incompatible);
+        ImmutableDictionary<string, string?> properties = ImmutableDictionary<string, string?>.Empty.Add(LinesProperty, present.ToString());
+        foreach (ContractChange change in changes.Where(change => !isBroken || change.Verdict == ChangeVerdict.Incompatible))
+        {
+            context.ReportDiagnostic(Diagnostic.Create(RuleOf(change.Verdict, recorded?.Head is not null), LocationOf(change, machine), properties, machine.WireName, change.Text));
+        }
+    }
+
+    private static DiagnosticDescriptor RuleOf(ChangeVerdict verdict, bool isRecorded) => verdict switch
+    {
+        ChangeVerdict.Incompatible => DIKE0021_ContractBroken.Descriptor,
+        ChangeVerdict.Behaviour => DIKE0023_BehaviourChanged.Descriptor,
+        ChangeVerdict.Compatible or ChangeVerdict.Addition => isRecorded ? DIKE0022_ContractExtended.Descriptor : DIKE0020_ContractNotRecorded.Descriptor,
+    };
+
+    private static Location LocationOf(ContractChange change, MachineShape machine)
+    {
+        IFieldSymbol? field = machine.State.FirstOrDefault(member => member.Name == change.Subject)?.Field;
+        ISymbol? subject = machine.Handlers.FirstOrDefault(handler => handler.WireName == change.Subject)?.Method ?? field?.AssociatedSymbol ?? field;
+        return subject is null ? MachineLocation.Of(machine) : MachineLocation.Of(machine, subject);
+    }
+}

@@ -1,0 +1,64 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Rules;
+
+/// <summary>A restore knows the comparers of the collections that the constructor makes for members of the state, and no others.</summary>
+internal static class DIKE0017_NestedComparer
+{
+    public const string Id = "DIKE0017";
+
+    public static readonly DiagnosticDescriptor Descriptor = new(
+        Id,
+        "Nested collection has a comparer that a restore cannot know",
+        "This {0} goes into the state of '{1}' with {2}, and a restored one would have another: the command will fail; use {3}",
+        RuleCategory.Shape,
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        description: "A set or dictionary inside another collection or an object is made anew by a restore, with the default comparer or the ordinal one. A command that stores one with another comparer fails.",
+        helpLinkUri: RuleCategory.HelpLink(Id));
+
+    private static readonly HashSet<string> Storing = new(StringComparer.Ordinal) { "Add", "TryAdd", "Insert", "Enqueue", "Push", "SetItem" };
+
+    /// <param name="creation">Any <c>new</c>.</param>
+    /// <param name="owner">The type in which it stands.</param>
+    /// <param name="machines">All machines of the compilation; asked for only where a comparer is suspect.</param>
+    public static Diagnostic? Check(IObjectCreationOperation creation, INamedTypeSymbol? owner, Lazy<IReadOnlyList<StateParts>> machines)
+    {
+        if (creation.Type is not INamedTypeSymbol { Name: "HashSet" or "Dictionary" or "SortedSet" or "SortedDictionary", Arity: > 0 } type || owner is null)
+        {
+            return null;
+        }
+
+        bool isText = type.TypeArguments[0].SpecialType == SpecialType.System_String;
+        IOperation? comparer = creation.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "comparer")?.Value;
+        string? name = ((comparer as IConversionOperation)?.Operand ?? comparer) switch
+        {
+            null or { ConstantValue.HasValue: true } => "Default",
+            var given => (given as IPropertyReferenceOperation)?.Property.Name,
+        };
+        bool isKnown = name is "Ordinal" or "Comparer" || (name == "Default" && !(isText && type.Name.StartsWith("Sorted", StringComparison.Ordinal)));
+        return !isKnown && machines.Value.FirstOrDefault(parts => parts.IsNested(type) && parts.Has(owner) && IsStored(creation, parts, followsLocals: true)) is { } machine
+            ? Diagnostic.Create(
+                Descriptor, creation.Syntax.GetLocation(), type.Name, machine.Name, comparer?.Syntax.ToString() ?? "the comparer of the culture", isText ? "StringComparer.Ordinal" : "the default comparer")
+            : null;
+    }
+
+    /// <summary>Whether a value is put into something of which the state is made, other than the machine itself.</summary>
+    private static bool IsStored(IOperation value, StateParts parts, bool followsLocals) => value.Parent switch
+    {
+        IConversionOperation or ICoalesceOperation or IConditionalOperation => IsStored(value.Parent, parts, followsLocals),
+        IAssignmentOperation { Target: ILocalReferenceOperation local } assignment when assignment.Value == value => IsStored(assignment, parts, followsLocals) || (followsLocals && IsStored(local.Local, value, parts)),
+        IAssignmentOperation { Target: IMemberReferenceOperation target } assignment when assignment.Value == value => parts.Keeps(target.Member),
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declared } => followsLocals && IsStored(declared.Symbol, value, parts),
+        IFieldInitializerOperation initializer => initializer.InitializedFields.Any(parts.Keeps),
+        IPropertyInitializerOperation initializer => initializer.InitializedProperties.Any(parts.Keeps),
+        IArgumentOperation { Parameter.ContainingSymbol: IMethodSymbol method } =>
+            (Storing.Contains(method.Name) || (method.MethodKind == MethodKind.Constructor && value.Parent is not IArgumentOperation { Value: IConversionOperation })) && parts.Keeps(method),
+        _ => false,
+    };
+
+    private static bool IsStored(ILocalSymbol local, IOperation within, StateParts parts) => within.Parent is not null
+        ? IsStored(local, within.Parent, parts)
+        : within.Descendants().OfType<ILocalReferenceOperation>().Any(use => SymbolEqualityComparer.Default.Equals(use.Local, local) && IsStored(use, parts, followsLocals: false));
+}

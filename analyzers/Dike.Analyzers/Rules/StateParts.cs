@@ -1,0 +1,40 @@
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Rules;
+
+/// <summary>The types that the state of one machine is made of. Lives as long as its compilation, and is never changed.</summary>
+internal sealed class StateParts
+{
+    private readonly HashSet<ITypeSymbol> _levels;
+    private readonly HashSet<ITypeSymbol> _members;
+    private readonly HashSet<ITypeSymbol> _nested = new(SymbolEqualityComparer.Default);
+
+    public StateParts(MachineShape machine)
+    {
+        Name = machine.Type.Name;
+        _levels = new(MachineLevels.Of(machine.Type), SymbolEqualityComparer.Default);
+        _members = new(machine.State.Where(member => member.Problem is null).Select(member => member.Field.Type), SymbolEqualityComparer.Default);
+        var open = new Stack<ITypeSymbol>(_members);
+        while (open.Count > 0)
+        {
+            foreach (ITypeSymbol part in machine.Types.Classify(open.Pop()).Arguments.Where(_nested.Add))
+            {
+                open.Push(part);
+            }
+        }
+    }
+
+    public string Name { get; }
+
+    /// <summary>Whether values of the type stand inside others.</summary>
+    public bool IsNested(ITypeSymbol type) => _nested.Contains(type);
+
+    /// <summary>Whether it is the machine, or a type of its state.</summary>
+    public bool Has(ITypeSymbol type) => _levels.Contains(type) || IsOfState(type);
+
+    /// <summary>Whether what is given to this member stands inside a value of the state.</summary>
+    public bool Keeps(ISymbol member) => !member.IsStatic && IsOfState(member.ContainingType) && !SymbolNames.HasAttribute(member, KnownNames.TransientAttribute);
+
+    private bool IsOfState(ITypeSymbol type) => _members.Contains(type) || _nested.Contains(type);
+}

@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using System.Composition;
+using Dike.Analyzers;
+using Dike.Analyzers.Rules;
+using Dike.Compatibility;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CodeActions;
+using Microsoft.CodeAnalysis.CodeFixes;
+using Microsoft.CodeAnalysis.Text;
+
+namespace Dike.CodeFixes;
+
+/// <summary>Records the contract of a machine as it is: the unshipped file gets all that differs from the shipped one, which is never changed. Files that are missing are made.</summary>
+[ExportCodeFixProvider(LanguageNames.CSharp, Name = nameof(ContractFixProvider)), Shared]
+public sealed class ContractFixProvider : CodeFixProvider
+{
+    /// <inheritdoc/>
+    public override ImmutableArray<string> FixableDiagnosticIds { get; } =
+        [DIKE0020_ContractNotRecorded.Id, DIKE0021_ContractBroken.Id, DIKE0022_ContractExtended.Id, DIKE0023_BehaviourChanged.Id];
+
+    /// <inheritdoc/>
+    public override FixAllProvider GetFixAllProvider() => new OncePerProject();
+
+    /// <inheritdoc/>
+    public override Task RegisterCodeFixesAsync(CodeFixContext context)
+    {
+        string title = context.Diagnostics[0].Id == DIKE0021_ContractBroken.Id ? "Record the break, and give up what earlier builds wrote" : "Record the contract";
+        context.RegisterCodeFix(CodeAction.Create(title, cancellation => RecordAsync(context.Document.Project, context.Diagnostics, cancellation), title), context.Diagnostics);
+        return Task.CompletedTask;
+    }
+
+    private static async Task<Solution> RecordAsync(Project project, IEnumerable<Diagnostic> diagnostics, CancellationToken cancellation)
+    {
+        TextDocument shippedFile = FileOf(project, ContractSet.ShippedFile);
+        TextDocument unshippedFile = FileOf(shippedFile.Project, ContractSet.UnshippedFile);
+        var shipped = new ContractSet((await shippedFile.GetTextAsync(cancellation).ConfigureAwait(false)).ToString());
+        SourceText before = await unshippedFile.GetTextAsync(cancellation).ConfigureAwait(false);
+        var unshipped = new ContractSet(before.ToString());
+        var present = new ContractSet([.. diagnostics.Select(diagnostic => diagnostic.Properties[ContractAnalyzer.LinesProperty]!).Distinct()]);
+
+        // Comments stay, and so does what cannot be read: it is somebody's to correct.
+        IEnumerable<string> kept = before.Lines.Select(line => line.ToString().Trim()).Where(line => line.Length > 0 && (line[0] == '#' || ContractLine.Parse(line) is null));
+        IEnumerable<ContractSheet> sheets = unshipped.Sheets.Where(sheet => present.Find(sheet.Machine) is null)
+            .Concat(present.Sheets.Select(sheet => Unshipped(shipped.Find(sheet.Machine), sheet)))
+            .OrderBy(sheet => sheet.Machine, StringComparer.Ordinal);
+        string text = string.Concat(kept.Select(line => line + "\n")) + string.Concat(sheets);
+        return unshippedFile.Project.Solution.WithAdditionalDocumentText(unshippedFile.Id, SourceText.From(text, before.Encoding));
+    }
+
+    private static ContractSheet Unshipped(ContractSheet? shipped, ContractSheet present)
+    {
+        IEnumerable<ContractLine> retired = shipped?.Lines.Where(line => !line.IsRetired && present.Find(line.Key.Kind, line.Name) is null).Select(line => line with { IsRetired = true }) ?? [];
+        return new ContractSheet(present.Machine, present.Lines.Where(line => shipped?.Find(line.Key.Kind, line.Name)?.ToString() != line.ToString()).Concat(retired));
+    }
+
+    private static TextDocument FileOf(Project project, string name) =>
+        project.AdditionalDocuments.FirstOrDefault(file => Path.GetFileName(file.FilePath ?? file.Name) == name)
+        ?? project.AddAdditionalDocument(name, "", filePath: Path.Combine(Path.GetDirectoryName(project.FilePath) ?? "", name));
+
+    /// <summary>All fixes of a project edit one file, so they cannot be made apart and merged.</summary>
+    private sealed class OncePerProject : FixAllProvider
+    {
+        public override Task<CodeAction?> GetFixAsync(FixAllContext context) =>
+            Task.FromResult<CodeAction?>(CodeAction.Create(context.CodeActionEquivalenceKey!, cancellation => RecordAllAsync(context, cancellation)));
+
+        private static async Task<Solution> RecordAllAsync(FixAllContext context, CancellationToken cancellation)
+        {
+            Solution solution = context.Solution;
+            foreach (Project project in context.Scope == FixAllScope.Solution ? context.Solution.Projects : [context.Project])
+            {
+                ImmutableArray<Diagnostic> diagnostics =
+                    await (context.Scope == FixAllScope.Document ? context.GetDocumentDiagnosticsAsync(context.Document!) : context.GetAllDiagnosticsAsync(project)).ConfigureAwait(false);
+                solution = diagnostics.IsEmpty ? solution : await RecordAsync(solution.GetProject(project.Id)!, diagnostics, cancellation).ConfigureAwait(false);
+            }
+
+            return solution;
+        }
+    }
+}

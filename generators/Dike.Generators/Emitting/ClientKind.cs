@@ -1,0 +1,37 @@
+using Dike.Generators.Models;
+using static Dike.Generators.Emitting.GeneratedNames;
+
+namespace Dike.Generators.Emitting;
+
+/// <summary>One of the interfaces that callers get for a machine.</summary>
+/// <param name="Suffix">What follows the client's name in the names of interface and accessor.</param>
+/// <param name="Summary">Its documentation, in front of the machine's name.</param>
+/// <param name="Has">Which handlers it has.</param>
+/// <param name="Member">What its methods call on their channel.</param>
+/// <param name="Returns">What they return, from the type of the handler's value; null if nobody waits for them.</param>
+internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerModel, bool> Has, string Member, Func<string, string>? Returns)
+{
+    private const string Collections = "global::System.Collections.Generic";
+
+    private static readonly ClientKind Plain = new("", "The commands and queries, on one key,", _ => true, "CallAsync", value => value.Length == 0 ? TaskType : $"{TaskType}<{value}>");
+
+    private static readonly ClientKind OneWay = new("OneWay", "The commands, on one key, applied at most once and not waited for,", handler => !handler.IsQuery, "Ring.SendOneWay", null);
+
+    private static readonly ClientKind Replicas = new(
+        "Replicas", "The queries, on one key at each of its replicas,", IsQuery, "Ring.ReadReplicasAsync", value => $"{TaskType}<{Collections}.IReadOnlyList<global::Dike.ReplicaResult<{value}>>>");
+
+    private static readonly ClientKind Partitions = new(
+        "Partitions", "The queries, on every partition,", IsQuery, "Ring.ReadPartitionsAsync", value => $"{TaskType}<{Collections}.IReadOnlyList<global::Dike.PartitionResult<{value}>>>");
+
+    private static readonly ClientKind Keys = new(
+        "Partitions", "The queries, on every key that has a state,", IsQuery, "Ring.ReadKeysAsync", value => $"{Collections}.IAsyncEnumerable<(string Key, {value} Result)>");
+
+    public bool HasKey => Suffix != Partitions.Suffix;
+
+    public bool ListsKeys => ReferenceEquals(this, Keys);
+
+    public static ClientKind[] Of(MachineModel machine) => [Plain, OneWay, Replicas, machine.Scope == 0 ? Keys : Partitions];
+
+    /// <summary>A faulty one may have no value.</summary>
+    private static bool IsQuery(HandlerModel handler) => handler.IsQuery && handler.ResultType.Length > 0;
+}

@@ -1,0 +1,80 @@
+using Dike.Compatibility;
+using Dike.Generators.Models;
+using Dike.Generators.Shapes;
+
+namespace Dike.Generators.Parsing;
+
+/// <summary>
+/// Gives the members of a model the ids that the contract files have for them. What the files do not know yet comes behind, in the order of names, and counts as appended. Without any record
+/// of a machine or type its members stay in the order of their names.
+/// </summary>
+internal static class RecordedIds
+{
+    public static bool IsContractFile(string path) => Path.GetFileName(path) is ContractSet.ShippedFile or ContractSet.UnshippedFile;
+
+    /// <summary>What the files say together: the unshipped lines come last, and so count.</summary>
+    public static ContractSet Read(IEnumerable<(string Path, string Text)> files) => new([.. files.OrderBy(file => Path.GetFileName(file.Path), StringComparer.Ordinal).Select(file => file.Text)]);
+
+    public static MachineModel Apply(MachineModel machine, ContractSet files)
+    {
+        if (files.Find(machine.WireName) is not { Head: not null } recorded)
+        {
+            return machine;
+        }
+
+        Place[] state = Arrange([.. machine.State.Select(member => (member.Name, true))], recorded, "");
+        return machine with
+        {
+            State = new(state.Select(place => machine.State[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),
+            Handlers = new(machine.Handlers.Select(handler => Apply(handler, recorded))),
+            Codecs = new(machine.Codecs.Select(codec => Apply(codec, recorded))),
+        };
+    }
+
+    private static HandlerModel Apply(HandlerModel handler, ContractSheet recorded)
+    {
+        if (recorded.Find(LineKind.Command, handler.WireName) is not { } line)
+        {
+            return handler;
+        }
+
+        ParameterModel[] appended = [.. handler.WireParameters.Skip(line.Parameters.Count(parameter => parameter.Absent is null)).Reverse().TakeWhile(parameter => parameter.Default is not null)];
+        return handler with { Parameters = new(handler.Parameters.Select(parameter => parameter with { IsAppended = appended.Contains(parameter) })) };
+    }
+
+    private static CodecModel Apply(CodecModel codec, ContractSheet recorded)
+    {
+        if (codec.Form != TypeForm.Object || recorded.Find(LineKind.Type, ContractLines.NameOf(codec)) is not { } type)
+        {
+            return codec;
+        }
+
+        Place[] places = Arrange([.. codec.Parts.Select(part => (part.Member, part.Absent is not null))], recorded, type.Name);
+        return codec with
+        {
+            Parts = new(places.Select(place => codec.Parts[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),
+            ConstructorParts = new(codec.ConstructorParts.Select(Moved)),
+            InitializerParts = new(codec.InitializerParts.Select(Moved)),
+        };
+
+        int Moved(int index) => Array.FindIndex(places, place => place.Index == index);
+    }
+
+    private static Place[] Arrange((string Name, bool CanBeAbsent)[] members, ContractSheet recorded, string owner)
+    {
+        Dictionary<string, ContractPart> known = recorded.MembersOf(owner).ToDictionary(member => member.Name, StringComparer.Ordinal);
+        decimal last = recorded.LastIdOf(owner);
+        Place[] places =
+        [
+            .. members.Select((member, index) => known.TryGetValue(member.Name.TrimStart('@'), out ContractPart? part)
+                ? new Place(index, part.Id, member.CanBeAbsent && part.Absent is not null)
+                : new Place(index, ++last, member.CanBeAbsent)).OrderBy(place => place.Id),
+        ];
+
+        // Only an end can be missing.
+        int lastRequired = Array.FindLastIndex(places, place => !place.IsAppended);
+        return [.. places.Select((place, at) => place with { IsAppended = at > lastRequired })];
+    }
+
+    private sealed record Place(int Index, decimal Id, bool IsAppended);
+}

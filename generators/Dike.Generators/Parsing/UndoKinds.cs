@@ -1,0 +1,75 @@
+using Dike.Generators.Models;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Generators.Parsing;
+
+/// <summary>
+/// Finds the cheapest way to undo a command that the types of a state allow. Handlers are not looked at: whatever they do, the way that is chosen takes it back.
+/// Commands may run again on an import only if that is in every respect what was exported: so nothing may be left out of it, and nothing that can change may be reached in two ways.
+/// </summary>
+internal sealed class UndoKinds(TypeClassifier types)
+{
+    private readonly Dictionary<ITypeSymbol, UndoKind> _known = new(SymbolEqualityComparer.Default);
+
+    public static UndoKind Of(MachineShape machine)
+    {
+        if (!machine.Snapshots.IsEmpty || machine.HasOtherFields || machine.State.Any(member => RunsCode(member.Field.AssociatedSymbol)))
+        {
+            return UndoKind.Export;
+        }
+
+        var kinds = new UndoKinds(machine.Types);
+        IFieldSymbol[] changing = [.. machine.State.Select(member => member.Field).Where(field => kinds.Of(field) != UndoKind.Fields)];
+        return changing.Length > 1 && MayShare(machine.Type, changing) ? UndoKind.Export : changing.Select(kinds.Of).Append(UndoKind.Fields).Min();
+    }
+
+    /// <summary>An initializer cannot name another field; a constructor or a handler can.</summary>
+    private static bool MayShare(INamedTypeSymbol machine, IFieldSymbol[] fields) =>
+        fields.Any(field => !field.IsReadOnly) || MachineLevels.Of(machine).Any(level => level.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared));
+
+    /// <summary>An accessor that was written by hand may throw, or give another value than it got.</summary>
+    private static bool RunsCode(ISymbol? member) => member is IPropertySymbol && member.DeclaringSyntaxReferences.Any(reference =>
+        reference.GetSyntax() is PropertyDeclarationSyntax property
+        && (property.AccessorList is null || property.Modifiers.Any(SyntaxKind.PartialKeyword) || property.AccessorList.Accessors.Any(one => one.Body is not null || one.ExpressionBody is not null)));
+
+    /// <summary>What one level allows: <see cref="UndoKind.Export"/> if some of its values cannot be written, <see cref="UndoKind.Fields"/> if none can change once a field holds it.</summary>
+    private static UndoKind OfLevel(TypeShape shape) => shape.Form switch
+    {
+        TypeForm.Scalar => shape.Scalar == "DateTime" ? UndoKind.Export : UndoKind.Fields,
+        TypeForm.Enum or TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair or TypeForm.ImmutableArray or TypeForm.ImmutableList => UndoKind.Fields,
+        TypeForm.Object => OfObject((INamedTypeSymbol)shape.Type, shape.Object!),
+        TypeForm.Packable or TypeForm.Union => UndoKind.Export,
+        _ => UndoKind.Replay,
+    };
+
+    /// <summary>A struct is copied with the field that holds it. Of a class of another assembly not all fields can be seen, and a transient one may hold anything.</summary>
+    private static UndoKind OfObject(INamedTypeSymbol type, ObjectShape shape)
+    {
+        IFieldSymbol[] fields = [.. MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic)];
+        bool isAllSeen = type.IsSealed && fields.Length == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty);
+        return !isAllSeen || shape.Members.Any(member => RunsCode(member.Symbol)) ? UndoKind.Export
+            : type.IsValueType || fields.All(field => field.IsReadOnly) ? UndoKind.Fields
+            : UndoKind.Replay;
+    }
+
+    /// <summary>A collection that only the constructor assigns has the right comparer.</summary>
+    private UndoKind Of(IFieldSymbol field) => field.IsReadOnly ? WithParts(types.Classify(field.Type)) : Of(field.Type);
+
+    private UndoKind Of(ITypeSymbol type)
+    {
+        if (_known.TryGetValue(type, out UndoKind kind))
+        {
+            return kind;
+        }
+
+        // Until it is known: a type that contains itself may be nested too deep to be written.
+        _known.Add(type, UndoKind.Export);
+        TypeShape shape = types.Classify(type);
+        return _known[type] = CollectionForms.HasComparer(shape.Form) ? UndoKind.Export : WithParts(shape);
+    }
+
+    private UndoKind WithParts(TypeShape shape) => shape.Arguments.All(part => Of(part) == UndoKind.Fields) ? OfLevel(shape) : UndoKind.Export;
+}

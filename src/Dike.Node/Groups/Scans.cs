@@ -1,0 +1,74 @@
+using System.Buffers;
+using System.Globalization;
+using System.IO.Hashing;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>Answers the queries that want more than a value for one key, in the bytes that <see cref="ScanKind"/> describes. Called by the <see cref="Reader"/> when the state may be read.</summary>
+internal static class Scans
+{
+    /// <summary>A page ends with the key that reaches one of the two: commands wait while it is made.</summary>
+    public const int PageKeys = 1_024;
+    private const int PageBytes = 32 << 10;
+
+    public static StoredResult Run(Call call, Scan scan, Applier applier)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        StoredResult? failure = scan.Kind switch
+        {
+            ScanKind.Count => WriteCount(applier, new WireWriter(output)),
+            ScanKind.Keys or ScanKind.Values => WritePage(call, scan, applier, output),
+            ScanKind.Replica => WriteWithHash(call, applier, new WireWriter(output)),
+        };
+        return failure ?? StoredResult.Done(applier.Applied, output.WrittenMemory);
+    }
+
+    private static StoredResult? WriteCount(Applier applier, WireWriter writer)
+    {
+        writer.Int64(applier.States.Count);
+        return null;
+    }
+
+    private static StoredResult? WritePage(Call call, Scan scan, Applier applier, ArrayBufferWriter<byte> output)
+    {
+        var writer = new WireWriter(output);
+        IEnumerable<string> keys = scan.After.Length > 0 ? applier.States.KeysBehind(scan.After) : applier.States.KeysFrom(scan.Prefix);
+        int count = 0;
+        foreach (string key in keys.TakeWhile(key => key.StartsWith(scan.Prefix, StringComparison.Ordinal) && !IsFull()))
+        {
+            count++;
+            writer.Bool(true);
+            writer.String(key);
+            if (scan.NamesMethod && WriteValue(call with { Key = key }, applier, writer) is { } failure)
+            {
+                return failure with { LocalMessage = $"key '{Fail.ShortKey(key)}': {failure.LocalMessage}" };
+            }
+        }
+
+        writer.Bool(false);
+        writer.Bool(IsFull());
+        return null;
+
+        bool IsFull() => count >= PageKeys || output.WrittenCount >= PageBytes;
+    }
+
+    private static StoredResult? WriteWithHash(Call call, Applier applier, WireWriter writer)
+    {
+        scoped ReadOnlySpan<byte> state = [];
+        if (applier.States.Find(call.Key) is { } machine && !applier.States.TryExport(machine, out state, out Exception? failure))
+        {
+            return StoredResult.Failed(applier.Applied, failure);
+        }
+
+        writer.String(XxHash128.HashToUInt128(state).ToString("x32", CultureInfo.InvariantCulture));
+        return WriteValue(call, applier, writer);
+    }
+
+    private static StoredResult? WriteValue(Call call, Applier applier, WireWriter writer)
+    {
+        StoredResult result = applier.Query(call);
+        writer.Bytes(result.Value.Span);
+        return result.Status == CallStatus.Done ? null : result;
+    }
+}

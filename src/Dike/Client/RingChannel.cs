@@ -1,0 +1,193 @@
+using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
+using Dike.Wire;
+
+namespace Dike.Client;
+
+/// <summary>
+/// Calls that have no answer or several, made of plain ones: each of those is routed, retried and ended by <see cref="ClientCore"/> like any other, and has the whole timeout. Those to one node
+/// leave together. Holds no state.
+/// </summary>
+internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRingChannel
+{
+    /// <summary>So many partitions are asked at once: a ring may have as many as a client may have calls in flight.</summary>
+    private const int Window = 64;
+
+    private static readonly MethodContract Listing = new(0, "Keys", IsQuery: true, Consistency.Linearizable, "");
+    private static readonly Counter<long> Lost = new Meter("Dike").CreateCounter<long>("dike.calls.oneway.lost", "{call}", "One-way commands that were not applied, or are not known to be.");
+
+    public void SendOneWay<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode) =>
+        _ = CountLossAsync(shell.CallAsync(RequestOf(method, arguments, encode), CancellationToken.None));
+
+    public async Task<IReadOnlyList<ReplicaResult<TResult>>> ReadReplicasAsync<TArguments, TResult>(
+        MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
+    {
+        KeyedRequest request = RequestOf(method, arguments, encode) with { Consistency = Consistency.Stale, MaxStaleness = TimeSpan.Zero };
+        RingRoute ring = await RingAsync(request, cancellationToken).ConfigureAwait(false);
+        CallResult atLeader = await AskAsync(ListingRequest() with { Consistency = Consistency.Linearizable }, new Aim(new Scan(ScanKind.Count), null, null), cancellationToken).ConfigureAwait(false);
+        return await Task.WhenAll(ring.Partitions[ring.PartitionOf(request.Key)].Members.Select(ReadAsync)).ConfigureAwait(false);
+
+        async Task<ReplicaResult<TResult>> ReadAsync(string node)
+        {
+            try
+            {
+                CallResult answer = await AskAsync(request, new Aim(new Scan(ScanKind.Replica, ReadIndex: atLeader.Slot), null, node), cancellationToken).ConfigureAwait(false);
+                var reader = new WireReader(answer.Value.Span);
+                return new ReplicaResult<TResult>(node, answer.Slot, reader.String(FrameLimits.MaxHashBytes), KeyChannel.DecodeValue(method, reader.Bytes(int.MaxValue), decode));
+            }
+            catch (DikeException error)
+            {
+                return new ReplicaResult<TResult>(node, error);
+            }
+        }
+    }
+
+    public async Task<IReadOnlyList<PartitionResult<TResult>>> ReadPartitionsAsync<TArguments, TResult>(
+        MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
+    {
+        KeyedRequest request = RequestOf(method, arguments, encode);
+        RingRoute ring = await RingAsync(request, cancellationToken).ConfigureAwait(false);
+        return await AskAllAsync(request, ring, null, value => KeyChannel.DecodeValue(method, value.Span, decode), cancellationToken).ToListAsync(CancellationToken.None).ConfigureAwait(false);
+    }
+
+    public IAsyncEnumerable<(string Key, TResult Result)> ReadKeysAsync<TArguments, TResult>(
+        MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken) =>
+        ScanAsync(RequestOf(method, arguments, encode), new Scan(ScanKind.Values), (key, value) => (key, KeyChannel.DecodeValue(method, value, decode)), cancellationToken);
+
+    public IAsyncEnumerable<string> KeysAsync(string prefix = "", CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        return prefix.Length > 0 && KeyRing.Invalid(prefix) is string wrong
+            ? throw Fail.BadKey(wrong, nameof(prefix))
+            : ScanAsync(ListingRequest(), new Scan(ScanKind.Keys, prefix), (key, _) => key, cancellationToken);
+    }
+
+    public async Task<long> CountAsync(CancellationToken cancellationToken = default)
+    {
+        KeyedRequest request = ListingRequest();
+        RingRoute ring = await RingAsync(request, cancellationToken).ConfigureAwait(false);
+        var errors = new SortedDictionary<int, DikeException>();
+        long count = 0;
+        await foreach (PartitionResult<long> one in AskAllAsync(request, ring, new Scan(ScanKind.Count), value => new WireReader(value.Span).Int64(), cancellationToken).ConfigureAwait(false))
+        {
+            count += HasValue(one, errors) ? one.Value : 0;
+        }
+
+        return errors.Count == 0 ? count : throw Fail.PartitionsFailed(ring, errors);
+    }
+
+    private static bool HasValue<T>(PartitionResult<T> result, SortedDictionary<int, DikeException> errors)
+    {
+        if (result.Error is not null)
+        {
+            errors.Add(result.Partition, result.Error);
+        }
+
+        return result.Error is null;
+    }
+
+    private KeyedRequest RequestOf<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode) => channel.RequestOf(method, EncodedArguments.Of(arguments, encode));
+
+    private KeyedRequest ListingRequest() => channel.RequestOf(Listing, []) with { Contract = null };
+
+    private async Task CountLossAsync(Task call)
+    {
+        try
+        {
+            await call.ConfigureAwait(false);
+        }
+        catch (DikeException error) when (error.Outcome is Outcome.Applied or Outcome.Refused)
+        {
+            // It has come to its handler; what that made of it is an answer, which nobody wants.
+        }
+        catch (Exception error) when (error is DikeException or DikeCanceledException or ArgumentException or ObjectDisposedException)
+        {
+            Lost.Add(1);
+            ClientLog.OneWayLost(shell.Logger, error.Message);
+        }
+    }
+
+    private async Task<RingRoute> RingAsync(KeyedRequest request, CancellationToken cancellationToken)
+    {
+        await shell.CallAsync(new RingRequest(request.Ring, request.Machine) { Timeout = request.Timeout }, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = shell.Ring(request.Ring) ?? throw Fail.NoRing(request.Ring, request.Machine, shell.Settings.ClusterName);
+        return ring.Machine == request.Machine ? ring : throw Fail.RingOfOtherMachine(ring, request.Machine);
+    }
+
+    private async IAsyncEnumerable<T> ScanAsync<T>(KeyedRequest request, Scan scan, Func<string, byte[], T> itemOf, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        RingRoute ring = await RingAsync(request, cancellationToken).ConfigureAwait(false);
+        var errors = new SortedDictionary<int, DikeException>();
+        await foreach (PartitionResult<Page<T>> first in AskAllAsync(request, ring, scan, ReadPage, cancellationToken).ConfigureAwait(false))
+        {
+            for (PartitionResult<Page<T>> page = first; HasValue(page, errors);)
+            {
+                foreach (T item in page.Value.Items)
+                {
+                    yield return item;
+                }
+
+                if (page.Value.GoesOnAfter is not string last)
+                {
+                    break;
+                }
+
+                page = await AskPartitionAsync(request, new Aim(scan with { After = last }, page.Partition, null), ReadPage, cancellationToken).ConfigureAwait(false);
+            }
+        }
+
+        if (errors.Count > 0)
+        {
+            throw Fail.PartitionsFailed(ring, errors);
+        }
+
+        Page<T> ReadPage(ReadOnlyMemory<byte> bytes)
+        {
+            var reader = new WireReader(bytes.Span);
+            var items = new List<T>();
+            string? key = null;
+            while (reader.Bool())
+            {
+                key = reader.String(KeyRing.MaxKeyBytes);
+                items.Add(itemOf(key, scan.NamesMethod ? reader.Bytes(int.MaxValue) : []));
+            }
+
+            return new Page<T>(items, reader.Bool() ? key : null);
+        }
+    }
+
+    /// <summary>Asks all partitions, the leaders or as few nodes as will do, and gives their answers in order.</summary>
+    private async IAsyncEnumerable<PartitionResult<T>> AskAllAsync<T>(
+        KeyedRequest request, RingRoute ring, Scan? scan, Func<ReadOnlyMemory<byte>, T> read, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        string?[] nodes = request.Consistency == Consistency.Stale ? NodeCover.Of(ring) : new string?[ring.Partitions.Length];
+        int window = Math.Clamp(shell.Settings.MaxInFlight / 2, 1, Window);
+        var asked = new Queue<Task<PartitionResult<T>>>();
+        for (int next = 0; next < nodes.Length || asked.Count > 0;)
+        {
+            for (; next < nodes.Length && asked.Count < window; next++)
+            {
+                asked.Enqueue(AskPartitionAsync(request, new Aim(scan, next, nodes[next]), read, cancellationToken));
+            }
+
+            yield return await asked.Dequeue().ConfigureAwait(false);
+        }
+    }
+
+    private async Task<PartitionResult<T>> AskPartitionAsync<T>(KeyedRequest request, Aim aim, Func<ReadOnlyMemory<byte>, T> read, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return new PartitionResult<T>(aim.Partition!.Value, read((await AskAsync(request, aim, cancellationToken).ConfigureAwait(false)).Value));
+        }
+        catch (DikeException error)
+        {
+            return new PartitionResult<T>(aim.Partition!.Value, error);
+        }
+    }
+
+    private async Task<CallResult> AskAsync(KeyedRequest request, Aim aim, CancellationToken cancellationToken) =>
+        (CallResult)await shell.CallAsync(request with { Aim = aim }, cancellationToken).ConfigureAwait(false);
+
+    private sealed record Page<T>(List<T> Items, string? GoesOnAfter);
+}

@@ -1,0 +1,246 @@
+using static System.FormattableString;
+using static Dike.Compatibility.ChangeVerdict;
+
+namespace Dike.Compatibility;
+
+/// <summary>
+/// The table of changes in docs/contracts.md as code: the one judge for the analyzers, the command line and the handshakes. Types of the user's are compared by what they are made of, where they
+/// are used, so their names do not matter.
+/// </summary>
+internal sealed class ContractDiff
+{
+    /// <summary>Stands where other members have a type.</summary>
+    public const string EnumValue = "value";
+
+    private readonly ContractSheet _older;
+    private readonly ContractSheet _newer;
+    private readonly List<ContractChange> _changes = [];
+    private readonly HashSet<(string, string)> _compared = [];
+    private string _subject = "";
+
+    private ContractDiff(ContractSheet older, ContractSheet newer) => (_older, _newer) = (older, newer);
+
+    /// <summary>All changes. Either side may be null, or retired: the machine is new, or gone.</summary>
+    public static IReadOnlyList<ContractChange> Of(ContractSheet? older, ContractSheet? newer) => (older?.Head, newer?.Head) switch
+    {
+        (null, null) => [],
+        (_, null) => [new(Incompatible, "the machine is removed or renamed", "")],
+        (null, { } head) => [older?.IsRetired(head) == true ? new(Incompatible, "the machine has a retired name", "") : new(Addition, "the machine is new", "")],
+        _ => Run(older!, newer!, diff => diff.CompareAll()),
+    };
+
+    /// <summary>The changes of the arguments of a method that both have.</summary>
+    public static IReadOnlyList<ContractChange> OfArguments(ContractSheet older, ContractSheet newer, string method) => Run(older, newer, diff => diff.CompareMethod(method, withResult: false));
+
+    /// <summary>Why a caller of one build cannot call a method of the other, whichever is the newer; null if it can, or if one of them lacks it.</summary>
+    public static string? FindConflict(ContractSheet one, ContractSheet other, string method) => FindConflict(one, other, diff => diff.CompareMethod(method, withResult: true));
+
+    /// <summary>Why two builds cannot be members of one group, whichever is the newer; null if they can. Versions have rules of their own, and queries are in no log.</summary>
+    public static string? FindConflict(ContractSheet one, ContractSheet other) =>
+        FindConflict(one, other, diff => diff.CompareState())
+        ?? one.Methods.Concat(other.Methods).Where(line => line.Kind == LineKind.Command).Select(line => FindConflict(one, other, line.Name)).FirstOrDefault(conflict => conflict is not null);
+
+    private static string? FindConflict(ContractSheet one, ContractSheet other, Action<ContractDiff> compare) =>
+        Run(other, one, compare).Exists(change => change.Verdict == Incompatible) ? Run(one, other, compare).Find(change => change.Verdict == Incompatible)?.Text : null;
+
+    private static List<ContractChange> Run(ContractSheet older, ContractSheet newer, Action<ContractDiff> compare)
+    {
+        var diff = new ContractDiff(older, newer);
+        compare(diff);
+        return diff._changes;
+    }
+
+    private void CompareAll()
+    {
+        (ContractLine was, ContractLine now) = (_older.Head!, _newer.Head!);
+        if ((was.MinVersion, was.Version) != (now.MinVersion, now.Version))
+        {
+            bool canReplay = now.MinVersion <= was.Version && was.Version <= now.Version;
+            Note(canReplay ? Compatible : Incompatible, Invariant($"the versions change from {was.MinVersion}..{was.Version} to {now.MinVersion}..{now.Version}"));
+        }
+
+        CompareState();
+        foreach (ContractLine line in _newer.Lines.Where(line => !line.IsRetired && line.Kind is LineKind.Command or LineKind.Query or LineKind.State && _older.IsRetired(line)))
+        {
+            _subject = line.Name;
+            Note(Incompatible, $"{line.Title} has a retired name");
+        }
+
+        foreach (ContractLine method in _older.Methods.Where(method => _newer.Find(LineKind.Command, method.Name) is null))
+        {
+            _subject = "";
+            Note(Incompatible, $"{method.Title} is removed or renamed");
+        }
+
+        foreach (ContractLine method in _newer.Methods.Where(method => !_older.IsRetired(method)))
+        {
+            _subject = method.Name;
+            ContractLine? before = _older.Find(LineKind.Command, method.Name);
+            int found = _changes.Count;
+            CompareMethod(method.Name, withResult: true);
+            if (before is null)
+            {
+                Note(Addition, $"{method.Title} is new");
+            }
+            else if (before.Body is not null && method.Body is not null && before.Body != method.Body && _changes.Skip(found).All(change => change.Verdict != Incompatible))
+            {
+                Note(method.Kind == LineKind.Command && now.Version == was.Version ? Behaviour : Compatible, $"the body of {method.Title} has changed");
+            }
+        }
+    }
+
+    private void CompareState()
+    {
+        if (_older.Head?.Scope != _newer.Head?.Scope)
+        {
+            Note(Incompatible, $"the scope changes from {_older.Head?.Scope} to {_newer.Head?.Scope}");
+        }
+
+        (string? was, string? now) = (_older.Find(LineKind.Snapshot, "")?.Fields[0], _newer.Find(LineKind.Snapshot, "")?.Fields[0]);
+        if (was is null && now is null)
+        {
+            CompareParts(_older.MembersOf(""), _newer.MembersOf(""), name => $"state member {_subject = name}", depth: 0);
+        }
+        else
+        {
+            CompareType(was ?? "the fields", now ?? "the fields", "the snapshot", depth: 0);
+        }
+    }
+
+    private void CompareMethod(string name, bool withResult)
+    {
+        if (_older.Find(LineKind.Command, name) is not { } was || _newer.Find(LineKind.Command, name) is not { } now)
+        {
+            return;
+        }
+
+        if (was.Kind != now.Kind)
+        {
+            Note(Incompatible, $"{was.Title} changes to {now.Title}");
+        }
+
+        CompareParts(was.Parameters, now.Parameters, parameter => $"parameter {parameter} of {name}", depth: 0);
+        if (withResult)
+        {
+            CompareType(was.Result, now.Result, $"the result of {name}", depth: 0);
+        }
+    }
+
+    private void CompareParts(IReadOnlyList<ContractPart> older, IReadOnlyList<ContractPart> newer, Func<string, string> enter, int depth, bool isTagged = false)
+    {
+        // What has moved is all there is to say: every other part would seem changed by it.
+        if (FindMoved(older, newer, enter))
+        {
+            return;
+        }
+
+        foreach (ContractPart was in older)
+        {
+            if (newer.FirstOrDefault(part => part.Id == was.Id) is { } now)
+            {
+                ComparePart(was, now, enter(now.Name), depth);
+            }
+            else
+            {
+                Note(Incompatible, $"{enter(was.Name)} is removed or renamed");
+            }
+        }
+
+        foreach (ContractPart now in newer.Where(now => older.All(was => was.Id != now.Id)))
+        {
+            bool isAppended = isTagged || (now.Absent is not null && older.All(was => was.Id < now.Id));
+            Note(isAppended ? Addition : Incompatible, enter(now.Name) + (isAppended ? " is appended" : " is new, and has no value in what was written without it"));
+        }
+    }
+
+    private bool FindMoved(IReadOnlyList<ContractPart> older, IReadOnlyList<ContractPart> newer, Func<string, string> enter)
+    {
+        (ContractPart? was, ContractPart? now) = older.Join(newer, part => part.Name, part => part.Name, (was, now) => (was, now)).FirstOrDefault(pair => pair.was.Id != pair.now.Id);
+        if (was is not null)
+        {
+            Note(Incompatible, Invariant($"{enter(was.Name)} changes from number {was.Id} to {now!.Id}"));
+        }
+
+        return was is not null;
+    }
+
+    private void ComparePart(ContractPart was, ContractPart now, string what, int depth)
+    {
+        if (!CompareType(was.BareType, now.BareType, what, depth))
+        {
+            return;
+        }
+
+        if (was.Absent != now.Absent)
+        {
+            Note(Incompatible, $"the default of {what} changes from {was.Absent ?? "none"} to {now.Absent ?? "none"}");
+        }
+        else if (was.TakesNull != now.TakesNull)
+        {
+            Note(now.TakesNull ? Addition : Incompatible, $"{what} changes from {was.Type} to {now.Type}");
+        }
+        else if (was.Name != now.Name)
+        {
+            Note(Compatible, $"{what} is renamed from {was.Name}");
+        }
+    }
+
+    private bool CompareType(string was, string now, string what, int depth)
+    {
+        bool isAlike = IsAlike(WireType.Parse(was), WireType.Parse(now), depth);
+        if (!isAlike)
+        {
+            Note(Incompatible, $"{what} changes from {Describe(_older, was)} to {Describe(_newer, now)}");
+        }
+
+        return isAlike;
+    }
+
+    private static string Describe(ContractSheet sheet, string type) => sheet.Find(LineKind.Type, type) is { } line ? $"{line.Fields[0]} {type}" : type;
+
+    /// <summary>Whether they are of one form. What differs between the members of types of one form is noted on the way.</summary>
+    private bool IsAlike(WireType was, WireType now, int depth)
+    {
+        if (!was.IsOfUser || !now.IsOfUser || depth > WireType.MaxDepth)
+        {
+            return depth <= WireType.MaxDepth && was.Name == now.Name && was.Arguments.Count == now.Arguments.Count
+                && was.Arguments.Zip(now.Arguments, (one, other) => IsAlike(WireType.Parse(one), WireType.Parse(other), depth + 1)).All(isAlike => isAlike);
+        }
+
+        // What a type's own code writes is not known, so its name is all there is.
+        string? form = _newer.Find(LineKind.Type, now.Name)?.Fields[0];
+        if (form is null || form != _older.Find(LineKind.Type, was.Name)?.Fields[0] || (form == "packable" && was.Name != now.Name))
+        {
+            return false;
+        }
+
+        if (_compared.Add((was.Name, now.Name)))
+        {
+            CompareMembers(was.Name, now.Name, form, depth + 1);
+        }
+
+        return true;
+    }
+
+    private void CompareMembers(string was, string now, string form, int depth)
+    {
+        if (was != now)
+        {
+            Note(Compatible, $"type {now} is renamed from {was}");
+        }
+
+        (IReadOnlyList<ContractPart> older, IReadOnlyList<ContractPart> newer) = (_older.MembersOf(was), _newer.MembersOf(now));
+        if (!form.StartsWith("enum", StringComparison.Ordinal))
+        {
+            CompareParts(older, newer, Enter, depth, isTagged: form == "union");
+        }
+        else if (!FindMoved(older, newer, Enter) && !older.SequenceEqual(newer))
+        {
+            Note(Compatible, $"the names of {now} have changed");
+        }
+
+        string Enter(string name) => $"member {now}.{name}";
+    }
+
+    private void Note(ChangeVerdict verdict, string text) => _changes.Add(new ContractChange(verdict, text, _subject));
+}

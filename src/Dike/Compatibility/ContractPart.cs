@@ -1,0 +1,23 @@
+namespace Dike.Compatibility;
+
+/// <summary>A parameter, or a member of the state or of a type.</summary>
+/// <param name="Name">Its name, which is not in the bytes.</param>
+/// <param name="Id">Parts are written in the order of their ids. As wide as the value of any enum.</param>
+/// <param name="Type">See <see cref="WireType"/>. A parameter that may be null has a question mark behind it.</param>
+/// <param name="Absent">For one that was appended, what it is where the bytes end before it; otherwise null.</param>
+internal sealed record ContractPart(string Name, decimal Id, string Type, string? Absent)
+{
+    private static readonly char[] Equal = ['='];
+
+    public string BareType => Type.TrimEnd('?');
+
+    public bool TakesNull => Type != BareType;
+
+    public static ContractPart Of(string name, decimal id, string text)
+    {
+        string[] halves = text.Split(Equal, 2);
+        return new ContractPart(name, id, halves[0].Trim(), halves.Length > 1 ? halves[1].Trim() : null);
+    }
+
+    public override string ToString() => Absent is null ? Type : $"{Type} = {Absent.Replace("|", @"\u007c").Replace(";", @"\u003b")}";
+}

@@ -1,0 +1,46 @@
+using System.Text;
+
+namespace Dike.Wire;
+
+/// <summary>What a query wants other than its value for one key. Ordinals of the wire.</summary>
+internal enum ScanKind : byte
+{
+    /// <summary>The number of keys, as Int64. Names no method.</summary>
+    Count = 1,
+
+    /// <summary>A page: for each key true and the key, then false, then whether there may be more. Names no method.</summary>
+    Keys = 2,
+
+    /// <summary>A page as of <see cref="Keys"/>, with the query's value behind each key.</summary>
+    Values = 3,
+
+    /// <summary>From a replica that has applied <see cref="Scan.ReadIndex"/>: the hash of the key's state as text, then the value.</summary>
+    Replica = 4,
+}
+
+/// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
+/// <param name="Kind">What it wants.</param>
+/// <param name="Prefix">What the keys of a page begin with.</param>
+/// <param name="After">The last key of the page before; empty for the first page.</param>
+/// <param name="ReadIndex">The slot that a replica must have applied.</param>
+internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = "", long ReadIndex = 0)
+{
+    public bool NamesMethod => Kind is ScanKind.Values or ScanKind.Replica;
+
+    /// <summary>What it adds to a call.</summary>
+    public int Bytes => (2 * sizeof(uint)) + sizeof(long) + Encoding.UTF8.GetByteCount(Prefix) + Encoding.UTF8.GetByteCount(After);
+
+    public static Scan? Read(ref WireReader reader) =>
+        reader.Byte() is > 0 and byte kind ? new Scan((ScanKind)kind, reader.String(KeyRing.MaxKeyBytes), reader.String(KeyRing.MaxKeyBytes), reader.Int64()) : null;
+
+    public static void Write(WireWriter writer, Scan? scan)
+    {
+        writer.Byte((byte)(scan?.Kind ?? 0));
+        if (scan is not null)
+        {
+            writer.String(scan.Prefix);
+            writer.String(scan.After);
+            writer.Int64(scan.ReadIndex);
+        }
+    }
+}

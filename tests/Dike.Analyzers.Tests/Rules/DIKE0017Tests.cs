@@ -1,0 +1,24 @@
+using Dike.Analyzers.Tests.Verification;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0017Tests
+{
+    private const string State = "private readonly Dictionary<int, HashSet<string>> rooms = []; private readonly List<SortedSet<string>> lists = []; ";
+
+    [Theory]
+    [InlineData("[Command] public void A() => rooms[1] = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|};")]
+    [InlineData("[Command] public void A() => lists.Add({|DIKE0017:new SortedSet<string>()|});")]
+    [InlineData("[Command] public void A() { var names = {|DIKE0017:new HashSet<string>(StringComparer.OrdinalIgnoreCase)|}; rooms.Add(1, names); }")]
+    [InlineData("[Command] public void A() { if (!rooms.TryGetValue(1, out var names)) rooms[1] = names = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
+    [InlineData("private Hall hall = new(); public sealed class Hall { public HashSet<string> Names { get; set; } = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
+    public Task StoredWithAnotherComparer_IsReported(string members) => Verify.MachineAsync(State + members);
+
+    [Theory]
+    [InlineData("private readonly HashSet<string> top = new(StringComparer.OrdinalIgnoreCase);")]
+    [InlineData("[Command] public void A() { rooms[1] = new(); rooms[2] = new(StringComparer.Ordinal); lists.Add(new(StringComparer.Ordinal)); }")]
+    [InlineData("[Command] public int A(string[] names) { var seen = new HashSet<string>(names, StringComparer.OrdinalIgnoreCase); return seen.Count; }")]
+    [InlineData("[Command] public void A(string[] names) => rooms[1] = new HashSet<string>(new HashSet<string>(names, StringComparer.OrdinalIgnoreCase));")]
+    [InlineData("[Command] public void A() => rooms[1] = new(rooms[2].Comparer);")]
+    public Task KnownComparerOrNotStored_IsQuiet(string members) => Verify.MachineAsync(State + members);
+}

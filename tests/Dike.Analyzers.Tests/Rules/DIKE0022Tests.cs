@@ -1,0 +1,21 @@
+using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0022Tests
+{
+    [Fact]
+    public async Task AppendedOneAfterTheOther_KeepTheirIdsAndTheFileItsComments()
+    {
+        using UserProject project = await UserProject.ShippedAsync(ContractChangesTests.Account);
+        project.Write(UserProject.Unshipped, "# for the next release\r\n");
+        foreach (string name in (string[])["z", "a"])
+        {
+            await project.EditAsync("int spare", "int spare, " + name);
+            await project.FixAllAsync(new ContractFixProvider());
+        }
+
+        Assert.Equal("# for the next release\nAccount state z | 4 | Int32 = initial\nAccount state a | 5 | Int32 = initial\n", await project.ReadAsync(UserProject.Unshipped));
+    }
+}

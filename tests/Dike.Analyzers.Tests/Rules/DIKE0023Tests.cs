@@ -1,0 +1,23 @@
+using Dike.Analyzers.Tests.Verification;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0023Tests
+{
+    private const string Source = "[StateMachine] partial class M { const int Fee = 1; long sum; [Command] public long Add(long n) => sum += Net(n); long Net(long n) => n - Fee; int Other() => 7; }";
+
+    [Theory]
+    [InlineData("n - Fee", "n + Fee", "DIKE0023")]
+    [InlineData("Fee = 1", "Fee = 2", "DIKE0023")]
+    [InlineData("[StateMachine] partial class M { const int Fee = 1", "[StateMachine(Version = 2)] partial class M { const int Fee = 2", "DIKE0022 DIKE0022")]
+    [InlineData("sum += Net(n)", "sum\r\n  += /* less the fee */ Net( n )", "")]
+    [InlineData("=> 7", "=> 8", "")]
+    public async Task Edit_CountsIfTheHandlerGetsThere(string before, string after, string expected)
+    {
+        using UserProject project = await UserProject.ShippedAsync(Source);
+
+        await project.EditAsync(before, after);
+
+        Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id)));
+    }
+}

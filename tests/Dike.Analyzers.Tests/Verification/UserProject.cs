@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using Dike.CodeFixes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CodeActions;
+using Microsoft.CodeAnalysis.CodeFixes;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Text;
+
+namespace Dike.Analyzers.Tests.Verification;
+
+/// <summary>A project of one source file as its author takes it through time: edits, fixes, releases. Generator and all analyzers run on it, as in a build.</summary>
+internal sealed class UserProject : IDisposable
+{
+    public const string Shipped = "DikeContracts.Shipped.txt";
+    public const string Unshipped = "DikeContracts.Unshipped.txt";
+
+    private readonly AdhocWorkspace _workspace = new();
+    private Project _project;
+
+    public UserProject(string source) => _project = _workspace.AddProject("Machines", LanguageNames.CSharp)
+        .WithParseOptions(AnalyzerRun.Parse).WithCompilationOptions(AnalyzerRun.Compile().Options).WithMetadataReferences(References.All)
+        .AddDocument("Machines.cs", Verify.WithUsings(source)).Project;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    /// <summary>A project whose contracts are recorded and shipped.</summary>
+    public static async Task<UserProject> ShippedAsync(string source)
+    {
+        var project = new UserProject(source);
+        await project.FixAllAsync(new ContractFixProvider());
+        project.Write(Shipped, await project.ReadAsync(Unshipped));
+        project.Write(Unshipped, "");
+        Assert.Empty(await project.DiagnosticsAsync());
+        return project;
+    }
+
+    public async Task<string> SourceAsync() => (await _project.Documents.Single().GetTextAsync(Token)).ToString();
+
+    public async Task EditAsync(string before, string after)
+    {
+        string source = await SourceAsync();
+        Assert.Contains(before, source, StringComparison.Ordinal);
+        _project = _project.Documents.Single().WithText(SourceText.From(source.Replace(before, after, StringComparison.Ordinal))).Project;
+    }
+
+    public async Task<string> ReadAsync(string file) => (await _project.AdditionalDocuments.Single(one => one.Name == file).GetTextAsync(Token)).ToString();
+
+    public void Write(string file, string text) =>
+        _project = _project.Solution.WithAdditionalDocumentText(_project.AdditionalDocuments.Single(one => one.Name == file).Id, SourceText.From(text)).Projects.Single();
+
+    /// <summary>The errors of the compiler, and all that the analyzers say.</summary>
+    public async Task<ImmutableArray<Diagnostic>> DiagnosticsAsync()
+    {
+        CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], _project.AnalyzerOptions.AdditionalFiles, AnalyzerRun.Parse)
+            .RunGeneratorsAndUpdateCompilation((await _project.GetCompilationAsync(Token))!, out Compilation generated, out ImmutableArray<Diagnostic> failures, Token);
+        Assert.Empty(failures);
+        ImmutableArray<Diagnostic> all = await generated.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer()], _project.AnalyzerOptions).GetAllDiagnosticsAsync(Token);
+        return all.RemoveAll(diagnostic => diagnostic.Id.StartsWith("CS", StringComparison.Ordinal) && diagnostic.Severity < DiagnosticSeverity.Error);
+    }
+
+    public async Task AssertSaysAsync(string id, string words)
+    {
+        Diagnostic said = Assert.Single(await DiagnosticsAsync());
+        Assert.Contains(words, said.GetMessage(null), StringComparison.Ordinal);
+        Assert.Equal(id, said.Id);
+    }
+
+    /// <summary>Applies the fix that is offered for the first diagnostic, to all of its kind.</summary>
+    /// <returns>False if none is offered.</returns>
+    public async Task<bool> FixAllAsync(CodeFixProvider provider)
+    {
+        Diagnostic[] diagnostics = [.. (await DiagnosticsAsync()).Where(diagnostic => provider.FixableDiagnosticIds.Contains(diagnostic.Id))];
+        CodeAction? action = null;
+        await provider.RegisterCodeFixesAsync(new CodeFixContext(_project.Documents.Single(), diagnostics[0], (offered, _) => action = offered, Token));
+        if (action is null)
+        {
+            return false;
+        }
+
+        var all = new FixAllContext(_project.Documents.Single(), provider, FixAllScope.Solution, action.EquivalenceKey, provider.FixableDiagnosticIds, new Found(diagnostics), Token);
+        action = diagnostics.Length == 1 ? action : await provider.GetFixAllProvider()!.GetFixAsync(all);
+        _project = (await action!.GetOperationsAsync(Token)).OfType<ApplyChangesOperation>().Single().ChangedSolution.Projects.Single();
+        return true;
+    }
+
+    public void Dispose() => _workspace.Dispose();
+
+    private sealed class Found(IEnumerable<Diagnostic> diagnostics) : FixAllContext.DiagnosticProvider
+    {
+        public override Task<IEnumerable<Diagnostic>> GetAllDiagnosticsAsync(Project project, CancellationToken cancellationToken) => Task.FromResult(diagnostics);
+
+        public override Task<IEnumerable<Diagnostic>> GetDocumentDiagnosticsAsync(Document document, CancellationToken cancellationToken) => Task.FromResult(diagnostics);
+
+        public override Task<IEnumerable<Diagnostic>> GetProjectDiagnosticsAsync(Project project, CancellationToken cancellationToken) => Task.FromResult<IEnumerable<Diagnostic>>([]);
+    }
+}

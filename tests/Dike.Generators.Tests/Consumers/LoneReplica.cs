@@ -1,0 +1,27 @@
+using Dike.Generators.Shapes;
+using Dike.Node.Groups;
+using Dike.Paxos;
+using Dike.Storage;
+
+namespace Dike.Generators.Tests.Consumers;
+
+/// <summary>A generated machine under the node's own applier: each command is decided at once.</summary>
+internal sealed class LoneReplica(MachineProbe probe)
+{
+    public Applier Applier { get; } = new(
+        new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node")], new ReplicaId(1)), probe.Type, new Holder(1, 1));
+
+    public StoredResult Apply(string command, byte[] arguments, string key = "key")
+    {
+        Slot slot = Applier.Applied + 1;
+        var entry = new LogEntry(LogEntryKind.Command, 0, new CommandId(1, 1, (ulong)slot.Value), 0, default, WireNames.TagOf(command), key, arguments);
+        var applied = new List<AppliedCommand>();
+        Applier.Apply(new EntryBatch(slot, 1, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, slot.Value, 42, long.MaxValue, 1 << 20), [entry])), applied, new GroupOutputs());
+        return applied[0].Result!;
+    }
+
+    public string State(string key = "key") => Applier.States.Find(key) is { } machine ? Convert.ToHexString(probe.Export(machine)) : "";
+
+    /// <summary>The key's machine is made anew from its export, as after a restart.</summary>
+    public void Restore(string key = "key") => Applier.States.Replace(key, probe.Import(Convert.FromHexString(State(key))));
+}

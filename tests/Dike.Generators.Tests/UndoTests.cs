@@ -1,0 +1,123 @@
+using Dike.Generators.Tests.Consumers;
+using Dike.Node.Groups;
+
+namespace Dike.Generators.Tests;
+
+/// <summary>Which way of undoing a state gets, and that running commands again comes to what they did the first time.</summary>
+public sealed class UndoTests
+{
+    private const string Desk = """
+        [StateMachine]
+        public partial class M
+        {
+            public static int Runs;
+            private readonly List<long> seen = [.. new long[100]];
+            private readonly Queue<Deferred<long>> waiting = [];
+
+            [Command]
+            public Reply<long> Do(byte what, CommandContext context)
+            {
+                Runs++;
+                seen.Add(context.Random.NextInt64() ^ context.Time.Ticks ^ context.Index ^ context.Key.Length ^ what);
+                context.After(this, TimeSpan.FromDays(1)).Do(what);
+                if (what % 2 == 1 && waiting.TryPeek(out Deferred<long> first) && !context.Complete(first, 1)) waiting.Dequeue();
+                if (what == 2) { Reply<long> later = Reply.Defer<long>(out Deferred<long> ticket); waiting.Enqueue(ticket); return later; }
+                if (what == 4) context.Forget();
+                return what == 5 ? Reply.Reject<long>("no") : what == 7 ? throw new InvalidOperationException() : seen[^1];
+            }
+
+            [Command] public Reply Moody() => Runs++ == 1 ? Reply.Done : Reply.Reject("no");
+        }
+        """;
+
+    [Theory]
+    [InlineData("public long A; public string? B { get; set; } public ImmutableArray<R> C; public (Guid, decimal?) D; public sealed record R(int X);", "Fields")]
+    [InlineData("public byte[]? A;", "Replay")]
+    [InlineData("public long A; [Transient] public long B;", "Export")]
+    [InlineData("public readonly Dictionary<string, R> A = []; public sealed record R(DateTimeOffset X);", "Replay")]
+    [InlineData("public R? A; public sealed record R(int X) { [Transient] public int Y; }", "Export")]
+    [InlineData("public readonly List<int> A = [], B = [];", "Replay")]
+    [InlineData("public List<int> A = [], B = [];", "Export")]
+    [InlineData("public readonly List<int> A, B; public M() => A = B = [];", "Export")]
+    [InlineData("public R? A; public sealed class R { public string X { get => field ?? throw new Exception(); set; } = \"\"; }", "Export")]
+    [InlineData("public Dictionary<string, int> A = [];", "Export")]
+    [InlineData("public readonly List<HashSet<int>> A = [];", "Export")]
+    [InlineData("public DateTime A;", "Export")]
+    [InlineData("public R? A; public record R(int X);", "Export")]
+    [InlineData("public readonly R A = new([]); public sealed record R(List<R> More);", "Export")]
+    public void Generate_State_GetsTheCheapestWayThatIsSafe(string members, string kind) =>
+        Assert.Contains($"UndoKind.{kind},", Consumer.Of($"[StateMachine] public partial class M {{ {members} }}").SingleFile(), StringComparison.Ordinal);
+
+    /// <summary>The twin starts from an export before each command, so it never runs one again.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(UndoPoints.Capacity + 3)]
+    public void Apply_FailuresAmongTicketsTimersAndRandomNumbers_ComesToWhatATwinDoes(int keys)
+    {
+        const int Commands = 3_000;
+        MachineProbe probe = MachineProbe.Of(Consumer.Of(Desk).Load(), "M");
+        (LoneReplica replica, LoneReplica twin) = (new(probe), new(probe));
+        var random = new Random(keys);
+        for (int command = 0; command < Commands; command++)
+        {
+            string key = new('k', 1 + random.Next(keys));
+            byte[] what = [(byte)random.Next(random.Next(10) == 0 ? 8 : 4)];
+            replica.Apply("Do", what, key);
+            twin.Apply("Do", what, key);
+            Assert.Equal(twin.State(key), replica.State(key));
+            if (twin.State(key).Length > 0)
+            {
+                twin.Restore(key);
+            }
+        }
+
+        Assert.Equal((twin.Applier.Chain.Value, twin.Applier.Timers.Count), (replica.Applier.Chain.Value, replica.Applier.Timers.Count));
+
+        // Some ran again, and none more than once.
+        Assert.InRange((int)probe.Create().GetType().GetField("Runs")!.GetValue(null)!, (2 * Commands) + 100, 3 * Commands);
+    }
+
+    [Fact]
+    public void Apply_RejectionWhereOneObjectIsHeldTwice_KeepsWhatWasAcknowledged()
+    {
+        LoneReplica replica = ReplicaOf("""
+            public sealed class Box { public long Value; }
+            private readonly List<Box> boxes = [];
+            [Command] public void Fill() => boxes.AddRange(System.Linq.Enumerable.Repeat(new Box(), 100));
+            [Command] public void Count() => boxes[0].Value++;
+            [Command] public Reply Fail() => Reply.Reject("no");
+            """);
+        replica.Apply("Fill", [], "k");
+        replica.Apply("Count", [], "k");
+        string before = replica.State("k");
+
+        replica.Apply("Fail", [], "k");
+
+        Assert.Equal(before, replica.State("k"));
+    }
+
+    [Fact]
+    public void Apply_TimerWithANullThatIsNotAllowed_FailsTheCommandThatSetsIt()
+    {
+        LoneReplica replica = ReplicaOf("""
+            [Command] public void Set(bool isNull, CommandContext context) => context.After(this, TimeSpan.FromDays(1)).Fire(isNull ? null! : "");
+            [Command] public void Fire(string text) { }
+            """);
+        replica.Apply("Set", [1]);
+        Assert.Equal(0, replica.Applier.Timers.Count);
+        replica.Apply("Set", [0]);
+        Assert.Equal(1, replica.Applier.Timers.Count);
+    }
+
+    [Fact]
+    public void Apply_CommandIsRejectedWhenItRunsAgain_HaltsInsteadOfLosingIt()
+    {
+        var replica = new LoneReplica(MachineProbe.Of(Consumer.Of(Desk).Load(), "M"));
+        replica.Apply("Do", [0]);
+        replica.Apply("Moody", []);
+
+        Assert.Contains("not deterministic", Assert.Throws<GroupHaltedException>(() => replica.Apply("Moody", [])).Message, StringComparison.Ordinal);
+    }
+
+    private static LoneReplica ReplicaOf(string members) => new(MachineProbe.Of(Consumer.Of($"[StateMachine] public partial class M {{ {members} }}").Load(), "M"));
+}

@@ -1,0 +1,61 @@
+namespace Dike.Node.Tests.Running;
+
+/// <summary>The build of a machine that the contract file records.</summary>
+[StateMachine("Purse")]
+internal sealed partial class OldPurse
+{
+    private long _sum;
+
+    [Command]
+    public long Add(long n) => _sum += n;
+
+    [Query]
+    public long Read() => _sum;
+}
+
+/// <summary>The next build: a member, a parameter and a command more.</summary>
+[StateMachine("Purse")]
+internal sealed partial class NewPurse
+{
+    private long _fees;
+    private long _sum;
+
+    [Command]
+    public long Add(long n, long fee = 0)
+    {
+        _fees += fee;
+        return _sum += n - fee;
+    }
+
+    [Command]
+    public long Refund() => _sum += _fees;
+
+    [Query]
+    public long Read() => _sum;
+}
+
+/// <summary>A build whose argument has as many bytes, which mean something else.</summary>
+[StateMachine("Purse")]
+internal sealed partial class BrokenPurse
+{
+    private long _sum;
+
+    [Command]
+    public long Add(double n) => _sum += (long)n;
+
+    [Query]
+    public long Read() => _sum;
+}
+
+/// <summary>One state per partition.</summary>
+[StateMachine(Scope = StateScope.Partition)]
+internal sealed partial class SharedPurse
+{
+    private long _sum;
+
+    [Command]
+    public void Add(long n) => _sum += n;
+
+    [Query]
+    public long Divide(long n) => n / _sum;
+}

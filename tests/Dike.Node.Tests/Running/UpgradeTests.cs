@@ -1,0 +1,69 @@
+namespace Dike.Node.Tests.Running;
+
+/// <summary>Builds with different contracts meet: as members, and as caller and node.</summary>
+public sealed class UpgradeTests
+{
+    private readonly Action<StateMachineCollection>[] _builds = [.. Enumerable.Repeat<Action<StateMachineCollection>>(machines => machines.Add<OldPurse>(), 3)];
+
+    [Fact]
+    public async Task Upgrade_NodeByNode_OldCallsGoOnAndNewOnesWaitForTheLastNode()
+    {
+        await using TestCluster cluster = await StartAsync();
+        int first = await cluster.LeaderOfAsync("Purse", 0);
+        long sum = 0;
+        foreach (int node in Enumerable.Range(first, 3).Select(node => node % 3))
+        {
+            await AssertNotYetAsync(cluster.Client.NewPurse("k"));
+            await cluster.StopNodeAsync(node);
+
+            // The last one is away and cannot lead, so it is a leader of the new build that refuses.
+            await AssertNotYetAsync(cluster.Client.NewPurse("k"));
+            _builds[node] = machines => machines.Add<NewPurse>();
+            await cluster.StartAllAsync();
+            Assert.Equal(sum += 1, await cluster.Client.OldPurse("k").AddAsync(1));
+            Assert.Equal(sum += 2, await cluster.Client.NewPurse("k").AddAsync(2));
+            IReadOnlyList<ReplicaCheck> replicas = await Eventually.GetAsync(() => cluster.Client.Admin.CompareReplicasAsync("Purse", 0), all => all.All(one => one.IsCompared), "all replicas");
+            Assert.Single(replicas.Select(replica => replica.StateHash).Distinct());
+        }
+
+        Assert.Equal(sum + 7, await cluster.Client.NewPurse("k").AddAsync(10, fee: 3));
+        Assert.Equal(sum + 10, await cluster.Client.NewPurse("k").RefundAsync());
+    }
+
+    [Fact]
+    public async Task Incompatible_CallAndNode_AreRefusedNamingBothSides()
+    {
+        await using TestCluster cluster = await StartAsync();
+        ContractMismatchException refused = await Assert.ThrowsAsync<ContractMismatchException>(() => cluster.Client.BrokenPurse("k").AddAsync(1.5));
+        Assert.Equal(Outcome.NotApplied, refused.Outcome);
+        Assert.Matches("from the build of node 'node-.' to this one, parameter n of Add changes from Int64 to Double", refused.Message);
+        Assert.Equal(0, await cluster.Client.BrokenPurse("k").ReadAsync());
+
+        await cluster.StopNodeAsync(2);
+        _builds[2] = machines => machines.Add<BrokenPurse>();
+        await cluster.StartNodeAsync(2);
+
+        const string Words = "from node 'node-0' to node 'node-2', parameter n of Add changes from Int64 to Double";
+        await Eventually.TrueAsync(() => cluster.Logs[0].Lines.Any(line => line.Text.Contains(Words, StringComparison.Ordinal)), "the refusal");
+        Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
+    }
+
+    private static async Task AssertNotYetAsync(INewPurse purse)
+    {
+        // A call that meets the end of a connection may say no more than that its outcome is unknown.
+        await purse.ReadAsync();
+        Assert.Equal(Outcome.NotApplied, (await Assert.ThrowsAsync<ContractMismatchException>(() => purse.RefundAsync())).Outcome);
+        Assert.Equal(Outcome.NotApplied, (await Assert.ThrowsAsync<ContractMismatchException>(() => purse.AddAsync(10, fee: 3))).Outcome);
+    }
+
+    private async Task<TestCluster> StartAsync()
+    {
+        TestCluster cluster = await TestCluster.StartAsync(3, (node, options) =>
+        {
+            _builds[node](options.StateMachines);
+            options.Client.Timeout = TestCluster.Bound;
+        });
+        await cluster.Client.Admin.CreateRingAsync("Purse", 1, 3);
+        return cluster;
+    }
+}
