@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Dike.Cli.Contracts;
 using Dike.Cli.Slots;
 using Dike.Node.Recovery;
 using Dike.Storage.Files;
@@ -14,6 +15,8 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(DirectorySurvey))]
 [JsonSerializable(typeof(SlotDocument))]
 [JsonSerializable(typeof(RecoveryReport))]
+[JsonSerializable(typeof(ContractDocument[]))]
+[JsonSerializable(typeof(ChangeDocument[]))]
 internal sealed partial class ReportJson : JsonSerializerContext
 {
     /// <summary>The writer to use. The document is no part of a web page: a plan's line stands in it as it is typed, plus signs and quotes of messages included.</summary>

@@ -1,0 +1,27 @@
+using System.CommandLine;
+using Dike.Cli.Contracts;
+
+namespace Dike.Cli.Commands;
+
+/// <summary><c>contract show</c> and <c>contract diff</c>. This file is their options and help; the work is <see cref="ContractJob"/>.</summary>
+internal sealed class ContractCommand : ICliVerb
+{
+    private const string Sources = "A built assembly, the directory of a project with contract files, or one such file.";
+
+    /// <summary>The verb.</summary>
+    /// <param name="terminal">The streams.</param>
+    public ContractCommand(Terminal terminal)
+    {
+        var path = new Argument<string>("PATH") { Description = Sources };
+        var older = new Argument<string>("OLD") { Description = Sources };
+        var newer = new Argument<string?>("NEW") { Description = "The same. Without it OLD is a directory, whose unshipped changes are shown.", Arity = ArgumentArity.ZeroOrOne };
+        var json = new Option<bool>("--json") { Description = "Writes everything as one JSON document." };
+        var show = new Command("show", "Prints the contracts of all machines, as lines of a contract file.") { path, json };
+        var diff = new Command("diff", "Prints every change with its verdict. Exit code 0: none is incompatible; 1: some are; 2: wrong usage.") { older, newer, json };
+        show.SetAction(parsed => new ContractJob(terminal, parsed.GetValue(json)).Show(parsed.GetRequiredValue(path)));
+        diff.SetAction(parsed => new ContractJob(terminal, parsed.GetValue(json)).Diff(parsed.GetRequiredValue(older), parsed.GetValue(newer)));
+        Command = new Command("contract", "Shows and compares what machines write and read.") { show, diff };
+    }
+
+    public Command Command { get; }
+}
