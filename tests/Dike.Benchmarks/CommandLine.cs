@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Numerics;
 using Dike.Benchmarks.Figures;
+using Dike.Benchmarks.Generated;
 using Dike.Benchmarks.Journal;
 using Dike.Benchmarks.Killing;
 using Dike.Benchmarks.Pause;
@@ -19,7 +20,7 @@ internal static class CommandLine
     /// <summary>The verbs for users, and those hidden ones that it starts processes with.</summary>
     public static RootCommand Make()
     {
-        var root = new RootCommand("Measures Dike on this machine, or kills it.") { Cluster(), JournalVerb.Make(), SpaceVerb.Make(), RestartVerb.Make(), PauseVerb.Make(), KillVerb.Make() };
+        var root = new RootCommand("Measures Dike on this machine, or kills it.") { Cluster(), JournalVerb.Make(), SpaceVerb.Make(), RestartVerb.Make(), PauseVerb.Make(), KillVerb.Make(), GeneratedVerbs.Generator(), GeneratedVerbs.Codec() };
         foreach (Command verb in ChildVerbs.Make())
         {
             root.Subcommands.Add(verb);

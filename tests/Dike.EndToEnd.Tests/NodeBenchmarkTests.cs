@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Dike.EndToEnd.Tests;
 
-/// <summary>The benchmarks of one node's storage as processes: small sizes have all their figures, and leave nothing.</summary>
+/// <summary>The benchmarks of one node's storage and of the generator as processes: small sizes have all their figures, and leave nothing.</summary>
 public sealed class NodeBenchmarkTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(3);
@@ -26,6 +26,8 @@ public sealed class NodeBenchmarkTests
             "pause --state-mb 1 --value-bytes 16384 --object-mb 1 --callers 8 --snapshots 1",
             ["keys longest_ms", "keys longest_before_ms", "keys snapshot_s", "keys snapshot_mb", "object longest_ms", "object longest_before_ms", "object snapshot_mb"]
         },
+        { "generator --machines 1 --runs 1 --warm-seconds 0", ["dike cold_ms", "dike body_ms", "dike command_ms", "memorypack cold_ms"] },
+        { "codec --runs 1 --warm-seconds 0", ["dike bytes", "memorypack bytes", " ratio_encode", " ratio_decode", "dike undo_fields_ns", "dike undo_export_ns"] },
     };
 
     [Theory, MemberData(nameof(Verbs))]

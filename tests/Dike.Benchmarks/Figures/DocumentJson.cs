@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Dike.Benchmarks.Generated;
 using Dike.Benchmarks.Journal;
 using Dike.Benchmarks.Pause;
 using Dike.Benchmarks.Restart;
@@ -15,4 +16,5 @@ namespace Dike.Benchmarks.Figures;
 [JsonSerializable(typeof(SpaceOptions))]
 [JsonSerializable(typeof(RestartOptions))]
 [JsonSerializable(typeof(PauseOptions))]
+[JsonSerializable(typeof(GeneratedOptions))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

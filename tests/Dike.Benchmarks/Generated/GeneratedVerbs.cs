@@ -1,0 +1,48 @@
+using System.CommandLine;
+using Dike.Benchmarks.Figures;
+
+namespace Dike.Benchmarks.Generated;
+
+/// <summary>What the command line asks for.</summary>
+/// <param name="Runs">How many runs count.</param>
+/// <param name="WarmSeconds">How long the same runs before, until the runtime has optimized it.</param>
+/// <param name="Machines">The sizes of the projects that are generated for; null for the other verb.</param>
+internal sealed record GeneratedOptions(int Runs, double WarmSeconds, int[]? Machines);
+
+/// <summary>The verbs that measure the generator, and what it makes.</summary>
+internal static class GeneratedVerbs
+{
+    public static Command Generator() => Make(
+        new Command("generator", "Measures the generator, from nothing and after a keystroke, beside MemoryPack's on the same types."),
+        CommandLine.Numbers("--machines", "How many machines of 20 commands the project has, one series each", 10_000, [1, 20, 100, 1000]),
+        warmSeconds: 20,
+        GeneratorRuns.Measure);
+
+    public static Command Codec() => Make(
+        new Command("codec", "Measures generated codecs beside MemoryPack's, and what a command pays for being undoable."), null, warmSeconds: 1, options => CodecRuns.Measure(options).Concat(UndoRuns.Measure(options)));
+
+    private static Command Make(Command command, Option<int[]>? machines, double warmSeconds, Func<GeneratedOptions, IEnumerable<Figure>> measure)
+    {
+        Option<int> runs = CommandLine.Number("--runs", "How many runs a series has", 1, 1000, normal: 9);
+        Option<double> warm = CommandLine.Number("--warm-seconds", "How long it runs before anything counts", 0, 600, warmSeconds);
+        Option<bool> json = new("--json") { Description = "The figures as one JSON document." };
+        foreach (Option option in new Option?[] { machines, runs, warm, json }.OfType<Option>())
+        {
+            command.Add(option);
+        }
+
+        command.SetAction(parsed =>
+        {
+            var options = new GeneratedOptions(parsed.GetValue(runs), parsed.GetValue(warm), machines is null ? null : parsed.GetValue(machines));
+            var report = Report.Make(options, DocumentJson.Default.GeneratedOptions, parsed.GetValue(json));
+            foreach (Figure figure in measure(options))
+            {
+                report.Add(figure);
+            }
+
+            report.Close();
+            return ExitCode.Done;
+        });
+        return command;
+    }
+}

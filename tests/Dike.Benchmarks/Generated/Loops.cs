@@ -1,0 +1,45 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using Dike.Benchmarks.Figures;
+
+namespace Dike.Benchmarks.Generated;
+
+/// <summary>Times two small pieces of work in turns, so that both meet the same moods of the machine.</summary>
+internal static class Loops
+{
+    private const int Calls = 2_000;
+    private const int Turns = 50;
+
+    /// <returns>Nanoseconds and allocated bytes per call of each, their ratio, and their difference.</returns>
+    public static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int size, Action own, string otherName, Action other)
+    {
+        for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start).TotalSeconds < options.WarmSeconds;)
+        {
+            Time(own);
+            Time(other);
+        }
+
+        (RunSet first, RunSet second) = (new("dike", size), new(otherName, size));
+        for (int run = 0; run < options.Runs; run++)
+        {
+            var turns = Enumerable.Range(0, Turns).Select(_ => (Own: Time(own), Other: Time(other))).ToList();
+            first.Add(new() { ["ns"] = turns.Average(turn => turn.Own.Ns), ["more_ns"] = turns.Average(turn => turn.Own.Ns - turn.Other.Ns), ["alloc_bytes"] = turns.Average(turn => turn.Own.Bytes) });
+            second.Add(new() { ["ns"] = turns.Average(turn => turn.Other.Ns), ["alloc_bytes"] = turns.Average(turn => turn.Other.Bytes) });
+        }
+
+        return [.. first.Figures(metric + "_"), .. second.Figures(metric + "_"), first.RatioTo(second, "ns", metric)];
+    }
+
+    // Not optimized by profile, which would favour whichever work came first.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static (double Ns, double Bytes) Time(Action work)
+    {
+        (long allocated, long start) = (GC.GetAllocatedBytesForCurrentThread(), Stopwatch.GetTimestamp());
+        for (int call = 0; call < Calls; call++)
+        {
+            work();
+        }
+
+        return (Stopwatch.GetElapsedTime(start).TotalNanoseconds / Calls, (double)(GC.GetAllocatedBytesForCurrentThread() - allocated) / Calls);
+    }
+}
