@@ -1,0 +1,86 @@
+using System.Diagnostics;
+
+namespace Dike.Packages.Tests;
+
+/// <summary>
+/// All packages of this build in a folder, and fresh projects beside it that know nothing of the repository. They restore into an empty folder; what is not Dike's comes from what this build has
+/// restored, so nothing is fetched.
+/// </summary>
+public sealed class LocalFeed : IAsyncLifetime
+{
+    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(10);
+    private readonly string _root = Directory.CreateTempSubdirectory("dike-feed-").FullName;
+
+    public string Packages => Path.Combine(_root, "feed");
+
+    public async ValueTask InitializeAsync()
+    {
+        await DotnetAsync(ThisBuild.Root, 0, "pack", "--no-build", "--disable-build-servers", "-c", ThisBuild.Configuration, "-o", Packages);
+        string[] others = ThisBuild.PackageFolders.Split(';');
+        await File.WriteAllTextAsync(Path.Combine(_root, "nuget.config"), $"""
+            <configuration>
+              <packageSources><clear /><add key="feed" value="{Packages}" />{string.Concat(others.Select((folder, index) => $"<add key='other{index}' value='{folder}' />"))}</packageSources>
+              <packageSourceMapping>
+                <clear /><packageSource key="feed"><package pattern="Dike*" /></packageSource>
+                {string.Concat(others.Select((_, index) => $"<packageSource key='other{index}'><package pattern='*' /></packageSource>"))}
+              </packageSourceMapping>
+            </configuration>
+            """);
+    }
+
+    /// <summary>A project with one reference to Dike, and all the SDK's rules as errors.</summary>
+    /// <returns>Its directory.</returns>
+    public string MakeProject(string name, string package, string more, params string[] sources)
+    {
+        string directory = Directory.CreateDirectory(Path.Combine(_root, name)).FullName;
+        File.WriteAllText(Path.Combine(directory, name + ".csproj"), $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework><Nullable>enable</Nullable><ImplicitUsings>enable</ImplicitUsings>
+                <AnalysisLevel>latest-all</AnalysisLevel><TreatWarningsAsErrors>true</TreatWarningsAsErrors>
+              </PropertyGroup>
+              <ItemGroup><PackageReference Include="{package}" Version="*-*" /><PackageReference Include="MemoryPack.Generator" Version="1.21.4" /></ItemGroup>
+              {more}
+            </Project>
+            """);
+        foreach (string source in sources)
+        {
+            File.Copy(Path.Combine(ThisBuild.Root, "tests", "Dike.Packages.Tests", "Consumer", source), Path.Combine(directory, source));
+        }
+
+        return directory;
+    }
+
+    /// <summary>Runs <c>dotnet</c>, which must end with this code.</summary>
+    /// <returns>Its standard output.</returns>
+    public async Task<string> DotnetAsync(string directory, int exitCode, params string[] arguments)
+    {
+        var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
+        start.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
+        if (directory != ThisBuild.Root)
+        {
+            start.Environment["NUGET_PACKAGES"] = Path.Combine(_root, "restored");
+        }
+
+        using var deadline = new CancellationTokenSource(Bound);
+        using Process process = Process.Start(start)!;
+        try
+        {
+            string[] said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(deadline.Token), process.StandardError.ReadToEndAsync(deadline.Token));
+            await process.WaitForExitAsync(deadline.Token);
+            Assert.True(process.ExitCode == exitCode, $"dotnet {string.Join(' ', arguments)} ended with {process.ExitCode}:\n{said[0]}{said[1]}");
+            return said[0];
+        }
+        finally
+        {
+            process.Kill(entireProcessTree: true);
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        Directory.Delete(_root, recursive: true);
+        return ValueTask.CompletedTask;
+    }
+}

@@ -1,0 +1,60 @@
+using System.IO.Compression;
+
+namespace Dike.Packages.Tests;
+
+/// <summary>The packages as a user gets them.</summary>
+public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
+{
+    private static readonly string[] Build = ["build", "--disable-build-servers", "-o", "out"];
+
+    [Fact]
+    public void Pack_EveryPackage_HasReadmeAndSymbols()
+    {
+        string[] packages = Directory.GetFiles(feed.Packages, "*.nupkg");
+        Assert.Equal(8, packages.Length);
+        foreach (string package in packages)
+        {
+            using ZipArchive content = ZipFile.OpenRead(package);
+            Assert.NotNull(content.GetEntry("README.md"));
+            string[] compilerParts = [.. content.Entries.Where(entry => entry.FullName.StartsWith("analyzers/dotnet/cs/", StringComparison.Ordinal)).Select(entry => entry.Name).Order()];
+            Assert.Equal(File.Exists(Path.ChangeExtension(package, "snupkg")) ? [] : ["Dike.Analyzers.dll", "Dike.CodeFixes.dll", "Dike.Generators.dll"], compilerParts);
+        }
+    }
+
+    /// <summary>Two processes also have two seeds for the hashes of strings.</summary>
+    [Fact]
+    public async Task Node_OneReference_RunsAndHasTheSameBytesInAnotherProcessCultureAndOrder()
+    {
+        string project = feed.MakeProject("Host", "Dike.Node", "<PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>", "Shelf.cs", "Program.cs");
+        await feed.DotnetAsync(project, 0, Build);
+
+        string one = await feed.DotnetAsync(project, 0, "out/Host.dll", "tr-TR", "Ii", "zä", "Za", "ı");
+        string other = await feed.DotnetAsync(project, 0, "out/Host.dll", "sv-SE", "ı", "Za", "zä", "Ii");
+
+        Assert.Matches("^4 books, 7 pages, [0-9a-f]{32}\\s+$", one);
+        Assert.Equal(one, other);
+    }
+
+    [Fact]
+    public async Task Dike_OneReference_BringsGeneratorAnalyzersAndContractFiles()
+    {
+        string project = feed.MakeProject("Machines", "Dike", "", "Shelf.cs");
+        await File.WriteAllTextAsync(Path.Combine(project, "DikeContracts.Shipped.txt"), "Shelf machine | partition | 1 | 1", TestContext.Current.CancellationToken);
+
+        string said = await feed.DotnetAsync(project, 1, Build);
+
+        Assert.Contains("error DIKE0021", said, StringComparison.Ordinal);
+        Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Dike_WithoutTheGenerator_SaysSoAndNothingElse()
+    {
+        const string Removed = """<Target Name="Remove" BeforeTargets="BeforeCompile"><ItemGroup><Analyzer Remove="@(Analyzer)" /></ItemGroup></Target>""";
+
+        string said = await feed.DotnetAsync(feed.MakeProject("Bare", "Dike", Removed, "Shelf.cs"), 1, Build);
+
+        Assert.Contains("error DIKE0000: Dike's source generator is not among the analyzers", said, StringComparison.Ordinal);
+        Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
+    }
+}

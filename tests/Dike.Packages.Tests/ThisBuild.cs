@@ -1,0 +1,16 @@
+using System.Reflection;
+
+namespace Dike.Packages.Tests;
+
+/// <summary>What the project file says of the build that made these tests.</summary>
+internal static class ThisBuild
+{
+    public static string Root => ValueOf(nameof(Root));
+
+    public static string Configuration => ValueOf(nameof(Configuration));
+
+    /// <summary>Where the packages lie that it has restored, separated by semicolons.</summary>
+    public static string PackageFolders => ValueOf(nameof(PackageFolders));
+
+    private static string ValueOf(string key) => typeof(ThisBuild).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(one => one.Key == key).Value!;
+}
