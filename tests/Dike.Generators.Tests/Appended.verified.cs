@@ -625,8 +625,8 @@ file static class MCodec
         var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(room), room);
         if (global::System.Text.Unicode.Utf8.FromUtf16(value, bytes.Slice(sizeof(int)), out _, out int length, replaceInvalidSequences: false) == global::System.Buffers.OperationStatus.Done)
         {
-            WriteNumber(ref writer, length);
-            writer.Advance(length);
+            global::System.Runtime.InteropServices.MemoryMarshal.Write(bytes, global::System.BitConverter.IsLittleEndian ? length : Reversed(length));
+            writer.Advance(sizeof(int) + length);
             return;
         }
 
