@@ -31,8 +31,7 @@ public sealed class DikeGenerator : IIncrementalGenerator
             .ForAttributeWithMetadataName(
                 KnownNames.StateMachineAttribute,
                 static (node, _) => node is ClassDeclarationSyntax or RecordDeclarationSyntax or StructDeclarationSyntax,
-                static (match, cancellationToken) =>
-                    MachineParser.Parse(MachineShape.Of((INamedTypeSymbol)match.TargetSymbol, match.Attributes[0], match.SemanticModel.Compilation), match.SemanticModel.Compilation, cancellationToken))
+                ParsedMachines.Get)
             .WithTrackingName(MachinesStep);
         IncrementalValueProvider<ContractSet> contracts = context.AdditionalTextsProvider
             .Where(static file => RecordedIds.IsContractFile(file.Path))

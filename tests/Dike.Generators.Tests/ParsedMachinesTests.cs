@@ -1,0 +1,72 @@
+using System.Runtime.CompilerServices;
+using Dike.Generators.Models;
+using Dike.Generators.Tests.Consumers;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Dike.Generators.Tests;
+
+/// <summary>The machine's own file stays as it is in all of these: what changes is around it.</summary>
+public sealed class ParsedMachinesTests
+{
+    private const string Machine = "[StateMachine] public partial class M { [Command] public void Put(Item item, int n = Item.Usual) { } }";
+
+    private const string Other = """
+        public sealed class Item { public const int Usual = 1; public short Size => 2; public int F() => 3; public int G() { return 4; } public byte B; }
+        public partial class M
+        {
+            private void H() { _ = 5; }
+
+            /// <summary>Old words.</summary>
+            [Command] public void Name(string name) { _ = 6; }
+        }
+        """;
+
+    [Theory]
+    [InlineData("3", "33", true)]
+    [InlineData("return 4;", "throw new Exception();", true)]
+    [InlineData("6", "name", true)]
+    [InlineData("1", "11", false)]
+    [InlineData("2", "field", false)]
+    [InlineData("byte", "long", false)]
+    [InlineData("Old", "New", false)]
+    [InlineData("5;", "5;\n#nullable disable\n", false)]
+    public void Get_AnotherFileEdited_ModelIsKeptOnlyIfItWasABody(string before, string after, bool isKept)
+    {
+        CSharpCompilation compilation = Consumer.Compile(Machine, Other);
+        CSharpCompilation fresh = Consumer.Compile(Machine, Other.Replace(before, after, StringComparison.Ordinal));
+        MachineModel first = ModelOf(compilation);
+
+        MachineModel second = ModelOf(compilation.ReplaceSyntaxTree(compilation.SyntaxTrees[^1], fresh.SyntaxTrees[^1]));
+
+        Assert.Equal(isKept, ReferenceEquals(first, second));
+        Assert.Equal(ModelOf(fresh), second);
+    }
+
+    [Fact]
+    public void Get_OptionsOrAReferencedProjectChanged_ParsesAgain()
+    {
+        CSharpCompilation compilation = Consumer.Compile(Machine, Other);
+        Assert.NotEqual(ModelOf(compilation), ModelOf(compilation.WithOptions(compilation.Options.WithNullableContextOptions(NullableContextOptions.Disable))));
+
+        CSharpCompilation alone = Consumer.Compile(Machine);
+        MachineModel first = WithLibrary(alone, usual: 1).Model;
+        (MachineModel second, WeakReference library) = WithLibrary(alone, usual: 2);
+        GC.Collect();
+
+        Assert.NotEqual(first, second);
+        Assert.False(library.IsAlive);
+        GC.KeepAlive(alone);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static (MachineModel Model, WeakReference Library) WithLibrary(CSharpCompilation compilation, int usual)
+    {
+        CSharpCompilation library = Consumer.Compile($"public sealed record Item(int X) {{ public const int Usual = {usual}; }}").WithAssemblyName("Library");
+        return (ModelOf(compilation.AddReferences(library.ToMetadataReference())), new WeakReference(library));
+    }
+
+    /// <summary>With a new driver, which has no equal model of its own to give instead.</summary>
+    private static MachineModel ModelOf(Compilation compilation) => (MachineModel)Consumer.Driver()
+        .RunGenerators(compilation, TestContext.Current.CancellationToken).GetRunResult().Results.Single().TrackedSteps[DikeGenerator.MachinesStep].Single().Outputs.Single().Value;
+}
