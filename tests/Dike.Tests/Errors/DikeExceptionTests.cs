@@ -19,6 +19,7 @@ public sealed class DikeExceptionTests
         (new DikeConfigurationException("m", Id), DikeErrorCode.Configuration, Outcome.NotApplied),
         (new DikeStorageException("m", Id), DikeErrorCode.Storage, Outcome.NotApplied),
         (new DikeNotFoundException("m", Id), DikeErrorCode.NotFound, Outcome.NotApplied),
+        (new PartitionsFailedException("m", new Dictionary<int, DikeException> { [0] = new DikeUnavailableException("m", CommandId.None) }), DikeErrorCode.PartitionsFailed, Outcome.NotApplied),
     ];
 
     [Fact]
@@ -32,7 +33,9 @@ public sealed class DikeExceptionTests
                 DikeCanceledException e => (DikeErrorCode.Canceled, e.Outcome, e.CommandId),
                 _ => throw new InvalidOperationException($"{error.GetType()} answers nothing"),
             };
-            Assert.Equal((code, outcome, Id), actual);
+
+            // Only queries go to all partitions, and they have no id.
+            Assert.Equal((code, outcome, error is PartitionsFailedException ? CommandId.None : Id), actual);
         }
     }
 
