@@ -32,6 +32,9 @@ internal sealed class Candidate(Ballot ballot, Membership members, Acceptor acce
     /// <summary>Whether the ballot is beaten, or its quorum out of reach.</summary>
     public bool HasFailed { get; private set; }
 
+    /// <summary>Whether all that it reaches have promised, and too many of them are in doubt: only a member that reaches more of the others can lead.</summary>
+    public bool ReachesTooFew => _isLossy && Silent > 0 && !Enumerable.Range(0, members.Count).Any(member => member != members.Self && members.IsUp(member) && _promises[member] is null);
+
     /// <summary>The log to lead with. Only when complete.</summary>
     public AdoptedLog Adopted
     {

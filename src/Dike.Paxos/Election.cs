@@ -117,10 +117,14 @@ internal sealed class Election(Membership members, Acceptor acceptor, Outbox out
 
     public void OnStanding() => Pause(0);
 
-    public void OnFailed()
+    /// <param name="reachesTooFew">
+    /// Whether it cannot succeed until its links change. Then it keeps out for longer than a candidacy lasts: the two ends of a chain would otherwise take turns at the promise of
+    /// the one between them, which alone could lead.
+    /// </param>
+    public void OnFailed(bool reachesTooFew)
     {
         _failures = Math.Min(_failures + 1, MaxDoublings);
-        Pause(Stagger(options) * ((1 << _failures) - 1));
+        Pause(reachesTooFew ? (2 * options.ElectionTimeoutTicks) << _failures : Stagger(options) * ((1 << _failures) - 1));
     }
 
     /// <summary>What holds after every step of the counting.</summary>

@@ -174,7 +174,7 @@ internal sealed class Roles(Membership members, Acceptor acceptor, Outbox outbox
     {
         if (_candidate is { HasFailed: true })
         {
-            _election.OnFailed();
+            _election.OnFailed(_candidate.ReachesTooFew);
             BecomeFollower();
         }
 

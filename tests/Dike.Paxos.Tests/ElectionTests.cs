@@ -129,15 +129,15 @@ public sealed class ElectionTests
         int last = 0;
         for (int failure = 0; failure < 3; failure++)
         {
-            one.Election.OnFailed();
-            other.Election.OnFailed();
+            one.Election.OnFailed(reachesTooFew: false);
+            other.Election.OnFailed(reachesTooFew: false);
             int wait = one.TicksUntilStanding();
             Assert.True(wait > last, $"{wait} ticks after {last}");
             Assert.NotEqual(wait, other.TicksUntilStanding());
             last = wait;
         }
 
-        one.Election.OnFailed();
+        one.Election.OnFailed(reachesTooFew: false);
         Assert.Equal(last, one.TicksUntilStanding());
         Assert.True(last <= 2 * new PaxosOptions().ElectionTimeoutTicks, $"{last} ticks");
     }
@@ -146,9 +146,9 @@ public sealed class ElectionTests
     public void OnLinksChanged_AfterFailures_TriesAgainSoon()
     {
         Suspect suspect = Create(2);
-        suspect.Election.OnFailed();
-        suspect.Election.OnFailed();
-        suspect.Election.OnFailed();
+        suspect.Election.OnFailed(reachesTooFew: false);
+        suspect.Election.OnFailed(reachesTooFew: false);
+        suspect.Election.OnFailed(reachesTooFew: false);
 
         suspect.Election.OnLinksChanged();
 
@@ -215,7 +215,7 @@ public sealed class ElectionTests
 
         suspect.Election.OnStanding();
         Assert.True(suspect.Election.IsQuiet);
-        suspect.Election.OnFailed();
+        suspect.Election.OnFailed(reachesTooFew: false);
         suspect.Election.OnStanding();
         Assert.False(suspect.Election.IsQuiet);
         suspect.Election.OnTick(isServed: true, mayStand: true);
@@ -242,11 +242,24 @@ public sealed class ElectionTests
         List<int> waits = [];
         for (int failure = 0; failure < 4; failure++)
         {
-            suspect.Election.OnFailed();
+            suspect.Election.OnFailed(reachesTooFew: false);
             waits.Add(suspect.TicksUntilStanding());
         }
 
         Assert.Equal([4, 8, 16, 16], waits);
+    }
+
+    [Fact]
+    public void OnFailed_ReachesTooFew_KeepsOutUntilLinksChange()
+    {
+        Suspect suspect = Create(2);
+        suspect.TicksUntilStanding();
+        suspect.Election.OnFailed(reachesTooFew: true);
+        Assert.Equal(42, suspect.TicksUntilStanding());
+
+        suspect.Election.OnFailed(reachesTooFew: true);
+        suspect.Election.OnLinksChanged();
+        Assert.Equal(4, suspect.TicksUntilStanding());
     }
 
     /// <summary>Every tick once began a new round, so that no answer ever counted: a group with this timeout had no leader.</summary>

@@ -30,7 +30,7 @@ public sealed class ProbeRoundTests
         suspect.Answer = (peer, nonce) => peer == 1 ? new ProbeAnswer(One, nonce, Living, Ballot.None, Slot.None, Ballot.None, false) : null;
         suspect.Members.SetReachesQuorum(1, false);
         suspect.Members.SetUp(2, false);
-        suspect.Election.OnFailed();
+        suspect.Election.OnFailed(reachesTooFew: false);
 
         Assert.Equal(4, suspect.TicksUntilStanding());
         Assert.Equal([new ReplicaId(2)], _effects.SendsNow.Select(send => send.To));

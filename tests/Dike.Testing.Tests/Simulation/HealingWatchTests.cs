@@ -1,4 +1,5 @@
 using Dike.Testing.Simulation;
+using Dike.Testing.Swarm;
 
 namespace Dike.Testing.Tests.Simulation;
 
@@ -65,6 +66,10 @@ public sealed class HealingWatchTests
 
         Assert.False(_world.Time.Run(_world.Time.Now + 4_000_000, () => _watch.IsOver));
     }
+
+    /// <summary>A group that does not wait for its disks is left as a chain: all three are needed, and only the one in doubt reaches all.</summary>
+    [Fact]
+    public void Run_ChainWhoseMiddleIsInDoubt_RecoversInTime() => Assert.Null(Simulator.Run(SwarmPlans.Draw(90_000_571, PlanLimits.None)).Failure);
 
     private long Recovery()
     {
