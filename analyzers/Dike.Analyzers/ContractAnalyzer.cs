@@ -41,7 +41,11 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         (string Path, SourceText Text)[] files =
             [.. start.Options.AdditionalFiles.Where(file => RecordedIds.IsContractFile(file.Path)).Select(file => (file.Path, file.GetText(start.CancellationToken) ?? SourceText.From("")))];
         ContractSet recorded = RecordedIds.Read(files.Select(file => (file.Path, file.Text.ToString())));
-        start.RegisterSymbolAction(symbol => OnType(symbol, types, recorded), SymbolKind.NamedType);
+        if (types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Any())
+        {
+            start.RegisterSymbolAction(symbol => OnType(symbol, types, recorded), SymbolKind.NamedType);
+        }
+
         if (files.Length > 0)
         {
             start.RegisterCompilationEndAction(end =>

@@ -2,6 +2,9 @@ using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
+using Dike.Analyzers.State;
+using Dike.Generators.Models;
+using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
@@ -9,22 +12,19 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Dike.Analyzers;
 
 /// <summary>
-/// Hosts the determinism rules: one engine per compilation, every handler, constructor and initializer of a machine explored from its own line.
+/// Hosts the rules about what handlers do: one engine per compilation, every handler, constructor and initializer of a machine explored from its own line.
 /// Findings are reported at the end of the machine's type, never at the end of the compilation, so editors show them while one types.
 /// Generated parts of a machine are followed but never reported in: nobody could fix them.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
 {
-    private static readonly ImmutableArray<DeterminismRule> Rules =
-    [
-        DIKE0001_ClockInHandler.Rule, DIKE0002_RandomnessInHandler.Rule, DIKE0003_GuidInHandler.Rule, DIKE0004_InputOutputInHandler.Rule,
-        DIKE0005_HashOrderInHandler.Rule,
-    ];
-
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-        [.. Rules.Select(rule => rule.Descriptor), DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor];
+    [
+        .. ((Fault[])Enum.GetValues(typeof(Fault))).Select(HandlerRules.Of),
+        DIKE0008_FaultySetting.Descriptor, DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor, DIKE0018_UnreplicatedState.Descriptor,
+    ];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -36,86 +36,61 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
 
     private static void OnCompilationStart(CompilationStartAnalysisContext context)
     {
-        if (KnownTypes.TryCreate(context.Compilation) is not { } types)
+        if (KnownTypes.IfMachinesIn(context.Compilation) is { } types)
         {
-            return;
+            var engine = new DeterminismEngine(context.Compilation, types);
+            context.RegisterSymbolStartAction(start => OnTypeStart(start, engine), SymbolKind.NamedType);
+            context.RegisterSemanticModelAction(file => engine.Bodies.Keep(file.SemanticModel));
         }
 
-        var engine = new DeterminismEngine(context.Compilation, types);
-        context.RegisterSymbolStartAction(start => OnMachineStart(start, types, engine), SymbolKind.NamedType);
+        if (context.Compilation.Assembly.GetAttributes().Any(attribute => Declarations.RowOf(attribute) is not null))
+        {
+            context.RegisterSemanticModelAction(file => DIKE0008_FaultySetting.Check(file.SemanticModel).ToList().ForEach(file.ReportDiagnostic));
+        }
     }
 
-    private static void OnMachineStart(SymbolStartAnalysisContext context, KnownTypes types, DeterminismEngine engine)
+    private static void OnTypeStart(SymbolStartAnalysisContext context, DeterminismEngine engine)
     {
         var machine = (INamedTypeSymbol)context.Symbol;
-        if (!types.IsPartOfMachine(machine))
+        if (engine.Types.IsPartOfMachine(machine))
         {
-            return;
+            context.RegisterSymbolEndAction(end => Check(machine, engine.With(end.CancellationToken), end.Options.AnalyzerConfigOptionsProvider).ToList().ForEach(end.ReportDiagnostic));
         }
-
-        context.RegisterOperationBlockAction(block => engine.Seed(block.OwningSymbol, block.OperationBlocks));
-        context.RegisterSymbolEndAction(end =>
-        {
-            foreach (ISymbol root in Roots(machine, types))
-            {
-                Report(end, types, root, machine, engine.Explore(root, machine, end.CancellationToken));
-            }
-
-            ReportLeftOut(end, types, machine, engine);
-        });
     }
 
-    /// <summary>Everything of a machine, or of a class from which machines derive, that replicas run by themselves: handlers, constructors, initializers, what exports, imports and rebuilds the state.</summary>
-    private static IEnumerable<ISymbol> Roots(INamedTypeSymbol machine, KnownTypes types) => machine.GetMembers().Select(member => member switch
+    private static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, DeterminismEngine engine, AnalyzerConfigOptionsProvider settings)
     {
-        IMethodSymbol method when types.IsOfSnapshot(method) => method.PartialImplementationPart ?? method,
-        IMethodSymbol method when method.MethodKind == MethodKind.Constructor || KnownTypes.IsOnRestored(method) || types.IsHandler(method) =>
-            method.PartialImplementationPart ?? method,
-        IFieldSymbol { IsStatic: false, IsImplicitlyDeclared: false } or IPropertySymbol { IsStatic: false } => member,
-        _ => null,
-    }).OfType<ISymbol>();
+        KnownTypes types = engine.Types;
+        var isUndoCostly = new Lazy<bool>(() =>
+            types.MachineAttribute(machine) is { } attribute && MachineShape.Of(machine, attribute, engine.Compilation) is { Problem: MachineProblem.None } shape && UndoKinds.Of(shape) != UndoKind.Fields);
+        IEnumerable<Diagnostic> ofRoots =
+            from file in machine.GetMembers().Where(types.IsRoot).Select(root => root.Definition()).GroupBy(root => root.Locations[0].SourceTree!)
+            let options = new CheckOptions(settings.GetOptions(file.Key))
+            from diagnostic in file.SelectMany(root => Check(root, new RootCheck(engine, root, options), isUndoCostly)).Concat(DIKE0008_FaultySetting.Check(machine, file.Key, options))
+            select diagnostic;
 
-    private static void ReportLeftOut(SymbolAnalysisContext context, KnownTypes types, INamedTypeSymbol machine, DeterminismEngine engine)
-    {
         // What an abstract class leaves to its heirs may stand in their export, so each machine answers for all that it is made of.
-        IMethodSymbol[] methods = types.IsMachine(machine) ? [.. SnapshotShape.MethodsOf(machine)] : [];
-        if (methods.Length == 0)
-        {
-            return;
-        }
-
-        IEnumerable<IMethodSymbol> restoring = methods.Concat(machine.GetMembers().OfType<IMethodSymbol>().Where(KnownTypes.IsOnRestored));
-        if (engine.MembersBehind(restoring.Select(method => method.PartialImplementationPart ?? method), context.CancellationToken) is { } used)
-        {
-            foreach (Diagnostic forgotten in DIKE0015_StateLeftOut.Check(machine, used))
-            {
-                context.ReportDiagnostic(forgotten);
-            }
-        }
+        var uses = new MemberUses(engine, machine);
+        return types.IsMachine(machine) ? ofRoots.Concat(DIKE0015_StateLeftOut.Check(machine, uses)).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)) : ofRoots;
     }
 
-    private static void Report(SymbolAnalysisContext context, KnownTypes types, ISymbol root, INamedTypeSymbol machine, Exploration exploration)
+    private static IEnumerable<Diagnostic> Check(ISymbol root, RootCheck check, Lazy<bool> isUndoCostly)
     {
-        string name = new PathWording(machine).NameOf(root);
-        var method = root as IMethodSymbol;
-        foreach (HandlerFinding finding in exploration.Findings)
+        var wording = new PathWording(root.ContainingType);
+        HashSet<(Fault, SyntaxNode?, string)> said = [];
+        foreach (Finding finding in check.Findings(isUndoCostly))
         {
-            // A constructor runs alike everywhere, and whoever queries gets the items in some order.
-            if (finding.Row.Group == CatalogueRow.Order && (method is null || !types.ReachesState(method)))
+            string path = wording.PathOf(finding.Steps.Prepend(new Step(root, null)));
+            if (said.Add((finding.Fault, finding.Site, finding.Fault == Fault.Order ? "" : path)))
             {
-                continue;
+                // A seeded generator that is kept loses its position in a snapshot.
+                yield return HandlerRules.Say(finding.Fault == Fault.Random && root is not IMethodSymbol ? finding with { Verdict = Verdict.Error } : finding, root, wording.NameOf(root), path);
             }
-
-            DiagnosticDescriptor descriptor = Rules.First(rule => rule.Group == finding.Row.Group).Descriptor;
-            DiagnosticSeverity severity = finding.Row.Verdict == Verdict.Warning && method is not null ? DiagnosticSeverity.Warning : descriptor.DefaultSeverity;
-            context.ReportDiagnostic(Diagnostic.Create(
-                descriptor, finding.Location, severity, finding.Steps, properties: null, name, finding.Path, finding.Row.Replacement));
         }
 
-        if (exploration.IsCut)
+        if (check.Reached.Cut is var (option, limit))
         {
-            context.ReportDiagnostic(Diagnostic.Create(
-                DIKE0009_HandlerTooLarge.Descriptor, root.Locations[0], name, DeterminismEngine.MaxBodiesPerHandler));
+            yield return Diagnostic.Create(DIKE0009_HandlerTooLarge.Descriptor, root.Locations[0], wording.NameOf(root), option, limit);
         }
     }
 }

@@ -1,11 +1,14 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers;
 
 /// <summary>
 /// The types of Dike as one compilation sees them: what is a machine, a handler, reply code. The analyzers create one per compilation
-/// and do nothing at all where <see cref="TryCreate"/> returns null, so a project without Dike pays one lookup.
+/// and do nothing at all where <see cref="IfMachinesIn"/> returns null, so a project without machines pays one look at its types.
 /// </summary>
 internal sealed class KnownTypes
 {
@@ -34,36 +37,46 @@ internal sealed class KnownTypes
         return found.Length == names.Length ? new KnownTypes(found) : null;
     }
 
+    /// <summary>Null also where Dike is referenced only to call machines or to host them.</summary>
+    public static KnownTypes? IfMachinesIn(Compilation compilation) =>
+        TryCreate(compilation) is { } types && compilation.Assembly.GlobalNamespace.AllTypes().Any(types.IsPartOfMachine) ? types : null;
+
     public AttributeData? MachineAttribute(INamedTypeSymbol type) => Find(type, _stateMachine);
 
     public bool IsMachine(INamedTypeSymbol type) => MachineAttribute(type) is not null;
 
     /// <summary>All machines in a namespace or type of the compilation, however deep.</summary>
-    public IEnumerable<INamedTypeSymbol> MachinesIn(INamespaceOrTypeSymbol container) =>
-        container.GetTypeMembers().Where(IsMachine)
-            .Concat(container.GetTypeMembers().SelectMany(MachinesIn))
-            .Concat((container as INamespaceSymbol)?.GetNamespaceMembers().SelectMany(MachinesIn) ?? []);
+    public IEnumerable<INamedTypeSymbol> MachinesIn(INamespaceOrTypeSymbol container) => container.AllTypes().Where(IsMachine);
 
     /// <summary>Whether the members of the type are a machine's: it is one, or an abstract class with handlers or an export, from which machines derive.</summary>
     public bool IsPartOfMachine(INamedTypeSymbol type) =>
         IsMachine(type) || (IsAbstractClass(type) && (type.GetMembers().Any(IsHandler) || SnapshotShape.MethodsOf(type).Any()));
 
-    public bool IsHandler(ISymbol method) => IsMarked(method, _command) || IsMarked(method, _query);
+    public bool IsHandler(ISymbol method) => IsCommand(method) || IsQuery(method);
 
-    /// <summary>Whether what the method does is in the state of every replica, or in a result that the log keeps: of a query neither is.</summary>
-    public bool ReachesState(IMethodSymbol method) => IsMarked(method, _command) || IsOnRestored(method) || IsOfSnapshot(method);
+    public bool IsCommand(ISymbol method) => IsMarked(method, _command);
+
+    public bool IsQuery(ISymbol method) => IsMarked(method, _query);
+
+    /// <summary>Whether replicas run this member of a machine by themselves: handlers, constructors, initializers, what exports, imports and rebuilds the state.</summary>
+    public bool IsRoot(ISymbol member) => member is IMethodSymbol method
+        ? method.MethodKind == MethodKind.Constructor || IsOnRestored(method) || IsHandler(method) || IsOfSnapshot(method)
+        : member is { IsStatic: false, IsImplicitlyDeclared: false } and (IFieldSymbol or IPropertySymbol);
 
     public static bool IsOnRestored(IMethodSymbol method) => method is { Name: "OnRestored", Parameters.IsEmpty: true };
 
     /// <summary>Whether the method exports or imports the state of the machine it belongs to: nodes call it by themselves, as they call handlers.</summary>
     public bool IsOfSnapshot(IMethodSymbol method) =>
-        (IsMachine(method.ContainingType) || IsAbstractClass(method.ContainingType))
+        (method.Name is "Export" or "Import" || !method.ExplicitInterfaceImplementations.IsEmpty)
+        && (IsMachine(method.ContainingType) || IsAbstractClass(method.ContainingType))
         && SnapshotShape.MethodsOf(method.ContainingType).Contains(method, SymbolEqualityComparer.Default);
 
     public bool IsReplyContext(ITypeSymbol type) => SymbolEqualityComparer.Default.Equals(type, _replyContext);
 
     /// <summary>Code that takes a <c>ReplyContext</c> runs after the command, on one process: everything is allowed in it.</summary>
     public bool IsReplyCode(IMethodSymbol method) => method.Parameters.Any(parameter => IsReplyContext(parameter.Type));
+
+    public bool IsInReply(IOperation operation) => operation.Ancestors().Any(outer => outer is IDelegateCreationOperation && IsReplyDelegate(outer.Type));
 
     /// <summary>Whether a delegate of this type can only be run as reply code.</summary>
     public bool IsReplyDelegate(ITypeSymbol? type) =>

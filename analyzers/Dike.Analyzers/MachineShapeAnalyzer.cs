@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Rules;
+using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
@@ -28,14 +29,24 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(start =>
         {
-            if (KnownTypes.TryCreate(start.Compilation) is { } types)
+            if (KnownTypes.IfMachinesIn(start.Compilation) is { } types)
             {
                 start.RegisterSymbolAction(symbol => OnType(symbol, types), SymbolKind.NamedType);
                 var machines = new Lazy<IReadOnlyList<StateParts>>(() =>
                     [.. types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Select(type => new StateParts(MachineShape.Of(type, types.MachineAttribute(type)!, start.Compilation)))]);
-                start.RegisterOperationAction(operation => OnCreation(operation, machines), OperationKind.ObjectCreation);
+                var states = new StateTypes(start.Compilation, types);
+                start.RegisterSymbolStartAction(type => OnTypeStart(type, states, machines), SymbolKind.NamedType);
             }
         });
+    }
+
+    /// <summary>To ask for operations has the compiler make them for every body, so it is done only in the types of which a state is made.</summary>
+    private static void OnTypeStart(SymbolStartAnalysisContext context, StateTypes states, Lazy<IReadOnlyList<StateParts>> machines)
+    {
+        if (states.Contains((INamedTypeSymbol)context.Symbol))
+        {
+            context.RegisterOperationAction(operation => OnCreation(operation, machines), OperationKind.ObjectCreation);
+        }
     }
 
     private static void OnCreation(OperationAnalysisContext context, Lazy<IReadOnlyList<StateParts>> machines)

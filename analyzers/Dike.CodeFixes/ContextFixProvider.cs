@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeActions;
 using Microsoft.CodeAnalysis.CodeFixes;
@@ -55,8 +56,8 @@ public abstract class ContextFixProvider : CodeFixProvider
 
     /// <summary>What to write behind the context and a dot instead of <paramref name="member"/>, or null to offer nothing.</summary>
     /// <param name="member">The member of the host.</param>
-    /// <param name="isInvoked">Whether it is called, rather than made a delegate of.</param>
-    private protected abstract string? Replacement(ISymbol member, bool isInvoked);
+    /// <param name="use">Its call, or another reference to it.</param>
+    private protected abstract string? Replacement(ISymbol member, IOperation use);
 
     private async Task<Document> FixAsync(Document document, ImmutableArray<Diagnostic> diagnostics, CancellationToken cancellation)
     {
@@ -86,8 +87,9 @@ public abstract class ContextFixProvider : CodeFixProvider
         SyntaxNode node = root.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true);
 
         // A call of something that reads the clock elsewhere binds to that something, for which there is no replacement.
-        return model.GetSymbolInfo(node, cancellation).Symbol is { ContainingType: not null } member
-            && Replacement(member, node is InvocationExpressionSyntax) is { } replacement
+        return model.GetOperation(node, cancellation) is { } use
+            && use.Symbol() is { ContainingType: not null } member
+            && Replacement(member, use) is { } replacement
             && HandlerSite.Find(node, model, cancellation) is { } handler
                 ? (node, handler, replacement)
                 : null;

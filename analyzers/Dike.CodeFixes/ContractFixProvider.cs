@@ -6,6 +6,7 @@ using Dike.Compatibility;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeActions;
 using Microsoft.CodeAnalysis.CodeFixes;
+using Microsoft.CodeAnalysis.Formatting;
 using Microsoft.CodeAnalysis.Text;
 
 namespace Dike.CodeFixes;
@@ -19,7 +20,7 @@ public sealed class ContractFixProvider : CodeFixProvider
         [DIKE0020_ContractNotRecorded.Id, DIKE0021_ContractBroken.Id, DIKE0022_ContractExtended.Id, DIKE0023_BehaviourChanged.Id];
 
     /// <inheritdoc/>
-    public override FixAllProvider GetFixAllProvider() => new OncePerProject();
+    public override FixAllProvider GetFixAllProvider() => new OncePerProject(RecordAsync);
 
     /// <inheritdoc/>
     public override Task RegisterCodeFixesAsync(CodeFixContext context)
@@ -56,24 +57,4 @@ public sealed class ContractFixProvider : CodeFixProvider
     private static TextDocument FileOf(Project project, string name) =>
         project.AdditionalDocuments.FirstOrDefault(file => Path.GetFileName(file.FilePath ?? file.Name) == name)
         ?? project.AddAdditionalDocument(name, "", filePath: Path.Combine(Path.GetDirectoryName(project.FilePath) ?? "", name));
-
-    /// <summary>All fixes of a project edit one file, so they cannot be made apart and merged.</summary>
-    private sealed class OncePerProject : FixAllProvider
-    {
-        public override Task<CodeAction?> GetFixAsync(FixAllContext context) =>
-            Task.FromResult<CodeAction?>(CodeAction.Create(context.CodeActionEquivalenceKey!, cancellation => RecordAllAsync(context, cancellation)));
-
-        private static async Task<Solution> RecordAllAsync(FixAllContext context, CancellationToken cancellation)
-        {
-            Solution solution = context.Solution;
-            foreach (Project project in context.Scope == FixAllScope.Solution ? context.Solution.Projects : [context.Project])
-            {
-                ImmutableArray<Diagnostic> diagnostics =
-                    await (context.Scope == FixAllScope.Document ? context.GetDocumentDiagnosticsAsync(context.Document!) : context.GetAllDiagnosticsAsync(project)).ConfigureAwait(false);
-                solution = diagnostics.IsEmpty ? solution : await RecordAsync(solution.GetProject(project.Id)!, diagnostics, cancellation).ConfigureAwait(false);
-            }
-
-            return solution;
-        }
-    }
 }

@@ -2,6 +2,7 @@ using System.Composition;
 using Dike.Analyzers.Rules;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeFixes;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.CodeFixes;
 
@@ -15,12 +16,12 @@ public sealed class DIKE0001Fix : ContextFixProvider
     {
     }
 
-    private protected override string? Replacement(ISymbol member, bool isInvoked) => (member.ContainingType.ToDisplayString(), member.Name) switch
+    private protected override string? Replacement(ISymbol member, IOperation use) => (member.ContainingType.ToDisplayString(), member.Name) switch
     {
         ("System.DateTimeOffset", "UtcNow" or "Now") => "Time",
         ("System.DateTime", "UtcNow" or "Now") => "Time.UtcDateTime",
         ("System.DateTime", "Today") => "Time.UtcDateTime.Date",
-        ("System.TimeProvider", "GetUtcNow") when isInvoked => "Time",
+        ("System.TimeProvider", "GetUtcNow") when use is IInvocationOperation => "Time",
         _ => null,
     };
 }

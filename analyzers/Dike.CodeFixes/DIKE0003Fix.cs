@@ -2,6 +2,7 @@ using System.Composition;
 using Dike.Analyzers.Rules;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeFixes;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.CodeFixes;
 
@@ -15,9 +16,9 @@ public sealed class DIKE0003Fix : ContextFixProvider
     {
     }
 
-    private protected override string? Replacement(ISymbol member, bool isInvoked) => (member.ContainingType.ToDisplayString(), member.Name) switch
+    private protected override string? Replacement(ISymbol member, IOperation use) => (member.ContainingType.ToDisplayString(), member.Name) switch
     {
-        ("System.Guid", "NewGuid") => isInvoked ? "NewGuid()" : "NewGuid",
+        ("System.Guid", "NewGuid") => use is IInvocationOperation ? "NewGuid()" : "NewGuid",
         _ => null,
     };
 }

@@ -67,8 +67,9 @@ internal sealed class HandlerSite
         || node is LocalFunctionStatementSyntax { Modifiers: var ofFunction } && ofFunction.Any(SyntaxKind.StaticKeyword);
 
     /// <summary>Whether other declarations fix the signature.</summary>
-    private static bool IsBound(IMethodSymbol method) =>
+    public static bool IsBound(IMethodSymbol method) =>
         method.IsOverride
+        || method.IsVirtual
         || method.PartialDefinitionPart is not null
         || method.PartialImplementationPart is not null
         || method.ContainingType.AllInterfaces

@@ -68,9 +68,6 @@ public sealed class CleanCodeTests
         "public static Auction CreateForDemo() { Console.WriteLine(); return new Auction(); } [Command] public void A() { }",
         "[Command] public void A() { Console.WriteLine(); } public static class Console { public static void WriteLine() { } }",
         "[Command] public int A() => Twice(x => x * 2); private static int Twice(Func<int, int> f) => f(f(1));",
-        "[Command] public int A() => new IShape[] { new Square() }.Sum(s => s.Area()); private interface IShape { int Area(); } "
-            + "private sealed class Disc : IShape { public int Area() => DateTime.Now.Day; } private sealed class Square : IShape { public int Area() => 1; } "
-            + "private sealed class Ring : IShape { public int Area() => DateTime.Now.Day; }",
         "private readonly List<int> all = []; [Command] public int A() { foreach (int n in all) { checked { return n; } } return all.Count; }",
         "public override string ToString() => DateTime.Now.ToString(); [Command] public void A() { }",
     ];

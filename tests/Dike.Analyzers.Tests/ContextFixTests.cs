@@ -15,8 +15,8 @@ public sealed class ContextFixTests
     [InlineData("TimeProvider.System.GetUtcNow()", "context.Time")]
     [InlineData("System.DateTime.UtcNow", "context.Time.UtcDateTime")]
     public Task Clock_IsReplacedByItsCounterpart(string clock, string replacement) => Verify.FixAsync<DIKE0001Fix>(
-        $"private string at = \"\"; [Command] public void Bid(CommandContext context) => at = $\"{{{{|DIKE0001:{clock}|}}}}\";",
-        $"private string at = \"\"; [Command] public void Bid(CommandContext context) => at = $\"{{{replacement}}}\";");
+        $"private string at = \"\"; [Command] public void Bid(CommandContext context) => at = $\"{{{{|DIKE0001:{clock}|}}:O}}\";",
+        $"private string at = \"\"; [Command] public void Bid(CommandContext context) => at = $\"{{{replacement}:O}}\";");
 
     [Theory]
     [InlineData("int n = 1", "CommandContext context, int n = 1")]

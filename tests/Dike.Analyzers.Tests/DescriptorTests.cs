@@ -25,8 +25,25 @@ public sealed class DescriptorTests
         Assert.StartsWith($"# {id}: {rule.Title}\n", page, StringComparison.Ordinal);
         Assert.All(["## Wrong", "## Why", "## Right", "## When to suppress"], heading => Assert.Contains(heading, page, StringComparison.Ordinal));
 
+        Assert.Contains($"| [{id}](", File.ReadAllText(Repository.PathOf("docs/determinism.md")), StringComparison.Ordinal);
         Assert.Single(Directory.GetFiles(Repository.PathOf("analyzers/Dike.Analyzers/Rules"), id + "_*.cs"));
         Assert.NotNull(typeof(DescriptorTests).Assembly.GetType($"Dike.Analyzers.Tests.Rules.{id}Tests"));
+    }
+
+    public static TheoryData<string> RulesOfHandlers { get; } = [.. Descriptors.Select(descriptor => descriptor.Id).Where(id => id is "DIKE0006" or "DIKE0007" or "DIKE0018" || string.CompareOrdinal(id, "DIKE0030") >= 0)];
+
+    /// <summary>These pages show members of a machine: the wrong ones are reported on just the lines that say so, the right ones not at all.</summary>
+    [Theory]
+    [MemberData(nameof(RulesOfHandlers))]
+    public async Task Page_ItsExamples_AreTrue(string id)
+    {
+        string page = await File.ReadAllTextAsync(Repository.PathOf($"analyzers/rules/{id}.md"), TestContext.Current.CancellationToken);
+        foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => Verify.InMachine(block.Split("```")[0])))
+        {
+            Assert.Equal(
+                example.Split('\n').Index().Where(line => line.Item.EndsWith("// " + id, StringComparison.Ordinal)).Select(line => (line.Index, id)),
+                (await AnalyzerRun.DiagnosticsAsync(example)).Select(said => (said.Location.GetLineSpan().StartLinePosition.Line, said.Id)).Order());
+        }
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using CsCheck;
+using Dike.Analyzers.Engine;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -72,7 +73,7 @@ public sealed class RobustnessTests
     {
         ImmutableArray<Diagnostic> diagnostics = await AnalyzerRun.DiagnosticsAsync(Everything, Extension);
         Assert.Equal(
-            ["DIKE0001", "DIKE0003", "DIKE0004"],
+            ["DIKE0001", "DIKE0003", "DIKE0004", "DIKE0032", "DIKE0034"],
             diagnostics.Select(diagnostic => diagnostic.Id).Distinct().Order(StringComparer.Ordinal));
         Assert.Contains(diagnostics, diagnostic => diagnostic.GetMessage(null).Contains("A → extension(Money).Twice → DateTime.Now", StringComparison.Ordinal));
     }
@@ -101,6 +102,13 @@ public sealed class RobustnessTests
         Assert.Equal("DIKE0001", diagnostic.Id);
     }
 
+    /// <summary>Followed anew at each call, these would take time that grows by powers.</summary>
+    [Theory]
+    [InlineData("void R(int[] v, Action<int[]> f) { f(v); # } [Query] public int A() { R(slots, v => v[0]++); return 0; }", "R(v, x => f(x));")]
+    [InlineData("Order R(Order o) { # return o; } [Query] public int A() => R(current).Amount++;", "if (count > 0) return R(R(R(R(R(R(open[o.Amount]))))));")]
+    public async Task RecursionThroughValues_Ends(string members, string repeated) => Assert.Contains(
+        await AnalyzerRun.DiagnosticsAsync(Shop.Source(members.Replace("#", string.Concat(Enumerable.Repeat(repeated, 10)), StringComparison.Ordinal))), said => said.Id == "DIKE0052");
+
     [Fact]
     public async Task ManyMachinesAtOnce_GiveTheSameOnEveryRun()
     {
@@ -112,13 +120,15 @@ public sealed class RobustnessTests
             "public static class Shared { public static long Now() => System.DateTime.UtcNow.Ticks; public static long Deep() => Deeper(); private static long Deeper() => Now() + Deep(); }",
         ];
         string[] first = await TextsAsync(sources);
-        Assert.Equal(80, first.Length);
+        Assert.Equal(40 * 3, first.Length);
         Assert.Equal(first, await TextsAsync(sources));
     }
 
     /// <summary>All source of this repository, project by project; references are missing, so much of it does not bind.</summary>
     [Theory]
     [InlineData("src")]
+    [InlineData("analyzers")]
+    [InlineData("generators")]
     [InlineData("samples")]
     [InlineData("tests")]
     public async Task SourceOfThisRepository_NeverFails(string folder)
@@ -132,8 +142,45 @@ public sealed class RobustnessTests
                     .Where(file => !Path.GetRelativePath(directory, file).Split(Path.DirectorySeparatorChar).Any(part => part is "bin" or "obj"))
                     .Select(File.ReadAllText),
             ];
-            await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(sources));
+            CSharpCompilation compilation = AnalyzerRun.Compile([.. sources, Verify.WithUsings("").Replace("using ", "global using ", StringComparison.Ordinal)]);
+            await AnalyzerRun.DiagnosticsAsync(compilation);
+
+            // Little of it is reached from handlers, so each method of the product is judged as if it were one.
+            var engine = new DeterminismEngine(compilation, KnownTypes.TryCreate(compilation)!);
+            foreach (IMethodSymbol method in folder == "tests" ? [] : compilation.Assembly.GlobalNamespace.AllTypes().SelectMany(type => type.GetMembers()).OfType<IMethodSymbol>())
+            {
+                Assert.All(new RootCheck(engine, method, CheckOptions.Defaults).Findings(new(true)), finding => Assert.NotEmpty(finding.Steps));
+            }
         }
+    }
+
+    /// <summary>Machines of statements drawn from all that the rules look at, a line each. Each handler ends in a fault that must still be found.</summary>
+    [Fact]
+    public async Task TwoHundredThousandLines_NeverFail()
+    {
+        const int Machines = 100, Handlers = 20, Statements = 50;
+        string[] statements =
+        [
+            "count++;", "n += count;", "o = current;", "o = o.Copy();", "list = numbers;", "list = [.. list];", "list.Add(n);", "name += n;", "orders[name] = o;", "o.Grow();", "slots[^1] = n;",
+            "corner.Move();", "if (n > count) return default;", "foreach (string tag in tags) name = tag;", "try { n /= n; } catch { n = 0; }", "o = open.Find(one => one.Amount > n) ?? o;",
+            "_ = Reply.Done.Then(reply => o.Amount = n);", "while (n-- > 0) o = waiting.Peek();", "(n, count) = (count, n);",
+        ];
+        var random = new Random(6);
+        string Body() => string.Join('\n', random.GetItems(statements, Statements));
+        string Handler(int index) => $$"""
+            [{{(index % 2 == 0 ? "Command" : "Query")}}] public Guid Do{{index}}(int n) { Order o = new(); List<int> list = [];
+            {{Body()}} return Help{{index}}(o, list); }
+            private Guid Help{{index}}(Order o, List<int> list) { int n = 0;
+            {{Body()}} return Guid.NewGuid(); }
+            """;
+        string[] sources = [.. Enumerable.Range(0, Machines).Select(index => $"namespace Shop{index};\n" + Shop.Source(string.Join('\n', Enumerable.Range(0, Handlers).Select(Handler))))];
+        Assert.InRange(sources.Sum(source => source.AsSpan().Count('\n')), 200_000, 220_000);
+
+        // The compiler's own analysis of nulls would take most of the time.
+        CSharpCompilation compilation = AnalyzerRun.Compile(sources);
+        ImmutableArray<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(compilation.WithOptions(compilation.Options.WithNullableContextOptions(NullableContextOptions.Disable)));
+
+        Assert.Equal(Machines * Handlers, said.Count(one => one.Id == "DIKE0003"));
     }
 
     private static async Task<string[]> TextsAsync(string[] sources) =>

@@ -1,45 +1,38 @@
-using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Catalogue;
 
-/// <summary>Reads the embedded <c>symbols.tsv</c>. The rows are text only and read once per process; symbols live in <see cref="SymbolCatalogue"/>.</summary>
+/// <summary>The embedded <c>symbols.tsv</c>. The rows are text only and read once per process; symbols live in <see cref="SymbolCatalogue"/>.</summary>
 internal static class CatalogueText
 {
-    private static readonly Lazy<ImmutableArray<CatalogueRow>> LazyRows = new(Read);
+    public static readonly IReadOnlyDictionary<string, CatalogueRow> Rows = Read().ToDictionary(row => row.DocumentationId);
 
-    public static ImmutableArray<CatalogueRow> Rows => LazyRows.Value;
+    private static readonly HashSet<string> TypeNames = [.. Rows.Values.Select(row => row.TypeName).Select(name => name.Substring(name.LastIndexOf('.') + 1))];
 
-    private static ImmutableArray<CatalogueRow> Read()
+    /// <summary>The row of this very type or member. Its id is only written out if the bare name of its type occurs at all.</summary>
+    public static CatalogueRow? RowOf(ISymbol symbol) => TypeNames.Contains((symbol as ITypeSymbol ?? symbol.ContainingType).MetadataName)
+        ? DocumentationIds.Of(symbol).Where(Rows.ContainsKey).Select(id => Rows[id]).FirstOrDefault()
+        : null;
+
+    private static IEnumerable<CatalogueRow> Read()
     {
         using Stream stream = typeof(CatalogueText).Assembly.GetManifestResourceStream("symbols.tsv")
             ?? throw new InvalidOperationException("The analyzer assembly lacks its catalogue symbols.tsv; it was not built from its project.");
         using var reader = new StreamReader(stream);
-        var rows = new List<CatalogueRow>();
         while (reader.ReadLine() is { } line)
         {
             if (line.Length > 0 && line[0] != '#')
             {
-                rows.Add(Parse(line));
+                yield return Parse(line);
             }
         }
-
-        return [.. rows];
     }
 
-    private static CatalogueRow Parse(string line)
-    {
-        string[] cells = line.Split('\t');
-        if (cells.Length != 4)
-        {
-            throw new InvalidOperationException($"symbols.tsv: expected group, verdict, documentation id and replacement, found '{line}'.");
-        }
-
-        Verdict verdict = cells[1] switch
-        {
-            "error" => Verdict.Error,
-            "warning" => Verdict.Warning,
-            _ => throw new InvalidOperationException($"symbols.tsv: unknown verdict '{cells[1]}' in '{line}'; use error or warning."),
-        };
-        return new CatalogueRow(cells[0], verdict, cells[2], cells[3]);
-    }
+    private static CatalogueRow Parse(string line) =>
+        line.Split('\t') is { Length: 5 } cells
+        && Enum.TryParse(cells[0], ignoreCase: true, out Fault fault)
+        && Enum.TryParse(cells[1], ignoreCase: true, out Verdict verdict)
+        && Enum.TryParse(cells[3], ignoreCase: true, out Condition condition)
+            ? new CatalogueRow(fault, verdict, cells[2], condition, cells[4])
+            : throw new InvalidOperationException($"symbols.tsv: expected group, verdict, documentation id, condition and advice, found '{line}'.");
 }

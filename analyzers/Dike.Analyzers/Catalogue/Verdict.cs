@@ -1,11 +1,17 @@
 namespace Dike.Analyzers.Catalogue;
 
-/// <summary>How sure the catalogue is that a member makes replicas differ.</summary>
+/// <summary>How sure it is that something makes replicas differ; the surest first.</summary>
 internal enum Verdict
 {
     /// <summary>It does.</summary>
     Error,
 
-    /// <summary>It can, between runtime versions or hosts.</summary>
+    /// <summary>It can: for some values, or between runtime versions or hosts.</summary>
     Warning,
+
+    /// <summary>It is worth knowing.</summary>
+    Info,
+
+    /// <summary>It does not, though its neighbours do.</summary>
+    Allowed,
 }

@@ -1,157 +1,134 @@
 using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Faults;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Engine;
 
-/// <summary>
-/// Collects what one body does while it is walked: a member of the catalogue becomes a use, a member of this compilation an edge,
-/// anything else is a library's and stays unknown.
-/// </summary>
-internal sealed class BodyCollector(Compilation compilation, SymbolCatalogue catalogue)
+/// <summary>Collects what one body uses while it is walked: a member with a row becomes a finding, one that is not the framework's an edge.</summary>
+internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
 {
-    private readonly List<CatalogueUse> _uses = [];
-    private readonly List<CallEdge> _edges = [];
+    public DeterminismEngine Engine { get; } = engine;
 
-    private readonly HashSet<ISymbol> _members = new(SymbolEqualityComparer.Default);
+    public ISymbol Member { get; } = member;
 
-    public MemberSummary ToSummary() => new(_uses, _edges, _members);
+    public MemberSummary Summary { get; } = new();
 
-    /// <summary>Remembers what an operation refers to of an object of this compilation.</summary>
-    public void AddMember(IOperation operation)
-    {
-        ISymbol? member = operation switch
-        {
-            IFieldReferenceOperation or IPropertyReferenceOperation => ((IMemberReferenceOperation)operation).Member.OriginalDefinition,
-            IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance, Parent: not (IMemberReferenceOperation or IInvocationOperation) } => operation.Type,
-            _ => null,
-        };
-        if (member is not null && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly))
-        {
-            _members.Add(member);
-        }
-    }
+    public AliasFinder Aliases { get; } = new(engine, member, DeterminismEngine.ValueDepth);
 
-    /// <summary>Something that was found in another way than by the catalogue.</summary>
-    public void Add(CatalogueUse use) => _uses.Add(use);
+    public void Add(Fault fault, Verdict verdict, string advice, Step step) => Summary.Findings.Add(new Finding(fault, verdict, advice, [step]));
+
+    public void Add(CatalogueRow row, Step step) => Summary.Findings.Add(new Finding(row, step));
 
     /// <summary>A call of <paramref name="method"/>, or a delegate made of it.</summary>
-    public void AddCall(IMethodSymbol? method, IOperation operation, IOperation? instance, bool isVirtual)
+    /// <param name="method">Null for an operator of the language.</param>
+    /// <param name="call">The operation.</param>
+    /// <param name="constraint">The type parameter on which a static member is called.</param>
+    public void AddCall(IMethodSymbol? method, IOperation call, ITypeSymbol? constraint = null)
     {
-        if (method is null || AddUse(method, operation, instance))
+        if (method?.ContainingType is null || HandlerCalls.TryJudge(method, call, this) || FrameworkCalls.TryJudge(method, call, this))
         {
             return;
         }
 
-        // The type of a fresh object is known exactly, so no override below it matters.
-        if (isVirtual && Unwrap(instance) is IObjectCreationOperation { Type: INamedTypeSymbol exact } && Implementations.Running(method, exact) is { } running)
-        {
-            AddEdge(running, operation.Syntax, isVirtual: false);
-            return;
-        }
-
-        AddEdge(method, operation.Syntax, isVirtual);
+        AddStep(method, call, constraint, isJudged: Judge(method, call));
     }
 
-    /// <summary>A user-defined operator or conversion.</summary>
-    public void AddOperator(IMethodSymbol? method, IOperation operation)
+    /// <summary>A use of a field, property or event.</summary>
+    public void AddReference(IMemberReferenceOperation reference)
     {
-        if (method is not null)
+        ISymbol used = reference.Member;
+        bool isJudged = Judge(used, reference) || (used.IsStatic && LanguageFaults.TryJudgeStatic(reference, this));
+        if (used.IsOf(Engine.Compilation))
         {
-            AddCall(method, operation, null, (method.IsVirtual || method.IsAbstract) && method.IsStatic);
+            Summary.MemberUses.Add(reference);
+        }
+
+        if (used is IPropertySymbol property && (!property.IsOf(Engine.Compilation) || property.CanBeOverridden() || !property.IsStored() || reference.Assignment() is not null))
+        {
+            AddStep(reference.IsOverwritten() && !property.ReturnsByRef ? null : property.GetMethod, reference, reference.ConstrainedToType, isJudged);
+            AddStep(reference.Assignment() is null ? null : property.SetMethod, reference, reference.ConstrainedToType, isJudged);
+        }
+        else if (used is IEventSymbol source && reference.Assignment() is IEventAssignmentOperation assignment)
+        {
+            AddStep(assignment.Adds ? source.AddMethod : source.RemoveMethod, reference, reference.ConstrainedToType, isJudged);
+        }
+
+        // A constant can only hide the name of a comparison or an option.
+        if (used is { IsStatic: true } and not IFieldSymbol { IsConst: true, Type.Name: not ("StringComparison" or "RegexOptions") } && !isJudged && used.IsStored())
+        {
+            AddEdge(new CallEdge((used as IFieldSymbol)?.AssociatedSymbol ?? used, reference.Syntax));
         }
     }
 
     /// <summary>A call that the source text only implies, as foreach implies GetEnumerator.</summary>
-    public void AddImplied(IMethodSymbol? method, SyntaxNode site)
+    public void AddImplied(IMethodSymbol? method, SyntaxNode site, ITypeSymbol? receiver = null)
     {
-        if (method is null)
+        if (method is not null)
         {
-            return;
-        }
-
-        if (catalogue.Find(method, null) is { } row)
-        {
-            _uses.Add(new CatalogueUse(row, method, site));
-            return;
-        }
-
-        AddEdge(method, site, method.IsVirtual || method.IsAbstract || (method.IsOverride && !method.IsSealed && !method.ContainingType.IsSealed));
-    }
-
-    public void AddField(IFieldSymbol field, IFieldReferenceOperation reference)
-    {
-        if (!AddUse(field, reference, reference.Instance) && field.IsStatic)
-        {
-            AddInitializer(field, reference);
+            Summary.TypeUses.Add(new TypeUse(Behaviour.Call, receiver ?? method.ContainingType, new Step(method, site)));
         }
     }
 
-    /// <summary>The initializer of a static member: it runs because the member is used.</summary>
-    public void AddInitializer(ISymbol member, IOperation operation) => AddEdge(member, operation.Syntax, isVirtual: false);
-
-    /// <summary>The initializer of an instance member: it runs because the object is made.</summary>
-    public void AddInitializer(ISymbol member, SyntaxNode site) => AddEdge(member, site, isVirtual: false);
-
-    /// <summary>Records a catalogued member.</summary>
-    /// <returns>Whether the catalogue knows it.</returns>
-    public bool AddUse(ISymbol member, IOperation operation, IOperation? instance)
+    /// <summary>A member of the framework is stepped into only where a type of somebody else may stand behind it.</summary>
+    public void AddEdge(CallEdge edge)
     {
-        if (catalogue.Find(member, Unwrap(instance)?.Type) is not { } row)
+        if (!edge.Target.IsOfFramework() || (edge.Dispatch != Dispatch.Direct && edge.Receiver?.IsOfFramework() == false))
+        {
+            Summary.Edges.Add(edge.Call is null ? edge : edge with { Passed = Aliases.Calls.PassedBy(edge.Call) });
+        }
+    }
+
+    public CallEdge EdgeOf(IMethodSymbol method, IOperation call, ITypeSymbol? constraint = null)
+    {
+        IOperation? receiver = call.Receiver();
+        bool isVirtual = method.CanBeOverridden() && receiver?.Syntax is not BaseExpressionSyntax;
+        IOperation? made = isVirtual && receiver is not null ? Aliases.Variables.OnlyValueOf(receiver) as IObjectCreationOperation : null;
+        return new CallEdge(method, call.Syntax)
+        {
+            Call = call,
+            Receiver = constraint ?? made?.Type ?? (receiver is IConversionOperation { Conversion.IsImplicit: true } ? receiver.Unconverted() : receiver)?.Type,
+            Dispatch = made is not null ? Dispatch.Exact : isVirtual ? Dispatch.Virtual : Dispatch.Direct,
+        };
+    }
+
+    /// <summary>All that a helper of the project can return, or what a static member is set to for good; none if that is not known.</summary>
+    public IOperation[] ValuesBehind(IOperation value) => value.Symbol() switch
+    {
+        { IsStatic: true } member when member.IsStored() && member.IsFixed() => [.. Engine.BodyOf(member).OfType<ISymbolInitializerOperation>().Select(initial => initial.Value)],
+        _ when CallAliases.MethodOf(value) is { } helper && !helper.CanBeOverridden() => [.. Engine.BodyOf(helper).SelectMany(body => body.Returns()).Select(exit => exit.ReturnedValue).OfType<IOperation>()],
+        _ => [],
+    };
+
+    private void AddStep(IMethodSymbol? method, IOperation call, ITypeSymbol? constraint, bool isJudged)
+    {
+        if (method is { MethodKind: not MethodKind.DelegateInvoke } && (method.CanBeOverridden() || !method.IsOfFramework()))
+        {
+            AddEdge(EdgeOf(method, call, constraint) with { IsJudged = isJudged });
+        }
+    }
+
+    /// <returns>Whether anything is said of the member.</returns>
+    private bool Judge(ISymbol used, IOperation use)
+    {
+        if (RowOf(used, use) is not { } row)
         {
             return false;
         }
 
-        if (!IsContinued(operation, row))
+        // TimeProvider.System.GetUtcNow() is one fault, not two: the outermost member of a chain stands for it.
+        IOperation? next = use.User();
+        bool isContinued = row.Fault != Fault.Culture && (next.Symbol() is IMethodSymbol { IsExtensionMethod: true } ? next!.Subject() : next.Receiver())?.Unconverted() == use
+            && RowOf(next.Symbol()!, next!) is { Condition: Condition.Always } outer && outer.Fault == row.Fault && outer.Verdict <= row.Verdict;
+        if (row.Verdict != Verdict.Allowed && !isContinued)
         {
-            _uses.Add(new CatalogueUse(row, member, operation.Syntax));
+            RowConditions.Add(row, used, use, this);
         }
 
         return true;
     }
 
-    /// <summary><c>TimeProvider.System.GetUtcNow()</c> is one fault, not two: the outermost member of a chain stands for it.</summary>
-    private bool IsContinued(IOperation operation, CatalogueRow row)
-    {
-        IOperation current = operation;
-        while (current.Parent is IConversionOperation or IParenthesizedOperation)
-        {
-            current = current.Parent;
-        }
-
-        (ISymbol Member, IOperation? Instance) next = current.Parent switch
-        {
-            IInvocationOperation invocation => (invocation.TargetMethod, invocation.Instance),
-            IPropertyReferenceOperation property => (property.Property, property.Instance),
-            IMethodReferenceOperation reference => (reference.Method, reference.Instance),
-            _ => default,
-        };
-        return next.Instance == current && catalogue.Find(next.Member, Unwrap(next.Instance)?.Type)?.Group == row.Group;
-    }
-
-    private void AddEdge(ISymbol member, SyntaxNode site, bool isVirtual)
-    {
-        ISymbol target = member is IMethodSymbol method ? Body(method) : member.OriginalDefinition;
-        if (SymbolEqualityComparer.Default.Equals(target.ContainingAssembly, compilation.Assembly))
-        {
-            _edges.Add(new CallEdge(target, site, isVirtual));
-        }
-    }
-
-    private static IMethodSymbol Body(IMethodSymbol method)
-    {
-        IMethodSymbol definition = (method.ReducedFrom ?? method).OriginalDefinition;
-        return definition.PartialImplementationPart ?? definition;
-    }
-
-    private static IOperation? Unwrap(IOperation? operation)
-    {
-        IOperation? current = operation;
-        while (current is IConversionOperation { OperatorMethod: null } or IParenthesizedOperation)
-        {
-            current = current is IConversionOperation conversion ? conversion.Operand : ((IParenthesizedOperation)current).Operand;
-        }
-
-        return current;
-    }
+    private CatalogueRow? RowOf(ISymbol used, IOperation use) => Engine.Catalogue.Find(used, use.Receiver()?.Unconverted().Type);
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Engine;
 
@@ -12,10 +13,26 @@ namespace Dike.Analyzers.Engine;
 internal sealed class BodyLocator(Compilation compilation)
 {
     private readonly ConcurrentDictionary<SyntaxTree, SemanticModel> _models = new();
+    private readonly ConcurrentDictionary<SyntaxTree, WeakReference<SemanticModel>> _finished = new();
+    private readonly ConcurrentDictionary<IOperation, ILookup<ISymbol?, IOperation>> _uses = new();
+    private readonly ConcurrentDictionary<ISymbol, ImmutableArray<IOperation>> _bodies = new(SymbolEqualityComparer.Default);
+
+    /// <summary>
+    /// The driver forgets what the compiler has bound of a file once it is through with it, and to bind it again is most of what the check costs. Held weakly: few files are ever asked for.
+    /// </summary>
+    public void Keep(SemanticModel finished) => _finished[finished.SyntaxTree] = new(finished);
+
+    /// <summary>Takes a lambda or local function from the body around it, whose variables it shares.</summary>
+    public void Keep(ISymbol member, ImmutableArray<IOperation> operations) => _bodies.TryAdd(member.Definition(), operations);
 
     public ImmutableArray<IOperation> OperationsOf(ISymbol member, CancellationToken cancellation)
     {
-        ImmutableArray<IOperation>.Builder operations = ImmutableArray.CreateBuilder<IOperation>();
+        if (_bodies.TryGetValue(member, out ImmutableArray<IOperation> known))
+        {
+            return known;
+        }
+
+        ImmutableArray<IOperation> operations = [];
         foreach (SyntaxReference reference in member.DeclaringSyntaxReferences)
         {
             // The source symbols of a referenced project in an editor have trees that this compilation cannot bind.
@@ -23,12 +40,27 @@ internal sealed class BodyLocator(Compilation compilation)
                 && ExecutableNode(reference.GetSyntax(cancellation)) is { } node
                 && ModelOf(reference.SyntaxTree).GetOperation(node, cancellation) is { } operation)
             {
-                operations.Add(operation);
+                operations = operations.Add(operation);
             }
         }
 
-        return operations.ToImmutable();
+        return _bodies.GetOrAdd(member, operations);
     }
+
+    /// <summary>All references to a variable or member in the body around an operation, and the declaration of a local, in the order of the source. <c>this</c> stands under its type.</summary>
+    public IEnumerable<IOperation> UsesOf(ISymbol symbol, IOperation within) =>
+        _uses.GetOrAdd(within.Root(), static root => root.Descendants().Where(use => NamedBy(use) is not null).ToLookup(NamedBy, SymbolEqualityComparer.Default))[symbol];
+
+    private static ISymbol? NamedBy(IOperation operation) => operation.Kind switch
+    {
+        OperationKind.LocalReference or OperationKind.ParameterReference or OperationKind.FieldReference or OperationKind.PropertyReference => operation.Symbol(),
+        OperationKind.InstanceReference => operation.Type,
+        OperationKind.VariableDeclarator => ((IVariableDeclaratorOperation)operation).Symbol,
+        OperationKind.DeclarationPattern => ((IDeclarationPatternOperation)operation).DeclaredSymbol,
+        OperationKind.RecursivePattern => ((IRecursivePatternOperation)operation).DeclaredSymbol,
+        OperationKind.ListPattern => ((IListPatternOperation)operation).DeclaredSymbol,
+        _ => null,
+    };
 
     private static SyntaxNode? ExecutableNode(SyntaxNode declaration) => declaration switch
     {
@@ -40,6 +72,7 @@ internal sealed class BodyLocator(Compilation compilation)
     };
 
 #pragma warning disable RS1030 // A callee's body lies outside the action's own tree. The engine asks only for trees that handlers reach, once each.
-    private SemanticModel ModelOf(SyntaxTree tree) => _models.GetOrAdd(tree, key => compilation.GetSemanticModel(key));
+    public SemanticModel ModelOf(SyntaxTree tree) =>
+        _models.GetOrAdd(tree, key => _finished.TryGetValue(key, out WeakReference<SemanticModel>? kept) && kept.TryGetTarget(out SemanticModel? bound) ? bound : compilation.GetSemanticModel(key));
 #pragma warning restore RS1030
 }

@@ -1,19 +1,44 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
 
-/// <summary>
-/// A step from one body to another body of the same compilation: a call, an accessor, a constructor, an operator, or a static field whose
-/// initializer then runs.
-/// </summary>
-internal sealed class CallEdge(ISymbol target, SyntaxNode site, bool isVirtual)
+/// <summary>A step from one body to another that is not the framework's: a call, an accessor, a constructor, an operator, an initializer, a reply delegate.</summary>
+/// <param name="Target">The member stepped into, with its type arguments.</param>
+/// <param name="Site">Where the step is taken; null into a reply lambda, which is part of the same lines.</param>
+internal sealed record CallEdge(ISymbol Target, SyntaxNode? Site)
 {
-    /// <summary>The original definition of the member stepped into.</summary>
-    public ISymbol Target { get; } = target;
+    /// <summary>The call, where the source has one.</summary>
+    public IOperation? Call { get; init; }
 
-    /// <summary>Where the step is taken.</summary>
-    public SyntaxNode Site { get; } = site;
+    /// <summary>What is known of the type of the receiver.</summary>
+    public ITypeSymbol? Receiver { get; init; }
 
-    /// <summary>Whether an override or implementation of <see cref="Target"/> may run instead of it.</summary>
-    public bool IsVirtual { get; } = isVirtual;
+    public Dispatch Dispatch { get; init; }
+
+    /// <summary>Whether the target runs as reply code.</summary>
+    public bool IsReply { get; init; }
+
+    /// <summary>Whether an attribute or a row has judged the call already.</summary>
+    public bool IsJudged { get; init; }
+
+    /// <summary>What is handed to each parameter; <see cref="Alias.Receiver"/> is the ordinal of <c>this</c>.</summary>
+    public ImmutableArray<(int Ordinal, Alias Value)> Passed { get; init; } = [];
+
+    /// <summary>Whether the target runs once in a process, because a static member is used.</summary>
+    public bool IsStaticInitializer => Target is { IsStatic: true } and not IMethodSymbol { MethodKind: not MethodKind.StaticConstructor };
+}
+
+/// <summary>How the body that a call runs is chosen.</summary>
+internal enum Dispatch
+{
+    /// <summary>It is the target's.</summary>
+    Direct,
+
+    /// <summary>By the type of the receiver, which is known exactly.</summary>
+    Exact,
+
+    /// <summary>By any type that the receiver can have.</summary>
+    Virtual,
 }

@@ -1,16 +1,32 @@
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Engine;
 
 /// <summary>
 /// What a constructor runs that its body does not show: the initializers of the instance members, and the parameterless constructor of the
-/// base class where none is named.
+/// base class where none is named. And the static constructor behind a static member that it may assign or fill.
 /// </summary>
 internal static class ConstructorSteps
 {
-    public static void Add(IMethodSymbol constructor, BodyCollector body)
+    public static void Add(BodyCollector body)
+    {
+        if (body.Member is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor)
+        {
+            Add(constructor, body);
+        }
+        else if (body.Member is { IsStatic: true } and not IMethodSymbol && body.Member.ContainingType.StaticConstructors.FirstOrDefault() is { IsImplicitlyDeclared: false } filler
+            && (Mutability.CanChange((body.Member as IFieldSymbol)?.Type ?? (body.Member as IPropertySymbol)?.Type) || body.Engine.BodyOf(filler).SelectMany(one => one.Descendants()).Any(use => use.Symbol().IsSame(body.Member))))
+        {
+            body.AddEdge(new CallEdge(filler, null));
+        }
+    }
+
+    private static void Add(IMethodSymbol constructor, BodyCollector body)
     {
         INamedTypeSymbol type = constructor.ContainingType;
         SyntaxNode? declaration = constructor.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax()
@@ -24,6 +40,12 @@ internal static class ConstructorSteps
         if (initializer.IsKind(SyntaxKind.ThisConstructorInitializer))
         {
             return;
+        }
+
+        // That of a type of the state has its diagnostic at the machine.
+        if (type.GetMembers("Finalize").FirstOrDefault() is IMethodSymbol { MethodKind: MethodKind.Destructor } finalizer && !body.Engine.States.Contains(type))
+        {
+            body.Add(CatalogueText.Rows["M:System.Object.Finalize"], new Step(finalizer, null));
         }
 
         AddInitializers(type, body);
@@ -49,10 +71,10 @@ internal static class ConstructorSteps
                 switch (reference.GetSyntax())
                 {
                     case VariableDeclaratorSyntax { Initializer: { } value }:
-                        body.AddInitializer(member, value);
+                        body.AddEdge(new CallEdge(member, value));
                         break;
                     case PropertyDeclarationSyntax { Initializer: { } value }:
-                        body.AddInitializer(member, value);
+                        body.AddEdge(new CallEdge(member, value));
                         break;
                 }
             }
@@ -60,7 +82,7 @@ internal static class ConstructorSteps
     }
 
     /// <summary>The copy constructor of a record copies fields instead of initializing them.</summary>
-    private static bool IsCopyConstructor(IMethodSymbol constructor) =>
+    public static bool IsCopyConstructor(IMethodSymbol constructor) =>
         constructor.ContainingType.IsRecord
         && constructor.Parameters.Length == 1
         && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType);

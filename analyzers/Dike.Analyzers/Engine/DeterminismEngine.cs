@@ -1,137 +1,79 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Libraries;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
 
 /// <summary>
-/// The one engine behind all determinism rules. It owns the summaries of one compilation and finds what a handler reaches by following
-/// their edges breadth first, so each body is visited once per handler whatever cycles the calls form, and each finding comes with a
-/// shortest path. It lives in the closure of the compilation's start action and dies with it: nothing here is static.
+/// The one engine behind all rules about what handlers do: what is known of one compilation, each thing computed when it is first asked for. Nothing in it depends on who asks
+/// or in which order, so threads share it without locks. It lives in the closure of the compilation's start action and dies with it: nothing here is static.
 /// </summary>
 internal sealed class DeterminismEngine
 {
-    /// <summary>How many bodies are followed from one handler before the search is cut and said so.</summary>
-    public const int MaxBodiesPerHandler = 2000;
+    /// <summary>Through how many calls, one inside the other, it is followed what a method returns or enumerates. Writes and faults are followed through any number.</summary>
+    public const int ValueDepth = 8;
 
-    private readonly KnownTypes _types;
-    private readonly SummaryBuilder _builder;
-    private readonly BodyLocator _bodies;
-    private readonly Implementations _implementations;
-    private readonly ConcurrentDictionary<ISymbol, MemberSummary> _summaries = new(SymbolEqualityComparer.Default);
+    private readonly ConcurrentDictionary<ISymbol, MemberSummary> _summaries;
+    private readonly ConcurrentDictionary<Callee, CallNode> _nodes;
+    private readonly ConcurrentDictionary<(Callee, int, Type), object> _answers;
 
     public DeterminismEngine(Compilation compilation, KnownTypes types)
     {
-        _types = types;
-        _bodies = new BodyLocator(compilation);
-        _implementations = new Implementations(compilation);
-        _builder = new SummaryBuilder(compilation, types, new SymbolCatalogue(compilation, CatalogueText.Rows));
+        (Compilation, Types) = (compilation, types);
+        (_summaries, _nodes, _answers) = (new(SymbolEqualityComparer.Default), new(), new());
+        Catalogue = new SymbolCatalogue(compilation);
+        Bodies = new BodyLocator(compilation);
+        Implementations = new Implementations(compilation);
+        States = new StateTypes(compilation, types);
+        Libraries = new LibraryShelf(compilation);
     }
 
-    /// <summary>Summarises a body from the operations the driver has bound anyway, so that it is not bound again.</summary>
-    public void Seed(ISymbol member, ImmutableArray<IOperation> blocks) =>
-        _summaries.TryAdd(member.OriginalDefinition, _builder.Build(member.OriginalDefinition, blocks));
+    public Compilation Compilation { get; }
 
-    /// <summary>What <paramref name="root"/> reaches, in the order of its lines.</summary>
-    /// <param name="root">A handler, constructor or initialized member of <paramref name="machine"/>.</param>
-    /// <param name="machine">The machine the paths are worded for.</param>
-    /// <param name="cancellation">Looked at before each body.</param>
-    public Exploration Explore(ISymbol root, INamedTypeSymbol machine, CancellationToken cancellation)
+    public KnownTypes Types { get; }
+
+    public SymbolCatalogue Catalogue { get; }
+
+    public BodyLocator Bodies { get; }
+
+    public Implementations Implementations { get; }
+
+    public StateTypes States { get; }
+
+    public LibraryShelf Libraries { get; }
+
+    /// <summary>Of the action that asks; looked at before each body.</summary>
+    public CancellationToken Cancellation { get; private set; }
+
+    /// <summary>The same knowledge for one action: an editor cancels one and goes on with others.</summary>
+    public DeterminismEngine With(CancellationToken cancellation)
     {
-        var wording = new PathWording(machine);
-        var findings = new List<HandlerFinding>();
-        var said = new HashSet<(string Path, Location Location)>();
-        var visited = new HashSet<ISymbol>(SymbolEqualityComparer.Default) { root };
-        var queue = new Queue<Visit>();
-        queue.Enqueue(new Visit(root, null, null));
-        while (queue.Count > 0)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            Visit visit = queue.Dequeue();
-            MemberSummary summary = SummaryOf(visit.Member, cancellation);
-            foreach (CatalogueUse use in summary.Uses)
-            {
-                HandlerFinding finding = wording.Describe(visit, use);
-                if (said.Add((finding.Path, finding.Location)))
-                {
-                    findings.Add(finding);
-                }
-            }
-
-            foreach (CallEdge edge in summary.Edges)
-            {
-                if (_implementations.Resolve(edge) is not { } target || IsJudgedElsewhere(target, machine) || !visited.Add(target))
-                {
-                    continue;
-                }
-
-                if (visited.Count > MaxBodiesPerHandler)
-                {
-                    return new Exploration([.. findings], isCut: true);
-                }
-
-                queue.Enqueue(new Visit(target, visit, edge.Site));
-            }
-        }
-
-        return new Exploration([.. findings], isCut: false);
+        var view = (DeterminismEngine)MemberwiseClone();
+        view.Cancellation = cancellation;
+        return view;
     }
 
-    /// <summary>The fields and properties that are used in all that the roots reach, handlers among it, and types whose objects are handed on; null if that is too much to look at.</summary>
-    public ISet<ISymbol>? MembersBehind(IEnumerable<ISymbol> roots, CancellationToken cancellation)
+    public CallNode NodeOf(Callee callee)
     {
-        var members = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
-        var visited = new HashSet<ISymbol>(roots, SymbolEqualityComparer.Default);
-        var queue = new Queue<ISymbol>(visited);
-        while (queue.Count > 0)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            MemberSummary summary = SummaryOf(queue.Dequeue(), cancellation);
-            members.UnionWith(summary.Members);
-            foreach (ISymbol target in summary.Edges.Select(_implementations.Resolve).OfType<ISymbol>().Where(visited.Add))
-            {
-                queue.Enqueue(target);
-            }
-
-            if (visited.Count > MaxBodiesPerHandler)
-            {
-                return null;
-            }
-        }
-
-        return members;
+        Cancellation.ThrowIfCancellationRequested();
+        return _nodes.TryGetValue(callee, out CallNode? node) ? node : _nodes.GetOrAdd(callee, new CallNode(this, callee, _summaries.GetOrAdd(callee.Member, Summarize)));
     }
 
-    /// <summary>Handlers and the initialization of a machine are roots themselves; a second report through a caller would only repeat the first.</summary>
-    private bool IsJudgedElsewhere(ISymbol target, INamedTypeSymbol machine) =>
-        target is IMethodSymbol method
-            && (_types.IsReplyCode(method) || (_types.IsHandler(method) && _types.IsPartOfMachine(method.ContainingType)) || _types.IsOfSnapshot(method))
-        || (!target.IsStatic
-            && IsOwn(target.ContainingType, machine)
-            && target is IFieldSymbol or IPropertySymbol or IMethodSymbol { MethodKind: MethodKind.Constructor });
-
-    /// <summary>Whether the type is the machine, or a base class that is looked at by itself.</summary>
-    private bool IsOwn(INamedTypeSymbol? type, INamedTypeSymbol machine)
+    public ImmutableArray<IOperation> BodyOf(ISymbol member)
     {
-        for (INamedTypeSymbol? level = machine; type is not null && level is not null; level = level.BaseType)
-        {
-            if (SymbolEqualityComparer.Default.Equals(type, level))
-            {
-                return SymbolEqualityComparer.Default.Equals(level, machine) || _types.IsPartOfMachine(level);
-            }
-        }
-
-        return false;
+        Cancellation.ThrowIfCancellationRequested();
+        return Bodies.OperationsOf(member.Definition(), Cancellation);
     }
 
-    private MemberSummary SummaryOf(ISymbol member, CancellationToken cancellation)
-    {
-        if (_summaries.TryGetValue(member, out MemberSummary? known))
-        {
-            return known;
-        }
+    /// <summary>
+    /// Keeps the answer to a question, told from others by its type, that asks the same of callees with one less of depth. The depth is part of the key: a cycle ends by itself,
+    /// and with the same answer wherever it is entered.
+    /// </summary>
+    public T Remember<T>(ISymbol subject, int depth, Func<T> answer)
+        where T : notnull => (T)_answers.GetOrAdd((Callee.Of(subject), depth, typeof(T)), _ => answer());
 
-        return _summaries.GetOrAdd(member, _builder.Build(member, _bodies.OperationsOf(member, cancellation)));
-    }
+    private MemberSummary Summarize(ISymbol member) => member.IsOf(Compilation) ? new SummaryBuilder(this, member).Build() : Libraries.SummaryOf(member, Cancellation);
 }

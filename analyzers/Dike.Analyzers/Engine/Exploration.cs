@@ -1,12 +1,57 @@
-using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
 
-/// <summary>All that one handler reaches, and whether the search ended before it had seen everything.</summary>
-internal sealed class Exploration(ImmutableArray<HandlerFinding> findings, bool isCut)
+/// <summary>
+/// All handler code that one root reaches. A worklist, breadth first: each body is visited once whatever cycles the calls form, and each finding comes with a shortest path.
+/// Doubtful ways wait until the certain ones are done, so that they do not soften what is certain.
+/// </summary>
+internal sealed class Exploration
 {
-    public ImmutableArray<HandlerFinding> Findings { get; } = findings;
+    /// <param name="engine">The engine.</param>
+    /// <param name="root">Where to start.</param>
+    /// <param name="options">The limits, and what is taken on trust.</param>
+    /// <param name="follows">Whether a link is taken.</param>
+    public Exploration(DeterminismEngine engine, Callee root, CheckOptions options, Func<Link, bool> follows)
+    {
+        HashSet<(Callee, bool)> seen = [];
+        (Queue<Visit> certain, Queue<Visit> doubtful) = (new([new Visit(root)]), new());
+        while (certain.Count + doubtful.Count > 0)
+        {
+            Visit visit = (certain.Count > 0 ? certain : doubtful).Dequeue();
+            if (!seen.Add((visit.Callee, visit.IsInStaticInitializer)))
+            {
+                continue;
+            }
 
-    /// <summary>The handler reaches more bodies than <see cref="DeterminismEngine.MaxBodiesPerHandler"/>.</summary>
-    public bool IsCut { get; } = isCut;
+            if (Visits.Count == options.MaxMethods || visit.Depth > options.MaxDepth)
+            {
+                Cut = visit.Depth > options.MaxDepth ? (CheckOptions.MaxDepthKey, options.MaxDepth) : (CheckOptions.MaxMethodsKey, options.MaxMethods);
+                continue;
+            }
+
+            CallNode node = engine.NodeOf(visit.Callee);
+            Visits.Add((visit, node));
+            foreach (Link link in node.Links)
+            {
+                if (!link.Edge.IsReply && follows(link))
+                {
+                    (visit.IsDoubtful || link.IsDoubtful ? doubtful : certain).Enqueue(visit.Along(link));
+                }
+            }
+        }
+    }
+
+    /// <summary>The root first.</summary>
+    public List<(Visit Visit, CallNode Node)> Visits { get; } = [];
+
+    /// <summary>The limit at which the search ended before it had seen everything.</summary>
+    public (string Option, int Limit)? Cut { get; }
+
+    public IEnumerable<Finding> Findings =>
+        from pair in Visits
+        where !pair.Node.Findings.IsEmpty
+        from finding in pair.Node.Findings
+        where !finding.IsInResult || pair.Visit.From is null
+        select pair.Visit.Lead(finding);
 }

@@ -1,104 +1,76 @@
-using System.Collections.Immutable;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
 
 /// <summary>
-/// Decides which body a virtual or interface call runs. Where the compilation has exactly one candidate it is followed; where it has several,
-/// none is, because a guess would be a false alarm. The types of the compilation are listed once, on the first such call.
+/// Decides which bodies a virtual or interface call can run: those of all types of the compilation that the receiver can have (class hierarchy analysis; Dean, Grove and
+/// Chambers, 1995). The types are listed once, on the first such call.
 /// </summary>
 internal sealed class Implementations(Compilation compilation)
 {
-    private readonly Lazy<ImmutableArray<INamedTypeSymbol>> _concreteTypes = new(() => [.. ConcreteTypes(compilation.Assembly.GlobalNamespace)]);
+    private readonly Lazy<ILookup<ITypeSymbol, INamedTypeSymbol>> _heirs = new(() => (
+        from type in compilation.Assembly.GlobalNamespace.AllTypes()
+        where type is { TypeKind: TypeKind.Class or TypeKind.Struct, IsAbstract: false, IsStatic: false }
+        from parent in Above(type)
+        select (parent, type)).ToLookup(pair => pair.parent.OriginalDefinition, pair => pair.type, (IEqualityComparer<ITypeSymbol>)SymbolEqualityComparer.Default));
 
-    public ISymbol? Resolve(CallEdge edge)
-    {
-        if (!edge.IsVirtual || edge.Target is not IMethodSymbol method)
-        {
-            return edge.Target;
-        }
+    public static bool IsBelow(ITypeSymbol type, ITypeSymbol? parent) =>
+        !type.OriginalDefinition.IsSame(parent?.OriginalDefinition) && Above(type).Any(above => above.OriginalDefinition.IsSame(parent?.OriginalDefinition));
 
-        var candidates = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
-        foreach (INamedTypeSymbol type in _concreteTypes.Value)
-        {
-            if (Running(method, type) is { } running)
-            {
-                candidates.Add(running.OriginalDefinition);
-            }
-        }
-
-        return candidates.Count == 1 ? candidates.First() : null;
-    }
+    public static bool IsPublic(ISymbol? symbol) =>
+        symbol is null || (symbol.DeclaredAccessibility is Accessibility.Public or Accessibility.Protected or Accessibility.ProtectedOrInternal && IsPublic(symbol.ContainingType));
 
     /// <summary>The body that a call of <paramref name="method"/> on an instance of exactly <paramref name="type"/> runs, or null if it is none of its members.</summary>
-    public static IMethodSymbol? Running(IMethodSymbol method, INamedTypeSymbol type) =>
-        method.ContainingType.TypeKind == TypeKind.Interface ? Implementation(method, type) : Override(method, type);
-
-    private static IMethodSymbol? Implementation(IMethodSymbol method, INamedTypeSymbol type)
+    public static IMethodSymbol? Running(IMethodSymbol method, ITypeSymbol type)
     {
-        foreach (INamedTypeSymbol candidate in type.AllInterfaces)
-        {
-            if (!SymbolEqualityComparer.Default.Equals(candidate.OriginalDefinition, method.ContainingType.OriginalDefinition))
-            {
-                continue;
-            }
-
-            foreach (ISymbol member in candidate.GetMembers(method.Name))
-            {
-                if (SymbolEqualityComparer.Default.Equals(member.OriginalDefinition, method.OriginalDefinition))
-                {
-                    return type.FindImplementationForInterfaceMember(member) as IMethodSymbol;
-                }
-            }
-        }
-
-        return null;
+        IMethodSymbol? declared = method.ContainingType.TypeKind == TypeKind.Interface ? Implementation(method, type) : method;
+        IMethodSymbol? running = declared is null ? null : type.Methods(declared.Name).FirstOrDefault(member => IsOrOverrides(member, declared)) ?? declared;
+        return running is { Arity: > 0 } && running.Arity == method.Arity ? running.ConstructedFrom.Construct([.. method.TypeArguments]) : running;
     }
 
-    private static IMethodSymbol? Override(IMethodSymbol method, INamedTypeSymbol type)
+    public IEnumerable<Link> Resolve(CallEdge edge, Callee caller)
     {
-        for (INamedTypeSymbol? current = type; current is not null; current = current.BaseType)
+        ITypeSymbol? receiver = (edge.Call.Receiver().IsThis() ? caller.Self : null) ?? (edge.Receiver is null ? null : caller.Resolve(edge.Receiver));
+        if (edge.Dispatch == Dispatch.Direct || edge.Target is not IMethodSymbol method)
         {
-            foreach (IMethodSymbol member in current.GetMembers(method.Name).OfType<IMethodSymbol>())
-            {
-                if (IsOrOverrides(member, method))
-                {
-                    return member;
-                }
-            }
+            return [new Link(edge, caller.Calling(edge.Target, receiver), false)];
         }
 
-        return null;
+        receiver = receiver is INamedTypeSymbol or IArrayTypeSymbol ? receiver : method.ContainingType;
+        bool isExact = edge.Dispatch == Dispatch.Exact || receiver.IsSealed || (method.IsStatic && receiver.TypeKind != TypeKind.Interface);
+
+        // Any object is an IDisposable or an IEnumerable of somebody. Those count where they are converted to one.
+        IEnumerable<ITypeSymbol> heirs = isExact || receiver.IsOfFramework() ? [] : _heirs.Value[receiver.OriginalDefinition].Where(heir => Above(heir).Any(above => CanBe(above, receiver)));
+        IEnumerable<ITypeSymbol> types = isExact || !receiver.IsAbstract || !receiver.IsOf(compilation) ? heirs.Prepend(receiver) : heirs;
+        IMethodSymbol[] bodies =
+        [
+            .. types.Select(type => type.TypeKind == TypeKind.Interface ? method : Running(method, type)).DefaultIfEmpty(method.IsAbstract ? null : method).OfType<IMethodSymbol>()
+                .GroupBy(body => body.Definition(), SymbolEqualityComparer.Default).Select(same => same.First()),
+        ];
+        bool isDoubtful = bodies.Count(body => !body.IsAbstract) > 1 && IsPublic(receiver);
+
+        // Every machine runs the handlers that it inherits, so there is no doubt about its overrides.
+        return bodies.Where(body => !body.IsOfFramework())
+            .Select(body => new Link(edge, caller.Calling(body, receiver), isDoubtful && !SymbolNames.HasAttribute(body.ContainingType, KnownNames.StateMachineAttribute)));
     }
 
-    private static bool IsOrOverrides(IMethodSymbol member, IMethodSymbol method)
-    {
-        for (IMethodSymbol? current = member; current is not null; current = current.OverriddenMethod)
-        {
-            if (SymbolEqualityComparer.Default.Equals(current.OriginalDefinition, method.OriginalDefinition))
-            {
-                return true;
-            }
-        }
+    private static IEnumerable<ITypeSymbol> Above(ITypeSymbol type) => type.Levels().Concat(type.AllInterfaces);
 
-        return false;
-    }
+    /// <summary>Whether two types are the same for some choice of type parameters, or by variance.</summary>
+    private static bool CanBe(ITypeSymbol one, ITypeSymbol other) =>
+        one is ITypeParameterSymbol || other is ITypeParameterSymbol
+        || (one.OriginalDefinition.IsSame(other.OriginalDefinition) && one.Parts().SequenceEqual(other.Parts(), (a, b) => CanBe(a, b) || (IsVariant(one) && (IsBelow(a, b) || IsBelow(b, a)))));
 
-    /// <summary>All classes and structs below a namespace or type that can have instances.</summary>
-    public static IEnumerable<INamedTypeSymbol> ConcreteTypes(INamespaceOrTypeSymbol root)
-    {
-        var pending = new Stack<INamespaceOrTypeSymbol>();
-        pending.Push(root);
-        while (pending.Count > 0)
-        {
-            foreach (INamespaceOrTypeSymbol member in pending.Pop().GetMembers().OfType<INamespaceOrTypeSymbol>())
-            {
-                pending.Push(member);
-                if (member is INamedTypeSymbol { TypeKind: TypeKind.Class or TypeKind.Struct, IsAbstract: false, IsStatic: false } type)
-                {
-                    yield return type;
-                }
-            }
-        }
-    }
+    private static bool IsVariant(ITypeSymbol type) => type is INamedTypeSymbol named && named.TypeParameters.Any(parameter => parameter.Variance != VarianceKind.None);
+
+    private static IMethodSymbol? Implementation(IMethodSymbol method, ITypeSymbol type) => (
+        from implemented in type.AllInterfaces
+        where CanBe(implemented, method.ContainingType)
+        from member in implemented.GetMembers(method.Name)
+        where member.OriginalDefinition.IsSame(method.OriginalDefinition)
+        select type.FindImplementationForInterfaceMember(member) as IMethodSymbol).FirstOrDefault();
+
+    private static bool IsOrOverrides(IMethodSymbol? member, IMethodSymbol method) =>
+        member is not null && (member.OriginalDefinition.IsSame(method.OriginalDefinition) || IsOrOverrides(member.OverriddenMethod, method));
 }

@@ -1,3 +1,4 @@
+using Dike.Analyzers.Faults;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -6,68 +7,109 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Dike.Analyzers.Engine;
 
 /// <summary>
-/// Calls that the operation tree does not show as such: foreach, using, await, deconstruction, <c>with</c>, formatting in interpolated strings
-/// and concatenations, collection builders. Each would be a hole through which a clock could reach the state unseen.
+/// Calls that the operation tree does not show as such: foreach, using, await, deconstruction, patterns, <c>with</c>, formatting, collection expressions, and what the framework calls on
+/// objects that it is given. Each would be a hole through which a clock could reach the state unseen.
 /// </summary>
 internal static class ImplicitSteps
 {
     public static void Add(IOperation operation, BodyCollector body)
     {
-        switch (operation)
+        SyntaxNode site = operation.Syntax;
+        switch (operation.Kind)
         {
-            case IForEachLoopOperation { Syntax: CommonForEachStatementSyntax loop, SemanticModel: { } model }:
-                AddForEach(model.GetForEachStatementInfo(loop), loop, body);
+            case OperationKind.Loop when operation is IForEachLoopOperation { Syntax: CommonForEachStatementSyntax syntax } loop:
+                AddForEach(loop, syntax, body);
                 break;
-            case IAwaitOperation { Syntax: AwaitExpressionSyntax await, SemanticModel: { } model }:
-                AwaitExpressionInfo info = model.GetAwaitExpressionInfo(await);
-                body.AddImplied(info.GetAwaiterMethod, await);
-                body.AddImplied(info.GetResultMethod, await);
+            case OperationKind.Await when site is AwaitExpressionSyntax awaiting && operation.SemanticModel.GetAwaitExpressionInfo(awaiting) is var info:
+                body.AddImplied(info.GetAwaiterMethod, site);
+                body.AddImplied(info.IsCompletedProperty?.GetMethod, site);
+                body.AddImplied(info.GetResultMethod, site);
                 break;
-            case IDeconstructionAssignmentOperation { Syntax: AssignmentExpressionSyntax assignment, SemanticModel: { } model }:
-                AddDeconstruction(model.GetDeconstructionInfo(assignment), assignment, body);
+            case OperationKind.DeconstructionAssignment when site is AssignmentExpressionSyntax assignment:
+                AddDeconstruction(operation.SemanticModel.GetDeconstructionInfo(assignment), site, body);
                 break;
-            case IRecursivePatternOperation { DeconstructSymbol: IMethodSymbol deconstruct } pattern:
-                body.AddImplied(deconstruct, pattern.Syntax);
+            case OperationKind.RecursivePattern or OperationKind.ListPattern or OperationKind.SlicePattern or OperationKind.ImplicitIndexerReference:
+                AddAccessors(operation, body);
                 break;
-            case IUsingOperation { Resources: var resources }:
-                AddDispose(resources, body);
+            case OperationKind.Using or OperationKind.UsingDeclaration:
+                AddDispose(operation.ChildOperations.First(), body);
                 break;
-            case IUsingDeclarationOperation { DeclarationGroup: var declarations }:
-                AddDispose(declarations, body);
+            case OperationKind.With when operation.Type is INamedTypeSymbol { IsReferenceType: true } record:
+                body.AddImplied(record.InstanceConstructors.FirstOrDefault(ConstructorSteps.IsCopyConstructor), site);
                 break;
-            case IWithOperation { CloneMethod: { } clone }:
-                body.AddImplied(CopyConstructor(clone.ContainingType), operation.Syntax);
+            case OperationKind.Interpolation or OperationKind.InterpolatedStringAppendFormatted or OperationKind.Binary or OperationKind.CompoundAssignment:
+                Formatting.Add(operation, body);
                 break;
-            case IInterpolationOperation { Expression: var shown }:
-                AddFormatting(shown, body);
+            case OperationKind.CollectionExpression:
+                AddCollection((ICollectionExpressionOperation)operation, body);
                 break;
-            case IInterpolatedStringAppendOperation { AppendCall: IInvocationOperation { Arguments.Length: > 0 } append }:
-                AddFormatting(append.Arguments[0].Value, body);
+            case OperationKind.Spread:
+                AddSpread((ISpreadOperation)operation, body);
                 break;
-            case IBinaryOperation { OperatorKind: BinaryOperatorKind.Add, Type.SpecialType: SpecialType.System_String } sum:
-                AddFormatting(sum.LeftOperand, body);
-                AddFormatting(sum.RightOperand, body);
+            case OperationKind.TypeParameterObjectCreation:
+                body.Summary.TypeUses.Add(new TypeUse(Behaviour.Create, operation.Type!, new Step(null, site)));
                 break;
-            case ICollectionExpressionOperation { ConstructMethod: { } construct }:
-                body.AddImplied(construct, operation.Syntax);
-                break;
-            case ISpreadOperation { Operand.Type: { } spread }:
-                body.AddImplied(FindParameterless(spread, "GetEnumerator"), operation.Syntax);
-                break;
-            case IImplicitIndexerReferenceOperation implicitIndex:
-                body.AddImplied((implicitIndex.LengthSymbol as IPropertySymbol)?.GetMethod, operation.Syntax);
-                body.AddImplied((implicitIndex.IndexerSymbol as IPropertySymbol)?.GetMethod ?? implicitIndex.IndexerSymbol as IMethodSymbol, operation.Syntax);
+            case OperationKind.Conversion:
+                AddCallbacks((IConversionOperation)operation, body);
                 break;
         }
     }
 
-    private static void AddForEach(ForEachStatementInfo info, CommonForEachStatementSyntax loop, BodyCollector body)
+    private static void AddForEach(IForEachLoopOperation loop, CommonForEachStatementSyntax syntax, BodyCollector body)
     {
-        body.AddImplied(info.GetEnumeratorMethod, loop.Expression);
-        body.AddImplied(info.MoveNextMethod, loop.Expression);
-        body.AddImplied(info.CurrentProperty?.GetMethod, loop.Expression);
-        body.AddImplied(info.DisposeMethod, loop.Expression);
-        body.AddImplied(info.ElementConversion.MethodSymbol, loop.Expression);
+        ForEachStatementInfo info = loop.SemanticModel.GetForEachStatementInfo(syntax);
+        body.AddImplied(info.GetEnumeratorMethod, syntax.Expression, loop.Collection.Unconverted().Type);
+        AddEnumerator(info.GetEnumeratorMethod?.ReturnType, syntax.Expression, body);
+        body.AddImplied(info.ElementConversion.MethodSymbol, syntax.Expression);
+        if (syntax is ForEachVariableStatementSyntax deconstructing)
+        {
+            AddDeconstruction(loop.SemanticModel.GetDeconstructionInfo(deconstructing), deconstructing.Variable, body);
+        }
+    }
+
+    private static void AddSpread(ISpreadOperation spread, BodyCollector body)
+    {
+        IMethodSymbol? start = spread.Operand.Type?.Parameterless("GetEnumerator");
+        body.AddImplied(start, spread.Syntax, spread.Operand.Type);
+        AddEnumerator(start?.ReturnType, spread.Syntax, body);
+        body.AddImplied(spread.ElementConversion.MethodSymbol, spread.Syntax);
+    }
+
+    private static void AddEnumerator(ITypeSymbol? enumerator, SyntaxNode site, BodyCollector body)
+    {
+        foreach (string name in enumerator?.IsOfFramework() == false ? ["MoveNext", "get_Current", "Dispose"] : Array.Empty<string>())
+        {
+            body.AddImplied(enumerator!.Parameterless(name), site, enumerator);
+        }
+    }
+
+    private static void AddCollection(ICollectionExpressionOperation collection, BodyCollector body)
+    {
+        body.AddCall(collection.ConstructMethod, collection);
+        if (collection is { ConstructMethod: { MethodKind: MethodKind.Constructor, ContainingType: var type }, Elements.IsEmpty: false } && !type.IsOfFramework())
+        {
+            IMethodSymbol[] adders = [.. type.Methods("Add").Where(method => method.Parameters.Length == 1)];
+            foreach (IOperation element in collection.Elements)
+            {
+                body.AddImplied(adders.FirstOrDefault(add => add.Parameters[0].Type.IsSame(element.Type)) ?? adders.FirstOrDefault(), collection.Syntax, type);
+            }
+        }
+    }
+
+    private static void AddAccessors(IOperation operation, BodyCollector body)
+    {
+        ISymbol?[] members = operation switch
+        {
+            IRecursivePatternOperation pattern => [pattern.DeconstructSymbol],
+            IListPatternOperation list => [list.LengthSymbol, list.IndexerSymbol],
+            IImplicitIndexerReferenceOperation index =>
+                [index.LengthSymbol, index.IsOverwritten() ? null : index.IndexerSymbol, index.Assignment() is null ? null : (index.IndexerSymbol as IPropertySymbol)?.SetMethod],
+            _ => [((ISlicePatternOperation)operation).SliceSymbol],
+        };
+        foreach (ISymbol? member in members)
+        {
+            body.AddImplied((member as IPropertySymbol)?.GetMethod ?? member as IMethodSymbol, operation.Syntax);
+        }
     }
 
     private static void AddDeconstruction(DeconstructionInfo info, SyntaxNode site, BodyCollector body)
@@ -82,55 +124,32 @@ internal static class ImplicitSteps
 
     private static void AddDispose(IOperation resources, BodyCollector body)
     {
-        if (resources is IVariableDeclarationGroupOperation group)
+        IEnumerable<IOperation> each = (resources as IVariableDeclarationGroupOperation)?.Declarations.SelectMany(declaration => declaration.Declarators) ?? Enumerable.Repeat(resources, 1);
+        foreach (IOperation resource in each)
         {
-            foreach (IVariableDeclaratorOperation variable in group.Declarations.SelectMany(declaration => declaration.Declarators))
-            {
-                body.AddImplied(FindParameterless(variable.Symbol.Type, "Dispose"), variable.Syntax);
-            }
-        }
-        else if (resources.Type is { } type)
-        {
-            body.AddImplied(FindParameterless(type, "Dispose"), resources.Syntax);
+            ITypeSymbol? type = (resource as IVariableDeclaratorOperation)?.Symbol.Type ?? resource.Type;
+            body.AddImplied(type?.Parameterless("Dispose") ?? body.Engine.Compilation.GetSpecialType(SpecialType.System_IDisposable).Parameterless("Dispose"), resource.Syntax, type);
         }
     }
 
-    /// <summary>A value in a text is formatted by its own <c>ToString</c>, the one of <c>IFormattable</c> if it has it; conversions to object stand between only formally.</summary>
-    private static void AddFormatting(IOperation operand, BodyCollector body)
+    /// <summary>
+    /// An object that becomes a comparer, a sequence or the like is called by code that cannot be seen, so it counts here, as a lambda does where it is made.
+    /// Its hash code does not: a dictionary only finds items by it.
+    /// </summary>
+    private static void AddCallbacks(IConversionOperation conversion, BodyCollector body)
     {
-        IOperation value = operand;
-        while (value is IConversionOperation { OperatorMethod: null, IsImplicit: true } conversion)
-        {
-            value = conversion.Operand;
-        }
-
-        if (value.Type is not INamedTypeSymbol type)
+        if (conversion is not { Type: INamedTypeSymbol { IsAbstract: true } role, Operand.Type: { } type, OperatorMethod: null } || type.IsOfFramework() || role.IsOf(body.Engine.Compilation))
         {
             return;
         }
 
-        ISymbol? format = type.AllInterfaces.FirstOrDefault(candidate => candidate.MetadataName == "IFormattable")?.GetMembers("ToString").FirstOrDefault();
-        IMethodSymbol? formatting = format is null ? FindParameterless(type, "ToString") : type.FindImplementationForInterfaceMember(format) as IMethodSymbol;
-        body.AddImplied(formatting, value.Syntax);
-    }
-
-    private static IMethodSymbol? CopyConstructor(INamedTypeSymbol type) => type.InstanceConstructors.FirstOrDefault(constructor =>
-        constructor is { IsImplicitlyDeclared: false, Parameters.Length: 1 }
-        && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, type));
-
-    private static IMethodSymbol? FindParameterless(ITypeSymbol type, string name)
-    {
-        for (ITypeSymbol? current = type; current is not null; current = current.BaseType)
+        if (role.IsOfFramework() || (conversion.Parent is IArgumentOperation { Parameter: { } parameter } && !parameter.IsOf(body.Engine.Compilation)))
         {
-            foreach (IMethodSymbol method in current.GetMembers(name).OfType<IMethodSymbol>())
+            IEnumerable<ISymbol> members = role.TypeKind == TypeKind.Interface ? role.AllInterfaces.Prepend(role).SelectMany(level => level.GetMembers()) : role.GetMembers();
+            foreach (IMethodSymbol method in members.OfType<IMethodSymbol>().Where(method => method is { IsStatic: false, Name: not "GetHashCode" } && method.CanBeOverridden()))
             {
-                if (method.Parameters.IsEmpty && !method.IsStatic)
-                {
-                    return method;
-                }
+                body.AddImplied(method, conversion.Syntax, type);
             }
         }
-
-        return null;
     }
 }

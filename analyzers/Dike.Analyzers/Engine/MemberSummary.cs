@@ -1,19 +1,31 @@
-using System.Collections.Immutable;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
 
 /// <summary>
-/// What one body does by itself: the catalogued members it uses and the bodies it steps into. It does not depend on who calls it,
-/// so it is computed once per compilation and read by every rule and every handler. Reply code has been left out of it. Uses and edges are in the order
-/// of the source, so a fault that is reached twice is reported where it is reached first.
+/// What one body does by itself. It does not depend on who calls it, so it is computed once per compilation and read by every rule and every handler.
+/// Filled by one thread, and not changed once others can see it.
 /// </summary>
-internal sealed class MemberSummary(IEnumerable<CatalogueUse> uses, IEnumerable<CallEdge> edges, IEnumerable<ISymbol> members)
+internal sealed class MemberSummary
 {
-    public ImmutableArray<CatalogueUse> Uses { get; } = [.. uses.OrderBy(use => use.Site.SpanStart)];
+    /// <summary>What is a fault whoever calls it.</summary>
+    public List<Finding> Findings { get; } = [];
 
-    public ImmutableArray<CallEdge> Edges { get; } = [.. edges.OrderBy(edge => edge.Site.SpanStart)];
+    /// <summary>What is a fault or a call for some types, which callers may choose.</summary>
+    public List<TypeUse> TypeUses { get; } = [];
 
-    /// <summary>The fields and properties it refers to, and its own type if it hands on the whole object. In no order.</summary>
-    public ImmutableArray<ISymbol> Members { get; } = [.. members];
+    /// <summary>What is a fault if it is done to the state.</summary>
+    public List<Effect> Effects { get; } = [];
+
+    public List<CallEdge> Edges { get; } = [];
+
+    /// <summary>Its uses of fields and properties of the compilation, and of <c>this</c> as a whole.</summary>
+    public List<IOperation> MemberUses { get; } = [];
+
+    /// <summary>Its calls of <c>Reply.Reject</c>.</summary>
+    public List<IOperation> Rejections { get; } = [];
+
+    /// <summary>Whether part of it does not compile, or is yet to be generated.</summary>
+    public bool IsIncomplete { get; set; }
 }

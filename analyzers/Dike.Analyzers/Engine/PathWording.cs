@@ -1,13 +1,10 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
 
-/// <summary>
-/// Words the way from a handler to a catalogued member for one machine: its own members by their bare names, others as <c>Type.Member</c>.
-/// Called only when there is something to report.
-/// </summary>
-internal sealed class PathWording(INamedTypeSymbol machine)
+/// <summary>Words the way to a fault. Called only when there is something to report.</summary>
+/// <param name="machine">The type whose members go by their bare names; others are <c>Type.Member</c>.</param>
+internal sealed class PathWording(INamedTypeSymbol? machine)
 {
     private static readonly SymbolDisplayFormat TypeAndName = new(
         typeQualificationStyle: SymbolDisplayTypeQualificationStyle.NameOnly,
@@ -15,40 +12,18 @@ internal sealed class PathWording(INamedTypeSymbol machine)
 
     private static readonly SymbolDisplayFormat NameAlone = new(typeQualificationStyle: SymbolDisplayTypeQualificationStyle.NameOnly);
 
-    public HandlerFinding Describe(Visit visit, CatalogueUse use)
+    /// <summary>For example <c>Bid → Rules.Now → DateTime.UtcNow</c>.</summary>
+    public string PathOf(IEnumerable<Step> steps) => string.Join(" → ", steps.Select(step => step.Text ?? NameOf(step.Member)).Where(name => name.Length > 0));
+
+    public string NameOf(ISymbol? member) => member switch
     {
-        var names = new List<string> { NameOf(use.Member) };
-        var sites = new List<SyntaxNode> { use.Site };
-        for (Visit? step = visit; step is not null; step = step.From)
-        {
-            names.Add(NameOf(step.Member));
-            if (step.Site is not null)
-            {
-                sites.Add(step.Site);
-            }
-        }
-
-        names.Reverse();
-        sites.Reverse();
-        ImmutableArray<Location>.Builder further = ImmutableArray.CreateBuilder<Location>();
-        for (int index = 1; index < sites.Count; index++)
-        {
-            further.Add(sites[index].GetLocation());
-        }
-
-        return new HandlerFinding(use.Row, string.Join(" → ", names), sites[0].GetLocation(), further.ToImmutable());
-    }
-
-    public string NameOf(ISymbol member)
-    {
-        ISymbol shown = member is IMethodSymbol { AssociatedSymbol: { } owner } ? owner : member;
-        if (shown is IMethodSymbol { MethodKind: MethodKind.Constructor })
-        {
-            return $"new {shown.ContainingType.Name}()";
-        }
-
-        bool isOwn = shown is IMethodSymbol { MethodKind: MethodKind.LocalFunction }
-            || SymbolEqualityComparer.Default.Equals(shown.ContainingType, machine);
-        return shown.ToDisplayString(isOwn ? NameAlone : TypeAndName);
-    }
+        null => "",
+        IMethodSymbol { AssociatedSymbol: { } owner } => NameOf(owner),
+        IFieldSymbol { AssociatedSymbol: { } owner } => NameOf(owner),
+        IMethodSymbol { MethodKind: MethodKind.Constructor } => $"new {member.ContainingType.Name}()",
+        IMethodSymbol { MethodKind: MethodKind.StaticConstructor } => $"static {member.ContainingType.Name}()",
+        IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } => "reply delegate",
+        ILocalSymbol or IParameterSymbol or IMethodSymbol { MethodKind: MethodKind.LocalFunction } => member.Name,
+        _ => member.ToDisplayString(member.ContainingType.IsSame(machine) ? NameAlone : TypeAndName),
+    };
 }

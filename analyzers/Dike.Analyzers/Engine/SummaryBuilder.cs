@@ -1,159 +1,144 @@
-using System.Collections.Immutable;
-using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Faults;
+using Dike.Analyzers.Order;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Engine;
 
 /// <summary>
-/// Turns the operations of one body into its <see cref="MemberSummary"/>. Code is coloured by type, never by call site: a lambda, local function
-/// or method that takes a <c>ReplyContext</c> is reply code wherever it is made, and is left out; every other lambda belongs to the body that
-/// makes it. It keeps nothing of a body, so the driver's threads share one instance.
+/// Turns the operations of one body into its <see cref="MemberSummary"/>, in one walk. Code is coloured by type, never by call site: a lambda or method that becomes a delegate
+/// with a <c>ReplyContext</c> is reply code wherever that happens, and gets an edge that says so; every other lambda belongs to the body that makes it.
 /// </summary>
-internal sealed class SummaryBuilder(Compilation compilation, KnownTypes types, SymbolCatalogue catalogue)
+internal sealed class SummaryBuilder
 {
-    private readonly StateTypes _states = new(compilation, types);
+    private readonly DeterminismEngine _engine;
+    private readonly BodyCollector _body;
+    private readonly EffectFinder _effects;
+    private readonly OrderFinder _order;
 
-    public MemberSummary Build(ISymbol member, ImmutableArray<IOperation> operations)
+    public SummaryBuilder(DeterminismEngine engine, ISymbol member)
     {
-        var body = new BodyCollector(compilation, catalogue);
-        if (member is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor)
+        _engine = engine;
+        _body = new BodyCollector(engine, member);
+        _effects = new EffectFinder(_body);
+        _order = new OrderFinder(engine, _body.Aliases);
+    }
+
+    public MemberSummary Build()
+    {
+        if (GeneratedMembers.TryJudge(_body))
         {
-            ConstructorSteps.Add(constructor, body);
+            return _body.Summary;
         }
 
-        var order = new OrderFinder(_states);
+        ConstructorSteps.Add(_body);
 
         // An explicit stack: a sum of ten thousand terms is a tree ten thousand levels deep.
-        var pending = new Stack<IOperation>(operations);
+        var pending = new Stack<IOperation>(_engine.BodyOf(_body.Member));
         while (pending.Count > 0)
         {
             IOperation operation = pending.Pop();
-            if (IsLeftOut(operation, member))
+            if (IsLeftOut(operation))
             {
-                // The object a reply method is taken from is made here, by the handler.
-                if (operation is IMethodReferenceOperation { Instance: { } instance })
-                {
-                    pending.Push(instance);
-                }
-
                 continue;
             }
 
-            Visit(operation, body);
-            ImplicitSteps.Add(operation, body);
-            body.AddMember(operation);
-            if (order.Find(operation) is { } shown)
-            {
-                body.Add(shown);
-            }
-
-            foreach (IOperation child in operation.ChildOperations)
+            AddSteps(operation);
+            ImplicitSteps.Add(operation, _body);
+            LanguageFaults.Add(operation, _body);
+            _effects.Add(operation);
+            _order.Add(operation, _body.Summary);
+            foreach (IOperation child in operation.ChildOperations.Reverse())
             {
                 pending.Push(child);
             }
         }
 
-        return body.ToSummary();
+        return _body.Summary;
     }
 
-    private bool IsLeftOut(IOperation operation, ISymbol member) => operation switch
+    private bool IsLeftOut(IOperation operation)
     {
-        INameOfOperation => true,
-        IAnonymousFunctionOperation lambda => types.IsReplyCode(lambda.Symbol) || IsConvertedToReplyDelegate(lambda),
-        IMethodReferenceOperation { Parent: IDelegateCreationOperation creation } => types.IsReplyDelegate(creation.Type),
+        switch (operation.Kind)
+        {
+            case OperationKind.AnonymousFunction when operation is IAnonymousFunctionOperation lambda && !lambda.Symbol.IsSame(_body.Member) && BecomesReplyDelegate(lambda):
+                _engine.Bodies.Keep(lambda.Symbol, [lambda]);
+                _body.Summary.Edges.Add(new CallEdge(lambda.Symbol, null) { IsReply = true });
+                Captures.Add(lambda, lambda, _body);
+                return true;
 
-        // A local function counts where it is called or referred to, by an edge of its own.
-        ILocalFunctionOperation local => !SymbolEqualityComparer.Default.Equals(local.Symbol, member),
-        _ => false,
-    };
+            // A local function counts where it is called or referred to, by an edge of its own.
+            case OperationKind.LocalFunction when operation is ILocalFunctionOperation local && !local.Symbol.IsSame(_body.Member):
+                _engine.Bodies.Keep(local.Symbol, [local]);
+                return true;
+            default:
+                return operation.Kind is OperationKind.NameOf or OperationKind.Attribute or OperationKind.Literal;
+        }
+    }
 
     /// <summary>A lambda over <c>object</c> given as an <c>Action&lt;ReplyContext&gt;</c> runs as reply code all the same.</summary>
-    private bool IsConvertedToReplyDelegate(IAnonymousFunctionOperation lambda)
-    {
-        for (IOperation? outer = lambda.Parent; outer is IDelegateCreationOperation or IConversionOperation or IParenthesizedOperation; outer = outer.Parent)
-        {
-            if (types.IsReplyDelegate(outer.Type))
-            {
-                return true;
-            }
-        }
+    private bool BecomesReplyDelegate(IOperation function) =>
+        function.Ancestors().TakeWhile(outer => outer is IDelegateCreationOperation or IConversionOperation).Any(outer => _engine.Types.IsReplyDelegate(outer.Type) || IsOnlyUsedInReply(outer.Parent));
 
-        return false;
-    }
+    /// <summary>The argument of a wrapper around <c>Then</c>.</summary>
+    private bool IsOnlyUsedInReply(IOperation? argument) =>
+        argument is IArgumentOperation { Parameter: { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.Ordinary } wrapper } parameter }
+        && wrapper.IsOf(_engine.Compilation)
+        && !wrapper.CanBeOverridden()
+        && _engine.BodyOf(wrapper).SelectMany(body => body.Descendants()).Where(use => use.Symbol().IsSame(parameter.OriginalDefinition)).Select(_engine.Types.IsInReply).DefaultIfEmpty().All(isInReply => isInReply);
 
-    private static void Visit(IOperation operation, BodyCollector body)
+    private void AddSteps(IOperation operation)
     {
-        switch (operation)
+        switch (operation.Kind)
         {
-            case IInvocationOperation invocation:
-                body.AddCall(invocation.TargetMethod, invocation, invocation.Instance, invocation.IsVirtual);
+            case OperationKind.Invocation when operation is IInvocationOperation call:
+                _body.AddCall(call.TargetMethod, call, call.ConstrainedToType);
                 break;
-            case IMethodReferenceOperation reference:
-                body.AddCall(reference.Method, reference, reference.Instance, reference.IsVirtual);
+            case OperationKind.MethodReference when operation is IMethodReferenceOperation reference:
+                AddMethodGroup(reference);
                 break;
-            case IObjectCreationOperation { Constructor: { } constructor }:
-                body.AddCall(constructor, operation, null, isVirtual: false);
+            case OperationKind.ObjectCreation:
+                _body.AddCall(((IObjectCreationOperation)operation).Constructor, operation);
                 break;
-            case IPropertyReferenceOperation property:
-                VisitProperty(property, body);
+            case OperationKind.PropertyReference or OperationKind.FieldReference or OperationKind.EventReference:
+                _body.AddReference((IMemberReferenceOperation)operation);
                 break;
-            case IFieldReferenceOperation { Field.IsConst: false } field:
-                body.AddField(field.Field, field);
+            case OperationKind.InstanceReference when operation.IsThis() && operation.Parent.Receiver() != operation:
+                _body.Summary.MemberUses.Add(operation);
                 break;
-            case IEventAssignmentOperation { EventReference: IEventReferenceOperation reference } assignment:
-                body.AddCall(assignment.Adds ? reference.Event.AddMethod : reference.Event.RemoveMethod, reference, reference.Instance, false);
+            case OperationKind.Binary when operation is IBinaryOperation binary:
+                _body.AddCall(binary.OperatorMethod, binary, binary.ConstrainedToType);
                 break;
-            case IBinaryOperation binary:
-                body.AddOperator(binary.OperatorMethod, binary);
+            case OperationKind.Unary when operation is IUnaryOperation unary:
+                _body.AddCall(unary.OperatorMethod, unary, unary.ConstrainedToType);
                 break;
-            case IUnaryOperation unary:
-                body.AddOperator(unary.OperatorMethod, unary);
+            case OperationKind.Increment or OperationKind.Decrement when operation is IIncrementOrDecrementOperation increment:
+                _body.AddCall(increment.OperatorMethod, increment, increment.ConstrainedToType);
                 break;
-            case IIncrementOrDecrementOperation increment:
-                body.AddOperator(increment.OperatorMethod, increment);
+            case OperationKind.Conversion when operation is IConversionOperation conversion:
+                _body.AddCall(conversion.OperatorMethod, conversion, conversion.ConstrainedToType);
                 break;
-            case IConversionOperation conversion:
-                body.AddOperator(conversion.OperatorMethod, conversion);
+            case OperationKind.CompoundAssignment when operation is ICompoundAssignmentOperation compound:
+                _body.AddCall(compound.OperatorMethod, compound, compound.ConstrainedToType);
+                _body.AddCall(compound.InConversion.MethodSymbol, compound);
+                _body.AddCall(compound.OutConversion.MethodSymbol, compound);
                 break;
-            case ICompoundAssignmentOperation compound:
-                body.AddOperator(compound.OperatorMethod, compound);
-                body.AddOperator(compound.InConversion.MethodSymbol, compound);
-                body.AddOperator(compound.OutConversion.MethodSymbol, compound);
+            case OperationKind.Invalid:
+                _body.Summary.IsIncomplete = true;
                 break;
         }
     }
 
-    private static void VisitProperty(IPropertyReferenceOperation reference, BodyCollector body)
+    private void AddMethodGroup(IMethodReferenceOperation reference)
     {
-        IPropertySymbol property = reference.Property;
-        if (body.AddUse(property, reference, reference.Instance))
+        if (!BecomesReplyDelegate(reference))
         {
+            _body.AddCall(reference.Method, reference, reference.ConstrainedToType);
             return;
         }
 
-        bool isVirtual = !IsBase(reference.Instance) && (property.IsVirtual || property.IsAbstract || (property.IsOverride && !property.IsSealed));
-        bool isAssigned = reference.Parent is IAssignmentOperation assignment && assignment.Target == reference;
-        bool isOnlyAssigned = isAssigned && reference.Parent is ISimpleAssignmentOperation;
-        bool isChanged = isAssigned
-            || reference.Parent is IIncrementOrDecrementOperation
-            || reference.Parent is ITupleOperation { Parent: IDeconstructionAssignmentOperation };
-        if (!isOnlyAssigned)
-        {
-            body.AddCall(property.GetMethod, reference, reference.Instance, isVirtual);
-        }
-
-        if (isChanged)
-        {
-            body.AddCall(property.SetMethod, reference, reference.Instance, isVirtual);
-        }
-
-        if (property.IsStatic)
-        {
-            body.AddInitializer(property, reference);
-        }
+        _body.AddEdge(_body.EdgeOf(reference.Method, reference) with { IsReply = true });
+        Captures.Add(reference, _body);
     }
-
-    private static bool IsBase(IOperation? instance) =>
-        instance is IInstanceReferenceOperation { Syntax: Microsoft.CodeAnalysis.CSharp.Syntax.BaseExpressionSyntax };
 }

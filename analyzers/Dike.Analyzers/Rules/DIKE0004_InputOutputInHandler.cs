@@ -17,6 +17,4 @@ internal static class DIKE0004_InputOutputInHandler
         description: "A command is applied on every replica and again at replay, so console, files, network, databases and processes would be used many times, with results "
             + "that differ. The reply delegate runs once, on the process that holds the caller's request.",
         helpLinkUri: RuleCategory.HelpLink(Id));
-
-    public static readonly DeterminismRule Rule = new("io", Descriptor);
 }

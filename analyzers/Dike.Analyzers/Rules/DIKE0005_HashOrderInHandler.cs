@@ -10,12 +10,10 @@ internal static class DIKE0005_HashOrderInHandler
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Order of a hash collection in a handler",
-        "'{0}' depends on the order of a hash collection, which differs between replicas: {1}; use {2}",
+        "'{0}' depends on the order of a hash collection, which differs between replicas: {1}; {2}",
         RuleCategory.Determinism,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Dictionary and HashSet are enumerated in an order that comes of their history, and a snapshot keeps their content alone; immutable and frozen ones in the order of hash codes, which differ from process to process.",
         helpLinkUri: RuleCategory.HelpLink(Id));
-
-    public static readonly DeterminismRule Rule = new(Catalogue.CatalogueRow.Order, Descriptor);
 }

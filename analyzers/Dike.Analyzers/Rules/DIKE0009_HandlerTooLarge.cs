@@ -10,7 +10,7 @@ internal static class DIKE0009_HandlerTooLarge
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Handler too large to check",
-        "'{0}' reaches more than {1} methods; those beyond were not checked for determinism",
+        "'{0}' reaches further than {1} = {2} allows; what lies beyond was not checked for determinism",
         RuleCategory.Determinism,
         DiagnosticSeverity.Info,
         isEnabledByDefault: true,

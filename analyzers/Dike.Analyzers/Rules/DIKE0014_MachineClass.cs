@@ -31,7 +31,8 @@ internal static class DIKE0014_MachineClass
         MachineProblem.Static => ShapeEdit.RemoveStatic,
         MachineProblem.Abstract => ShapeEdit.RemoveAbstract,
         MachineProblem.Struct => ShapeEdit.MakeClass,
-        MachineProblem.NoEmptyConstructor when machine.Type.InstanceConstructors.All(constructor => constructor.Parameters.Length > 0) => ShapeEdit.AddConstructor,
+        MachineProblem.NoEmptyConstructor when machine.Type.InstanceConstructors.All(constructor =>
+            constructor.Parameters.Length > 0 && constructor.DeclaringSyntaxReferences.All(part => part.GetSyntax() is not Microsoft.CodeAnalysis.CSharp.Syntax.TypeDeclarationSyntax)) => ShapeEdit.AddConstructor,
         _ => ShapeEdit.None,
     };
 

@@ -1,3 +1,5 @@
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
@@ -22,12 +24,10 @@ internal static class DIKE0015_StateLeftOut
         helpLinkUri: RuleCategory.HelpLink(Id));
 
     /// <summary>The forgotten members of a machine that exports itself.</summary>
-    /// <param name="machine">The machine.</param>
-    /// <param name="used">What its export, import and <c>OnRestored</c> use, in all that they reach.</param>
-    public static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, ISet<ISymbol> used)
+    public static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, MemberUses uses)
     {
-        // The whole object was handed to somebody who may look at everything.
-        if (used.Contains(machine))
+        // If the whole object is handed to somebody, they may look at everything.
+        if (!SnapshotShape.MethodsOf(machine).Any() || uses.InRestore() is not { } used || used.Contains(machine))
         {
             yield break;
         }
@@ -35,8 +35,7 @@ internal static class DIKE0015_StateLeftOut
         foreach (IFieldSymbol field in MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(CanBeState))
         {
             ISymbol member = field.AssociatedSymbol ?? field;
-            bool isTransient = SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || SymbolNames.HasAttribute(field, KnownNames.TransientAttribute);
-            if (!isTransient && !used.Contains(member) && !used.Contains(field))
+            if (!field.IsTransient() && !used.Contains(member) && !used.Contains(field))
             {
                 yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), member.Name, machine.Name);
             }

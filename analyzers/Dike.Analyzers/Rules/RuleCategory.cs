@@ -6,6 +6,9 @@ internal static class RuleCategory
     /// <summary>What a handler does must be equal on every replica.</summary>
     public const string Determinism = "Dike.Determinism";
 
+    /// <summary>Who may touch the state when, and how a handler ends.</summary>
+    public const string State = "Dike.State";
+
     /// <summary>What a machine must look like for the generator to serve it.</summary>
     public const string Shape = "Dike.Shape";
 

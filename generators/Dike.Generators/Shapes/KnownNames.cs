@@ -12,6 +12,7 @@ internal static class KnownNames
     public const string ScheduleOfT = "Dike.Schedule`1";
     public const string Reply = "Dike.Reply";
     public const string ReplyOfT = "Dike.Reply`1";
+    public const string Rejection = "Dike.Rejection";
     public const string DeferredOfT = "Dike.Deferred`1";
     public const string MemoryPackable = "MemoryPack.MemoryPackableAttribute";
     public const string MemoryPackUnion = "MemoryPack.MemoryPackUnionAttribute";

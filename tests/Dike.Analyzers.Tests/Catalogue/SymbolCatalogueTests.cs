@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Rules;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -9,50 +11,33 @@ public sealed class SymbolCatalogueTests
 {
     private static readonly CSharpCompilation Framework = AnalyzerRun.Compile("");
 
-    private static readonly Dictionary<string, string> RuleOfGroup = new()
-    {
-        ["clock"] = "DIKE0001",
-        ["random"] = "DIKE0002",
-        ["guid"] = "DIKE0003",
-        ["io"] = "DIKE0004",
-    };
+    public static TheoryData<string> Forbidden { get; } = [.. CatalogueText.Rows.Values.Where(row => row.Verdict != Verdict.Allowed).Select(row => row.DocumentationId)];
 
-    public static TheoryData<string> Ids { get; } = [.. CatalogueText.Rows.Select(row => row.DocumentationId)];
+    public static TheoryData<string> Allowed { get; } = [.. CatalogueText.Rows.Values.Where(row => row.Verdict == Verdict.Allowed).Select(row => row.DocumentationId)];
 
-    /// <summary>Every row stands for one existing symbol, and a handler that uses it is flagged by the rule of its group.</summary>
+    /// <summary>By the rule of its group, and as hard as it says; a hash code of a type argument is as bad as that type's.</summary>
     [Theory]
-    [MemberData(nameof(Ids))]
+    [MemberData(nameof(Forbidden))]
     public async Task Row_UsedInHandler_IsFlagged(string id)
     {
-        CatalogueRow row = CatalogueText.Rows.Single(candidate => candidate.DocumentationId == id);
-        ISymbol symbol = Assert.Single(DocumentationCommentId.GetSymbolsForDeclarationId(id, Framework));
-        string use = MemberUse.Of(symbol is INamedTypeSymbol type ? MemberUse.Representative(type) : symbol);
+        CatalogueRow row = CatalogueText.Rows[id];
+        string members = new MemberUse(row, Framework).Members();
 
-        string[] flagged = [.. (await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"[Command] public void Bid() {{ {use} }}"))).Select(found => found.Id)];
+        ImmutableArray<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Verify.InMachine(members));
 
-        Assert.Contains(RuleOfGroup[row.Group], flagged);
+        DiagnosticSeverity severity = HandlerRules.SeverityOf(row.Condition == Condition.Hashes ? Verdict.Error : row.Verdict);
+        Assert.True(said.Any(one => one.Id == HandlerRules.Of(row.Fault).Id && one.Severity == severity), $"{members}\n{string.Join('\n', said)}");
     }
-
-    [Fact]
-    public void Rows_AreUnique() => Assert.Distinct(CatalogueText.Rows.Select(row => row.DocumentationId));
 
     [Theory]
-    [InlineData("M:System.Guid.NewGuid", "NewGuid", false)]
-    [InlineData("M:System.Random.#ctor(System.Int32)", ".ctor", false)]
-    [InlineData("M:System.Linq.Enumerable.Shuffle``1(System.Collections.Generic.IEnumerable{``0})", "Shuffle", false)]
-    [InlineData("T:System.Threading.Tasks.Task`1", "Task`1", true)]
-    public void Row_MetadataName_IsTheSymbols(string id, string name, bool isType)
-    {
-        var row = new CatalogueRow("clock", Verdict.Error, id, "");
-        Assert.Equal((name, isType), (row.MetadataName, row.IsType));
-    }
+    [MemberData(nameof(Allowed))]
+    public Task AllowedRow_UsedInHandler_IsQuiet(string id) => Shop.IsQuietAsync(new MemberUse(CatalogueText.Rows[id], Framework).Members());
 
     [Fact]
     public void Find_MemberOfDerivedType_UsesTheRowOfItsBase()
     {
-        var catalogue = new SymbolCatalogue(Framework, [new CatalogueRow("io", Verdict.Error, "T:System.Net.Http.HttpMessageInvoker", "")]);
-        INamedTypeSymbol client = Framework.GetTypeByMetadataName("System.Net.Http.HttpClient")!;
-        Assert.NotNull(catalogue.Find(client.GetMembers("GetStringAsync")[0], null));
-        Assert.Null(catalogue.Find(Framework.GetTypeByMetadataName("System.Uri")!.GetMembers("Host")[0], null));
+        var catalogue = new SymbolCatalogue(Framework);
+        Assert.Equal("T:System.Net.WebRequest", catalogue.Find(Framework.GetTypeByMetadataName("System.Net.HttpWebRequest")!.GetMembers("Accept")[0])?.DocumentationId);
+        Assert.Null(catalogue.Find(Framework.GetTypeByMetadataName("System.Uri")!.GetMembers("Host")[0]));
     }
 }

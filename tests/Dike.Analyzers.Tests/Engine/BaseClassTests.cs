@@ -11,7 +11,7 @@ public sealed class BaseClassTests
     [InlineData("private readonly HashSet<string> names = []; [Command] public string[] Touch() => {|DIKE0005:[.. names]|};")]
     public Task BaseClass_WithHandlers_IsFlaggedOnce(string members) => Verify.SourceAsync($$"""
         public abstract class Base { {{members}} }
-        [StateMachine] public sealed partial class One : Base { [Command] public void Again() => Touch(); }
+        [StateMachine] public sealed partial class One : Base { [Command] public void Again() => {|DIKE0056:Touch()|}; }
         [StateMachine] public sealed partial class Two : Base { }
         """);
 

@@ -27,8 +27,8 @@ public sealed class FollowingTests
         }
 
         public sealed class Made : Stamp { }
-        public sealed class Late : IDisposable { public void Dispose() => Rules.Now(); public override string ToString() => Rules.Now().ToString(); }
-        public sealed class Shown : IFormattable { public string ToString(string? format, IFormatProvider? provider) => Rules.Now().ToString(); }
+        public sealed class Late : IDisposable { public void Dispose() => Rules.Now(); public override string ToString() => Rules.Now().ToString("X"); }
+        public sealed class Shown : IFormattable { public string ToString(string? format, IFormatProvider? provider) => Rules.Now().ToString("X"); }
         public sealed class Bag
         {
             public Inner GetEnumerator() => new();
@@ -162,7 +162,7 @@ public sealed class FollowingTests
     public Task HandlerCalledByHandler_IsReportedOnlyThere() => Verify.MachineAsync("""
         private long at;
         [Command] public void Bid() => at = {|DIKE0001:DateTime.UtcNow|}.Ticks;
-        [Command] public void Again() => Bid();
+        [Command] public void Again() => {|DIKE0056:Bid()|};
         """);
 
     [Fact]
@@ -174,7 +174,9 @@ public sealed class FollowingTests
             private static int Odd(int n) => n == 0 ? Stop() : Even(n - 1) + Odd(n);
             private static int Stop() { Console.WriteLine(); return Even(1); }
             """)));
-        Diagnostic diagnostic = Assert.Single(await run.WaitAsync(TimeSpan.FromMinutes(2), TestContext.Current.CancellationToken));
+        ImmutableArray<Diagnostic> said = await run.WaitAsync(TimeSpan.FromMinutes(2), TestContext.Current.CancellationToken);
+        Assert.Equal(["DIKE0004", "DIKE0055"], said.Select(one => one.Id).Order(StringComparer.Ordinal));
+        Diagnostic diagnostic = said.Single(one => one.Id == "DIKE0004");
         Assert.Contains("Bid → Even → Odd → Stop → Console.WriteLine", diagnostic.GetMessage(null), StringComparison.Ordinal);
     }
 

@@ -36,7 +36,7 @@ public sealed class SnapshotMethodsTests
         public sealed partial class M : ISnapshotState<{{snapshot}}>
         {
             [Transient] private long value;
-            [Command] public long Add(long n) => value += n;
+            [Command] public void Add(long n) => value += n;
             {{members}}
         }
         """;

@@ -97,5 +97,5 @@ public sealed class DIKE0005Tests
 
     private static Task FlagsAsync(string members) => new RuleTest<Microsoft.CodeAnalysis.Testing.EmptyCodeFixProvider>(Source(members)).RunAsync(TestContext.Current.CancellationToken);
 
-    private static string Source(string members) => "using System.Collections.Immutable;\n" + Verify.InMachine(State + members);
+    private static string Source(string members) => Verify.InMachine(State + members);
 }

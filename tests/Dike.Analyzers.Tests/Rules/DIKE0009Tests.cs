@@ -10,14 +10,14 @@ public sealed class DIKE0009Tests
     [Fact]
     public async Task Handler_BeyondBudget_IsSaidToBeUnchecked()
     {
-        Diagnostic diagnostic = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Chain(DeterminismEngine.MaxBodiesPerHandler + 5)));
+        Diagnostic diagnostic = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Chain(CheckOptions.DefaultLimit + 5)));
         Assert.Equal(("DIKE0009", DiagnosticSeverity.Info), (diagnostic.Id, diagnostic.Severity));
     }
 
     [Fact]
     public async Task Handler_WithinBudget_IsCheckedToItsEnd()
     {
-        Diagnostic diagnostic = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Chain(DeterminismEngine.MaxBodiesPerHandler - 1)));
+        Diagnostic diagnostic = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Chain(CheckOptions.DefaultLimit - 1)));
         Assert.Equal("DIKE0001", diagnostic.Id);
     }
 

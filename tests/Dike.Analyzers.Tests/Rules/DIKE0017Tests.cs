@@ -8,7 +8,7 @@ public sealed class DIKE0017Tests
 
     [Theory]
     [InlineData("[Command] public void A() => rooms[1] = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|};")]
-    [InlineData("[Command] public void A() => lists.Add({|DIKE0017:new SortedSet<string>()|});")]
+    [InlineData("[Command] public void A() => lists.Add({|DIKE0017:{|DIKE0032:new SortedSet<string>()|}|});")]
     [InlineData("[Command] public void A() { var names = {|DIKE0017:new HashSet<string>(StringComparer.OrdinalIgnoreCase)|}; rooms.Add(1, names); }")]
     [InlineData("[Command] public void A() { if (!rooms.TryGetValue(1, out var names)) rooms[1] = names = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
     [InlineData("private Hall hall = new(); public sealed class Hall { public HashSet<string> Names { get; set; } = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]

@@ -27,11 +27,11 @@ internal static class AnalyzerRun
         return await DiagnosticsAsync(compilation);
     }
 
-    public static async Task<ImmutableArray<Diagnostic>> DiagnosticsAsync(CSharpCompilation compilation)
+    public static async Task<ImmutableArray<Diagnostic>> DiagnosticsAsync(CSharpCompilation compilation, AnalyzerOptions? settings = null)
     {
         var failures = new ConcurrentQueue<string>();
         var options = new CompilationWithAnalyzersOptions(
-            new AnalyzerOptions([]),
+            settings ?? new AnalyzerOptions([]),
             (exception, analyzer, _) => failures.Enqueue($"{analyzer}: {exception}"),
             concurrentAnalysis: true,
             logAnalyzerExecutionTime: false);

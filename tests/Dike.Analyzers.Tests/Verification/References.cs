@@ -14,5 +14,7 @@ internal static class References
         MetadataReference.CreateFromFile(typeof(StateMachineAttribute).Assembly.Location),
         MetadataReference.CreateFromFile(typeof(MemoryPack.MemoryPackableAttribute).Assembly.Location),
         MetadataReference.CreateFromFile(typeof(Microsoft.Extensions.Logging.ILogger).Assembly.Location),
+        MetadataReference.CreateFromFile(typeof(Microsoft.Extensions.DependencyInjection.IServiceScope).Assembly.Location),
+        MetadataReference.CreateFromFile(typeof(Microsoft.Extensions.Options.Options).Assembly.Location),
     ];
 }

@@ -8,12 +8,22 @@ internal static class Verify
 {
     private const string Usings = """
         using System;
+        using System.Buffers;
         using System.Collections.Generic;
+        using System.Collections.Immutable;
         using System.Diagnostics;
+        using System.Globalization;
         using System.IO;
         using System.Linq;
+        using System.Runtime.InteropServices;
+        using System.Security.Cryptography;
+        using System.Text;
+        using System.Text.Json;
+        using System.Text.RegularExpressions;
+        using System.Threading;
         using System.Threading.Tasks;
         using Dike;
+        using Microsoft.Extensions.Logging;
 
         """;
 

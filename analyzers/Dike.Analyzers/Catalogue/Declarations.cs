@@ -1,0 +1,61 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Catalogue;
+
+/// <summary>What people have said with <c>[Deterministic]</c> and <c>[Nondeterministic]</c>. The project's word wins over the library's, and the innermost over those around it.</summary>
+internal sealed class Declarations(Compilation compilation)
+{
+    private readonly ConcurrentDictionary<IAssemblySymbol, ILookup<string, CatalogueRow>> _ofAssemblies = new(SymbolEqualityComparer.Default);
+
+    /// <summary>What an attribute says, with an empty id if it speaks of what it stands on; null for other attributes.</summary>
+    public static CatalogueRow? RowOf(AttributeData attribute)
+    {
+        if (attribute.AttributeClass is not { Name: "DeterministicAttribute" or "NondeterministicAttribute" } type || SymbolNames.NameOf(type.ContainingNamespace) != "Dike")
+        {
+            return null;
+        }
+
+        return new CatalogueRow(
+            Fault.Declared,
+            type.Name == "DeterministicAttribute" ? Verdict.Allowed : Verdict.Error,
+            attribute.ConstructorArguments.FirstOrDefault().Value as string ?? "",
+            Condition.Always,
+            SymbolNames.NamedArgument(attribute, "Reason", "move it into the reply delegate, or pass its result as an argument"));
+    }
+
+    public CatalogueRow? Find(ISymbol member)
+    {
+        if (member.IsOf(compilation))
+        {
+            return Find(member, compilation.Assembly, readsAttributes: true);
+        }
+
+        return Find(member, compilation.Assembly, readsAttributes: false)
+            ?? (member.IsOfFramework() ? null : Find(member, member.ContainingAssembly, readsAttributes: true) ?? RowsOf(member.ContainingAssembly)[""].FirstOrDefault());
+    }
+
+    private CatalogueRow? Find(ISymbol member, IAssemblySymbol speaker, bool readsAttributes)
+    {
+        ILookup<string, CatalogueRow> byId = RowsOf(speaker);
+        foreach (ISymbol scope in DocumentationIds.Scopes(member))
+        {
+            CatalogueRow? row = (byId.Count > 0 ? DocumentationIds.Of(scope).SelectMany(id => byId[id]).FirstOrDefault() : null)
+                ?? (readsAttributes && scope.GetAttributes() is { IsEmpty: false } attributes ? RowsOf(attributes).FirstOrDefault() : null);
+            if (row is not null)
+            {
+                return row;
+            }
+        }
+
+        return null;
+    }
+
+    private ILookup<string, CatalogueRow> RowsOf(IAssemblySymbol assembly) => _ofAssemblies.GetOrAdd(assembly, static key => RowsOf(key.GetAttributes()).ToLookup(row => row.DocumentationId));
+
+    /// <summary>Of two that contradict each other, the careful one comes first.</summary>
+    private static IEnumerable<CatalogueRow> RowsOf(ImmutableArray<AttributeData> attributes) => attributes.Select(RowOf).OfType<CatalogueRow>().OrderBy(row => row.Verdict);
+}

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.State;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Engine;
+
+/// <summary>One body that an edge leads to.</summary>
+/// <param name="Edge">The edge.</param>
+/// <param name="Target">The body.</param>
+/// <param name="IsDoubtful">Whether it is one of several implementations of a public type, of which the handler may never get an object.</param>
+internal sealed record Link(CallEdge Edge, Callee Target, bool IsDoubtful)
+{
+    /// <summary>Whether an attribute or a row has judged the call or this body, so that it is followed only for what it does to the state.</summary>
+    public bool IsJudged { get; init; } = Edge.IsJudged;
+}
+
+/// <summary>A summary with the types of one <see cref="Callee"/> put in, and its virtual calls resolved. In the order of the source, so a fault that is reached twice is reported where it is reached first.</summary>
+internal sealed class CallNode
+{
+    public CallNode(DeterminismEngine engine, Callee callee, MemberSummary summary)
+    {
+        Summary = summary;
+        var implied = new TypeBehaviour(engine, callee);
+        summary.TypeUses.ForEach(implied.Add);
+        OpenUses = implied.Found.TypeUses;
+        List<Finding> findings = [.. summary.Findings, .. implied.Found.Findings];
+        foreach (CallEdge edge in summary.Edges.Concat(implied.Found.Edges).OrderBy(edge => edge.Site?.SpanStart))
+        {
+            int before = Links.Count;
+            foreach (Link link in engine.Implementations.Resolve(edge, callee))
+            {
+                CatalogueRow? row = edge.IsJudged || edge.IsReply || link.Target.Member.IsNestedFunction() ? null : engine.Catalogue.Find(link.Target.Member);
+                Links.Add(row is null ? link : link with { IsJudged = true });
+                if (row is { Verdict: not Verdict.Allowed })
+                {
+                    findings.Add(new Finding(row, new Step(link.Target.Member, edge.Site)).AtMost(link.IsDoubtful ? Verdict.Warning : Verdict.Error));
+                }
+            }
+
+            if (Links.Count == before && !edge.IsReply && !edge.IsJudged && !edge.Target.IsOfFramework() && !edge.Call.Receiver().IsThis())
+            {
+                findings.Add(new Finding(Fault.Unknown, Verdict.Info, "nothing in its project implements it; mark it [Deterministic] or [Nondeterministic]", [new Step(edge.Target, edge.Site)]));
+            }
+        }
+
+        Statics = StaticsOf(summary);
+
+        // How a text is written does not matter to whoever must move the output of it anyway.
+        Finding[] outputs = [.. findings.FindAll(one => one.Fault is Fault.IO or Fault.Log)];
+        Findings = findings.Count == 0 ? [] : [.. findings.Where(one => one.Fault != Fault.Culture || !outputs.Any(output => output.Site?.Contains(one.Site) == true)).OrderBy(one => one.Site?.SpanStart)];
+    }
+
+    public MemberSummary Summary { get; }
+
+    public ImmutableArray<Finding> Findings { get; }
+
+    public List<Link> Links { get; } = [];
+
+    /// <summary>The static members whose objects it touches or hands on.</summary>
+    public ISymbol[] Statics { get; }
+
+    /// <summary>The uses of type parameters that no caller has chosen.</summary>
+    public List<TypeUse> OpenUses { get; }
+
+    private static ISymbol[] StaticsOf(MemberSummary summary)
+    {
+        var found = new List<ISymbol>();
+        summary.Effects.ForEach(effect => Add(effect.Target.Root));
+        foreach (CallEdge edge in summary.Edges)
+        {
+            Add(edge.Target is IMethodSymbol ? null : edge.Target);
+            foreach ((_, Alias passed) in edge.Passed)
+            {
+                Add(passed.Root);
+            }
+        }
+
+        return [.. found];
+
+        void Add(ISymbol? root)
+        {
+            if (root is { IsStatic: true } && !found.Exists(root.IsSame))
+            {
+                found.Add(root);
+            }
+        }
+    }
+}

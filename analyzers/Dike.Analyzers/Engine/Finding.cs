@@ -1,0 +1,28 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Catalogue;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Engine;
+
+/// <summary>One link of the way from a handler to a fault.</summary>
+/// <param name="Member">What is stepped into or used.</param>
+/// <param name="Site">Where; null in another assembly.</param>
+/// <param name="Text">How the message names it if not by the member. With neither the step only has a place.</param>
+internal sealed record Step(ISymbol? Member, SyntaxNode? Site, string? Text = null);
+
+/// <summary>A fault with the way to it: in a summary from that body, after a search from the handler.</summary>
+internal sealed record Finding(Fault Fault, Verdict Verdict, string Advice, ImmutableArray<Step> Steps)
+{
+    public Finding(CatalogueRow row, Step step)
+        : this(row.Fault, row.Verdict, row.Advice, [step])
+    {
+    }
+
+    /// <summary>Whether it is in what the body returns: a fault in a handler, while a helper's callers are judged by what they do with it.</summary>
+    public bool IsInResult { get; init; }
+
+    /// <summary>The first place on the way.</summary>
+    public SyntaxNode? Site => Steps.FirstOrDefault(step => step.Site is not null)?.Site;
+
+    public Finding AtMost(Verdict verdict) => Verdict < verdict ? this with { Verdict = verdict } : this;
+}

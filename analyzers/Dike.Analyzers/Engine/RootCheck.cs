@@ -1,0 +1,77 @@
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Faults;
+using Dike.Analyzers.State;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Engine;
+
+/// <summary>Everything that is wrong with one handler, constructor or initializer: what it reaches, and what that does to the state.</summary>
+internal sealed class RootCheck
+{
+    private readonly DeterminismEngine _engine;
+    private readonly ISymbol _root;
+    private readonly CheckOptions _options;
+    private readonly bool _isQuery;
+
+    public RootCheck(DeterminismEngine engine, ISymbol root, CheckOptions options)
+    {
+        (_engine, _root, _options, _isQuery) = (engine, root, options, engine.Types.IsQuery(root));
+        Reached = new Exploration(engine, Callee.Of(root), options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member));
+    }
+
+    public Exploration Reached { get; }
+
+    /// <param name="isUndoCostly">Asked only of a command that rejects after a change.</param>
+    public IEnumerable<Finding> Findings(Lazy<bool> isUndoCostly)
+    {
+        var search = new EffectSearch(_engine, _options);
+        ReachedEffect[] effects = _root is IMethodSymbol { MethodKind: not MethodKind.Constructor } ? [.. search.Of(Reached.Visits[0].Visit, null)] : [];
+        IEnumerable<Finding> late = _engine.Types.IsCommand(_root) ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value) : [];
+
+        return Reached.Findings.Concat(new StaticChanges(_engine, _options).In(Reached)).Concat(Recursion.Find(Reached)).Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late)
+            .Where(finding => _options.Wants(finding) && Concerns(finding.Fault));
+    }
+
+    /// <summary>Whoever queries gets the items in some order, and nothing keeps it. A handler that is async has its one diagnostic for that.</summary>
+    private bool Concerns(Fault fault) => fault switch
+    {
+        Fault.Order => !_isQuery,
+        Fault.Thread => _root is not IMethodSymbol { IsAsync: true } || !_engine.Types.IsHandler(_root),
+        Fault.CommandCall or Fault.DiscardedReply => _engine.Types.IsHandler(_root),
+        _ => true,
+    };
+
+    /// <summary>To change a list is also to read the field that holds it: only the worst is said.</summary>
+    private static List<Finding> OnePerPlace(IEnumerable<Finding> findings)
+    {
+        var kept = new List<Finding>();
+        foreach (Finding finding in findings.OrderBy(one => one.Fault == Fault.Order).ThenBy(one => one.Verdict).ThenBy(one => one.Steps.Length))
+        {
+            if (!kept.Any(other => other.Site!.Span.OverlapsWith(finding.Site!.Span)))
+            {
+                kept.Add(finding);
+            }
+        }
+
+        return kept;
+    }
+
+    private Finding? Judge(ReachedEffect reached) => (reached.Effect.Kind, reached.Visit.IsInReply) switch
+    {
+        (EffectKind.Write, _) when reached.IsTransient => null,
+        (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
+        (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
+        (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
+        (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) => reached.As(Fault.ReplyRead, Verdict.Warning, "capture the value, or a copy, in a local before the reply is made"),
+        (EffectKind.Capture, false) when reached.Target.CanChange => reached.As(Fault.Escape, Verdict.Warning, "capture a copy, or the values that the delegate needs"),
+        (EffectKind.Order, false) when !reached.Visit.IsJudged && (!reached.Effect.Finding!.IsInResult || reached.Visit.From is null) => reached.Visit.Lead(reached.Effect.Finding!),
+        _ => null,
+    };
+
+    /// <summary>Handlers and the initialization of a machine are roots themselves; a second report through a caller would only repeat the first. Queries are held to less than their callers.</summary>
+    private bool IsJudgedElsewhere(ISymbol target) =>
+        target is { IsStatic: false, ContainingType: { } type }
+        && _engine.Types.IsPartOfMachine(type)
+        && _engine.Types.IsRoot(target)
+        && (_isQuery || !_engine.Types.IsQuery(target));
+}

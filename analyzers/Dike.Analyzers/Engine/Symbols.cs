@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Analyzers.Engine;
+
+/// <summary>Questions about symbols that all parts of the engine ask.</summary>
+internal static class Symbols
+{
+    public static bool IsSame(this ISymbol? one, ISymbol? other) => SymbolEqualityComparer.Default.Equals(one, other);
+
+    public static bool Is(this ITypeSymbol? type, string metadataName) => type is INamedTypeSymbol && SymbolNames.Is(type, metadataName);
+
+    public static bool IsOf(this ISymbol symbol, Compilation compilation) => symbol.ContainingAssembly.IsSame(compilation.Assembly);
+
+    /// <summary>Whether the catalogue speaks for it: what it does not name there is deterministic.</summary>
+    public static bool IsOfFramework(this ISymbol symbol) => symbol.ContainingAssembly is not { } assembly || (assembly is not ISourceAssemblySymbol { Name: not "Dike" } && IsFramework(assembly.Name));
+
+    public static bool IsFramework(string assembly) =>
+        assembly is "Dike" or "MemoryPack.Core" or "System" or "mscorlib" or "netstandard" or "Microsoft.CSharp"
+        || assembly.StartsWith("System.", StringComparison.Ordinal)
+        || assembly.StartsWith("Microsoft.Win32.", StringComparison.Ordinal);
+
+    /// <summary>The symbol under which the body of a member is known.</summary>
+    public static ISymbol Definition(this ISymbol member) =>
+        member is IMethodSymbol method && (method.ReducedFrom ?? method).OriginalDefinition is var definition ? definition.PartialImplementationPart ?? definition : member.OriginalDefinition;
+
+    public static bool CanBeOverridden(this ISymbol member) => member.IsVirtual || member.IsAbstract || (member.IsOverride && !member.IsSealed);
+
+    public static bool IsNestedFunction(this ISymbol member) => member is IMethodSymbol { MethodKind: MethodKind.LocalFunction or MethodKind.AnonymousFunction };
+
+    /// <summary>Whether the member is a place that holds a value, rather than code: a field, an event without accessors, or a property whose getter the compiler writes.</summary>
+    public static bool IsStored(this ISymbol member) => member switch
+    {
+        IPropertySymbol { ContainingType.IsAnonymousType: true } => true,
+        IPropertySymbol { DeclaringSyntaxReferences.IsEmpty: true, GetMethod: { } getter } => SymbolNames.HasAttribute(getter, "System.Runtime.CompilerServices.CompilerGeneratedAttribute"),
+        IPropertySymbol { IsAbstract: false, GetMethod: { } getter } =>
+            getter.Definition().DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is null or ParameterSyntax or AccessorDeclarationSyntax { Body: null, ExpressionBody: null },
+        _ => member is IFieldSymbol or IEventSymbol { AddMethod.IsImplicitlyDeclared: true },
+    };
+
+    /// <summary>Whether a stored member keeps the value with which it was made.</summary>
+    public static bool IsFixed(this ISymbol member) => member is IFieldSymbol { IsReadOnly: true } or IFieldSymbol { IsConst: true } or IPropertySymbol { SetMethod: null or { IsInitOnly: true } };
+
+    public static bool IsTransient(this ISymbol member) =>
+        SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || (member is IFieldSymbol { AssociatedSymbol: { } property } && property.IsTransient());
+
+    /// <summary>The type and the classes that it derives from.</summary>
+    public static IEnumerable<ITypeSymbol> Levels(this ITypeSymbol? type)
+    {
+        for (ITypeSymbol? level = type; level is not null; level = level.BaseType)
+        {
+            yield return level;
+        }
+    }
+
+    /// <summary>The methods of that name that a value of the type has, the most derived first.</summary>
+    public static IEnumerable<IMethodSymbol> Methods(this ITypeSymbol type, string name) =>
+        type.Levels().Concat(type.AllInterfaces).SelectMany(level => level.GetMembers(name)).OfType<IMethodSymbol>().Where(method => !method.IsStatic);
+
+    public static IMethodSymbol? Parameterless(this ITypeSymbol type, string name) => type.Methods(name).FirstOrDefault(method => method.Parameters.IsEmpty);
+
+    /// <summary>The element type, or the type arguments with those of the types around it.</summary>
+    public static ImmutableArray<ITypeSymbol> Parts(this ITypeSymbol? type) => type switch
+    {
+        IArrayTypeSymbol array => [array.ElementType],
+        INamedTypeSymbol { IsAnonymousType: true } => [.. type.GetMembers().OfType<IPropertySymbol>().Select(property => property.Type)],
+        INamedTypeSymbol named => named.ContainingType.Parts().AddRange(named.TypeArguments),
+        _ => [],
+    };
+
+    public static bool Mentions(this ITypeSymbol? type, ITypeSymbol? part) => type.IsSame(part) || type.Parts().Any(inner => inner.Mentions(part));
+
+    /// <summary>Each type parameter that the member can name, with what stands for it.</summary>
+    public static IEnumerable<(ITypeParameterSymbol Parameter, ITypeSymbol Argument)> TypeArguments(this ISymbol member)
+    {
+        if (member is IMethodSymbol { Arity: > 0 } method)
+        {
+            for (int index = 0; index < method.Arity; index++)
+            {
+                yield return (((IMethodSymbol)method.Definition()).TypeParameters[index], method.TypeArguments[index]);
+            }
+        }
+
+        for (INamedTypeSymbol? type = member.ContainingType; type is not null; type = type.ContainingType)
+        {
+            for (int index = 0; index < type.TypeArguments.Length; index++)
+            {
+                yield return (type.OriginalDefinition.TypeParameters[index], type.TypeArguments[index]);
+            }
+        }
+    }
+
+    /// <summary>All types below a namespace or type, however deep.</summary>
+    public static IEnumerable<INamedTypeSymbol> AllTypes(this INamespaceOrTypeSymbol container) =>
+        container.GetTypeMembers().SelectMany(type => type.AllTypes().Prepend(type)).Concat((container as INamespaceSymbol)?.GetNamespaceMembers().SelectMany(AllTypes) ?? []);
+}

@@ -1,0 +1,41 @@
+using System.Text.RegularExpressions;
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Faults;
+
+/// <summary>
+/// Members whose declaration says more than their body: native ones, and those of well-known generators, whose code is full of caches and switches that change no result.
+/// What other generators write is followed like any source.
+/// </summary>
+internal static class GeneratedMembers
+{
+    /// <returns>Whether the body is not to be read.</returns>
+    public static bool TryJudge(BodyCollector body) =>
+        body.Member.ContainingType?.BaseType.Is("System.Text.Json.Serialization.JsonSerializerContext") == true || (body.Member is IMethodSymbol method && TryJudge(method, body));
+
+    private static bool TryJudge(IMethodSymbol method, BodyCollector body)
+    {
+        if (method.GetDllImportData() is not null || SymbolNames.HasAttribute(method, "System.Runtime.InteropServices.LibraryImportAttribute"))
+        {
+            body.Add(CatalogueText.Rows[$"T:System.Runtime.InteropServices.{(method.IsExtern ? "DllImport" : "LibraryImport")}Attribute"], new Step(null, null, "native code"));
+            return true;
+        }
+
+        if (SymbolNames.FindAttribute(method.AssociatedSymbol ?? method, "System.Text.RegularExpressions.GeneratedRegexAttribute") is { } regex)
+        {
+            // Its culture is the invariant one unless it names another, so IgnoreCase is no fault here.
+            if (regex.ConstructorArguments.Any(argument => argument is { Kind: TypedConstantKind.Primitive, Value: int and not Timeout.Infinite }))
+            {
+                body.Add(CatalogueText.Rows["T:" + typeof(RegexMatchTimeoutException).FullName], new Step(null, null, "matchTimeoutMilliseconds"));
+            }
+
+            return true;
+        }
+
+        body.Summary.IsIncomplete = method is { IsPartialDefinition: true, ReturnsVoid: false };
+        return method.IsExtensionMethod && method.Parameters[0].Type.Is(KnownNames.ScheduleOfT) && SymbolNames.HasAttribute(method.ContainingType, KnownNames.GeneratedCode);
+    }
+}

@@ -1,0 +1,108 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Faults;
+
+/// <summary>Decides whether the <see cref="Condition"/> of a row holds at one use of its member.</summary>
+internal static class RowConditions
+{
+    public static void Add(CatalogueRow row, ISymbol member, IOperation use, BodyCollector body)
+    {
+        var step = new Step(member, use.Syntax);
+        if (row is { Fault: Fault.Culture or Fault.Exception } or { Fault: Fault.Environment, Verdict: Verdict.Warning } && Formatting.IsOfException(use, body))
+        {
+            return;
+        }
+
+        switch (row.Condition)
+        {
+            case Condition.Formats:
+                Formatting.AddArguments(member, use, body);
+                break;
+            case Condition.Compares when use.Given("IComparer", "Comparison") is null && !IsGivenComparerNext(use):
+            case Condition.Hashes:
+                if (FrameworkCalls.KeyOf(member) is { } key)
+                {
+                    body.Summary.TypeUses.Add(new TypeUse(row.Condition == Condition.Hashes ? Behaviour.Hash : Behaviour.Compare, key, step));
+                }
+
+                break;
+            case var _ when Holds(row.Condition, member, use, body):
+                body.Add(row, step);
+                break;
+        }
+
+        // Without a culture a date is parsed in the host's, and in its zone as well.
+        if (row.Condition == Condition.NoStyle && !Formatting.HasCulture(use))
+        {
+            body.Add(CatalogueText.Rows["M:System.DateTime.Parse(System.String)"], step);
+        }
+    }
+
+    private static bool Holds(Condition condition, ISymbol member, IOperation use, BodyCollector body) => condition switch
+    {
+        Condition.Always => true,
+        Condition.NoCulture => !Formatting.HasCulture(use) && use.Given("StringComparison") is null && TakesText((IMethodSymbol)member),
+        Condition.OwnFormat => !Formatting.HasCulture(use) && Formatting.NeedsCulture(use.Receiver(), member.ContainingType, Formatting.FormatOf(use), body),
+        Condition.NotUtc => !IsUtc((use as IConversionOperation)?.Operand ?? use.Subject(), body),
+        Condition.NoStyle => Formatting.HasCulture(use) && !KeepsZoneOut(member, use),
+        Condition.Used => use.Parent is not IExpressionStatementOperation && !use.IsOverwritten(),
+        Condition.Unsorted => !IsSortedOrCounted(use),
+        Condition.Distinguishable => FrameworkCalls.KeyOf(member) is { SpecialType: SpecialType.None, TypeKind: not TypeKind.Enum } && ComparesOneMember(use),
+        Condition.ForeignException => use.Receiver()?.Unconverted().Type?.IsOf(body.Engine.Compilation) != true,
+        Condition.NotInvariant => !(use.Ancestors().TakeWhile(outer => outer is IBinaryOperation or IConditionalOperation).LastOrDefault() ?? use).Descendants().Any(part => part.Symbol()?.Name == "CultureInvariant"),
+        Condition.Timeout => use.Given("TimeSpan") is { } timeout && timeout.Symbol()?.Name is not ("InfiniteMatchTimeout" or "InfiniteTimeSpan"),
+        _ => false,
+    };
+
+    private static bool IsGivenComparerNext(IOperation use) => use.User() is IInvocationOperation { TargetMethod.Name: "WithComparer" or "WithComparers" };
+
+    private static bool TakesText(IMethodSymbol method) => method.Parameters.IsEmpty || method.Parameters[0].Type is { SpecialType: SpecialType.System_String } or { IsRefLikeType: true };
+
+    /// <summary>A comparison of more, or one that is not written here, is taken to be total.</summary>
+    private static bool ComparesOneMember(IOperation sort) =>
+        sort.Descendants().OfType<IAnonymousFunctionOperation>().FirstOrDefault()?.Descendants().OfType<IMemberReferenceOperation>().Count(member => member.Instance is IParameterReferenceOperation) == 2;
+
+    private static bool IsSortedOrCounted(IOperation items) => items.User().Symbol()?.Name switch
+    {
+        "Where" or "Select" or "OfType" or "Cast" => IsSortedOrCounted(items.User()!),
+        var name => name is "OrderBy" or "OrderByDescending" or "Order" or "Length" or "Count" or "Any" or "All" or "Contains" or "Single" or "SingleOrDefault",
+    };
+
+    private static bool KeepsZoneOut(ISymbol parse, IOperation use)
+    {
+        bool hasOffset = parse.ContainingType.Name == nameof(DateTimeOffset);
+        IOperation? given = use.Given(nameof(DateTimeStyles));
+        if (given is { ConstantValue.HasValue: false })
+        {
+            return true;
+        }
+
+        var styles = (DateTimeStyles)(given?.ConstantValue.Value as int? ?? 0);
+        string format = Formatting.FormatOf(use);
+        bool isSaidByFormat = format.Length > 1 && (hasOffset ? format.Contains('z') : format.IndexOfAny(['z', 'Z', 'K']) < 0 && !styles.HasFlag(DateTimeStyles.AssumeUniversal));
+        return !styles.HasFlag(DateTimeStyles.AssumeLocal)
+            && (isSaidByFormat || (styles & (hasOffset ? DateTimeStyles.AssumeUniversal : DateTimeStyles.RoundtripKind | DateTimeStyles.AdjustToUniversal)) != 0);
+    }
+
+    private static bool IsUtc(IOperation? time, BodyCollector body)
+    {
+        for (int steps = 0; time is not null && steps < 100; steps++)
+        {
+            time = body.Aliases.Variables.OnlyValueOf(time);
+            if (time.Symbol()?.Name is "UtcDateTime" or "UtcNow" or "UnixEpoch" or "ToUniversalTime" || time.Given(nameof(DateTimeKind))?.ConstantValue.Value is (int)DateTimeKind.Utc)
+            {
+                return true;
+            }
+
+            // Sums and dates keep the kind.
+            time = (time as IBinaryOperation)?.LeftOperand ?? (time.Receiver() is { Type.SpecialType: SpecialType.System_DateTime } earlier ? earlier : body.ValuesBehind(time) is { Length: 1 } only ? only[0] : null);
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,109 @@
+using System.Globalization;
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Libraries;
+
+/// <summary>
+/// What a member does, with all that it calls, as text that its assembly carries: the worst finding of each rule, which of its arguments it changes or enumerates, and what it asks of its
+/// type arguments. Read back it is a summary like any other. A line for each member: its id, then its facts, with tabs between them. A member without a line was not checked.
+/// </summary>
+internal static class Facts
+{
+    /// <summary>The key of the <c>AssemblyMetadata</c> attributes. Another format gets another number, and is then unknown rather than misread.</summary>
+    public const string Key = "Dike.Facts.1";
+
+    private const char Cell = '¦';
+
+    private static readonly PathWording Wording = new(null);
+
+    /// <summary>The facts that an assembly carries, by the ids of its members.</summary>
+    public static ILookup<string, string> Of(IAssemblySymbol assembly) => (
+        from attribute in assembly.GetAttributes()
+        where attribute.AttributeClass.Is("System.Reflection.AssemblyMetadataAttribute") && attribute.ConstructorArguments.FirstOrDefault().Value is Key
+        from line in (attribute.ConstructorArguments.Last().Value as string ?? "").Split('\n')
+        select line.Split(['\t'], 2)).ToLookup(parts => parts[0], parts => parts.ElementAtOrDefault(1) ?? "");
+
+    public static string Write(DeterminismEngine engine, ISymbol member)
+    {
+        var call = new CallEdge(member, null) { Dispatch = member is IMethodSymbol && member.CanBeOverridden() ? Dispatch.Virtual : Dispatch.Direct };
+        return string.Join("\t", engine.Implementations.Resolve(call, Callee.Of(member)).SelectMany(body => Of(engine, body)).Distinct());
+    }
+
+    public static MemberSummary Read(string facts, ISymbol member)
+    {
+        var summary = new MemberSummary();
+        foreach (string fact in facts.Split(['\t'], StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (fact.Split(Cell) is not { Length: 5 } cells || !Enum.TryParse(cells[1], out Verdict verdict) || !TryAdd(summary, member, cells, verdict))
+            {
+                summary.Findings.Add(new Finding(Fault.Unknown, Verdict.Info, $"{member.ContainingAssembly.Name} says '{fact}' of it; build both with the same version of Dike", []));
+            }
+        }
+
+        return summary;
+    }
+
+    /// <summary>The cells: what, verdict, to which parameter or type parameter, path, advice or format.</summary>
+    private static bool TryAdd(MemberSummary summary, ISymbol member, string[] cells, Verdict verdict)
+    {
+        var step = new Step(null, null, cells[3]);
+        if (cells[2].Length == 0 && Enum.TryParse(cells[0], out Fault fault) && Enum.IsDefined(typeof(Fault), fault))
+        {
+            summary.Findings.Add(new Finding(fault, verdict, cells[4], [step]));
+        }
+        else if (Enum.TryParse(cells[0], out EffectKind kind) && int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal))
+        {
+            summary.Effects.Add(new Effect(kind, Alias.Of((member as IMethodSymbol)?.Parameters.ElementAtOrDefault(ordinal)), step, null, new Finding(Fault.Order, verdict, cells[4], [step])));
+        }
+        else if (Enum.TryParse(cells[0], out Behaviour behaviour) && behaviour != Behaviour.Call)
+        {
+            summary.TypeUses.AddRange(member.TypeArguments().Where(pair => pair.Parameter.Name == cells[2]).Select(pair => new TypeUse(behaviour, pair.Parameter, step) { Format = cells[4] }));
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
+    }
+
+    private static IEnumerable<string> Of(DeterminismEngine engine, Link body)
+    {
+        if (engine.Catalogue.Find(body.Target.Member) is { Verdict: not Verdict.Allowed } declared)
+        {
+            return [Line(Fault.Declared, "", new Finding(declared, new Step(body.Target.Member, null)))];
+        }
+
+        var reached = new Exploration(engine, body.Target, CheckOptions.Defaults, link => !link.IsJudged);
+        var search = new EffectSearch(engine, CheckOptions.Defaults);
+        IEnumerable<Finding> gaps = reached.Visits.Where(pair => pair.Node.Summary.IsIncomplete || reached.Cut is not null).Take(1)
+            .Select(pair => pair.Visit.Lead(new Finding(Fault.Unknown, Verdict.Info, "it is too large, or calls what another generator writes; mark it [Deterministic] if it is", [])));
+        IEnumerable<string> findings =
+            from finding in engine.Catalogue.Find(body.Target.Member) is null ? reached.Findings.Concat(new StaticChanges(engine, CheckOptions.Defaults).In(reached)).Concat(gaps) : []
+            where !finding.IsInResult
+            orderby finding.Verdict
+            group finding by finding.Fault into ofRule
+            select Line(ofRule.Key, "", body.IsDoubtful ? ofRule.First().AtMost(Verdict.Warning) : ofRule.First());
+        IEnumerable<string> effects =
+            from parameter in ((body.Target.Member as IMethodSymbol)?.Parameters ?? []).Prepend<IParameterSymbol?>(null)
+            from effect in search.Of(reached.Visits[0].Visit, parameter).Where(IsOfCaller).GroupBy(one => one.Effect.Kind).Select(same => same.First())
+            select Line(
+                effect.Effect.Kind,
+                (parameter?.Ordinal ?? Alias.Receiver).ToString(CultureInfo.InvariantCulture),
+                effect.Effect.Finding is { } order ? effect.Visit.Lead(order) : effect.As(default, default, ""));
+        IEnumerable<string> uses =
+            from pair in reached.Visits
+            from use in pair.Node.OpenUses.Where(use => !use.HasCulture)
+            select Line(use.Behaviour, use.Type.Name, pair.Visit.Lead(new Finding(default, default, use.Format, [use.Step])));
+        return findings.Concat(effects).Concat(uses);
+    }
+
+    private static bool IsOfCaller(ReachedEffect reached) =>
+        reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } });
+
+    private static string Line(Enum what, string whose, Finding finding) =>
+        $"{what}{Cell}{finding.Verdict}{Cell}{whose}{Cell}{Wording.PathOf(finding.Steps)}{Cell}{string.Join(" ", finding.Advice.Split('\t', '\n', Cell))}";
+}

@@ -1,0 +1,44 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Catalogue;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace Dike.Analyzers;
+
+/// <summary>Silences advice of the .NET analyzers that a state machine cannot take. Only there: helpers and other classes get it as before.</summary>
+[DiagnosticAnalyzer(LanguageNames.CSharp)]
+public sealed class MachineSuppressor : DiagnosticSuppressor
+{
+    private const string ConfigureAwait = "CA2007";
+
+    /// <inheritdoc/>
+    public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions { get; } =
+    [
+        new("DIKES001", "CA1822", "A handler cannot be static."),
+        new("DIKES002", "CA1024", "A handler cannot be a property."),
+        new("DIKES003", "CA1030", "A handler cannot be an event."),
+        new("DIKES004", ConfigureAwait, "A reply delegate runs without a synchronization context."),
+    ];
+
+    /// <inheritdoc/>
+    public override void ReportSuppressions(SuppressionAnalysisContext context)
+    {
+        if (KnownTypes.TryCreate(context.Compilation) is not { } types)
+        {
+            return;
+        }
+
+        foreach (Diagnostic diagnostic in context.ReportedDiagnostics.Where(diagnostic => diagnostic.Location.IsInSource))
+        {
+            SemanticModel model = context.GetSemanticModel(diagnostic.Location.SourceTree!);
+            SyntaxNode node = model.SyntaxTree.GetRoot(context.CancellationToken).FindNode(diagnostic.Location.SourceSpan);
+            ISymbol? member = node is MethodDeclarationSyntax ? model.GetDeclaredSymbol(node, context.CancellationToken) : model.GetEnclosingSymbol(node.SpanStart, context.CancellationToken);
+            if (member is IMethodSymbol method && types.IsPartOfMachine(method.ContainingType)
+                && (diagnostic.Id == ConfigureAwait ? DocumentationIds.Scopes(method).OfType<IMethodSymbol>().Any(types.IsReplyCode) : types.IsRoot(method)))
+            {
+                context.ReportSuppression(Suppression.Create(SupportedSuppressions.First(one => one.SuppressedDiagnosticId == diagnostic.Id), diagnostic));
+            }
+        }
+    }
+}

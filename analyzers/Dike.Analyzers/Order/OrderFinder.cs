@@ -1,0 +1,87 @@
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Order;
+
+/// <summary>Finds the values of one body that come in no order: hash collections, and what helpers make of them and return. <see cref="OrderTrail"/> says whether it matters.</summary>
+internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases)
+{
+    public void Add(IOperation operation, MemberSummary summary)
+    {
+        foreach ((Finding finding, Alias? collection, _) in Find(operation))
+        {
+            if (collection is null)
+            {
+                summary.Findings.Add(finding);
+            }
+            else
+            {
+                summary.Effects.Add(new Effect(EffectKind.Order, collection, finding.Steps[0], operation, finding));
+            }
+        }
+    }
+
+    private IEnumerable<Unordered> Find(IOperation operation)
+    {
+        bool mayHaveItems = operation.Kind is OperationKind.Invocation
+            || (operation.Kind is OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.LocalReference or OperationKind.ParameterReference or OperationKind.ArrayElementReference
+                && !Mutability.IsPlain(operation.Type));
+        return mayHaveItems && operation.Type is not null && SourcesOf(operation) is var sources and not Unordered[] { Length: 0 } ? Followed(operation, sources) : [];
+    }
+
+    private IEnumerable<Unordered> Followed(IOperation value, IEnumerable<Unordered> sources)
+    {
+        foreach (Unordered source in sources)
+        {
+            if (new OrderTrail(engine, aliases).Leaving(new ShownOrder([], IsSearch: false, IsInResult: true) { Output = source.Output }, value) is { } shown)
+            {
+                yield return new Unordered(shown.Of(source.Finding), source.Collection, shown.Output);
+            }
+        }
+    }
+
+    private IEnumerable<Unordered> SourcesOf(IOperation value)
+    {
+        var step = new Step(value.Name(), value.Syntax);
+
+        // A read-only face does not change what is behind it.
+        ITypeSymbol? type = SequenceTypes.PromisesNoOrder(value.Type!) ? aliases.Of(value).FirstOrDefault(alias => alias.IsItself)?.Hops.LastOrDefault()?.Type : value.Type;
+        if (engine.Catalogue.OfType(type) is { } row && SequenceTypes.OrderOf(type!, row.Condition) is { } order)
+        {
+            // What a handler makes itself, or gets as an argument, has the same history on every replica.
+            var finding = new Finding(row, step);
+            return order == Condition.ByProcess ? [new(finding, null)] : aliases.Of(value).Where(alias => alias.IsItself).Select(alias => new Unordered(finding, alias));
+        }
+
+        if (aliases.Calls.Depth == 0 || MakerOf(value)?.Definition() is not { } helper || !helper.IsOf(engine.Compilation) || engine.Catalogue.Find(helper) is not null)
+        {
+            return [];
+        }
+
+        return
+            from returned in engine.Remember(helper, aliases.Calls.Depth, () => ReturnedBy(helper))
+            from collection in returned.Collection is not { } inner ? [null]
+                : (helper.Name == "GetEnumerator" ? aliases.Of(value).Select(owner => owner.Then(inner)) : aliases.Calls.AtCall(value, [inner]).Cast<Alias?>()).Where(alias => alias is { IsItself: true })
+            select new Unordered(returned.Finding with { Steps = returned.Finding.Steps.Insert(0, step) }, collection, returned.Output);
+    }
+
+    /// <summary>The method that gives the items: the enumerator of a collection of the project's own, or what has returned them.</summary>
+    private IMethodSymbol? MakerOf(IOperation value) => value.Type!.IsOf(engine.Compilation)
+        ? value.Parent is IConversionOperation or ISpreadOperation ? value.Type!.Parameterless("GetEnumerator") : null
+        : CallAliases.MethodOf(value) is { } method && method.IsOf(engine.Compilation)
+            && (SequenceTypes.IsCollection(value.Type) || method.Parameters.Any(list => SequenceTypes.KeepsOrderOfArrival(list.Type))) ? method : null;
+
+    private Unordered[] ReturnedBy(ISymbol helper)
+    {
+        var inner = new OrderFinder(engine, new AliasFinder(engine, helper, aliases.Calls.Depth - 1));
+        return [.. engine.BodyOf(helper).SelectMany(body => body.Descendants()).SelectMany(inner.Find).Where(one => one.Finding.IsInResult).GroupBy(one => (one.Collection, one.Output?.Ordinal)).Select(same => same.First()).Take(8)];
+    }
+
+    /// <param name="Finding">What to say, with the way to the collection.</param>
+    /// <param name="Collection">What must be state for it to be a fault; null if it is one anyway.</param>
+    /// <param name="Output">The parameter in which a helper gives the items back; null for its result.</param>
+    private sealed record Unordered(Finding Finding, Alias? Collection, IParameterSymbol? Output = null);
+}

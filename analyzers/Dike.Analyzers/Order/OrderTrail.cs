@@ -1,0 +1,220 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Order;
+
+/// <summary>
+/// Follows items that come in no order, through conversions, LINQ, locals and helpers, to where they are sorted, counted or kept: in a list, a text, a result, or by taking the first.
+/// Counting, looking up, and loops whose outcome is the same in any order are no fault; where it loses the track it is silent. One instance per collection.
+/// </summary>
+internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
+{
+    private const int MaxVariables = 64;
+
+    private static readonly HashSet<string> StillUnordered =
+    [
+        "Where", "Select", "SelectMany", "Cast", "OfType", "Distinct", "DistinctBy", "Concat", "Union", "UnionBy", "Except", "ExceptBy", "Intersect", "IntersectBy", "Append", "Prepend",
+        "DefaultIfEmpty", "AsEnumerable", "Reverse", "GroupBy", "CountBy", "Join", "GroupJoin", "ToList", "ToArray", "ToImmutableArray", "ToImmutableList", "CreateRange", "ToHashSet", "ToDictionary", "ToLookup",
+    ];
+
+    private static readonly HashSet<string> ByPosition =
+    [
+        "First", "FirstOrDefault", "Last", "LastOrDefault", "ElementAt", "ElementAtOrDefault", "Take", "TakeLast", "TakeWhile", "Skip", "SkipLast", "SkipWhile", "Zip", "Chunk", "Index", "SequenceEqual",
+    ];
+
+    private readonly HashSet<ISymbol> _followed = new(SymbolEqualityComparer.Default);
+
+    /// <param name="items">The collection.</param>
+    /// <param name="type">What it is to whoever takes it.</param>
+    public ShownOrder? Follow(IOperation items, ITypeSymbol? type) => items.Parent switch
+    {
+        IConversionOperation { OperatorMethod: null } conversion => Follow(conversion, conversion.Type),
+        IConversionOperation or ICoalesceOperation or IConditionalOperation or ITupleOperation or ITranslatedQueryOperation or ISwitchExpressionArmOperation or ISwitchExpressionOperation => Follow(items.Parent, type),
+        IConditionalAccessOperation access => Follow(access.Operation == items ? access.WhenNotNull.Descendants().FirstOrDefault(part => part is IConditionalAccessInstanceOperation) ?? access : access, type),
+        IPropertyReferenceOperation { Property.Name: "Keys" or "Values" or "UnorderedItems" } part => Follow(part, part.Type),
+        IPropertyReferenceOperation { Property.IsIndexer: true } or IArrayElementReferenceOperation or IImplicitIndexerReferenceOperation => SequenceTypes.KeepsOrderOfArrival(type) ? OfElement(items.Parent) : null,
+        IInvocationOperation call => OfOwnMethod(call),
+
+        // A helper that knows it for a hash collection says in its own summary what it does with it.
+        IArgumentOperation { Parent: IInvocationOperation, Parameter.OriginalDefinition: var parameter }
+            when parameter.IsOf(engine.Compilation) && engine.Catalogue.OfType(parameter.Type)?.Condition == Condition.ByHistory && aliases.Of(items).Any(alias => alias.IsItself) => null,
+        IArgumentOperation { Parent: IInvocationOperation call, Parameter: { } parameter } => call.TargetMethod.IsOfFramework() ? OfCall(call, parameter, type) : OfHelper(call, parameter),
+        IArgumentOperation { Parent: IObjectCreationOperation creation, Parameter: { } parameter } => OfCreation(creation, parameter, type),
+        IIsPatternOperation test => OfPattern(test.Pattern),
+        IForEachLoopOperation loop => new OrderedLoop(engine, this, loop).Find(),
+        ISpreadOperation { Parent: { } collection } => SequenceTypes.IsSorted(collection.Type) ? null : Follow(collection, collection.Type),
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declarator } => OfVariable(declarator.Symbol, items),
+        IAssignmentOperation assignment when assignment.Target == items || assignment.Target is IDiscardOperation => null,
+        IAssignmentOperation { Target: ILocalReferenceOperation or IParameterReferenceOperation { Parameter.RefKind: RefKind.None } } assignment => OfVariable(assignment.Target.Symbol()!, items),
+        IAssignmentOperation assignment => SequenceTypes.KeepsOrderOfArrival(type) && !IsSortedLater(assignment.Target) ? Kept(items) : null,
+        IReturnOperation when items.Function() is IAnonymousFunctionOperation { Parent: { } selector } => OfSelected(items, selector.User() as IInvocationOperation),
+        IReturnOperation or ISymbolInitializerOperation => SequenceTypes.KeepsOrderOfArrival(type) ? ShownOrder.At(items, isInResult: items.Parent is IReturnOperation) : null,
+        _ => null,
+    };
+
+    /// <summary>Items are put at the end of a list or text.</summary>
+    public ShownOrder? OfAppended(IOperation call, IOperation? list = null) => (list ??= OrderedLoop.ListOf(call)) switch
+    {
+        ILocalReferenceOperation local when SequenceTypes.IsCollection(local.Type) && !aliases.Of(local).Any(alias => alias.IsItself) => OfVariable(local.Local, call),
+        IParameterReferenceOperation { Parameter: { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.Ordinary } } output } when SequenceTypes.IsCollection(output.Type) && !IsSortedLater(list!) =>
+            ShownOrder.At(call, isInResult: true) with { Output = output },
+        _ => list is not null && IsSortedLater(list) ? null : ShownOrder.At(call),
+    };
+
+    /// <summary>Whether a local is only used inside the loop, and given a value there first.</summary>
+    public bool IsScratch(ILocalReferenceOperation local, IOperation loop) =>
+        aliases.Variables.UsesOf(local.Local, local).Skip(1).ToArray() is { Length: > 0 } uses && uses.All(loop.Contains)
+        && uses[0].IsOverwritten() && uses.Count(uses[0].Assignment()!.Contains) == 1 && (uses[0].Parent is IArgumentOperation || uses[0].Parent!.Parent?.Parent?.Parent == loop);
+
+    /// <summary>What a helper only hands back is judged by what its caller does with it.</summary>
+    public ShownOrder? Leaving(ShownOrder? inside, IOperation call) => inside switch
+    {
+        { Output.Ordinal: var ordinal } => OfAppended(call, call.Arguments().FirstOrDefault(argument => argument.Parameter?.Ordinal == ordinal)?.Value.Unconverted()),
+        { IsInResult: true } => Follow(call, call.Type),
+        _ => inside?.Behind(call),
+    };
+
+    /// <summary>Whether the helper is entered for the first time, and may be.</summary>
+    public bool Enters(ISymbol helper) => _followed.Count < MaxVariables && _followed.Add(helper);
+
+    private static bool IsSortedLater(IOperation list) =>
+        list.Root().Descendants().Any(use => use.Symbol().IsSame(list.Symbol()) && use.Syntax.SpanStart > list.Syntax.SpanStart && IsSorted(use));
+
+    private static bool IsSorted(IOperation list) => list.User() is IInvocationOperation { TargetMethod.Name: var name } call && (name == "Sort" || (name == "AsSpan" && IsSorted(call)));
+
+    private static IAnonymousFunctionOperation? LambdaOf(IInvocationOperation call) =>
+        call.Arguments.Select(argument => (argument.Value as IDelegateCreationOperation)?.Target).OfType<IAnonymousFunctionOperation>().FirstOrDefault();
+
+    /// <summary>Items that are only looked up: the right side of <c>Except</c>, or of a join on their keys.</summary>
+    private static bool IsLookedUp(IInvocationOperation call, IParameterSymbol parameter) => parameter.Ordinal == 1
+        && (call.TargetMethod.Name is "Except" or "ExceptBy" or "Intersect" or "IntersectBy" || (call.TargetMethod.Name is "Join" or "GroupJoin" && Ties.SelectedBy(call, 3) is { } key && Ties.IsUnique(key)));
+
+    /// <summary>The body has asked whether there is just one item.</summary>
+    private static bool IsAlone(IOperation? items) => items?.Unconverted().Symbol() is { } name && items.Root().Descendants().Any(test =>
+        test is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals, RightOperand.ConstantValue.Value: 1, LeftOperand: var size }
+        && size.Symbol()?.Name is "Count" or "Length" && size.Receiver().Symbol().IsSame(name)
+        && test.Parent is IConditionalOperation choice && choice.WhenTrue.Contains(items) == (test is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals }));
+
+    private static bool IsNullTest(IOperation use) => use.User() switch
+    {
+        IBinaryOperation test => test.RightOperand.IsNull(),
+        IIsPatternOperation test => ((test.Pattern as INegatedPatternOperation)?.Pattern ?? test.Pattern) is IConstantPatternOperation constant && constant.Value.IsNull(),
+        _ => false,
+    };
+
+    /// <summary>Floating-point sums depend on the order of the summands, and so does any fold other than an exact sum.</summary>
+    private static bool IsFoldedInOrder(IInvocationOperation call) => call.TargetMethod.Name switch
+    {
+        "Sum" or "Average" => OrderedLoop.IsInexact(call.TargetMethod.Parameters.Last().Type.Parts().LastOrDefault()),
+        "Aggregate" => LambdaOf(call) is not { Symbol.Parameters: { IsEmpty: false } parameters } fold || !fold.Returns().All(exit => OrderedLoop.Accumulates(exit.ReturnedValue, parameters[0])),
+        _ => LambdaOf(call) is { Symbol.Parameters: { Length: 2 } parameters } && call.TargetMethod.Name is "Select" or "Where" && parameters[1].Type.SpecialType == SpecialType.System_Int32,
+    };
+
+    /// <summary>A value that shows the order, unless nobody looks at it but a test for null, an exception or a reply delegate.</summary>
+    private ShownOrder? Kept(IOperation value, bool isSearch = false)
+    {
+        IOperation whole = value.User()?.Parent is IObjectOrCollectionInitializerOperation { Parent: { } made } ? made : value;
+        IEnumerable<IOperation> uses = whole.User() is IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } ? aliases.Variables.UsesOf(local.Symbol, value).Skip(1) : [value];
+        return uses.All(use => IsNullTest(use) || engine.Types.IsInReply(use) || use.Ancestors().Any(outer => outer.Kind == OperationKind.Throw)) ? null : ShownOrder.At(value, isSearch);
+    }
+
+    /// <summary>A counting loop over a copy is a foreach by other means.</summary>
+    private ShownOrder? OfElement(IOperation element) =>
+        element.Ancestors().OfType<IForLoopOperation>().FirstOrDefault(loop => element.Descendants().Any(index => index is ILocalReferenceOperation local && loop.Locals.Any(local.Local.IsSame))) is { } each
+            ? new OrderedLoop(engine, this, each).Find()
+            : IsAlone(element.ChildOperations.First()) ? null : Kept(element);
+
+    private ShownOrder? OfPattern(IPatternOperation pattern) =>
+        pattern is IListPatternOperation { Patterns.Length: > 1 } && pattern.Descendants().Any(part => part is IDeclarationPatternOperation) ? ShownOrder.At(pattern)
+        : ((pattern as IRecursivePatternOperation)?.DeclaredSymbol ?? (pattern as IDeclarationPatternOperation)?.DeclaredSymbol) is { } local ? OfVariable(local, pattern)
+        : null;
+
+    /// <summary>What a lambda makes for each item of another sequence.</summary>
+    private ShownOrder? OfSelected(IOperation items, IInvocationOperation? query) => query?.TargetMethod.Name switch
+    {
+        "SelectMany" => Follow(query, query.Type),
+        "ToDictionary" when query.User() is IReturnOperation or IAssignmentOperation { Target: IMemberReferenceOperation } && SequenceTypes.KeepsOrderOfArrival(items.Type) => ShownOrder.At(items),
+        _ => null,
+    };
+
+    private ShownOrder? OfOwnMethod(IInvocationOperation call) => call.TargetMethod.Name switch
+    {
+        "ToArray" or "AsReadOnly" or "FindAll" or "ConvertAll" => Follow(call, call.Type),
+        "CopyTo" when call.Arguments.FirstOrDefault()?.Value is ILocalReferenceOperation copy => OfVariable(copy.Local, call),
+        _ when OrderedLoop.Draining(call) is { } each => new OrderedLoop(engine, this, each).Find(),
+        "GetEnumerator" => ShownOrder.At(call, isInResult: call.User() is IReturnOperation),
+        "CopyTo" or "GetRange" or "IndexOf" or "FindIndex" or "Dequeue" or "TryDequeue" or "Peek" or "TryPeek" or "Pop" or "TryPop" or "TryTake" => ShownOrder.At(call),
+        "Find" or "FindLast" => Kept(call, isSearch: true),
+        "ForEach" or "RemoveWhere" when LambdaOf(call) is { } each => new OrderedLoop(engine, this, each).Find(),
+        "ForEach" when call.Given("Action") is IDelegateCreationOperation { Target: IMethodReferenceOperation add } && Mutators.Stores(add.Method) && SequenceTypes.KeepsOrderOfArrival(add.Instance?.Type) =>
+            OfAppended(add),
+        _ when call.TargetMethod.ContainingType.OriginalDefinition.ExtensionParameter is { } receiver => OfHelper(call, receiver),
+        _ => null,
+    };
+
+    private ShownOrder? OfCall(IInvocationOperation call, IParameterSymbol parameter, ITypeSymbol? type) => call.TargetMethod.Name switch
+    {
+        _ when call.TargetMethod is { IsStatic: true, ContainingType.Name: "Enumerable" or "ImmutableArray" or "ImmutableList" or "ImmutableArrayExtensions" } => IsLookedUp(call, parameter) ? null : OfQuery(call),
+        "AsSpan" => Follow(call, call.Type),
+        "Join" or "Concat" or "AppendJoin" or "Serialize" or "SerializeToUtf8Bytes" or "IndexOf" => Kept(call),
+        "AddRange" or "InsertRange" => SequenceTypes.KeepsOrderOfArrival(call.TargetMethod.ContainingType) ? OfAppended(call) : null,
+        "UnionWith" when call.Instance is ILocalReferenceOperation set && !SequenceTypes.IsSorted(set.Type) => OfVariable(set.Local, call),
+        "With" or "Complete" or "Add" or "TryAdd" or "Enqueue" or "Push" => SequenceTypes.KeepsOrderOfArrival(type) ? ShownOrder.At(call) : null,
+        _ => null,
+    };
+
+    private ShownOrder? OfQuery(IInvocationOperation call) => call.TargetMethod.Name switch
+    {
+        "First" or "FirstOrDefault" or "Last" or "LastOrDefault" =>
+            IsAlone(call.Subject()) ? null : Kept(call, isSearch: call.Given("Func") is not null || call.Subject()?.Unconverted().Symbol()?.Name == "Where"),
+        "Skip" or "Take" when call.User() is IInvocationOperation { TargetMethod.Name: "Any" or "Count", Arguments.Length: 1 } => null,
+        "MinBy" or "MaxBy" => Ties.AreLeftBy(call) ? Kept(call, isSearch: true) : null,
+        _ when Ties.AreLeftBy(call) => Follow(call, call.Type) is { } ranked ? ranked with { IsSearch = true } : null,
+        var name when ByPosition.Contains(name) || IsFoldedInOrder(call) => Kept(call),
+        _ when LambdaOf(call) is { } each && new OrderedLoop(engine, this, each).Find() is { } shown => shown,
+        var name => OfGroups(call) ?? (StillUnordered.Contains(name) ? Follow(call, call.Type) : null),
+    };
+
+    /// <summary>The items of a group are in the order of the sequence that was grouped.</summary>
+    private ShownOrder? OfGroups(IInvocationOperation call) => ShownOrder.Worst(
+        from argument in call.Arguments
+        from given in ((argument.Value as IDelegateCreationOperation)?.Target as IAnonymousFunctionOperation)?.Symbol.Parameters ?? []
+        where given.Type.Name == "IGrouping"
+        select OfVariable(given, call));
+
+    private ShownOrder? OfHelper(IOperation call, IParameterSymbol parameter)
+    {
+        var helper = (IMethodSymbol)call.Symbol()!.Definition();
+        if (helper.IsExtensionMethod && helper.Parameters[0].Type.Is(KnownNames.ScheduleOfT))
+        {
+            return SequenceTypes.KeepsOrderOfArrival(parameter.Type) ? ShownOrder.At(call) : null;
+        }
+
+        ShownOrder? inside = engine.Catalogue.Find(helper) is null && engine.BodyOf(helper).LastOrDefault() is { } body ? OfVariable(parameter.ContainingSymbol is ITypeSymbol ? parameter : helper.Parameters[parameter.Ordinal], body) : null;
+        return Leaving(inside, call);
+    }
+
+    private ShownOrder? OfCreation(IObjectCreationOperation creation, IParameterSymbol parameter, ITypeSymbol? type)
+    {
+        if (SequenceTypes.IsCollection(creation.Type))
+        {
+            return SequenceTypes.IsSorted(creation.Type) ? null : Follow(creation, creation.Type);
+        }
+
+        return creation.Constructor is { } written && !engine.BodyOf(written).IsEmpty ? OfHelper(creation, parameter) : SequenceTypes.KeepsOrderOfArrival(type) ? Kept(creation) : null;
+    }
+
+    /// <summary>A variable that holds the items, in a list perhaps: each of its uses counts until it is sorted.</summary>
+    private ShownOrder? OfVariable(ISymbol variable, IOperation within) => Enters(variable)
+        ? ShownOrder.Worst(aliases.Variables.UsesOf(variable, within).Where(use => use.Symbol() is not null && !engine.Types.IsInReply(use))
+            .TakeWhile(use => !IsSorted(use) && !IsReplacedBySorted(use)).Select(use => Follow(use, use.Type)))
+        : null;
+
+    private static bool IsReplacedBySorted(IOperation variable) =>
+        variable.Assignment() is ISimpleAssignmentOperation assignment && assignment.Value.DescendantsAndSelf().Any(part => part.Type?.Name == "IOrderedEnumerable");
+}

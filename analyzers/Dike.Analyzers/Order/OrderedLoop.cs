@@ -1,0 +1,148 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Order;
+
+/// <summary>
+/// Judges code that runs for each of some items that come in no order: whether anything outside of it shows which of them came first. Each item for itself, sums, the greatest and the
+/// smallest, removals and entries under a key of the item come out alike in any order.
+/// </summary>
+/// <param name="engine">The engine.</param>
+/// <param name="trail">Judges lists that items are put into.</param>
+/// <param name="scope">A loop, a lambda, or the body of a helper that one of them calls.</param>
+/// <param name="isShared">In a helper: whether a parameter, or with null the receiver, is the same for all items.</param>
+internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IOperation scope, Func<IParameterSymbol?, bool>? isShared = null)
+{
+    private IEnumerable<IOperation> Inside => ((scope as ILoopOperation)?.Body ?? scope).DescendantsAndSelf();
+
+    /// <summary>Texts grow in the order of their parts, and floating-point sums round in it.</summary>
+    public static bool IsInexact(ITypeSymbol? type) => type?.SpecialType is SpecialType.System_String or SpecialType.System_Double or SpecialType.System_Single;
+
+    /// <summary><c>sum + x</c>, <c>Math.Max(most, x)</c>, <c>set.Add(x)</c>; not <c>hash * 31 + x</c>.</summary>
+    public static bool Accumulates(IOperation? value, ISymbol total) => value?.Unconverted() switch
+    {
+        IBinaryOperation { OperatorKind: not (BinaryOperatorKind.Divide or BinaryOperatorKind.Remainder) } sum => !IsInexact(sum.Type) && sum.Descendants().Any(part => part.Symbol().IsSame(total)
+            && part.Ancestors().TakeWhile(outer => outer != sum).All(outer => outer is IConversionOperation || (outer is IBinaryOperation inner && Commute(inner.OperatorKind, sum.OperatorKind)))),
+        IConditionalOperation choice => Mentions(choice, total) && !Ties.AreLeftBy(choice.Condition, total),
+        { } other and (IInvocationOperation or IObjectCreationOperation or IWithOperation) => Mentions(other, total) && !IsSequential(other.Type) && other.Type?.SpecialType != SpecialType.System_String,
+        _ => false,
+    };
+
+    /// <summary>The loop that takes items from a local queue or stack until it is empty: a foreach by other means.</summary>
+    public static IOperation? Draining(IInvocationOperation take) => take is { Instance: ILocalReferenceOperation queue, TargetMethod.Name: "Dequeue" or "TryDequeue" or "Pop" or "TryPop" }
+        && take.Ancestors().OfType<ILoopOperation>().FirstOrDefault() is IWhileLoopOperation { Condition: { } test } loop
+        && (test == take || (test is IBinaryOperation { RightOperand.ConstantValue.Value: 0 } && Mentions(test, queue.Local))) ? loop : null;
+
+    /// <summary>The receiver of a call, also behind <c>?.</c> and <c>??=</c>.</summary>
+    public static IOperation? ListOf(IOperation call) => call.Receiver() switch
+    {
+        IConditionalAccessInstanceOperation receiver => receiver.Accessed(),
+        ICoalesceAssignmentOperation made => made.Target,
+        var list => list,
+    };
+
+    public ShownOrder? Find() => ShownOrder.Worst(Inside.Select(Judge)) ?? ShownOrder.Worst(Inside.Where(IsCutShort).Select(exit => ShownOrder.At(exit, isSearch: true)));
+
+    private static bool Commute(BinaryOperatorKind one, BinaryOperatorKind other) =>
+        one == other || (one, other) is (BinaryOperatorKind.Add, BinaryOperatorKind.Subtract) or (BinaryOperatorKind.Subtract, BinaryOperatorKind.Add);
+
+    private static bool IsSequential(ITypeSymbol? type) =>
+        SequenceTypes.KeepsOrderOfArrival(type) || type.Levels().Any(level => level.Name is "StringBuilder" or "Stream" or "BinaryWriter" or "TextWriter" or "IncrementalHash" or "NonCryptographicHashAlgorithm");
+
+    private static bool Mentions(IOperation value, ISymbol? target) => target is not null && value.DescendantsAndSelf().Any(part => part.Symbol().IsSame(target));
+
+    private ShownOrder? Judge(IOperation operation) => operation switch
+    {
+        IReturnOperation { ReturnedValue: { } value } when IsOwnExit(operation) && DependsOnItem(value) =>
+            ShownOrder.At(operation, isSearch: operation.Kind == OperationKind.Return, isInResult: operation.Kind == OperationKind.YieldReturn),
+        ISimpleAssignmentOperation assignment when IsOutside(assignment.Target) && DependsOnItem(assignment.Value) && !IsAccumulated(assignment) =>
+            ShownOrder.At(operation, isSearch: !Mentions(assignment.Value, assignment.Target.Symbol())),
+        ISimpleAssignmentOperation running when IsOutside(running.Target) && ChangesItems() && IsUsed(running, running.Target) && (Mentions(running.Value, running.Target.Symbol()) || running.Value.ConstantValue.HasValue) =>
+            ShownOrder.At(operation),
+        IDeconstructionAssignmentOperation both when IsOutside(both.Target) && DependsOnItem(both.Value) && !both.Target.ChildOperations.Any(part => Mentions(both.Value, part.Symbol())) =>
+            ShownOrder.At(operation, isSearch: true),
+        IPropertyReferenceOperation { Property.Name: "Count", Instance: { } counted } when IsOutside(counted) && IsResized(counted) && !IsOnlyReasonToLeave(operation) => ShownOrder.At(operation),
+        ICoalesceAssignmentOperation first when IsOutside(first.Target) && DependsOnItem(first.Value) => ShownOrder.At(operation, isSearch: true),
+        ICompoundAssignmentOperation sum when IsOutside(sum.Target) && ((IsInexact(sum.Type) && DependsOnItem(sum.Value)) || IsUsed(sum, sum.Target) || IsMixed(sum)) => ShownOrder.At(operation),
+        IIncrementOrDecrementOperation number when IsOutside(number.Target) && IsUsed(number, number.Target) => ShownOrder.At(operation),
+        IPropertyReferenceOperation { Member: { Name: "Random", ContainingType: var type } } when type.Is(KnownNames.CommandContext) => ShownOrder.At(operation),
+        IInvocationOperation call => OfCall(call, call.TargetMethod),
+        _ => null,
+    };
+
+    private ShownOrder? OfCall(IInvocationOperation call, IMethodSymbol method)
+    {
+        bool isNumbered = (method.Name is "NewGuid" or "Complete" or "Reject" && method.ContainingType.Is(KnownNames.CommandContext))
+            || (method.Name == "Defer" && method.ContainingType.Is(KnownNames.Reply))
+            || (method.ContainingType.Is("Dike.DeterministicRandom") && call.Instance is not IPropertyReferenceOperation)
+            || (method.IsExtensionMethod && call.Subject()?.Type.Is(KnownNames.ScheduleOfT) == true);
+        bool isOfSharedList = ListOf(call) is { } list && IsSequential(list.Type) && IsOutside(list);
+        if (isNumbered || (isOfSharedList && method.Name is "Dequeue" or "TryDequeue" or "Pop" or "TryPop" && Draining(call) != scope))
+        {
+            return ShownOrder.At(call);
+        }
+
+        if (isOfSharedList && (Mutators.Stores(method) || method.Name is "Write" or "WriteLine" or "Append" or "AppendData") && call.Arguments.Any(DependsOnItem))
+        {
+            return trail.OfAppended(call);
+        }
+
+        return method.IsOf(engine.Compilation) && engine.Catalogue.Find(method) is null && trail.Enters(method.Definition()) && engine.BodyOf(method).LastOrDefault() is { } helper
+            ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared).Find(), call)
+            : null;
+
+        bool IsShared(IParameterSymbol? parameter) => !DependsOnItem(parameter is null ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
+    }
+
+    private bool IsOwnExit(IOperation exit) => scope is ILoopOperation && exit.Function() == scope.Function();
+
+    /// <summary>A loop that changes items and can end early has changed some of them. A rejection takes all of that back.</summary>
+    private bool IsCutShort(IOperation exit) =>
+        (exit is IBranchOperation jump ? jump.Target.IsSame((scope as ILoopOperation)?.ExitLabel) : exit.Kind == OperationKind.Return && IsOwnExit(exit) && !exit.Descendants().Any(part => part.Symbol()?.Name == "Reject"))
+        && ChangesItems(countsLocals: exit is IBranchOperation || exit.Descendants().Any(part => part is ILocalReferenceOperation));
+
+    private bool ChangesItems(bool countsLocals = true) => Inside.Any(change =>
+        (change is IInvocationOperation { Parent: IExpressionStatementOperation } || (change is IMemberReferenceOperation && change.Assignment() is not null))
+        && DependsOnItem(change)
+        && (countsLocals || change.Receiver() is not ILocalReferenceOperation local || DependsOnItem(local)));
+
+    private bool IsResized(IOperation collection) => Inside.Any(change => change.Receiver().Symbol()?.IsSame(collection.Symbol()) == true
+        && change is IInvocationOperation call && (Mutators.Stores(call.TargetMethod) || Mutators.TakesOut(call.TargetMethod)));
+
+    /// <summary><c>hash *= 31; hash += x</c>.</summary>
+    private bool IsMixed(ICompoundAssignmentOperation one) =>
+        Inside.OfType<ICompoundAssignmentOperation>().Any(other => other.Target.Symbol()?.IsSame(one.Target.Symbol()) == true && !Commute(one.OperatorKind, other.OperatorKind));
+
+    /// <summary>A running number or sum that an item gets, or that ends the loop, is another one for each order. One that is only held against a limit, to give up, is not.</summary>
+    private bool IsUsed(IOperation change, IOperation total) =>
+        (change.Parent is not IExpressionStatementOperation && !(total is ILocalReferenceOperation && IsOnlyReasonToLeave(change)))
+        || (total.Symbol() is { } name && Inside.Any(read => read.Symbol().IsSame(name) && read.Assignment() is null && !change.Contains(read) && IsOutside(read) && !IsOnlyReasonToLeave(read)));
+
+    private static bool IsOnlyReasonToLeave(IOperation read) =>
+        read.Ancestors().OfType<IConditionalOperation>().FirstOrDefault() is { WhenFalse: null } test
+        && ((test.WhenTrue as IBlockOperation)?.Operations.FirstOrDefault() ?? test.WhenTrue) is IReturnOperation or IThrowOperation or IBranchOperation { BranchKind: BranchKind.Break };
+
+    /// <summary>Whether the target is one and the same for all items: no local of the loop, no member or element that an item leads to, nothing of an object that is just made.</summary>
+    private bool IsOutside(IOperation target) =>
+        target is not IDiscardOperation
+        && !DependsOnItem(target)
+        && !(isShared is not null && target is IParameterReferenceOperation { Parameter.RefKind: RefKind.None } && target.Assignment() is not null)
+        && !target.DescendantsAndSelf().Any(part => part is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver } or IObjectCreationOperation or IConditionalAccessInstanceOperation);
+
+    private bool DependsOnItem(IOperation? value) => value is not null && value.DescendantsAndSelf().Any(part => part switch
+    {
+        ILocalReferenceOperation local => scope.Declares(local.Local) || (scope is ILoopOperation && trail.IsScratch(local, scope)),
+        IParameterReferenceOperation { Parameter: var parameter } =>
+            parameter.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } ? scope.Declares(parameter) && !value.Declares(parameter) : isShared?.Invoke(parameter) == false,
+        _ => part is IDeclarationExpressionOperation || (part.IsThis() && isShared?.Invoke(null) == false),
+    });
+
+    /// <summary><c>sum = sum + x</c>, or <c>if (x > most) most = x</c>: the outcome is the same in any order.</summary>
+    private bool IsAccumulated(ISimpleAssignmentOperation assignment) => assignment.Target.Symbol() is { } target && (Mentions(assignment.Value, target)
+        ? Accumulates(assignment.Value, target)
+        : assignment.Ancestors().TakeWhile(outer => outer != scope).OfType<IConditionalOperation>().Any(test => Mentions(test.Condition, target) && DependsOnItem(test.Condition) && !Ties.AreLeftBy(test.Condition, target)));
+}

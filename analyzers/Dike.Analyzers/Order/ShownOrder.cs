@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Order;
+
+/// <summary>A place where the order of items comes through.</summary>
+/// <param name="Steps">The way there, through helpers.</param>
+/// <param name="IsSearch">Whether one item is picked that there may be only once; then it is the same one everywhere.</param>
+/// <param name="IsInResult">Whether the items are only returned.</param>
+internal sealed record ShownOrder(ImmutableArray<Step> Steps, bool IsSearch, bool IsInResult)
+{
+    /// <summary>The parameter, a list, in which they are returned.</summary>
+    public IParameterSymbol? Output { get; init; }
+
+    public static ShownOrder At(IOperation site, bool isSearch = false, bool isInResult = false) => new([new Step(null, site.Syntax)], isSearch, isInResult);
+
+    public static ShownOrder? Worst(IEnumerable<ShownOrder?> all) => all.OfType<ShownOrder>().OrderBy(one => one.IsInResult).ThenBy(one => one.IsSearch).FirstOrDefault();
+
+    public ShownOrder Behind(IOperation call) => this with { Steps = Steps.Insert(0, new Step(call.Symbol(), call.Syntax)) };
+
+    /// <summary>The last step stays the collection, where a fix sorts it.</summary>
+    public Finding Of(Finding source) =>
+        (IsSearch ? source.AtMost(Verdict.Warning) with { Advice = "several items may match or rank the same; OrderBy on the key first, or use Single" } : source) with
+        {
+            Steps = Steps.AddRange(source.Steps),
+            IsInResult = IsInResult,
+        };
+}

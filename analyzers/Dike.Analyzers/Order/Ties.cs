@@ -1,0 +1,40 @@
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Order;
+
+/// <summary>
+/// Items that rank the same stay in the order in which they came, so to sort a hash collection by score or age does not hide its order. Whether two can rank the same cannot be
+/// proven: keys, texts, GUIDs, tuples and what is named like an id are taken to be unique, other numbers and times are not.
+/// </summary>
+internal static class Ties
+{
+    private static readonly string[] Ids = ["Id", "ID", "Key", "Number", "No", "Code", "Sequence", "Seq", "Serial", "Index", "Position", "Order", "Slot", "Version", "Revision", "Token"];
+
+    public static bool AreLeftBy(IInvocationOperation ranking) =>
+        ranking.TargetMethod.Name is "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" or "MinBy" or "MaxBy"
+        && SelectedBy(ranking) is { } rank
+        && !IsUnique(rank)
+        && !IsAllThatIsTaken(rank, ranking);
+
+    /// <summary>Whether a condition such as <c>one.Score > best.Score</c> keeps the first of several equal items.</summary>
+    public static bool AreLeftBy(IOperation condition, ISymbol best) =>
+        condition.Descendants().OfType<IMemberReferenceOperation>().Where(rank => rank.Instance.Symbol().IsSame(best) && !Mutability.IsPlain(rank.Instance!.Type)).ToArray() is { Length: > 0 } ranks && !ranks.Any(IsUnique);
+
+    public static IOperation? SelectedBy(IOperation? call, int argument = 1) =>
+        (call.Arguments().ElementAtOrDefault(argument)?.Value as IDelegateCreationOperation)?.Target.Returns().FirstOrDefault()?.ReturnedValue?.Unconverted();
+
+    public static bool IsUnique(IOperation rank) =>
+        rank is IUnaryOperation negated ? IsUnique(negated.Operand)
+        : rank is IParameterReferenceOperation or ITupleOperation or { Type: null or { IsReferenceType: true } or { Name: "Guid" } } || Ids.Any(id => rank.Symbol()?.Name.EndsWith(id, StringComparison.Ordinal) == true);
+
+    /// <summary>Of items that rank the same, the rank is the same.</summary>
+    private static bool IsAllThatIsTaken(IOperation rank, IOperation ranked) => ranked.User() switch
+    {
+        IInvocationOperation { TargetMethod.Name: "Take" or "Skip" or "First" or "Last" or "FirstOrDefault" } some => IsAllThatIsTaken(rank, some),
+        IMemberReferenceOperation part => part.Member.IsSame(rank.Symbol()) || IsAllThatIsTaken(rank, part),
+        var user => rank.Symbol()?.IsSame(((user as IConditionalAccessOperation)?.WhenNotNull ?? (user.Symbol()?.Name is "Select" or "Sum" ? SelectedBy(user) : null)).Symbol()) == true,
+    };
+}

@@ -1,0 +1,59 @@
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Rules;
+
+/// <summary>The rule of each fault that the engine finds. The arguments of all their messages are the handler, the path and the advice.</summary>
+internal static class HandlerRules
+{
+    public static DiagnosticDescriptor Of(Fault fault) => fault switch
+    {
+        Fault.Clock => DIKE0001_ClockInHandler.Descriptor,
+        Fault.Random => DIKE0002_RandomnessInHandler.Descriptor,
+        Fault.Guid => DIKE0003_GuidInHandler.Descriptor,
+        Fault.IO => DIKE0004_InputOutputInHandler.Descriptor,
+        Fault.Order => DIKE0005_HashOrderInHandler.Descriptor,
+        Fault.Declared => DIKE0006_DeclaredNondeterministic.Descriptor,
+        Fault.Unknown => DIKE0007_UnknownCode.Descriptor,
+        Fault.TimeZone => DIKE0030_TimeZoneInHandler.Descriptor,
+        Fault.Identity => DIKE0031_HashCodeInHandler.Descriptor,
+        Fault.Culture => DIKE0032_CultureInHandler.Descriptor,
+        Fault.Environment => DIKE0033_EnvironmentInHandler.Descriptor,
+        Fault.Thread => DIKE0034_ThreadsInHandler.Descriptor,
+        Fault.Cancellation => DIKE0035_CancellationInHandler.Descriptor,
+        Fault.Log => DIKE0036_LoggingInHandler.Descriptor,
+        Fault.Static => DIKE0037_StaticInHandler.Descriptor,
+        Fault.Float => DIKE0038_FloatingPointInHandler.Descriptor,
+        Fault.Reflection => DIKE0039_ReflectionInHandler.Descriptor,
+        Fault.GC => DIKE0040_CollectorInHandler.Descriptor,
+        Fault.Exception => DIKE0041_ExceptionDetailInHandler.Descriptor,
+        Fault.Memory => DIKE0042_UninitializedMemoryInHandler.Descriptor,
+        Fault.Unsafe => DIKE0043_UnsafeCodeInHandler.Descriptor,
+        Fault.Dynamic => DIKE0044_DynamicInHandler.Descriptor,
+        Fault.Services => DIKE0045_ServicesInHandler.Descriptor,
+        Fault.Regex => DIKE0046_RegexInHandler.Descriptor,
+        Fault.Json => DIKE0047_JsonInHandler.Descriptor,
+        Fault.ReplyWrite => DIKE0050_StateChangedInReply.Descriptor,
+        Fault.ReplyRead => DIKE0051_StateReadInReply.Descriptor,
+        Fault.QueryWrite => DIKE0052_StateChangedInQuery.Descriptor,
+        Fault.Escape => DIKE0053_StateEscapes.Descriptor,
+        Fault.BroadCatch => DIKE0054_BroadCatch.Descriptor,
+        Fault.Unbounded => DIKE0055_UnboundedHandler.Descriptor,
+        Fault.CommandCall => DIKE0056_CommandCallsCommand.Descriptor,
+        Fault.DiscardedReply => DIKE0057_DiscardedReply.Descriptor,
+        Fault.ChangedCapture => DIKE0058_CapturedLocalChanged.Descriptor,
+        Fault.LateRejection => DIKE0059_RejectedAfterChange.Descriptor,
+        Fault.ReplyRun => DIKE0060_ReplyCodeInHandler.Descriptor,
+    };
+
+    public static DiagnosticSeverity SeverityOf(Verdict verdict) =>
+        verdict == Verdict.Error ? DiagnosticSeverity.Error : verdict == Verdict.Warning ? DiagnosticSeverity.Warning : DiagnosticSeverity.Info;
+
+    /// <summary>A diagnostic at the first step, in the handler itself, with each further one attached.</summary>
+    public static Diagnostic Say(Finding finding, ISymbol root, string name, string path)
+    {
+        Location[] places = [.. finding.Steps.Select(step => step.Site?.GetLocation()).OfType<Location>().DefaultIfEmpty(root.Locations[0])];
+        return Diagnostic.Create(Of(finding.Fault), places[0], SeverityOf(finding.Verdict), places.Skip(1), properties: null, name, path, finding.Advice);
+    }
+}

@@ -1,0 +1,190 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.State;
+
+/// <summary>
+/// What goes into a call and what comes out. Of the project's methods the returns are read. Of the framework's the signature says it: a generic method can only give out values of
+/// <c>T</c> that it got (Wadler, "Theorems for free!", 1989), which serves all of LINQ and all collections without a list of them.
+/// </summary>
+internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases, int depth)
+{
+    public int Depth { get; } = depth;
+
+    public static IMethodSymbol? MethodOf(IOperation call) => call.Symbol() is IPropertySymbol property ? property.GetMethod : call.Symbol() as IMethodSymbol;
+
+    public ImmutableArray<(int Ordinal, Alias Value)> PassedBy(IOperation call)
+    {
+        ImmutableArray<(int, Alias)> passed = [];
+        bool isChangedInPlace = call is ICompoundAssignmentOperation { OperatorMethod.IsStatic: false } or IIncrementOrDecrementOperation { OperatorMethod.IsStatic: false };
+        IOperation? receiver = isChangedInPlace ? call.ChildOperations.First() : call.Receiver();
+        bool onlyLooks = (MethodOf(call) is { IsReadOnly: true } or { MethodKind: MethodKind.PropertyGet } && call.Assignment() is null) || receiver?.Type?.IsReadOnly == true;
+        Add(Alias.Receiver, onlyLooks && !Mutability.IsPlain(receiver?.Type) ? aliases.Of(receiver) : aliases.Changed(receiver));
+        if (call is IBinaryOperation binary)
+        {
+            Add(0, aliases.Of(binary.LeftOperand));
+            Add(1, aliases.Of(binary.RightOperand));
+        }
+
+        foreach (IArgumentOperation argument in call.Arguments())
+        {
+            if (argument.Parameter is { RefKind: not RefKind.Out } parameter)
+            {
+                Add(parameter.Ordinal, parameter.RefKind == RefKind.Ref ? aliases.Owners(argument.Value) : aliases.Of(argument.Value));
+            }
+        }
+
+        foreach (IParameterSymbol parameter in (call as IMethodReferenceOperation)?.Method.Parameters ?? [])
+        {
+            Add(parameter.Ordinal, GivenTo(call, parameter));
+        }
+
+        return passed;
+
+        void Add(int ordinal, IEnumerable<Alias> values)
+        {
+            foreach (Alias value in values)
+            {
+                passed = passed.Add((ordinal, value));
+            }
+        }
+    }
+
+    /// <summary>What a call returns, or gives to an <c>out</c> parameter.</summary>
+    public IEnumerable<Alias> ResultOf(IOperation call, IParameterSymbol? output = null)
+    {
+        if (MethodOf(call) is not { MethodKind: not MethodKind.DelegateInvoke } method)
+        {
+            return [];
+        }
+
+        if (method.IsOfFramework())
+        {
+            return Mutators.TakesOut(method) && aliases.Of(call.Subject()).All(from => from.IsItself) ? [] : OfFramework(call, method, output);
+        }
+
+        var definition = (IMethodSymbol)method.Definition();
+        IParameterSymbol? declared = output is null ? null : definition.Parameters[output.Ordinal];
+        return Depth == 0 || !method.IsOf(engine.Compilation) ? [] : AtCall(call, engine.Remember((ISymbol?)declared ?? definition, Depth, () => Returned(definition, declared)));
+    }
+
+    /// <summary>Aliases of the callee as the caller has them.</summary>
+    public IEnumerable<Alias> AtCall(IOperation call, IEnumerable<Alias> ofCallee)
+    {
+        ISymbol callee = MethodOf(call)!.Definition();
+        return ofCallee.SelectMany(relative => (relative.Root switch
+        {
+            null when !callee.IsNestedFunction() => aliases.Of(call.Receiver()),
+            IParameterSymbol own when own.ContainingSymbol.IsSame(callee) => aliases.Of(call.Arguments().FirstOrDefault(argument => argument.Parameter?.Ordinal == own.Ordinal)?.Value),
+            var shared => [Alias.Of(shared)],
+        }).Select(actual => actual.Then(relative))).OfType<Alias>();
+    }
+
+    /// <summary>What a parameter of a lambda or method group gets from the method that it is an argument of.</summary>
+    public IEnumerable<Alias> GivenTo(IOperation function, IParameterSymbol parameter)
+    {
+        if (function.Parent?.Parent is not IArgumentOperation { Parameter: { OriginalDefinition.Type: INamedTypeSymbol { DelegateInvokeMethod: { } invoke } } taker, Parent: { } call }
+            || parameter.Ordinal >= invoke.Parameters.Length || MethodOf(call)?.Definition() is not IMethodSymbol method)
+        {
+            return [];
+        }
+
+        if (taker.IsOfFramework())
+        {
+            return ByType(call, invoke.Parameters[parameter.Ordinal].Type);
+        }
+
+        IParameterSymbol callback = method.Parameters[taker.Ordinal];
+        return Depth == 0 ? [] : AtCall(call, engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[parameter.Ordinal].Distinct().Take(AliasFinder.MaxAliases));
+    }
+
+    /// <summary>What a method invokes its callback with, by ordinal.</summary>
+    private ILookup<int, Alias> ArgumentsOf(IParameterSymbol callback, IMethodSymbol method)
+    {
+        var inner = new AliasFinder(engine, method, Depth - 1);
+        return engine.BodyOf(method).SelectMany(body => body.Descendants()).Where(run => run.Receiver().Symbol().IsSame(callback)).SelectMany(run => inner.Calls.PassedBy(run))
+            .ToLookup(passed => passed.Ordinal, passed => passed.Value);
+    }
+
+    private Alias[] Returned(IMethodSymbol method, IParameterSymbol? output)
+    {
+        var inner = new AliasFinder(engine, method, Depth - 1);
+        ImmutableArray<IOperation> bodies = engine.BodyOf(method);
+        if (output is not null)
+        {
+            return [.. bodies.SelectMany(body => inner.Variables.UsesOf(output, body)).SelectMany(use => use.Assignment() switch
+            {
+                IArgumentOperation { Parent: { } call } passedOn => inner.Calls.ResultOf(call, passedOn.Parameter),
+                var assignment => inner.Of((assignment as ISimpleAssignmentOperation)?.Value),
+            })];
+        }
+
+        return method.MethodKind == MethodKind.Constructor ? [.. KeptBy(method, inner)] :
+        [
+            .. bodies.SelectMany(body => body.Returns().SelectMany(exit => exit.Kind == OperationKind.YieldReturn
+                ? inner.Of(exit.ReturnedValue).HeldAs(exit.ReturnedValue?.Type).Concat(Captures.UsesIn(body, method.Parameters).SelectMany(inner.Of).AsViews())
+                : inner.Of(exit.ReturnedValue).Where(alias => !Removals.IsTakenOut(alias, exit.ReturnedValue!, engine)))).Distinct().Take(AliasFinder.MaxAliases),
+        ];
+    }
+
+    /// <summary>What a new object holds of the arguments of its constructor. One that copies them holds nothing.</summary>
+    private IEnumerable<Alias> KeptBy(IMethodSymbol constructor, AliasFinder inner)
+    {
+        IEnumerable<Alias> assigned = engine.BodyOf(constructor).SelectMany(body => body.Descendants()).OfType<ISimpleAssignmentOperation>()
+            .Where(assignment => assignment.Target.Receiver().IsThis()).SelectMany(inner.Variables.PutInBy);
+        return constructor.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is not TypeDeclarationSyntax ? assigned :
+            from member in constructor.ContainingType.GetMembers()
+            where member is { IsStatic: false } and (IFieldSymbol or IPropertySymbol)
+            let kept = constructor.Parameters.FirstOrDefault(one => member.Name == $"<{one.Name}>P" || (member is IPropertySymbol && member.Locations.SequenceEqual(one.Locations)))
+            from alias in kept is not null
+                ? new[] { Alias.Of(kept) }.HeldAs(kept.Type, kept)
+                : engine.BodyOf(member).OfType<ISymbolInitializerOperation>().SelectMany(initial => inner.Of(initial.Value).HeldAs(initial.Value.Type, member))
+            select alias;
+    }
+
+    private IEnumerable<Alias> OfFramework(IOperation call, IMethodSymbol method, IParameterSymbol? output)
+    {
+        if (output is null && (Mutability.IsWindow(call.Type) || method.Name is "AsReadOnly" or "AsEnumerable" or "GetViewBetween" || method is { Name: ".ctor", ContainingType.Name: "ReadOnlyCollection" or "ReadOnlyDictionary" }))
+        {
+            return aliases.Of(call.Subject());
+        }
+
+        ITypeSymbol declared = output?.OriginalDefinition.Type ?? (method.MethodKind == MethodKind.Constructor ? method.ContainingType.OriginalDefinition : method.OriginalDefinition.ReturnType);
+        IEnumerable<Alias> items = ByType(call, declared);
+        return declared.Name is "IEnumerable" or "IOrderedEnumerable" ? items.Concat(call.Arguments().SelectMany(argument => aliases.Of(argument.Value)).AsViews()) : items;
+    }
+
+    /// <summary>What a value is that the method declares to be of this type.</summary>
+    private IEnumerable<Alias> ByType(IOperation call, ITypeSymbol declared) =>
+        from pair in call.Symbol()!.TypeArguments()
+        where declared.Mentions(pair.Parameter) && !Mutability.IsPlain(pair.Argument)
+        let values = ValuesOf(call, pair.Parameter, pair.Argument)
+        from alias in declared is ITypeParameterSymbol ? values : values.HeldAs(pair.Argument)
+        select alias;
+
+    private IEnumerable<Alias> ResultsOf(IOperation? function) => function is IMethodReferenceOperation ? ResultOf(function) : function?.Returns().SelectMany(exit => aliases.Of(exit.ReturnedValue)) ?? [];
+
+    private IEnumerable<Alias> ValuesOf(IOperation call, ITypeParameterSymbol parameter, ITypeSymbol type)
+    {
+        IEnumerable<Alias> values = parameter.DeclaringMethod is null ? aliases.Of(call.Receiver()).Enter(type) : [];
+        foreach (IArgumentOperation argument in call.Arguments().Where(argument => argument.Parameter is { RefKind: not RefKind.Out }))
+        {
+            ITypeSymbol declared = argument.Parameter!.OriginalDefinition.Type;
+            IEnumerable<Alias> sources = Enumerable.Repeat(argument.Value, 1).SelectMany(aliases.Of);
+            if (declared is INamedTypeSymbol { DelegateInvokeMethod: { } invoke })
+            {
+                (declared, sources) = (invoke.ReturnType, ResultsOf((argument.Value as IDelegateCreationOperation)?.Target));
+            }
+
+            if (declared.Mentions(parameter) || declared.SpecialType == SpecialType.System_Collections_IEnumerable)
+            {
+                values = values.Concat(declared is ITypeParameterSymbol ? sources : sources.Enter(type));
+            }
+        }
+
+        return values;
+    }
+}

@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.State;
+
+/// <summary>What a reply delegate takes along. It runs later and on another thread, while commands go on.</summary>
+internal static class Captures
+{
+    /// <summary>A reply delegate that is made of a method.</summary>
+    public static void Add(IMethodReferenceOperation group, BodyCollector body)
+    {
+        if (group.Method.IsNestedFunction() && group.Root().Descendants().FirstOrDefault(one => (one as ILocalFunctionOperation)?.Symbol.IsSame(group.Method.OriginalDefinition) == true) is { } function)
+        {
+            Add(function, group, body);
+        }
+        else if (group.Instance is { } instance && !instance.IsThis())
+        {
+            AddEscape(instance, body);
+        }
+    }
+
+    /// <param name="function">A lambda or local function.</param>
+    /// <param name="creation">Where it becomes a delegate.</param>
+    /// <param name="body">The body around it.</param>
+    public static void Add(IOperation function, IOperation creation, BodyCollector body)
+    {
+        foreach (IGrouping<ISymbol?, IOperation> captured in function.Descendants().Where(use => IsCaptured(use, function)).GroupBy(use => use.Symbol(), SymbolEqualityComparer.Default))
+        {
+            IEnumerable<IOperation?> changes = body.Aliases.Variables.UsesOf(captured.Key!, function).Where(use => !function.Contains(use) && !body.Engine.Types.IsInReply(use))
+                .Select(use => use.Parent is IArgumentOperation { Parameter.RefKind: RefKind.Ref } ? use.Parent : use.Assignment());
+            if (changes.FirstOrDefault(change => change is not null && ControlOrder.MayFollow(creation, change, captured.Key)) is { } later)
+            {
+                body.Summary.Findings.Add(new Finding(
+                    Fault.ChangedCapture, Verdict.Warning, "copy it into a local that stays as it is", [new Step(captured.Key, captured.First().Syntax), new Step(null, later.Syntax)]));
+            }
+
+            foreach (IOperation use in captured.Where(use => !Mutability.IsPlain(use.Type) && !Mutability.IsOnlyAskedWhatStays(use)).Take(1))
+            {
+                AddEscape(use, body);
+            }
+        }
+    }
+
+    /// <summary>The values from outside through which a function can see changes.</summary>
+    public static IEnumerable<IOperation> UsesIn(IOperation function, IEnumerable<ISymbol>? parameters = null) => function.Descendants().Where(use => use.IsThis()
+        ? use.Parent is not IMemberReferenceOperation { Member: var member } || !member.IsStored() || Mutability.SeesChanges(use.Parent)
+        : (IsCaptured(use, function) || parameters?.Any(one => one.IsSame(use.Symbol())) == true) && !Mutability.IsOnlyAskedWhatStays(use));
+
+    private static bool IsCaptured(IOperation use, IOperation function) => use.Kind is OperationKind.LocalReference or OperationKind.ParameterReference && !function.Declares(use.Symbol()!);
+
+    private static void AddEscape(IOperation use, BodyCollector body) => body.Summary.Effects.AddRange(
+        body.Aliases.Of(use).Where(alias => !Removals.IsTakenOut(alias, use, body.Engine)).Select(alias => new Effect(EffectKind.Capture, alias, new Step(use.Symbol(), use.Syntax), use)));
+}

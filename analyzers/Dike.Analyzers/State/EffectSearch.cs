@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.State;
+
+/// <summary>
+/// Follows one object, the state or a static one, down the call graph: into each callee as the receiver or parameter that it becomes there, and into reply delegates.
+/// A worklist over (body, parameter), after Reps, Horwitz and Sagiv, 1995: a helper that changes its argument is a fault only for the caller that gives it the state.
+/// </summary>
+internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions options)
+{
+    /// <summary>What is done to an object, and to all inside it, in a body and below.</summary>
+    /// <param name="start">The body.</param>
+    /// <param name="root">A parameter of it or a static member; null for <c>this</c>.</param>
+    public IEnumerable<ReachedEffect> Of(Visit start, ISymbol? root)
+    {
+        HashSet<Entry> seen = [];
+        HashSet<Callee> bodies = [];
+        var pending = new Queue<(Visit Visit, ISymbol? Root, Alias Value)>([(start, root, Alias.Of(root))]);
+        while (pending.Count > 0 && bodies.Count < options.MaxMethods)
+        {
+            (Visit visit, ISymbol? name, Alias value) = pending.Dequeue();
+            IOperation? flagged = DeadBranches.HasFlag(visit.Link?.Edge.Call) ? visit.Link!.Edge.Call : null;
+            if (visit.Depth > options.MaxDepth || !seen.Add(new(visit.Callee, flagged, name, value.Holders.LastOrDefault(), value.Holders.Length, value.IsView, IsTransient(value), visit.IsInReply)))
+            {
+                continue;
+            }
+
+            bodies.Add(visit.Callee);
+            CallNode node = engine.NodeOf(visit.Callee);
+            foreach (Effect effect in node.Summary.Effects)
+            {
+                if (effect.Target.Root.IsSame(name) && value.Then(effect.Target) is { } target && (target.IsItself || effect.Kind == EffectKind.Capture) && !DeadBranches.Contain(effect.Operation, flagged))
+                {
+                    yield return new ReachedEffect(visit, effect, target, IsTransient(target));
+                }
+            }
+
+            foreach (Link link in node.Links)
+            {
+                if (!DeadBranches.Contain(link.Edge.Call, flagged))
+                {
+                    Pass(visit, link, name, value, pending);
+                }
+            }
+        }
+    }
+
+    private static void Pass(Visit visit, Link link, ISymbol? name, Alias value, Queue<(Visit, ISymbol?, Alias)> pending)
+    {
+        if (link.Target.Member.IsNestedFunction())
+        {
+            pending.Enqueue((visit.Along(link), name, value));
+        }
+
+        ImmutableArray<IParameterSymbol> parameters = (link.Target.Member as IMethodSymbol)?.Parameters ?? [];
+        foreach ((int ordinal, Alias given) in link.Edge.Passed)
+        {
+            if (given.Root.IsSame(name) && ordinal < parameters.Length && value.Then(given) is { } passed)
+            {
+                pending.Enqueue((visit.Along(link), ordinal == Alias.Receiver ? null : parameters[ordinal], passed));
+            }
+        }
+    }
+
+    /// <summary>A transient index is not state, but the orders that it leads to are.</summary>
+    private bool IsTransient(Alias alias) => alias.Hops.Aggregate(false, (isBehind, hop) => hop.Member?.IsTransient() == true || (isBehind && !engine.States.Contains(hop.Type)));
+
+    /// <summary>All by which two visits of a body can come to different results.</summary>
+    private sealed record Entry(Callee Body, IOperation? CallWithFlag, ISymbol? Root, Hop? Holder, int Holders, bool IsView, bool IsTransient, bool IsInReply);
+}

@@ -1,0 +1,25 @@
+using Dike.Analyzers.Engine;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.State;
+
+/// <summary>The uses of fields and properties in all that some methods of one machine reach. Null where that is too much to look at.</summary>
+internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol machine)
+{
+    /// <summary>In export, import and <c>OnRestored</c>.</summary>
+    public ILookup<ISymbol?, IOperation>? InRestore() => Behind(SnapshotShape.MethodsOf(machine).Concat(Methods().Where(KnownTypes.IsOnRestored)));
+
+    public ILookup<ISymbol?, IOperation>? InCommands() => Behind(Methods().Where(engine.Types.IsCommand));
+
+    private IEnumerable<IMethodSymbol> Methods() => MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>();
+
+    /// <summary>By member; an object that is handed on as a whole stands under its type.</summary>
+    private ILookup<ISymbol?, IOperation>? Behind(IEnumerable<IMethodSymbol> roots)
+    {
+        Exploration[] reached = [.. roots.Select(root => new Exploration(engine, Callee.Of(root) with { Self = machine }, CheckOptions.Defaults, _ => true))];
+        return reached.Any(one => one.Cut is not null)
+            ? null
+            : reached.SelectMany(one => one.Visits).SelectMany(pair => pair.Node.Summary.MemberUses).ToLookup(use => use.Symbol()?.OriginalDefinition ?? use.Type, SymbolEqualityComparer.Default);
+    }
+}

@@ -1,0 +1,50 @@
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.Order;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.State;
+
+/// <summary>Which values can change behind the back of whoever holds them.</summary>
+internal static class Mutability
+{
+    /// <summary>Numbers, texts and their like: nothing can be reached through them.</summary>
+    public static bool IsPlain(ITypeSymbol? type) =>
+        type is null or { SpecialType: >= SpecialType.System_Void and <= SpecialType.System_UIntPtr } or { TypeKind: TypeKind.Enum or TypeKind.Error } || (type.IsValueType && type.IsUnmanagedType && !IsWindow(type));
+
+    /// <summary>A struct that shows memory of somebody else.</summary>
+    public static bool IsWindow(ITypeSymbol? type) => type is { IsValueType: true, Name: "Span" or "ReadOnlySpan" or "Memory" or "ReadOnlyMemory" or "ArraySegment" };
+
+    /// <summary>Whether anything that a value of the type leads to can be changed in place.</summary>
+    public static bool CanChange(ITypeSymbol? type) => !IsPlain(type) && CanChange(type!, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default));
+
+    /// <summary>Whether the framework's type has methods that change its objects.</summary>
+    public static bool IsChangedInPlace(ITypeSymbol type) =>
+        type is IArrayTypeSymbol or { Name: "StringBuilder" or "Random" or "Stream" or "MemoryStream" or "Span" or "Memory" or "Builder" or "PriorityQueue" }
+        || (SequenceTypes.IsCollection(type) && type.ContainingNamespace?.Name is not ("Immutable" or "Frozen") && type.Name is not ("IEnumerable" or "IOrderedEnumerable") && !type.Name.Contains("ReadOnly"));
+
+    /// <summary>Whether what is made of a member or variable here depends on when it is read. Of an object that can change, a member that is set for good does not.</summary>
+    public static bool SeesChanges(IOperation? use) =>
+        use is null || (use is IMemberReferenceOperation reference && !reference.Member.IsFixed()) || (use.IsThis() && use.Parent.Receiver() != use) || (CanChange(use.Type) && !IsOnlyAskedWhatStays(use));
+
+    public static bool IsOnlyAskedWhatStays(IOperation use) =>
+        use.Parent is IMemberReferenceOperation part && (use.Type is IArrayTypeSymbol || (part.Member.IsStored() && !SeesChanges(part)));
+
+    private static bool CanChange(ITypeSymbol type, HashSet<ITypeSymbol> seen)
+    {
+        if (IsPlain(type) || type is ITypeParameterSymbol or { TypeKind: TypeKind.Delegate } || type.Is(KnownNames.DeferredOfT))
+        {
+            return false;
+        }
+
+        if (type.Parts().Any(part => CanChange(part, seen)))
+        {
+            return true;
+        }
+
+        return type.IsOfFramework() ? IsChangedInPlace(type) : seen.Add(type.OriginalDefinition) && type.Levels().SelectMany(level => level.GetMembers()).Any(member =>
+            member is { IsStatic: false } and (IFieldSymbol or IPropertySymbol) && member.IsStored()
+            && ((type.IsReferenceType && !member.IsFixed()) || CanChange((member as IFieldSymbol)?.Type ?? ((IPropertySymbol)member).Type, seen)));
+    }
+}

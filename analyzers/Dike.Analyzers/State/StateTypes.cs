@@ -1,0 +1,34 @@
+using Dike.Analyzers.Engine;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.State;
+
+/// <summary>The types of this compilation whose objects can be state: machines, and what their fields lead to. Found on the first question.</summary>
+internal sealed class StateTypes(Compilation compilation, KnownTypes types)
+{
+    private readonly Lazy<HashSet<ITypeSymbol>> _all = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), compilation));
+
+    public bool Contains(ITypeSymbol type) => type.IsOf(compilation) && _all.Value.Contains(type.OriginalDefinition);
+
+    public static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Compilation compilation)
+    {
+        var found = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
+        for (var pending = new Stack<ITypeSymbol>(machines); pending.Count > 0;)
+        {
+            ITypeSymbol type = pending.Pop();
+            IEnumerable<ITypeSymbol> inside = type.IsOf(compilation) && found.Add(type.OriginalDefinition)
+                ? type.GetMembers().OfType<IFieldSymbol>().Where(field => !field.IsStatic && !field.IsTransient()).Select(field => field.Type).Concat(type.BaseType.Levels()).Concat(CasesOf(type))
+                : [];
+            foreach (ITypeSymbol part in inside.Concat(type.Parts()))
+            {
+                pending.Push(part);
+            }
+        }
+
+        return found;
+    }
+
+    private static IEnumerable<ITypeSymbol> CasesOf(ITypeSymbol union) =>
+        union.GetAttributes().Where(one => one.AttributeClass.Is(KnownNames.MemoryPackUnion)).Select(one => one.ConstructorArguments.LastOrDefault().Value).OfType<ITypeSymbol>();
+}

@@ -1,0 +1,115 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.State;
+
+/// <summary>The locals and parameters of one body: where each occurs, and which of the values that it is given can reach a use (reaching definitions, by the nesting of the source).</summary>
+internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
+{
+    public IEnumerable<IOperation> UsesOf(ISymbol variable, IOperation within) => bodies.UsesOf(variable, within);
+
+    /// <summary>What a local that is never assigned was declared with; any other value as it is.</summary>
+    public IOperation OnlyValueOf(IOperation value) =>
+        value.Unconverted() is ILocalReferenceOperation local
+        && UsesOf(local.Local, local).FirstOrDefault() is IVariableDeclaratorOperation { Initializer: { } initial }
+        && UsesOf(local.Local, local).All(use => use.Assignment() is null)
+            ? initial.Value.Unconverted()
+            : value.Unconverted();
+
+    public IEnumerable<Alias> Of(IOperation use)
+    {
+        ISymbol variable = use.Symbol()!;
+        IEnumerable<Alias> found = variable is IParameterSymbol parameter ? aliases.Of(parameter, use) : [];
+        foreach (IOperation other in UsesOf(variable, use))
+        {
+            IOperation? change = other.Assignment() ?? FillingOf(other) ?? KeepingOf(other);
+            if (other == use || (change is null && other is IParameterReferenceOperation or ILocalReferenceOperation { IsDeclaration: false }))
+            {
+                continue;
+            }
+
+            if (change is ISimpleAssignmentOperation { Parent: IExpressionStatementOperation { Parent: IBlockOperation block } } replacing && replacing.Target == other
+                && block.Contains(use) && change.Syntax.Span.End <= use.Syntax.SpanStart)
+            {
+                found = [];
+            }
+
+            found = found.Concat(Reaching(use, other, change));
+        }
+
+        return found;
+    }
+
+    /// <summary>The objects in which the place stands that a <c>ref</c> local was declared with.</summary>
+    public IEnumerable<Alias> OwnersBehind(ILocalReferenceOperation local) => UsesOf(local.Local, local).FirstOrDefault() switch
+    {
+        { Parent: IForEachLoopOperation loop } when !loop.Collection.Contains(local) => aliases.Of(loop.Collection),
+        IVariableDeclaratorOperation { Initializer: { } initial } when initial.Syntax.Span.End <= local.Syntax.SpanStart => aliases.Owners(initial.Value),
+        _ => [],
+    };
+
+    /// <summary>What an assignment to a member, or an <c>Add</c>, makes its object hold.</summary>
+    public IEnumerable<Alias> PutInBy(IOperation change) => change is IAssignmentOperation assignment
+        ? aliases.Of(assignment.Value).HeldAs(assignment.Target.Type, assignment.Target.Symbol() is { } member && member.IsStored() ? member : null)
+        : change.Arguments().SelectMany(argument => argument.Parameter?.OriginalDefinition.Type is ITypeParameterSymbol
+            ? aliases.Of(argument.Value).HeldAs(argument.Value.Type)
+            : argument.Value.Type.Parts().SelectMany(item => aliases.Of(argument.Value).Enter(item).HeldAs(item)));
+
+    private static IOperation? FillingOf(IOperation variable) => variable.Parent switch
+    {
+        IInvocationOperation call when Mutators.Stores(call.TargetMethod) => call,
+        IMemberReferenceOperation or IArrayElementReferenceOperation => variable.Parent.Assignment() as ISimpleAssignmentOperation,
+        _ => null,
+    };
+
+    private static IOperation? KeepingOf(IOperation variable) => variable.User() switch
+    {
+        ISimpleAssignmentOperation { Target: IMemberReferenceOperation or IArrayElementReferenceOperation } assignment => assignment,
+        IInvocationOperation call when variable.Parent is IArgumentOperation { Parameter.OriginalDefinition.Type: ITypeParameterSymbol } && Mutators.Stores(call.TargetMethod) => call,
+        _ => null,
+    };
+
+    /// <summary>What one other occurrence of a variable makes of it at a use. Lazy, because a later assignment may make it void. A new order becomes state by being added to it.</summary>
+    private IEnumerable<Alias> Reaching(IOperation use, IOperation other, IOperation? change)
+    {
+        if (change is not null && use.Function() == other.Function() && !ControlOrder.MayFollow(change, use, use.Symbol()))
+        {
+            yield break;
+        }
+
+        IEnumerable<Alias> given = change is null || other.Assignment() is not null ? GivenTo(other)
+            : change == FillingOf(other) ? PutInBy(change)
+            : (change is IAssignmentOperation kept ? aliases.Of(kept.Target) : aliases.Of(change.Subject()).Enter(use.Type)).Where(alias => alias is { Root: null, IsItself: true } && IsInState(change));
+        foreach (Alias alias in given)
+        {
+            yield return alias;
+        }
+    }
+
+    private bool IsInState(IOperation keeping) => (keeping is IAssignmentOperation assignment ? aliases.Owners(assignment.Target) : aliases.Of(keeping.Subject())).Any(keeper => keeper.IsItself);
+
+    private IEnumerable<Alias> GivenTo(IOperation target) => target.Parent switch
+    {
+        IForEachLoopOperation loop when loop.LoopControlVariable == target => aliases.Of(loop.Collection).Enter((target as IVariableDeclaratorOperation)?.Symbol.Type ?? target.Type),
+        _ when target is IVariableDeclaratorOperation declared => aliases.Of(declared.Initializer?.Value),
+        _ when target is IPatternOperation pattern => MatchedBy(pattern),
+        IDeclarationExpressionOperation declaration => GivenTo(declaration),
+        IAssignmentOperation assignment when assignment.Target == target => aliases.Of(assignment.Value),
+        ITupleOperation { Type: INamedTypeSymbol { IsTupleType: true } type } tuple => GivenTo(tuple).Enter(target.Type, type.TupleElements.ElementAtOrDefault(tuple.Elements.IndexOf(target))),
+        IArgumentOperation { Parameter: { RefKind: RefKind.Out } parameter, Parent: { } call } => aliases.Calls.ResultOf(call, parameter),
+        _ => [],
+    };
+
+    private IEnumerable<Alias> MatchedBy(IPatternOperation pattern) => pattern.Parent switch
+    {
+        IIsPatternOperation test => aliases.Of(test.Value),
+        ISwitchExpressionArmOperation { Parent: ISwitchExpressionOperation choice } => aliases.Of(choice.Value),
+        ICaseClauseOperation { Parent.Parent: ISwitchOperation choice } => aliases.Of(choice.Value),
+        IPropertySubpatternOperation { Parent: IPatternOperation outer } part => MatchedBy(outer).Enter(pattern.InputType, part.Member.Symbol()),
+        IRecursivePatternOperation or IListPatternOperation => MatchedBy((IPatternOperation)pattern.Parent).Enter(pattern.InputType),
+        IPatternOperation outer and not ISlicePatternOperation => MatchedBy(outer),
+        _ => [],
+    };
+}

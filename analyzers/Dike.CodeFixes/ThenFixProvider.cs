@@ -1,0 +1,110 @@
+using System.Collections.Immutable;
+using System.Composition;
+using System.Text;
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.Rules;
+using Dike.Analyzers.State;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CodeFixes;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.CodeFixes;
+
+/// <summary>
+/// Moves a statement that only puts something out into <c>.Then</c> of the reply that follows it, with the values that it showed captured where it stood. A command that returns a plain
+/// value or nothing gets to return a reply, which is the same on the wire.
+/// </summary>
+[ExportCodeFixProvider(LanguageNames.CSharp, Name = nameof(ThenFixProvider)), Shared]
+public sealed class ThenFixProvider() : EditingFixProvider("Move it into the reply delegate", DIKE0004_InputOutputInHandler.Id, DIKE0036_LoggingInHandler.Id)
+{
+    private protected override bool EditsCause => false;
+
+    private protected override bool TryEdit(SyntaxNode node, SourceEdits edits)
+    {
+        // A helper of the project may do more than put out, and a try or using around the statement would not go with it.
+        if (edits.Model.GetOperation(node) is not { } output
+            || (output.Parent as IInvocationOperation ?? output) is not IInvocationOperation { Parent: IExpressionStatementOperation, Syntax.Parent: { } statement } call
+            || call.TargetMethod.IsOf(edits.Model.Compilation)
+            || call.Ancestors().Any(outer => outer is ITryOperation or IUsingOperation)
+            || edits.Model.GetEnclosingSymbol(node.SpanStart) is not IMethodSymbol command
+            || !SymbolNames.HasAttribute(command, KnownNames.CommandAttribute)
+            || ValuesOf(call) is not { } values
+            || !TryPrepareReply(call, command, edits, out int end))
+        {
+            return false;
+        }
+
+        var moved = new StringBuilder(call.Syntax.ToString());
+        foreach ((SyntaxNode use, string local) in values.Select(value => (value.Use.Syntax, value.DeclareBefore(statement, edits))).OrderByDescending(pair => pair.Syntax.SpanStart))
+        {
+            moved.Remove(use.SpanStart - call.Syntax.SpanStart, use.Span.Length).Insert(use.SpanStart - call.Syntax.SpanStart, local);
+        }
+
+        edits.Insert(end, $".Then({edits.FreeName("reply", node)} => {moved})", rank: node.SpanStart);
+        return true;
+    }
+
+    /// <summary>What the statement reads that may be another by the time the delegate runs; null if it does more than read.</summary>
+    private static CapturedValue[]? ValuesOf(IInvocationOperation call)
+    {
+        IOperation[] parts = [.. call.Descendants().Where(part => !part.Ancestors().Any(outer => outer is INameOfOperation))];
+        CapturedValue?[] values = [.. parts.Where(part => part.IsThis() || MovesOn(part, call)).Select(part => CapturedValue.Of(part.IsThis() ? part.Parent! : part))];
+        bool doesMore = parts.Any(part => part.Assignment() is not null || part.Symbol()?.Name is "NewGuid" or "Random" || part.Symbol() is ILocalSymbol { Type.IsRefLikeType: true } or ILocalSymbol { IsUsing: true }
+            || (part is IInvocationOperation inner && (!inner.TargetMethod.IsOfFramework() || Mutators.ChangedBy(inner).Any())));
+        return doesMore || values.Contains(null) ? null : [.. values.OfType<CapturedValue>()];
+    }
+
+    private static bool MovesOn(IOperation part, IOperation call) => part is ILocalReferenceOperation or IParameterReferenceOperation && !call.Declares(part.Symbol()!)
+        && (Mutability.CanChange(part.Type) || part.Type?.Name == "IEnumerable" || call.Root().Descendants().Any(other => other.Symbol().IsSame(part.Symbol()) && other.Assignment() is not null));
+
+    /// <summary>Takes the statement away, and makes a reply of the one exit that comes after it.</summary>
+    private static bool TryPrepareReply(IInvocationOperation call, IMethodSymbol command, SourceEdits edits, out int end)
+    {
+        MethodDeclarationSyntax method = call.Syntax.FirstAncestorOrSelf<MethodDeclarationSyntax>()!;
+        string reply = edits.NameOf(KnownNames.Reply, method);
+        bool isReply = command.ReturnType.Is(KnownNames.Reply) || command.ReturnType.Is(KnownNames.ReplyOfT);
+        IReturnOperation[] exits = [.. call.Root().Returns().Where(exit => !exit.IsImplicit)];
+        IOperation block = call.Parent!.Parent!;
+        IOperation[] leaving = [.. block.Descendants().Where(exit => exit is IReturnOperation or IBranchOperation && exit.Function() is null && exit.Syntax.SpanStart > call.Syntax.SpanStart)];
+        ExpressionSyntax? result = leaving.Length == 1 && leaving[0].Parent == block ? (leaving[0].Syntax as ReturnStatementSyntax)?.Expression : null;
+        end = result?.Span.End ?? (method.Body is { } body ? SourceEdits.EndOf(body.Statements.Last()) : call.Syntax.Span.End);
+        if (block is not IBlockOperation || (!isReply && HandlerSite.IsBound(command))
+            || (command.ReturnsVoid ? leaving.Length > 0 || block.Parent != call.Root() : result is null || (!isReply && exits.Length > 1 && !Mutability.IsPlain(command.ReturnType))))
+        {
+            return false;
+        }
+
+        edits.Replace(method.ReturnType.Span, isReply ? method.ReturnType.ToString() : command.ReturnsVoid ? reply : $"{reply}<{method.ReturnType}>");
+        if (result is null)
+        {
+            EndWithDone(call.Syntax, method, exits, reply + ".Done", edits);
+        }
+        else
+        {
+            edits.Remove((StatementSyntax)call.Parent.Syntax);
+            ITypeSymbol? type = edits.Model.GetTypeInfo(result).Type;
+            (string before, string after) = isReply && type.IsSame(command.ReturnType) ? SourceEdits.IsPrimary(result) ? ("", "") : ("(", ")")
+                : type is not null && type.IsSame(isReply ? command.ReturnType.Parts().FirstOrDefault() : command.ReturnType) ? ($"{reply}.With(", ")")
+                : isReply ? ($"(({method.ReturnType})(", "))") : ($"{reply}.With<{method.ReturnType}>(", ")");
+            edits.Wrap(result, before, after);
+        }
+
+        return true;
+    }
+
+    private static void EndWithDone(SyntaxNode call, MethodDeclarationSyntax method, IReturnOperation[] exits, string done, SourceEdits edits)
+    {
+        if (method.Body?.Statements.Last() is not { } last)
+        {
+            edits.Replace(call.Span, done);
+            return;
+        }
+
+        Array.ForEach(exits, exit => edits.Replace(exit.Syntax.Span, $"return {done};"));
+        edits.Remove((StatementSyntax)call.Parent!);
+        edits.Append(last, $"return {done}", ";");
+    }
+}

@@ -1,0 +1,52 @@
+using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Tests.Engine;
+
+/// <summary>The ways into other code that depend on types: class hierarchy, generics, and what the framework calls back.</summary>
+public sealed class EdgesTests
+{
+    [Theory]
+    [InlineData("[Command] public int A() => [|Pick().Of()|]; static IRule Pick() => new Good(); interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } "
+        + "class Bad : IRule { public int Of() => Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => [|Pick().Of()|]; static Rule Pick() => new(); public class Rule { public virtual int Of() => 1; } "
+        + "class Bad : Rule { public override int Of() => Environment.TickCount; }", DiagnosticSeverity.Warning)]
+    [InlineData("public abstract class Base { [Command] public int A() => [|Of()|]; protected virtual int Of() => 1; } [StateMachine] public partial class Good : Base; "
+        + "[StateMachine] public partial class Bad : Base { protected override int Of() => Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => [|((IRule)new Plain()).Of()|]; interface IRule { int Of() => Environment.TickCount; } class Plain : IRule;")]
+    [InlineData("[Command] public int A() => Run<Good>() + [|Run<Bad>()|]; static int Run<T>() where T : IRule => T.Of; interface IRule { static abstract int Of { get; } } "
+        + "class Good : IRule { public static int Of => 1; } class Bad : IRule { public static int Of => Environment.TickCount; }")]
+    [InlineData("[Command] public void A() => [|Make<Stamp>()|]; static T Make<T>() where T : new() => new(); class Stamp { public int At = Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => [|new Box<int>.Inner().Of<string>()|]; class Box<T> { public class Inner { public int Of<U>() => Environment.TickCount; } }")]
+    [InlineData("[Command] public void A() => numbers.Sort([|new ByTime()|]); class ByTime : Comparer<int> { public override int Compare(int a, int b) => Environment.TickCount; }")]
+    [InlineData("[Command] public void A() => [|new List<Key>().Sort()|]; class Key : IComparable<Key> { public int CompareTo(Key? other) => Environment.TickCount; }")]
+    [InlineData("[Command] public bool A() => [|new List<Key>().Contains(new())|]; class Key : IEquatable<Key> { public bool Equals(Key? other) => Environment.TickCount > 0; }")]
+    [InlineData("[Command] public bool A() => [|new Key() == new Key()|]; sealed record Key { public bool Equals(Key? other) => Environment.TickCount > 0; }")]
+    [InlineData("""[Command] public string A() => $"{[|new Shown()|]}"; record Shown { public bool IsLate => Environment.TickCount > 0; }""")]
+    [InlineData("[Command] public int A() => [|Ticks()|].Sum(); static IEnumerable<int> Ticks() { yield return Environment.TickCount; }")]
+    [InlineData("[Command] public void A() { Bag bag = [|[1]|]; } class Bag : List<int> { public new void Add(int n) => base.Add(Environment.TickCount); }")]
+    [InlineData("[Command] public int[] A() => [[|.. new Bag()|]]; class Bag { public Bag GetEnumerator() => this; public bool MoveNext() => false; "
+        + "public int Current => Environment.TickCount; }")]
+    [InlineData("[Command] public bool A() => new Bag() is [|[1]|]; class Bag { public int Length => Environment.TickCount; public int this[int at] => 1; }")]
+    [InlineData("[Command] public void A() { foreach ([|var (a, b)|] in new Pair[1]) { } } struct Pair { public void Deconstruct(out int a, out int b) => a = b = Environment.TickCount; }")]
+    [InlineData("[Command] public void A() { using ([|new Scope()|]) { } } class Scope : IDisposable { void IDisposable.Dispose() => _ = Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => [|Start.At|]; static class Start { public static readonly int At; static Start() => At = Environment.TickCount; }")]
+    [InlineData("private static readonly Func<int> Clock = () => Environment.TickCount; [Command] public int A() => [|Clock|]();")]
+    [InlineData("[Command] public void A() { var sum = new Sum(); [|sum += 1|]; } class Sum { public void operator +=(int n) => _ = Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => [|count.Late|] + [|count.Later()|]; } static class More { extension(int n) { public int Late => Environment.TickCount; } "
+        + "public static int Later(this int n) => Environment.TickCount;")]
+    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0001", members, severity);
+
+    [Theory]
+    [InlineData("[Command] public int A() { IRule rule = new Good(); return rule.Of(); } interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } "
+        + "class Bad : IRule { public int Of() => Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => new Good().Run(); abstract class Rule { public int Run() => Of(); protected abstract int Of(); } "
+        + "class Good : Rule { protected override int Of() => 1; } class Bad : Rule { protected override int Of() => Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => Pick().Of(); static IRule<int> Pick() => new Good(); interface IRule<T> { T Of(); } class Good : IRule<int> { public int Of() => 1; } "
+        + "class Bad : IRule<long> { public long Of() => Environment.TickCount; }")]
+    [InlineData("[Command] public void A() { using IDisposable stream = new MemoryStream(); stream.Dispose(); } "
+        + "class Other : IDisposable { public void Dispose() => _ = Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => Start.Limit; static class Start { public static readonly int Limit = 1, At; static Start() => At = Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => Deep<int>(3); static int Deep<T>(int n) => n == 0 ? 0 : Deep<List<T>>(n - 1);")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+}

@@ -1,0 +1,134 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Emit;
+
+namespace Dike.Analyzers.Tests.Libraries;
+
+/// <summary>Code of other assemblies, in each of the forms in which a compiler gets it.</summary>
+public sealed class LibraryTests
+{
+    private const string Helpers = """
+        public static class Rules
+        {
+            public static readonly int Started = Environment.TickCount;
+            public static int Twice(int n) => 2 * n;
+            public static int Stamp() => Now();
+            public static void Move(List<int> from, List<int> to) => to.AddRange(from);
+            public static string Any(HashSet<string> all) => all.First();
+            public static T Least<T>(T[] all) => all.Order().First();
+            [Deterministic] public static int Timed() => Now() * 0;
+            [Nondeterministic(Reason = "ask the bank")] public static int Rate() => 1;
+            public static IFee Fee() => new Late();
+            private static int Now() => Environment.TickCount;
+            private sealed class Late : IFee { int IFee.Of() => Now(); }
+            extension(int n) { public int Later => Now(); public int Half() => n / 2; }
+        }
+
+        public interface IFee { int Of(); }
+        public sealed record Money(decimal Amount) { public static Money operator +(Money a, Money b) => new(a.Amount + b.Amount); }
+        public sealed class Cart { public int Size { get; set; } public void Grow() => Size++; }
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("[Command] public int A() => Rules.Twice(count).Half() + Rules.Timed() + Rules.Least(slots);", "")]
+    [InlineData("[Command] public bool A(Money m) { var cart = new Cart { Size = 1 }; cart.Grow(); return m + m == m with { Amount = m.Amount }; }", "")]
+    [InlineData("[Command] public int A() => Rules.Stamp();", "DIKE0001 A → Rules.Stamp → Rules.Now → Environment.TickCount; use context.Time")]
+    [InlineData("[Command] public int A() => Rules.Started;", "DIKE0001 A → Rules.Started → Environment.TickCount")]
+    [InlineData("[Command] public int A() => count.Later;", "DIKE0001 A → extension(Int32).Later → Rules.Now")]
+    [InlineData("[Command] public int A() => Rules.Fee().Of();", "DIKE0001 A → IFee.Of → Rules.Now")]
+    [InlineData("[Command] public int A() => Rules.Rate();", "DIKE0006 A → Rules.Rate; ask the bank")]
+    [InlineData("[Command] public string A() => Rules.Any(tags);", "DIKE0005 A → Rules.Any → all")]
+    [InlineData("[Command] public string A(string[] all) => Rules.Least(all);", "DIKE0032 A → Rules.Least → Enumerable.Order")]
+    [InlineData("[Command] public string A(Money m) => $\"{m}\";", "DIKE0032 A → Money as text")]
+    [InlineData("[Query] public int A() { Rules.Move(numbers, []); return 0; }", "")]
+    [InlineData("[Query] public int A() { Rules.Move([], numbers); return 0; }", "DIKE0052 A → Rules.Move → List.AddRange")]
+    [InlineData("private readonly Cart cart = new(); [Query] public int A() { cart.Grow(); return 0; }", "DIKE0052 A → Cart.Grow → Cart.Size")]
+    public async Task Project_SaysTheSameInTheEditorAndByItsFacts(string members, string expected)
+    {
+        await ExpectAsync(expected, members, Library(Helpers).ToMetadataReference());
+        await ExpectAsync(expected, members, Compiled(WithFacts(Library(Helpers), FactsGenerator.Always), isReference: true));
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("static IEnumerable<int> All(int[] some) { foreach (int n in some.Select(n => n + 1)) yield return n; }", "")]
+    [InlineData("static long Now() => DateTime.UtcNow.Ticks;", "DIKE0007 A → Rules.One; some code of Library uses System.DateTime.UtcNow; if it is deterministic, say so with [assembly: Deterministic(\"M:Rules.One\")]")]
+    [InlineData("static object Local() => new ThreadLocal<int>();", "DIKE0007 A → Rules.One; some code of Library uses System.Threading.ThreadLocal`1")]
+    [InlineData("public static int Next;", "DIKE0007 A → Rules.One; some code of Library uses the static field Rules.Next")]
+    [InlineData("[DllImport(\"c\")] static extern int getpid();", "DIKE0007 A → Rules.One; some code of Library uses native code")]
+    public Task Package_IsScreenedAsAWhole(string other, string expected) =>
+        ExpectAsync(expected, "[Command] public int A() => Rules.One();", Compiled(Library($"public static class Rules {{ public static int One() => 1; {other} }}")));
+
+    [Theory]
+    [InlineData(false, "DIKE0007 A → Outer.Of; some code of Library uses")]
+    [InlineData(true, "DIKE0001 A → Outer.Of → Rules.Stamp → Rules.Now → Environment.TickCount")]
+    public Task LibraryBehindALibrary_Counts(bool hasFacts, string expected)
+    {
+        string symbol = hasFacts ? FactsGenerator.Always : "DEBUG";
+        MetadataReference inner = Compiled(WithFacts(Library(Helpers), symbol));
+        CSharpCompilation outer = Library("public static class Outer { public static int Of() => Rules.Stamp(); }").WithAssemblyName("Outer").AddReferences(inner);
+        return ExpectAsync(expected, "[Command] public int A() => Outer.Of();", inner, Compiled(WithFacts(outer, symbol)));
+    }
+
+    [Theory]
+    [InlineData("", "", "DIKE0007 A → Rules.Twice; the code of Library cannot be seen")]
+    [InlineData("[assembly: Deterministic]", "", "")]
+    [InlineData("", "[assembly: Dike.Deterministic(\"T:Rules\")]", "")]
+    [InlineData("[assembly: Nondeterministic(\"M:Rules.Twice(*)\")] [assembly: Deterministic]", "", "DIKE0006 A → Rules.Twice")]
+    [InlineData("[assembly: Deterministic]", "[assembly: Dike.Nondeterministic(\"T:Rules\")]", "DIKE0006 A → Rules.Twice")]
+    [InlineData("[assembly: System.Reflection.AssemblyMetadata(\"Dike.Facts.1\", \"M:Rules.Twice(System.Int32)\\tnews\")]", "", "DIKE0007 A → Rules.Twice; Library says 'news'")]
+    public async Task ReferenceAssemblyWithoutFacts_IsUnknownUnlessSomebodySays(string itsWord, string ourWord, string expected) => AssertSays(
+        expected,
+        await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source("[Command] public int A() => Rules.Twice(1);"), ourWord).AddReferences(Compiled(Library(itsWord + Helpers), isReference: true))));
+
+    [Fact]
+    public Task Facts_OfWhatAnotherGeneratorCompletes_AreUnknown()
+    {
+        Compilation library = WithFacts(Library("public static partial class Rules { public static int One() => Mapped(); }"), FactsGenerator.Always);
+        library = library.AddSyntaxTrees(CSharpSyntaxTree.ParseText("partial class Rules { static int Mapped() => 1; }", AnalyzerRun.Parse, cancellationToken: Token));
+        return ExpectAsync("DIKE0007 A → Rules.One; it is too large, or calls what another generator writes", "[Command] public int A() => Rules.One();", Compiled(library));
+    }
+
+    [Theory]
+    [InlineData("DEBUG", "[StateMachine] partial class M;", false)]
+    [InlineData(FactsGenerator.WithMachines, "", false)]
+    [InlineData(FactsGenerator.WithMachines, "[StateMachine] partial class M;", true)]
+    public void Facts_AreWrittenOnlyWhereTheBuildAsks(string symbol, string machine, bool areWritten) =>
+        Assert.Equal(areWritten, WithFacts(Library(Helpers + machine), symbol).Assembly.GetAttributes().Any());
+
+    private static CSharpCompilation Library(string source) => AnalyzerRun.Compile(Verify.WithUsings(source)).WithAssemblyName("Library");
+
+    private static Compilation WithFacts(CSharpCompilation library, string symbol)
+    {
+        SyntaxTree tree = library.SyntaxTrees[0];
+        CSharpGeneratorDriver.Create([new FactsGenerator().AsSourceGenerator()], parseOptions: AnalyzerRun.Parse).RunGeneratorsAndUpdateCompilation(
+            library.ReplaceSyntaxTree(tree, tree.WithRootAndOptions(tree.GetRoot(Token), AnalyzerRun.Parse.WithPreprocessorSymbols(symbol))), out Compilation result, out ImmutableArray<Diagnostic> failures, Token);
+        Assert.Empty(failures);
+        return result;
+    }
+
+    private static PortableExecutableReference Compiled(Compilation library, bool isReference = false)
+    {
+        using var image = new MemoryStream();
+        EmitResult result = library.Emit(image, options: new EmitOptions(metadataOnly: isReference, includePrivateMembers: !isReference), cancellationToken: Token);
+        Assert.True(result.Success, string.Join('\n', result.Diagnostics));
+        return MetadataReference.CreateFromImage(image.ToArray());
+    }
+
+    private static async Task ExpectAsync(string expected, string members, params MetadataReference[] libraries)
+    {
+        CSharpCompilation compilation = AnalyzerRun.Compile(Shop.Source(members)).AddReferences(libraries);
+        Assert.DoesNotContain(compilation.GetDiagnostics(Token), one => one.Severity == DiagnosticSeverity.Error);
+        AssertSays(expected, await AnalyzerRun.DiagnosticsAsync(compilation));
+    }
+
+    private static void AssertSays(string expected, ImmutableArray<Diagnostic> said)
+    {
+        string[] texts = [.. said.Select(one => $"{one.Id} {one.GetMessage(null).Split(": ", 2)[1]}")];
+        Assert.True(texts.Length == Math.Sign(expected.Length) && texts.All(text => text.StartsWith(expected, StringComparison.Ordinal)), $"Expected '{expected}', said: {string.Join('\n', texts)}");
+    }
+}

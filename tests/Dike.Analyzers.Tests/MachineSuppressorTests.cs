@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace Dike.Analyzers.Tests;
+
+/// <summary>With the analyzers of the SDK themselves, so that their diagnostics stand where they really do.</summary>
+public sealed class MachineSuppressorTests
+{
+    [Theory]
+    [InlineData("CA1822", "[Command] public int A() => 1;", "public int B() => 1;")]
+    [InlineData("CA1024", "int n; [Query] public int GetCount() { return n; }", "public int GetOther() { return n; }")]
+    [InlineData("CA1030", "[Command] public void RaiseBid() { }", "public void RaiseOther() { }")]
+    [InlineData("CA2007", "[Command] public Reply A() => Reply.Done.Then(async reply => await Task.Delay(1));", "public async Task B() => await Task.Delay(1);")]
+    public async Task Advice_IsSuppressedOnHandlersOfMachinesAlone(string id, string handler, string helper)
+    {
+        CSharpCompilation compilation = AnalyzerRun.Compile(Verify.InMachine(handler + helper) + $"public class Plain {{ {handler} }}");
+        compilation = compilation.WithOptions(compilation.Options.WithSpecificDiagnosticOptions([KeyValuePair.Create(id, ReportDiagnostic.Warn)]));
+        var options = new CompilationWithAnalyzersOptions(new AnalyzerOptions([]), null, concurrentAnalysis: false, logAnalyzerExecutionTime: false, reportSuppressedDiagnostics: true);
+
+        ImmutableArray<Diagnostic> said = await compilation.WithAnalyzers([AnalyzerOf(id), new MachineSuppressor()], options).GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal([(id, true), (id, false), (id, false)], said.OrderBy(one => one.Location.SourceSpan).Select(one => (one.Id, one.IsSuppressed)));
+    }
+
+    private static DiagnosticAnalyzer AnalyzerOf(string id)
+    {
+        string folder = typeof(MachineSuppressorTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(one => one.Key == "NetAnalyzers").Value!;
+        return Assembly.LoadFrom(Path.Combine(folder, "Microsoft.CodeAnalysis.NetAnalyzers.dll")).GetExportedTypes()
+            .Where(type => !type.IsAbstract && type.IsDefined(typeof(DiagnosticAnalyzerAttribute)))
+            .Select(type => (DiagnosticAnalyzer)Activator.CreateInstance(type)!)
+            .Single(analyzer => analyzer.SupportedDiagnostics.Any(rule => rule.Id == id));
+    }
+}

@@ -1,0 +1,78 @@
+using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Tests.Order;
+
+/// <summary>The order of a hash collection is followed through helpers, copies and loops.</summary>
+public sealed class OrderTrailTests
+{
+    [Theory]
+    [InlineData("[Command] public void A() => name = [|First(tags)|]; private static string First(IEnumerable<string> all) => all.First();")]
+    [InlineData("[Command] public void A() => name = [|Long().First()|]; private IEnumerable<string> Long() => tags.Where(tag => tag.Length > 3);")]
+    [InlineData("[Command] public void A() => name = [|All().Last()|]; private IEnumerable<string> All() { foreach (string tag in tags) yield return tag; }")]
+    [InlineData("[Command] public void A() => name = [|tags.ToHashSet().ToList()[0]|];")]
+    [InlineData("[Command] public void A() { foreach (Order o in orders.Values) [|Queue(o)|]; } private void Queue(Order o) => waiting.Enqueue(o);")]
+    [InlineData("[Command] public void A() { foreach (Order o in orders.Values) { o.Amount = count; [|count++|]; } }")]
+    [InlineData("[Command] public void A() { foreach (int n in stock.Values) [|count = (count * 31) + n|]; }")]
+    [InlineData("[Command] public void A() => orders.Values.ToList().ForEach(o => [|open.Add(o)|]);")]
+    [InlineData("[Command] public void A() => [|numbers.AddRange(from pair in stock select pair.Value)|];")]
+    [InlineData("private IReadOnlyDictionary<string, int> Stock => stock; [Command] public string A() => [|Stock.Keys.First()|];")]
+    [InlineData("private readonly HashSet<int> onlyAddedTo = []; [Command] public int A(int n) { onlyAddedTo.Add(n); return [|onlyAddedTo.First()|]; }")]
+    [InlineData("[Command] public string A() => [|stock.MaxBy(pair => pair.Value)|].Key;", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A() { foreach (Order o in orders.Values) { if (o.Amount == 0) { o.Grow(); [|break;|] } } }", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A() => orders.Remove([|orders.MinBy(pair => pair.Value.Amount)|].Key);", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A() => open.AddRange([|orders.Values.OrderByDescending(o => o.Amount).Take(3)|]);", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A() { foreach (Order o in orders.Values) if (o.Amount > current.Amount) [|current = o|]; }", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A(int left) { foreach (Order o in orders.Values) { o.Amount = Math.Min(left, 5); [|left = left - o.Amount|]; } }")]
+    [InlineData("[Command] public void A() { bool first = true; foreach (Order o in orders.Values) { if (first) o.Grow(); [|first = false|]; } }")]
+    [InlineData("[Command] public void A() { foreach (string id in stock.Keys) if ([|stock.Count|] > 10) stock.Remove(id); }")]
+    [InlineData("[Command] public void A() { foreach (int n in stock.Values) { [|count *= 31|]; count += n; } }")]
+    [InlineData("[Command] public void A() { var writer = new BinaryWriter(new MemoryStream()); foreach (string tag in tags) [|writer.Write(tag)|]; }")]
+    [InlineData("[Command] public int A() => orders.Values.GroupBy(o => o.Notes.Count).Sum(same => [|same.First()|].Amount);")]
+    [InlineData("""[Command] public string A() => tags.ToArray() is [|[var first, ..]|] ? first : "";""")]
+    [InlineData("[Command] public void A() => [|Collect(numbers)|]; private void Collect(List<int> into) { foreach (int n in stock.Values) into.Add(n); }")]
+    [InlineData("[Command] public void A() { foreach (int n in stock.Values) [|Put(numbers, n)|]; } private static void Put(List<int> into, int n) => into.Add(n);")]
+    [InlineData("public class Bag { public HashSet<int> All = []; public IEnumerator<int> GetEnumerator() => All.GetEnumerator(); } Bag bag = new(); "
+        + "[Command] public void A() { foreach (int n in bag) [|numbers.Add(n)|]; }")]
+    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
+
+    [Theory]
+    [InlineData("[Command] public int A() => Long().Count() + Size(tags); private IEnumerable<string> Long() => tags.Where(tag => tag.Length > 3); "
+        + "private static int Size(IEnumerable<string> all) => all.Count();")]
+    [InlineData("[Command] public void A() { foreach (string id in Empty()) stock.Remove(id); } "
+        + "private List<string> Empty() => [.. stock.Where(pair => pair.Value == 0).Select(pair => pair.Key)];")]
+    [InlineData("""[Command] public void A() { foreach (Order o in orders.Values) { o.Grow(); Note(o, "a"); } } private void Note(Order o, string text) { o.Notes.Add(text); count += o.Amount; }""")]
+    [InlineData("[Command] public int A() => stock.Values.Aggregate(0, (sum, n) => sum + n) + stock.MaxBy(pair => pair.Value).Value + (int)stock.Values.Average();")]
+    [InlineData("[Command] public string A() => stock.OrderBy(pair => pair.Value).ThenBy(pair => pair.Key, StringComparer.Ordinal).First().Key;")]
+    [InlineData("[Command] public bool A() { bool any = false; foreach (int n in stock.Values) { if (n == 0) { any = true; break; } } return any; }")]
+    [InlineData("[Command] public bool A() { int n = 0; foreach (string tag in tags) { n++; if (n > 3) return true; } return false; }")]
+    [InlineData("[Command] public void A() { numbers.AddRange(stock.Values); numbers.Sort(); }")]
+    [InlineData("[Command] public void A() { string[] ids = [.. stock.Keys]; for (int i = 0; i < ids.Length; i++) stock[ids[i]] = 0; }")]
+    [InlineData("[Command] public string A(string[] all) { var seen = new Dictionary<string, int>(); foreach (string s in all) seen[s] = 1; return First(seen); } "
+        + "static string First(Dictionary<string, int> d) => d.Keys.First();")]
+    [InlineData("[Command] public int A() { var queue = new PriorityQueue<int, int>(); numbers.ForEach(n => queue.Enqueue(n, 1)); return queue.Dequeue(); }")]
+    [InlineData("[Command] public int A() { List<int> all = []; Collect(all); return all.Sum(); } private void Collect(List<int> into) { foreach (int n in stock.Values) into.Add(n); }")]
+    [InlineData("[Command] public List<string> A(string[] ids) => [.. ids.Except(stock.Keys), .. from id in ids join pair in orders on id equals pair.Key select pair.Value.Id];")]
+    [InlineData("[Command] public Reply A() { string all = string.Join(',', tags); return Reply.Done.Then(reply => Console.WriteLine(all)); }")]
+    [InlineData("[Command] public bool A() => orders.Values.FirstOrDefault(o => o.Amount == 0) is not null && tags.Skip(1).Any();")]
+    [InlineData("[Command] public string? A() => tags.Count == 1 ? tags.First() : null;")]
+    [InlineData("[Command] public int[] A() => [.. orders.Values.OrderBy(o => o.Amount).Take(3).Select(o => o.Amount)];")]
+    [InlineData("[Command] public void A() { List<string>? dead = null; foreach (var (id, n) in stock) if (n == 0) (dead ??= []).Add(id); dead?.ForEach(id => stock.Remove(id)); }")]
+    [InlineData("[Command] public void A() { var dead = new Queue<string>(tags); while (dead.TryDequeue(out string? id)) stock.Remove(id); }")]
+    [InlineData("[Command] public void A() { Order? o; foreach (string tag in tags) { o = orders.GetValueOrDefault(tag); count += o?.Amount ?? 0; } }")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    [Theory]
+    [InlineData(
+        "[Command] public string A() => tags.First() + string.Join(',', stock.Keys);",
+        "[Command] public string A() => tags.Order(StringComparer.Ordinal).First() + string.Join(',', stock.Keys.Order(StringComparer.Ordinal));")]
+    [InlineData(
+        "[Command] public void A() { foreach (var (id, n) in stock) numbers.Add(n); }",
+        "[Command] public void A() { foreach (var (id, n) in stock.OrderBy(entry => entry.Key, StringComparer.Ordinal)) numbers.Add(n); }")]
+    [InlineData(
+        "Dictionary<Guid, int> d = []; [Command] public void A() => Fill(); void Fill() => slots = [.. d.Values];",
+        "Dictionary<Guid, int> d = []; [Command] public void A() => Fill(); void Fill() => slots = [.. d.OrderBy(entry => entry.Key).Select(entry => entry.Value)];")]
+    [InlineData("private readonly HashSet<Item> items = []; [Command] public Item A() => items.First();", null)]
+    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<DIKE0005Fix>(members, expected);
+}

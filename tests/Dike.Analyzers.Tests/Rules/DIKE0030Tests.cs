@@ -1,0 +1,24 @@
+using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0030Tests
+{
+    [Theory]
+    [InlineData("[Command] public int A(CommandContext c) => [|c.Time.LocalDateTime|].Hour;")]
+    [InlineData("[Command] public DateTimeOffset A(DateTime d) => [|d|];", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public DateTime A(string s) => [|DateTime.Parse(s, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal)|];", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public DateTimeOffset A(string s) => [|DateTimeOffset.Parse(s, CultureInfo.InvariantCulture)|];", DiagnosticSeverity.Warning)]
+    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0030", members, severity);
+
+    [Theory]
+    [InlineData("[Command] public DateTimeOffset A(CommandContext c) { DateTime day = c.Time.UtcDateTime.Date; return day.AddDays(1); }")]
+    [InlineData("[Command] public DateTimeOffset A(DateTime d) => new DateTimeOffset(d, TimeSpan.Zero).ToUniversalTime();")]
+    [InlineData("[Command] public DateTimeOffset A(DateTime d) => DateTime.SpecifyKind(d, DateTimeKind.Utc);")]
+    [InlineData("[Command] public DateTime A(string s) => DateTime.Parse(s, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal | DateTimeStyles.AssumeUniversal);")]
+    [InlineData("""[Command] public DateTime A(string s) => DateTime.ParseExact(s, "yyyy-MM-dd", CultureInfo.InvariantCulture);""")]
+    [InlineData("[Command] public DateTimeOffset A(string s) => DateTimeOffset.Parse(s, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);")]
+    [InlineData("static readonly DateTime Epoch = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc); [Command] public TimeSpan A(CommandContext c) => c.Time - Epoch;")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+}

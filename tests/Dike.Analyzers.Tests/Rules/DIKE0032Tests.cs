@@ -1,0 +1,82 @@
+using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0032Tests
+{
+    [Theory]
+    [InlineData("""[Command] public bool A(string s) => [|s.StartsWith("a")|] || [|string.Compare(s, name)|] > 0 || s.Equals(name, [|StringComparison.CurrentCulture|]);""")]
+    [InlineData("private readonly SortedSet<string> sorted = [|[]|];")]
+    [InlineData("private readonly SortedSet<(int, string)> sorted = [|new()|];")]
+    [InlineData("[Command] public string A() => [|open.OrderBy(o => o.Id)|].First().Id;")]
+    [InlineData("[Command] public string A() => (from o in open orderby [|o.Id|] select o.Id).First();")]
+    [InlineData("[Command] public string? A() => [|open.Max(o => o.Id)|];")]
+    [InlineData("[Command] public void A(string[] all) { Sort(slots); [|Sort(all)|]; } private static void Sort<T>(T[] items) => Array.Sort(items);")]
+    [InlineData("""[Command] public string A() => [|Max(name, "b")|]; private static T Max<T>(T a, T b) where T : IComparable<T> => a.CompareTo(b) > 0 ? a : b;""")]
+    [InlineData("[Command] public double A(string s) => [|double.Parse(s, NumberStyles.Float)|] + [|double.Parse(s, null)|];")]
+    [InlineData("""[Command] public string A(int n, decimal? d) => $"{[|n|]}" + [|d|];""", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A(double d) => name += [|d|];", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public Reply A(CommandContext c) => Reply.Reject("late", $"at {[|c.Time|]:t}");""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(Item item) => [|item.ToString()|] + string.Create(CultureInfo.InvariantCulture, $"{[|item|]}");""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(double d) => string.Format("{0} {1:X}", [|d|], count) + new StringBuilder().Append([|d|]).Append($"{[|d|]}") + [|string.Join(',', numbers)|];""", DiagnosticSeverity.Warning)]
+    [InlineData("""private int level; [Command] public string A() { level--; return $"{[|level|]}"; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(int n) { int left = numbers.Count; left -= n; return $"{[|left|]} {[|numbers.Count|]:N0}"; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""const StringComparison Loosely = StringComparison.CurrentCultureIgnoreCase; [Command] public bool A() => name.Equals("a", [|Loosely|]);""")]
+    [InlineData("[Command] public int A() => [|new Names()|].Count; private class Names : SortedSet<string>;")]
+    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
+
+    [Theory]
+    [InlineData("""[Command] public bool A(string s) => s.StartsWith("a", StringComparison.Ordinal) && s.IndexOf('a', 1) > 0 && s.Contains("b") && s == name.ToUpperInvariant();""")]
+    [InlineData("""[Command] public string A(double d) => d.ToString(CultureInfo.InvariantCulture) + FormattableString.Invariant($"{d}") + string.Create(CultureInfo.InvariantCulture, $"{d:F2}");""")]
+    [InlineData("""[Command] public string A(double d) => string.Format(CultureInfo.InvariantCulture, "{0}", d) + new StringBuilder().Append(CultureInfo.InvariantCulture, $"{d}");""")]
+    [InlineData("""[Command] public string A(Guid id, bool b, char c, DayOfWeek day, uint n, TimeSpan t, Uri u) => $"{id:N} {b} {c} {day} {n} {t} {u}" + id + n.ToString() + day.ToString();""")]
+    [InlineData("""[Command] public string A(int n, CommandContext c) => $"{n:X8} {c.Time:O} {c.Index} {c.Time.Year:D4}" + c.Time.ToString("s") + n.ToString("x") + Convert.ToString(n, 2);""")]
+    [InlineData("""private long next = 1; [Command] public string A() => $"order-{next++:D6}";""")]
+    [InlineData("""[Command] public string A() { int number = open.Count + 1; return "#" + number + "/" + name.Length.ToString(); }""")]
+    [InlineData("""[Command] public void A(int n) { for (int i = 0; i < n; i++) tags.Add($"seat-{i}"); }""")]
+    [InlineData("""[Command] public void A(decimal d) { if (d < 0) throw new ArgumentException($"{d} is negative: " + d.ToString()); }""")]
+    [InlineData("""[Command] public void A(int n) => throw new Refused(n); private class Refused(int n) : Exception($"not {n}");""")]
+    [InlineData("""[Command] public string A(string[] all) => string.Join(", ", all) + string.Concat(all) + string.Format("{0}", name) + new StringBuilder().Append(name).Append('-', count);""")]
+    [InlineData("[Command] public int A() { numbers.Sort(); return open.OrderBy(o => o.Amount).ThenBy(o => o.Id, StringComparer.Ordinal).Max(o => o.Amount); }")]
+    [InlineData("[Command] public int A(string[] all) => all.Max(s => s.Length) + all.OrderBy(s => s.Length).Count() + new SortedDictionary<int, string>().Count;")]
+    [InlineData("[Command] public int A() => ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal).Count + new PriorityQueue<string, int>().Count;")]
+    [InlineData("[Command] public int A(string s) => int.TryParse(s, CultureInfo.InvariantCulture, out int n) ? n : (int)Enum.Parse<DayOfWeek>(s);")]
+    [InlineData("""[Command] public string A() => $"{new Tag(name, true)}"; private record Tag(string Text, bool IsNew);""")]
+    [InlineData("""public long Last { get; private set; } long Next() => ++Last; [Command] public string A() => $"mail-{Next()}";""")]
+    [InlineData("""[Command] public string[] A(int n) => n > 100 ? [$"{n} is too much"] : [.. open.Select((o, i) => $"{i + 1}. {o.Id}")];""")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    [Theory]
+    [InlineData(
+        """[Command] public bool A(string? s) => s?.ToUpper() == name.ToLower() && name.StartsWith("a") && s?.IndexOf("b", 1) > 0;""",
+        """[Command] public bool A(string? s) => s?.ToUpperInvariant() == name.ToLowerInvariant() && name.StartsWith("a", StringComparison.Ordinal) && s?.IndexOf("b", 1, StringComparison.Ordinal) > 0;""")]
+    [InlineData(
+        "[Command] public int A(string s) => s.ToUpper().CompareTo(name);",
+        "[Command] public int A(string s) => string.CompareOrdinal(s.ToUpperInvariant(), name);")]
+    [InlineData(
+        """[Command] public string A(string s) => double.TryParse(s, out double d) ? d.ToString("F") : s;""",
+        """[Command] public string A(string s) => double.TryParse(s, CultureInfo.InvariantCulture, out double d) ? d.ToString("F", CultureInfo.InvariantCulture) : s;""")]
+    [InlineData(
+        """[Command] public string A(int n, double d) => $"{n} {d}";""",
+        """[Command] public string A(int n, double d) => string.Create(CultureInfo.InvariantCulture, $"{n} {d}");""")]
+    [InlineData(
+        "[Command] public string A(int n, double? d) => name + (n - 1) + d;",
+        "[Command] public string A(int n, double? d) => name + ((n - 1).ToString(CultureInfo.InvariantCulture)) + d?.ToString(CultureInfo.InvariantCulture);")]
+    [InlineData(
+        """[Command] public string A(int n) => string.Format("{0}{1}", n, -n);""",
+        """[Command] public string A(int n) => string.Format(CultureInfo.InvariantCulture, "{0}{1}", n, -n);""")]
+    [InlineData(
+        "private readonly SortedSet<string> a = [], b = new();",
+        "private readonly SortedSet<string> a = new(StringComparer.Ordinal), b = new(StringComparer.Ordinal);")]
+    [InlineData(
+        "[Command] public Order A() => First(); [Command] public Order B() => First(); Order First() => open.OrderBy(o => o.Id).First();",
+        "[Command] public Order A() => First(); [Command] public Order B() => First(); Order First() => open.OrderBy(o => o.Id, StringComparer.Ordinal).First();")]
+    [InlineData(
+        """[Command] public bool A() => name.Equals("a", StringComparison.CurrentCultureIgnoreCase);""",
+        """[Command] public bool A() => name.Equals("a", StringComparison.OrdinalIgnoreCase);""")]
+    [InlineData("""[Command] public string A(Item item) => $"{item}";""", null)]
+    [InlineData("private readonly SortedSet<(int, string)> sorted = new();", null)]
+    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CultureFixProvider>(members, expected);
+}

@@ -1,0 +1,45 @@
+using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0036Tests
+{
+    [Theory]
+    [InlineData("""private static readonly ILogger Log = null!; [Command] public void A(int n) => [|Log.LogInformation($"sold {n}")|];""")]
+    [InlineData("[Command] public void A() => [|Debug.WriteLine(name)|];")]
+    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0036", members);
+
+    [Theory]
+    [InlineData("""[Command] public Reply A(int n) => Reply.Done.Then(reply => reply.Logger.LogInformation("sold {N}", n));""")]
+    [InlineData("""[Command] public void A(int n) => Debug.Assert(n > 0, $"{n} is too small");""")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    [Theory]
+    [InlineData(
+        "[Command] public void A(int n) => Trace.WriteLine(n);",
+        "[Command] public Reply A(int n) => Reply.Done.Then(reply => Trace.WriteLine(n));")]
+    [InlineData(
+        "[Command] public void A() => Trace.WriteLine(count);",
+        "[Command] public Reply A() { var countNow = count; return Reply.Done.Then(reply => Trace.WriteLine(countNow)); }")]
+    [InlineData(
+        "[Command] public void A(int n) { if (n == 0) return; Trace.Write(count); count = n; Console.Write(count); }",
+        "[Command] public Reply A(int n) { if (n == 0) return Reply.Done; var countNow = count; count = n; var countNow2 = count; "
+        + "return Reply.Done.Then(reply => Trace.Write(countNow)).Then(reply => Console.Write(countNow2)); }")]
+    [InlineData(
+        """[Command] public int A() { Console.Error.Write($"{numbers.Count}"); return ++count; }""",
+        """[Command] public Reply<int> A() { var numbersCountNow = numbers.Count; return Reply.With(++count).Then(reply => Console.Error.Write($"{numbersCountNow}")); }""")]
+    [InlineData(
+        """[Command] public Reply<long> A(int n) { if (n < 0) { Trace.Write(n); return Reply.Reject("no"); } return n; }""",
+        """[Command] public Reply<long> A(int n) { if (n < 0) { return ((Reply<long>)(Reply.Reject("no"))).Then(reply => Trace.Write(n)); } return n; }""")]
+    [InlineData(
+        """[Command] public Reply A() { File.Delete("a"); return Reply.Done; }""",
+        """[Command] public Reply A() { return Reply.Done.Then(reply => File.Delete("a")); }""")]
+    [InlineData("[Command] public void A() { foreach (int n in numbers) { Trace.Write(n); } }", null)]
+    [InlineData("[Command] public int A(int n) { Trace.Write(n); if (n > 0) return 1; return 2; }", null)]
+    [InlineData("[Command] public void A() { Trace.Write(count++); }", null)]
+    [InlineData("""[Command] public void A() { name = File.ReadAllText("a"); }""", null)]
+    [InlineData("[Query] public int A() { Trace.Write(1); return 1; }", null)]
+    [InlineData("""[Command] public int A() { try { File.Delete("a"); return 1; } catch (IOException) { return 0; } }""", null)]
+    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<ThenFixProvider>(members, expected);
+}

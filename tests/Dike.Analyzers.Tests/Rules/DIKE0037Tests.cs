@@ -1,0 +1,33 @@
+using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0037Tests
+{
+    [Theory]
+    [InlineData("[Command] public int A() => [|Shared.Next|]++; private static class Shared { public static int Next; }")]
+    [InlineData("[Command] public int A() => [|Shared.Limit|]; private static class Shared { public static int Limit { get; set; } }")]
+    [InlineData("[Command] public void A() => [|Shared.Raise()|]; private static class Shared { public static event Action? Sold; public static void Raise() => Sold?.Invoke(); }")]
+    [InlineData("private static readonly List<Order> All = []; [Command] public void A() => [|All.Add(current)|];")]
+    [InlineData("private static readonly int[] Table = [1]; [Command] public void A() { int[] t = Table; [|t[0]++|]; }")]
+    [InlineData("private static readonly Order Template = new(); [Command] public void A() => [|Bump(Pick())|]; private static Order Pick() => Template; "
+        + "private static void Bump(Order o) => o.Grow();")]
+    [InlineData("static readonly Order Limits = new(); public static void Boot(int n) => Limits.Amount = n; [Command] public int A() => [|Limits|].Amount;", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly HashSet<string> Sent = []; [Command] public Reply<bool> A(string s) => Reply.With([|Sent|].Contains(s)).Then(reply => Sent.Add(s));", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly List<int> None = []; private List<int> own = [|None|];", DiagnosticSeverity.Warning)]
+    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0037", members, severity);
+
+    [Theory]
+    [InlineData("private const int Max = 3; private static readonly TimeSpan Span = TimeSpan.FromDays(Max); private static int Twice => 2 * Max; [Command] public int A() => Span.Days + Twice;")]
+    [InlineData("""private static readonly Dictionary<string, int> Prices = new() { ["a"] = 1 }; [Command] public int A(string s) => Prices.GetValueOrDefault(s);""")]
+    [InlineData("private static readonly List<int> Table = []; static Auction() => Fill(); private static void Fill() => Table.Add(1); [Command] public int A() => Table[0];")]
+    [InlineData("private static readonly int[] Deck = [2, 1]; [Command] public void A(CommandContext c) { int[] cards = [.. Deck]; c.Random.Shuffle<int>(cards); slots = cards; }")]
+    [InlineData("""private static readonly Func<int, int> Fee = n => n / 10; private static readonly Regex Word = new("a+"); [Command] public int A() => Fee(Word.Replace(name, "").Length);""")]
+    [InlineData("[Deterministic] private static readonly System.Collections.Concurrent.ConcurrentDictionary<int, int> Squares = []; "
+        + "[Command] public int A(int n) => Squares.GetOrAdd(n, k => k * k);")]
+    [InlineData("private static readonly List<string> Sent = []; [Command] public Reply A(string s) => Reply.Done.Then(reply => Sent.Add(s));")]
+    [InlineData("private static readonly ImmutableList<int> None = []; [Command] public int A() => None.Add(1).Count + Encoding.UTF8.GetByteCount(string.Empty);")]
+    [InlineData("static readonly Order Limits = new() { Amount = 1 }; public static int Show() => Limits.Amount; [Command] public int A() => Limits.Amount;")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+}

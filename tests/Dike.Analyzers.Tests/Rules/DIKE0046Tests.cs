@@ -1,0 +1,25 @@
+using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0046Tests
+{
+    [Theory]
+    [InlineData("""private static readonly Regex Word = new("a", RegexOptions.None, TimeSpan.FromSeconds(1)); [Command] public bool A() => [|Word|].IsMatch(name);""")]
+    [InlineData("""[GeneratedRegex("a", RegexOptions.None, 100)] private static Regex Word() => null!; [Command] public bool A() => [|Word()|].IsMatch(name);""")]
+    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "i", [|RegexOptions.IgnoreCase|] | RegexOptions.Multiline);""", DiagnosticSeverity.Warning)]
+    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0046", members, severity);
+
+    [Theory]
+    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, Regex.InfiniteMatchTimeout);""")]
+    [InlineData("""[GeneratedRegex("a", RegexOptions.IgnoreCase)] private static Regex Word() => (Regex)AppContext.GetData("a")!; [Command] public bool A() => Word().IsMatch(name);""")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    [Theory]
+    [InlineData(
+        """[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase);""",
+        """[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);""")]
+    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CultureFixProvider>(members, expected);
+}

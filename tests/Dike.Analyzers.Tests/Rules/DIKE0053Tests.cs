@@ -1,0 +1,47 @@
+using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0053Tests
+{
+    [Theory]
+    [InlineData("[Command] public Reply<int> A(string id) { Order order = orders[id]; return Reply.From(reply => [|order|].Amount); }")]
+    [InlineData("[Command] public Reply A() { var all = open.ToArray(); return Reply.Done.Then(reply => Console.WriteLine([|all|][0].Amount)); }")]
+    [InlineData("[Command] public Reply<int> A() { var keys = stock.Keys; return Reply.From(reply => [|keys|].Count); }")]
+    [InlineData("[Command] public Reply<int> A() { var all = All(); return Reply.From(reply => [|all|].Sum()); } private IEnumerable<int> All() { foreach (int n in numbers) yield return n; }")]
+    [InlineData("[Command] public Reply<int> A() { var made = new Order(); open.Add(made); return Reply.From(reply => [|made|].Amount); }")]
+    [InlineData("[Command] public Reply<int> A() { Func<int> read = () => count; return Reply.From(reply => [|read|]()); }")]
+    [InlineData("[Command] public Reply A() => [|Mailed(current)|]; private static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
+    [InlineData("[Command] public Reply A() => Reply.Done.Then([|new Mail(current)|].Send); "
+        + "private record Mail(Order Order) { public void Send(ReplyContext reply) => Console.WriteLine(Order.Amount); }")]
+    [InlineData("[Command] public Reply<int> A() { Order o = Open(); return Reply.From(reply => [|o|].Amount); } private Order Open() { var made = new Order(); open.Add(made); return made; }")]
+    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0053", members);
+
+    [Theory]
+    [InlineData("[Command] public Reply<List<int>> A() => Reply.With(numbers); [Query] public Order B() => current;")]
+    [InlineData("[Command] public Reply A() { int[] all = [.. numbers]; var ids = open.Select(o => o.Id).ToList(); return Reply.Done.Then(reply => Console.WriteLine(all[0] + ids[0])); }")]
+    [InlineData("[Command] public Reply A() { Order copy = current.Copy(); return Reply.Done.Then(reply => Console.WriteLine(copy.Amount)); }")]
+    [InlineData("[Command] public Reply A(string id) { Order order = orders[id]; return Reply.Done.Then(reply => Console.WriteLine(order.Id)); }")]
+    [InlineData("[Command] public Reply A(string id) => orders.Remove(id, out Order? gone) ? Reply.Done.Then(reply => Console.WriteLine(gone.Amount)) : Reply.Done;")]
+    [InlineData("[Command] public Reply A() { Order[] all = [.. open]; open.Clear(); return Reply.Done.Then(reply => Console.WriteLine(all[0].Amount)); }")]
+    [InlineData("[Command] public Reply A() { Order old = current; current = new(); return Reply.Done.Then(reply => Console.WriteLine(old.Amount)); }")]
+    [InlineData("private readonly List<Item> items = []; [Command] public Reply A(Item item) { items.Add(item); Item first = items[0]; "
+        + """return Reply.Done.Then(reply => Console.WriteLine($"{item} {first}")); }""")]
+    [InlineData("private ImmutableList<int> kept = []; [Command] public Reply<int> A() { var some = kept.Where(n => n > 0); return Reply.From(reply => some.Sum()); }")]
+    [InlineData("[Command] public Reply A(List<int> given) { numbers.AddRange(given); return Reply.Done.Then(reply => Console.WriteLine(given[0])); }")]
+    [InlineData("[Command] public Reply<int> A(string id) { Order o = orders[id]; Drop(o); return Reply.From(reply => o.Amount); } private void Drop(Order o) => orders.Remove(o.Id);")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    [Theory]
+    [InlineData(
+        "[Command] public Reply<int> A() { Order o = current; return Reply.From(reply => o.Amount); }",
+        "[Command] public Reply<int> A() { Order o = current; var oAmountNow = o.Amount; return Reply.From(reply => oAmountNow); }")]
+    [InlineData(
+        "[Command] public Reply<int> A() { var all = numbers.Skip(1); return Reply.From(reply => all.Sum()); }",
+        "[Command] public Reply<int> A() { var all = numbers.Skip(1); IEnumerable<int> allNow = [.. all]; return Reply.From(reply => allNow.Sum()); }")]
+    [InlineData(
+        "public record Box { public int N { get; set; } } Box box = new(); [Command] public Reply<Box> A() { Box b = box; return Reply.From(reply => b); }",
+        "public record Box { public int N { get; set; } } Box box = new(); [Command] public Reply<Box> A() { Box b = box; Box bNow = b with { }; return Reply.From(reply => bNow); }")]
+    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CaptureFixProvider>(members, expected);
+}
