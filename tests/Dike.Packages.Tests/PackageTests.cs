@@ -48,6 +48,22 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
+    public async Task Helpers_InAnotherProject_AreKnownByTheirFacts()
+    {
+        string rules = feed.MakeProject("Rules", "Dike", "<PropertyGroup><DikeFacts>true</DikeFacts></PropertyGroup>");
+        string auction = feed.MakeProject("Auction", "Dike", """<ItemGroup><ProjectReference Include="../Rules/Rules.csproj" /></ItemGroup>""");
+        await File.WriteAllTextAsync(
+            Path.Combine(rules, "Stamps.cs"), "namespace Rules;\n/// <summary/>\npublic static class Stamps {\n/// <summary/>\npublic static int Now => System.Environment.TickCount; }", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(auction, "Lot.cs"), "namespace Auction; [Dike.StateMachine] internal sealed partial class Lot { [Dike.Command] public int Bid() => Rules.Stamps.Now; }", TestContext.Current.CancellationToken);
+
+        string said = await feed.DotnetAsync(auction, 1, Build);
+
+        Assert.Contains("error DIKE0001: 'Bid' reads a clock, which differs on every replica: Bid → Stamps.Now → Environment.TickCount", said, StringComparison.Ordinal);
+        Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Dike_WithoutTheGenerator_SaysSoAndNothingElse()
     {
         const string Removed = """<Target Name="Remove" BeforeTargets="BeforeCompile"><ItemGroup><Analyzer Remove="@(Analyzer)" /></ItemGroup></Target>""";
