@@ -20,7 +20,7 @@ internal static class CommandLine
     /// <summary>The verbs for users, and those hidden ones that it starts processes with.</summary>
     public static RootCommand Make()
     {
-        var root = new RootCommand("Measures Dike on this machine, or kills it.") { Cluster(), JournalVerb.Make(), SpaceVerb.Make(), RestartVerb.Make(), PauseVerb.Make(), KillVerb.Make(), GeneratedVerbs.Generator(), GeneratedVerbs.Codec() };
+        var root = new RootCommand("Measures Dike on this machine, or kills it.") { Cluster(), JournalVerb.Make(), SpaceVerb.Make(), RestartVerb.Make(), PauseVerb.Make(), KillVerb.Make(), GeneratedVerbs.Generator(), GeneratedVerbs.Codec(), GeneratedVerbs.Analyzers() };
         foreach (Command verb in ChildVerbs.Make())
         {
             root.Subcommands.Add(verb);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dike.Benchmarks.Analysis;
 using Dike.Benchmarks.Figures;
 
 namespace Dike.Benchmarks.Generated;
@@ -6,10 +7,10 @@ namespace Dike.Benchmarks.Generated;
 /// <summary>What the command line asks for.</summary>
 /// <param name="Runs">How many runs count.</param>
 /// <param name="WarmSeconds">How long the same runs before, until the runtime has optimized it.</param>
-/// <param name="Machines">The sizes of the projects that are generated for; null for the other verb.</param>
+/// <param name="Machines">The sizes of the projects that are compiled; null for the codecs.</param>
 internal sealed record GeneratedOptions(int Runs, double WarmSeconds, int[]? Machines);
 
-/// <summary>The verbs that measure the generator, and what it makes.</summary>
+/// <summary>The verbs that measure the generator, what it makes, and the analyzers.</summary>
 internal static class GeneratedVerbs
 {
     public static Command Generator() => Make(
@@ -20,6 +21,12 @@ internal static class GeneratedVerbs
 
     public static Command Codec() => Make(
         new Command("codec", "Measures generated codecs beside MemoryPack's, and what a command pays for being undoable."), null, warmSeconds: 1, options => CodecRuns.Measure(options).Concat(UndoRuns.Measure(options)));
+
+    public static Command Analyzers() => Make(
+        new Command("analyzers", "Measures a compile with and without the analyzers, beside BannedApiAnalyzers, and the heap after ten edits for each run."),
+        CommandLine.Numbers("--machines", "How many machines of 20 handlers the project has, one series each", 100, [5]),
+        warmSeconds: 90,
+        options => CompileRuns.Measure(options).Concat(options.Machines!.SelectMany(machines => new EditRuns(machines).Measure(10 * options.Runs))));
 
     private static Command Make(Command command, Option<int[]>? machines, double warmSeconds, Func<GeneratedOptions, IEnumerable<Figure>> measure)
     {

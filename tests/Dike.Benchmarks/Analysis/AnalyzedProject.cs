@@ -1,0 +1,51 @@
+namespace Dike.Benchmarks.Analysis;
+
+/// <summary>The source that is analyzed: machines of 20 handlers, each of which reaches 20 methods of its own in another file. All of it is reached, which is the worst case.</summary>
+internal static class AnalyzedProject
+{
+    private const int Handlers = 20, Methods = 20;
+    private const string Usings = "using System; using System.Collections.Generic; using System.Linq; using Dike;";
+
+    /// <summary>The last method of all reads the clock, so that a run shows whether the analyzer got there.</summary>
+    public static IEnumerable<string> Files(int machines) =>
+        Enumerable.Range(0, machines).SelectMany(machine => Enumerable.Range(0, Handlers).Select(handler => Rules(machine, handler, isLast: machine == machines - 1 && handler == Handlers - 1)).Prepend(Machine(machine)));
+
+    private static string Machine(int machine) => $$"""
+        {{Usings}}
+        namespace Shop{{machine}};
+        public sealed record Item(string Name, int Count);
+        [StateMachine] public sealed partial class Machine{{machine}}
+        {
+            private long sum;
+            private readonly Dictionary<string, Item> items = [];
+            {{Each(Handlers, handler => $"[Command] public Reply<long> Do{handler}(long n, Item item) {{ long now = sum += Rules{handler}.Step0(items, item, n); return Reply.With(now).Then(reply => GC.KeepAlive(now)); }}")}}
+        }
+        """;
+
+    private static string Rules(int machine, int handler, bool isLast) => $$"""
+        {{Usings}}
+        namespace Shop{{machine}};
+        internal static class Rules{{handler}}
+        {
+        {{Each(Methods, step => Step(step, step < Methods - 1 ? $"Step{step + 1}(items, item, n)" : isLast ? "Environment.TickCount64" : "n"))}}
+        }
+        """;
+
+    private static string Step(int step, string next) => $$"""
+        public static long Step{{step}}(Dictionary<string, Item> items, Item item, long n)
+        {
+            {{Statement(step)}}
+            return n > 1000 ? n : {{next}};
+        }
+        """;
+
+    private static string Statement(int step) => (step % 4) switch
+    {
+        0 => "if (items.TryGetValue(item.Name, out var known)) { items[item.Name] = known with { Count = known.Count + item.Count }; }",
+        1 => "n += items.Values.Where(one => one.Count > item.Count).Sum(one => one.Count);",
+        2 => "foreach (Item one in items.Values) { n = Math.Max(n, one.Count); }",
+        _ => """if (item.Name.StartsWith("x", StringComparison.Ordinal)) { throw new ArgumentException($"{item.Name} is not for sale"); }""",
+    };
+
+    private static string Each(int count, Func<int, string> line) => string.Join('\n', Enumerable.Range(0, count).Select(line));
+}

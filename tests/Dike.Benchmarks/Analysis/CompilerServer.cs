@@ -1,0 +1,49 @@
+using System.Diagnostics;
+using System.Reflection;
+
+namespace Dike.Benchmarks.Analysis;
+
+/// <summary>The SDK's compiler as a build runs it: in a server process that stays warm. This one is the benchmark's own, and ends with it, or by itself soon after.</summary>
+internal sealed class CompilerServer : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("dike-compile-");
+
+    /// <summary>A folder that the project file has named.</summary>
+    public static string FolderOf(string name) => typeof(CompilerServer).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(one => one.Key == name).Value!;
+
+    /// <returns>The path of the file.</returns>
+    public string Write(string name, ReadOnlySpan<byte> content)
+    {
+        string path = Path.Combine(_folder.FullName, name);
+        File.WriteAllBytes(path, content);
+        return path;
+    }
+
+    /// <summary>Compiles, and makes sure that it has said what it should.</summary>
+    /// <returns>Seconds.</returns>
+    public double Compile(IEnumerable<string> arguments, string expected)
+    {
+        File.WriteAllLines(Path.Combine(_folder.FullName, "arguments"), arguments);
+        long start = Stopwatch.GetTimestamp();
+        string said = Run("csc.dll", $"-shared:{_folder.Name}", "-keepalive:60", "-nologo", "-noconfig", "-target:library", "-nullable:enable", "-debug:portable", "-out:Shop.dll", "@arguments");
+        return said.Contains(expected, StringComparison.Ordinal) && !said.Contains("AD0001", StringComparison.Ordinal)
+            ? Stopwatch.GetElapsedTime(start).TotalSeconds
+            : throw new BenchmarkException($"The compiler was to say '{expected}', and said: {said}");
+    }
+
+    public void Dispose()
+    {
+        Run("VBCSCompiler.dll", $"-pipename:{_folder.Name}", "-shutdown");
+        _folder.Delete(recursive: true);
+    }
+
+    private string Run(string program, params string[] arguments)
+    {
+        var start = new ProcessStartInfo("dotnet", [Path.Combine(FolderOf("Compiler"), program), .. arguments]) { WorkingDirectory = _folder.FullName, RedirectStandardOutput = true };
+        start.Environment["TMPDIR"] = _folder.FullName;
+        using Process process = Process.Start(start)!;
+        string said = process.StandardOutput.ReadToEnd();
+        process.WaitForExit();
+        return process.ExitCode == 0 ? said : throw new BenchmarkException($"{program} has failed: {said}");
+    }
+}
