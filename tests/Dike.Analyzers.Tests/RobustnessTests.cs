@@ -106,6 +106,7 @@ public sealed class RobustnessTests
     [Theory]
     [InlineData("void R(int[] v, Action<int[]> f) { f(v); # } [Query] public int A() { R(slots, v => v[0]++); return 0; }", "R(v, x => f(x));")]
     [InlineData("Order R(Order o) { # return o; } [Query] public int A() => R(current).Amount++;", "if (count > 0) return R(R(R(R(R(R(open[o.Amount]))))));")]
+    [InlineData("void R(out Order o) { o = current; # } [Query] public int A() { R(out Order o); return o.Amount++; }", "R(out o);")]
     public async Task RecursionThroughValues_Ends(string members, string repeated) => Assert.Contains(
         await AnalyzerRun.DiagnosticsAsync(Shop.Source(members.Replace("#", string.Concat(Enumerable.Repeat(repeated, 10)), StringComparison.Ordinal))), said => said.Id == "DIKE0052");
 

@@ -40,6 +40,13 @@ internal static class Operations
 
     public static bool IsNull(this IOperation value) => value.Unconverted().ConstantValue is { HasValue: true, Value: null };
 
+    public static bool IsTestedForNull(this IOperation use) => use.User() switch
+    {
+        IBinaryOperation test => test.RightOperand.IsNull(),
+        IIsPatternOperation test => ((test.Pattern as INegatedPatternOperation)?.Pattern ?? test.Pattern) is IConstantPatternOperation constant && constant.Value.IsNull(),
+        _ => false,
+    };
+
     /// <summary>What an operation names or calls.</summary>
     public static ISymbol? Symbol(this IOperation? operation) => operation switch
     {

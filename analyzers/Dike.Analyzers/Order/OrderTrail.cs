@@ -49,7 +49,9 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         IForEachLoopOperation loop => new OrderedLoop(engine, this, loop).Find(),
         ISpreadOperation { Parent: { } collection } => SequenceTypes.IsSorted(collection.Type) ? null : Follow(collection, collection.Type),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declarator } => OfVariable(declarator.Symbol, items),
-        IAssignmentOperation assignment when assignment.Target == items || assignment.Target is IDiscardOperation => null,
+        IAssignmentOperation assignment when assignment.Target == items || assignment.Target is IDiscardOperation || assignment.Parent is IAnonymousObjectCreationOperation => null,
+        IDeconstructionAssignmentOperation { Target: IDeclarationExpressionOperation declared } =>
+            ShownOrder.Worst(declared.Descendants().OfType<ILocalReferenceOperation>().Where(local => local.Type.IsSame(type)).Select(local => OfVariable(local.Local, local))),
         IAssignmentOperation { Target: ILocalReferenceOperation or IParameterReferenceOperation { Parameter.RefKind: RefKind.None } } assignment => OfVariable(assignment.Target.Symbol()!, items),
         IAssignmentOperation assignment => SequenceTypes.KeepsOrderOfArrival(type) && !IsSortedLater(assignment.Target) ? Kept(items) : null,
         IReturnOperation when items.Function() is IAnonymousFunctionOperation { Parent: { } selector } => OfSelected(items, selector.User() as IInvocationOperation),
@@ -63,7 +65,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         ILocalReferenceOperation local when SequenceTypes.IsCollection(local.Type) && !aliases.Of(local).Any(alias => alias.IsItself) => OfVariable(local.Local, call),
         IParameterReferenceOperation { Parameter: { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.Ordinary } } output } when SequenceTypes.IsCollection(output.Type) && !IsSortedLater(list!) =>
             ShownOrder.At(call, isInResult: true) with { Output = output },
-        _ => list is not null && IsSortedLater(list) ? null : ShownOrder.At(call),
+        _ => list is not null && (IsSortedLater(list) || (SequenceTypes.IsCollection(list.Type) && !SequenceTypes.KeepsOrderOfArrival(list.Type))) ? null : ShownOrder.At(call),
     };
 
     /// <summary>Whether a local is only used inside the loop, and given a value there first.</summary>
@@ -85,7 +87,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
     private static bool IsSortedLater(IOperation list) =>
         list.Root().Descendants().Any(use => use.Symbol().IsSame(list.Symbol()) && use.Syntax.SpanStart > list.Syntax.SpanStart && IsSorted(use));
 
-    private static bool IsSorted(IOperation list) => list.User() is IInvocationOperation { TargetMethod.Name: var name } call && (name == "Sort" || (name == "AsSpan" && IsSorted(call)));
+    private static bool IsSorted(IOperation list) => list.User() is IInvocationOperation { TargetMethod.Name: var name } call && (name.StartsWith("Sort", StringComparison.Ordinal) && call.TargetMethod.ReturnsVoid || (name == "AsSpan" && IsSorted(call)));
 
     private static IAnonymousFunctionOperation? LambdaOf(IInvocationOperation call) =>
         call.Arguments.Select(argument => (argument.Value as IDelegateCreationOperation)?.Target).OfType<IAnonymousFunctionOperation>().FirstOrDefault();
@@ -94,23 +96,27 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
     private static bool IsLookedUp(IInvocationOperation call, IParameterSymbol parameter) => parameter.Ordinal == 1
         && (call.TargetMethod.Name is "Except" or "ExceptBy" or "Intersect" or "IntersectBy" || (call.TargetMethod.Name is "Join" or "GroupJoin" && Ties.SelectedBy(call, 3) is { } key && Ties.IsUnique(key)));
 
-    /// <summary>The body has asked whether there is just one item.</summary>
-    private static bool IsAlone(IOperation? items) => items?.Unconverted().Symbol() is { } name && items.Root().Descendants().Any(test =>
-        test is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals, RightOperand.ConstantValue.Value: 1, LeftOperand: var size }
-        && size.Symbol()?.Name is "Count" or "Length" && size.Receiver().Symbol().IsSame(name)
-        && test.Parent is IConditionalOperation choice && choice.WhenTrue.Contains(items) == (test is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals }));
+    /// <summary>The body has made sure that there is no second item.</summary>
+    private static bool IsAlone(IOperation? items) => items?.Unconverted() is IPropertyReferenceOperation { Property.Name: "Keys" or "Values" } part
+        ? IsAlone(part.Instance)
+        : items?.Unconverted().Symbol() is { } name && items.Root().Descendants().OfType<IBinaryOperation>().Any(test =>
+            test is { RightOperand.ConstantValue.Value: 1, LeftOperand: var size } && size.Symbol()?.Name is "Count" or "Length" && size.Receiver().Symbol().IsSame(name) && Guards(test, items));
 
-    private static bool IsNullTest(IOperation use) => use.User() switch
+    private static bool Guards(IBinaryOperation test, IOperation use)
     {
-        IBinaryOperation test => test.RightOperand.IsNull(),
-        IIsPatternOperation test => ((test.Pattern as INegatedPatternOperation)?.Pattern ?? test.Pattern) is IConstantPatternOperation constant && constant.Value.IsNull(),
-        _ => false,
-    };
+        bool saysOne = test.OperatorKind is BinaryOperatorKind.Equals or BinaryOperatorKind.LessThanOrEqual;
+        BinaryOperatorKind joint = saysOne ? BinaryOperatorKind.ConditionalAnd : BinaryOperatorKind.ConditionalOr;
+        return test.Ancestors().FirstOrDefault(outer => (outer as IBinaryOperation)?.OperatorKind != joint) is IConditionalOperation choice && (saysOne
+            ? choice.WhenTrue.Contains(use)
+            : test.OperatorKind is BinaryOperatorKind.NotEquals or BinaryOperatorKind.GreaterThan
+                && (choice.WhenFalse?.Contains(use) == true || (DeadBranches.Leaves(choice.WhenTrue) && choice.Syntax.Span.End <= use.Syntax.SpanStart)));
+    }
 
     /// <summary>Floating-point sums depend on the order of the summands, and so does any fold other than an exact sum.</summary>
     private static bool IsFoldedInOrder(IInvocationOperation call) => call.TargetMethod.Name switch
     {
         "Sum" or "Average" => OrderedLoop.IsInexact(call.TargetMethod.Parameters.Last().Type.Parts().LastOrDefault()),
+        "Aggregate" when (call.Given("Func") as IDelegateCreationOperation)?.Target.Symbol() is { Name: "Max" or "Min" or "Add" } => false,
         "Aggregate" => LambdaOf(call) is not { Symbol.Parameters: { IsEmpty: false } parameters } fold || !fold.Returns().All(exit => OrderedLoop.Accumulates(exit.ReturnedValue, parameters[0])),
         _ => LambdaOf(call) is { Symbol.Parameters: { Length: 2 } parameters } && call.TargetMethod.Name is "Select" or "Where" && parameters[1].Type.SpecialType == SpecialType.System_Int32,
     };
@@ -118,9 +124,10 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
     /// <summary>A value that shows the order, unless nobody looks at it but a test for null, an exception or a reply delegate.</summary>
     private ShownOrder? Kept(IOperation value, bool isSearch = false)
     {
-        IOperation whole = value.User()?.Parent is IObjectOrCollectionInitializerOperation { Parent: { } made } ? made : value;
+        IOperation whole = value.User()?.Parent is IObjectOrCollectionInitializerOperation { Parent: { } made } ? made
+            : value.Ancestors().TakeWhile(outer => outer is IInterpolationOperation or IInterpolatedStringOperation or IBinaryOperation).LastOrDefault() ?? value;
         IEnumerable<IOperation> uses = whole.User() is IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } ? aliases.Variables.UsesOf(local.Symbol, value).Skip(1) : [value];
-        return uses.All(use => IsNullTest(use) || engine.Types.IsInReply(use) || use.Ancestors().Any(outer => outer.Kind == OperationKind.Throw)) ? null : ShownOrder.At(value, isSearch);
+        return uses.All(use => use.IsTestedForNull() || engine.Types.IsInReply(use) || use.Ancestors().Any(outer => outer.Kind == OperationKind.Throw)) ? null : ShownOrder.At(value, isSearch);
     }
 
     /// <summary>A counting loop over a copy is a foreach by other means.</summary>
@@ -206,6 +213,11 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
             return SequenceTypes.IsSorted(creation.Type) ? null : Follow(creation, creation.Type);
         }
 
+        if (creation.Root().Descendants().Any(member => member.Symbol()?.Name == parameter.Name && member.Symbol()!.ContainingType.IsSame(creation.Type) && IsSorted(member)))
+        {
+            return null;
+        }
+
         return creation.Constructor is { } written && !engine.BodyOf(written).IsEmpty ? OfHelper(creation, parameter) : SequenceTypes.KeepsOrderOfArrival(type) ? Kept(creation) : null;
     }
 
@@ -216,5 +228,5 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         : null;
 
     private static bool IsReplacedBySorted(IOperation variable) =>
-        variable.Assignment() is ISimpleAssignmentOperation assignment && assignment.Value.DescendantsAndSelf().Any(part => part.Type?.Name == "IOrderedEnumerable");
+        variable.Assignment() is ISimpleAssignmentOperation assignment && assignment.Value.DescendantsAndSelf().Any(part => part.Type?.Name == "IOrderedEnumerable" || SequenceTypes.IsSorted(part.Type));
 }

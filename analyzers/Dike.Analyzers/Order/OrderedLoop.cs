@@ -35,7 +35,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     /// <summary>The loop that takes items from a local queue or stack until it is empty: a foreach by other means.</summary>
     public static IOperation? Draining(IInvocationOperation take) => take is { Instance: ILocalReferenceOperation queue, TargetMethod.Name: "Dequeue" or "TryDequeue" or "Pop" or "TryPop" }
         && take.Ancestors().OfType<ILoopOperation>().FirstOrDefault() is IWhileLoopOperation { Condition: { } test } loop
-        && (test == take || (test is IBinaryOperation { RightOperand.ConstantValue.Value: 0 } && Mentions(test, queue.Local))) ? loop : null;
+        && (test == take || (test is IBinaryOperation { RightOperand.ConstantValue.Value: 0 } or IInvocationOperation { TargetMethod.Name: "Any" } && Mentions(test, queue.Local))) ? loop : null;
 
     /// <summary>The receiver of a call, also behind <c>?.</c> and <c>??=</c>.</summary>
     public static IOperation? ListOf(IOperation call) => call.Receiver() switch
@@ -61,11 +61,13 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
             ShownOrder.At(operation, isSearch: operation.Kind == OperationKind.Return, isInResult: operation.Kind == OperationKind.YieldReturn),
         ISimpleAssignmentOperation assignment when IsOutside(assignment.Target) && DependsOnItem(assignment.Value) && !IsAccumulated(assignment) =>
             ShownOrder.At(operation, isSearch: !Mentions(assignment.Value, assignment.Target.Symbol())),
-        ISimpleAssignmentOperation running when IsOutside(running.Target) && ChangesItems() && IsUsed(running, running.Target) && (Mentions(running.Value, running.Target.Symbol()) || running.Value.ConstantValue.HasValue) =>
+        ISimpleAssignmentOperation running when IsOutside(running.Target) && !IsOnlySetOnce(running) && ChangesItems()
+            && IsUsed(running, running.Target) && (Mentions(running.Value, running.Target.Symbol()) || running.Value.ConstantValue.HasValue) =>
             ShownOrder.At(operation),
         IDeconstructionAssignmentOperation both when IsOutside(both.Target) && DependsOnItem(both.Value) && !both.Target.ChildOperations.Any(part => Mentions(both.Value, part.Symbol())) =>
             ShownOrder.At(operation, isSearch: true),
-        IPropertyReferenceOperation { Property.Name: "Count", Instance: { } counted } when IsOutside(counted) && IsResized(counted) && !IsOnlyReasonToLeave(operation) => ShownOrder.At(operation),
+        IPropertyReferenceOperation { Property.Name: "Count", Instance: { } counted } when IsOutside(counted) && IsResized(counted)
+            && !(operation.Parent is ISimpleAssignmentOperation last && IsOutside(last.Target)) && !IsOnlyReasonToLeave(operation) => ShownOrder.At(operation),
         ICoalesceAssignmentOperation first when IsOutside(first.Target) && DependsOnItem(first.Value) => ShownOrder.At(operation, isSearch: true),
         ICompoundAssignmentOperation sum when IsOutside(sum.Target) && ((IsInexact(sum.Type) && DependsOnItem(sum.Value)) || IsUsed(sum, sum.Target) || IsMixed(sum)) => ShownOrder.At(operation),
         IIncrementOrDecrementOperation number when IsOutside(number.Target) && IsUsed(number, number.Target) => ShownOrder.At(operation),
@@ -122,6 +124,10 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         (change.Parent is not IExpressionStatementOperation && !(total is ILocalReferenceOperation && IsOnlyReasonToLeave(change)))
         || (total.Symbol() is { } name && Inside.Any(read => read.Symbol().IsSame(name) && read.Assignment() is null && !change.Contains(read) && IsOutside(read) && !IsOnlyReasonToLeave(read)));
 
+    /// <summary><c>if (!dirty) dirty = true</c>.</summary>
+    private static bool IsOnlySetOnce(ISimpleAssignmentOperation flag) =>
+        (flag.Parent?.Parent is IBlockOperation { Operations.Length: 1 } block ? block : flag.Parent)?.Parent is IConditionalOperation { WhenFalse: null } test && Mentions(test.Condition, flag.Target.Symbol());
+
     private static bool IsOnlyReasonToLeave(IOperation read) =>
         read.Ancestors().OfType<IConditionalOperation>().FirstOrDefault() is { WhenFalse: null } test
         && ((test.WhenTrue as IBlockOperation)?.Operations.FirstOrDefault() ?? test.WhenTrue) is IReturnOperation or IThrowOperation or IBranchOperation { BranchKind: BranchKind.Break };
@@ -142,7 +148,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     });
 
     /// <summary><c>sum = sum + x</c>, or <c>if (x > most) most = x</c>: the outcome is the same in any order.</summary>
-    private bool IsAccumulated(ISimpleAssignmentOperation assignment) => assignment.Target.Symbol() is { } target && (Mentions(assignment.Value, target)
+    private bool IsAccumulated(ISimpleAssignmentOperation assignment) => assignment.Target.Name() is { } target && (Mentions(assignment.Value, target)
         ? Accumulates(assignment.Value, target)
-        : assignment.Ancestors().TakeWhile(outer => outer != scope).OfType<IConditionalOperation>().Any(test => Mentions(test.Condition, target) && DependsOnItem(test.Condition) && !Ties.AreLeftBy(test.Condition, target)));
+        : Inside.OfType<IConditionalOperation>().Where(test => test.Contains(assignment) || DeadBranches.Leaves(test.WhenTrue)).Any(test =>
+            Mentions(test.Condition, target) && DependsOnItem(test.Condition) && !Ties.AreLeftBy(test.Condition, target)));
 }

@@ -17,7 +17,8 @@ internal static class Ties
         ranking.TargetMethod.Name is "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" or "MinBy" or "MaxBy"
         && SelectedBy(ranking) is { } rank
         && !IsUnique(rank)
-        && !IsAllThatIsTaken(rank, ranking);
+        && !IsAllThatIsTaken(rank, ranking)
+        && !RanksByAllMembers(ranking, rank.Receiver()?.Type);
 
     /// <summary>Whether a condition such as <c>one.Score > best.Score</c> keeps the first of several equal items.</summary>
     public static bool AreLeftBy(IOperation condition, ISymbol best) =>
@@ -30,10 +31,17 @@ internal static class Ties
         rank is IUnaryOperation negated ? IsUnique(negated.Operand)
         : rank is IParameterReferenceOperation or ITupleOperation or { Type: null or { IsReferenceType: true } or { Name: "Guid" } } || Ids.Any(id => rank.Symbol()?.Name.EndsWith(id, StringComparison.Ordinal) == true);
 
+    /// <summary><c>OrderBy(seat => seat.Row).ThenBy(seat => seat.Column)</c>: what ranks the same is the same.</summary>
+    private static bool RanksByAllMembers(IOperation ranking, ITypeSymbol? item) => item is { IsRecord: true } or { IsTupleType: true }
+        && item.GetMembers().OfType<IFieldSymbol>().Where(field => !field.IsStatic).All(field => ranking.DescendantsAndSelf().Where(step => step.Type?.Name == "IOrderedEnumerable")
+            .Select(step => SelectedBy(step).Symbol()).Any(rank => ((rank as IFieldSymbol)?.CorrespondingTupleField ?? rank).IsSame(field.AssociatedSymbol ?? field.CorrespondingTupleField ?? field)));
+
     /// <summary>Of items that rank the same, the rank is the same.</summary>
     private static bool IsAllThatIsTaken(IOperation rank, IOperation ranked) => ranked.User() switch
     {
         IInvocationOperation { TargetMethod.Name: "Take" or "Skip" or "First" or "Last" or "FirstOrDefault" } some => IsAllThatIsTaken(rank, some),
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } => ranked.Root().Descendants().Where(use => use.Symbol().IsSame(local.Symbol) && !local.Contains(use))
+            .All(use => use.User() is IIsPatternOperation or IBinaryOperation || (use.Syntax.SpanStart > ranked.Syntax.SpanStart && IsAllThatIsTaken(rank, use))),
         IMemberReferenceOperation part => part.Member.IsSame(rank.Symbol()) || IsAllThatIsTaken(rank, part),
         var user => rank.Symbol()?.IsSame(((user as IConditionalAccessOperation)?.WhenNotNull ?? (user.Symbol()?.Name is "Select" or "Sum" ? SelectedBy(user) : null)).Symbol()) == true,
     };

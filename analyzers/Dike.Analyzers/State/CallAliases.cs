@@ -68,7 +68,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
 
         var definition = (IMethodSymbol)method.Definition();
         IParameterSymbol? declared = output is null ? null : definition.Parameters[output.Ordinal];
-        return Depth == 0 || !method.IsOf(engine.Compilation) ? [] : AtCall(call, engine.Remember((ISymbol?)declared ?? definition, Depth, () => Returned(definition, declared)));
+        return Depth == 0 || !method.IsOf(engine.Compilation) ? [] : AtCall(call, engine.Remember((ISymbol?)declared ?? definition, Depth, () => Few(Returned(definition, declared))));
     }
 
     /// <summary>Aliases of the callee as the caller has them.</summary>
@@ -98,8 +98,11 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         }
 
         IParameterSymbol callback = method.Parameters[taker.Ordinal];
-        return Depth == 0 ? [] : AtCall(call, engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[parameter.Ordinal].Distinct().Take(AliasFinder.MaxAliases));
+        return Depth == 0 ? [] : AtCall(call, Few(engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[parameter.Ordinal]));
     }
+
+    /// <summary>Without a limit at each call their number grows by powers.</summary>
+    private static Alias[] Few(IEnumerable<Alias> all) => [.. all.Distinct().Take(AliasFinder.MaxAliases)];
 
     /// <summary>What a method invokes its callback with, by ordinal.</summary>
     private ILookup<int, Alias> ArgumentsOf(IParameterSymbol callback, IMethodSymbol method)
@@ -126,7 +129,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         [
             .. bodies.SelectMany(body => body.Returns().SelectMany(exit => exit.Kind == OperationKind.YieldReturn
                 ? inner.Of(exit.ReturnedValue).HeldAs(exit.ReturnedValue?.Type).Concat(Captures.UsesIn(body, method.Parameters).SelectMany(inner.Of).AsViews())
-                : inner.Of(exit.ReturnedValue).Where(alias => !Removals.IsTakenOut(alias, exit.ReturnedValue!, engine)))).Distinct().Take(AliasFinder.MaxAliases),
+                : inner.Of(exit.ReturnedValue).Where(alias => !Removals.IsTakenOut(alias, exit.ReturnedValue!, engine)))),
         ];
     }
 

@@ -18,7 +18,7 @@ internal static class DeadBranches
         _ => false,
     });
 
-    private static bool Leaves(IOperation branch) => ((branch as IBlockOperation)?.Operations.LastOrDefault() ?? branch).Kind is OperationKind.Return or OperationKind.Throw or OperationKind.Branch;
+    public static bool Leaves(IOperation branch) => ((branch as IBlockOperation)?.Operations.LastOrDefault() ?? branch).Kind is OperationKind.Return or OperationKind.Throw or OperationKind.Branch;
 
     private static bool? ValueOf(IOperation condition, IOperation call, int depth = 0) => depth > DeterminismEngine.ValueDepth ? null : condition switch
     {

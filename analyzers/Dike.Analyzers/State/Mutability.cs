@@ -28,8 +28,12 @@ internal static class Mutability
     public static bool SeesChanges(IOperation? use) =>
         use is null || (use is IMemberReferenceOperation reference && !reference.Member.IsFixed()) || (use.IsThis() && use.Parent.Receiver() != use) || (CanChange(use.Type) && !IsOnlyAskedWhatStays(use));
 
-    public static bool IsOnlyAskedWhatStays(IOperation use) =>
-        use.Parent is IMemberReferenceOperation part && (use.Type is IArrayTypeSymbol || (part.Member.IsStored() && !SeesChanges(part)));
+    public static bool IsOnlyAskedWhatStays(IOperation use) => use.User() switch
+    {
+        IMemberReferenceOperation part => use.Type is IArrayTypeSymbol || (part.Member.IsStored() && !SeesChanges(part)),
+        IConditionalAccessOperation { WhenNotNull: IMemberReferenceOperation { Instance: IConditionalAccessInstanceOperation receiver } } access when access.Operation == use => IsOnlyAskedWhatStays(receiver),
+        _ => use.IsTestedForNull(),
+    };
 
     private static bool CanChange(ITypeSymbol type, HashSet<ITypeSymbol> seen)
     {

@@ -32,9 +32,11 @@ internal static class Removals
         read.Syntax.SpanStart < change.Syntax.Span.End && read.Assignment() is null
         && read.User() is IVariableInitializerOperation or ITupleOperation or IAssignmentOperation or IIsPatternOperation or ICoalesceOperation);
 
-    /// <summary>A removal in a branch counts for a use in the same branch, and for a variable that is given the object there.</summary>
+    /// <summary>A removal in a branch counts for a use in the same branch, and for a variable that is given the object there, or has one just if the branch is taken.</summary>
     private static bool GoesWith(IOperation removal, IOperation use) =>
         removal.Ancestors().FirstOrDefault(outer => outer is ISwitchCaseOperation || (outer.Parent is IConditionalOperation choice && choice.Condition != outer)) is not { } branch
         || branch.Contains(use)
+        || (branch.Parent is IConditionalOperation { Condition: var found }
+            && found.Descendants().Any(asked => asked.Symbol().IsSame(use.Symbol()) && (asked.IsTestedForNull() ? asked : asked.Parent as IDeclarationExpressionOperation)?.User() == found))
         || branch.Descendants().Any(other => other.Symbol().IsSame(use.Symbol()) && (other.Assignment() is not null || (other.Parent is IInvocationOperation call && Mutators.Stores(call.TargetMethod))));
 }

@@ -35,6 +35,7 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public void A() { foreach (int n in stock.Values) [|Put(numbers, n)|]; } private static void Put(List<int> into, int n) => into.Add(n);")]
     [InlineData("public class Bag { public HashSet<int> All = []; public IEnumerator<int> GetEnumerator() => All.GetEnumerator(); } Bag bag = new(); "
         + "[Command] public void A() { foreach (int n in bag) [|numbers.Add(n)|]; }")]
+    [InlineData("[Command] public string A() { if (tags.Count > 1) count++; return [|tags.First()|]; }")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
 
     [Theory]
@@ -61,6 +62,13 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public void A() { List<string>? dead = null; foreach (var (id, n) in stock) if (n == 0) (dead ??= []).Add(id); dead?.ForEach(id => stock.Remove(id)); }")]
     [InlineData("[Command] public void A() { var dead = new Queue<string>(tags); while (dead.TryDequeue(out string? id)) stock.Remove(id); }")]
     [InlineData("[Command] public void A() { Order? o; foreach (string tag in tags) { o = orders.GetValueOrDefault(tag); count += o?.Amount ?? 0; } }")]
+    [InlineData("""[Command] public string A() { if (count == 0 || stock.Count > 1) return ""; return stock.Keys.First(); }""")]
+    [InlineData("[Command] public int A() => stock.Values.Aggregate(0, Math.Max) + (from n in stock.Values group n by n into same let size = same.Count() select size).Max();")]
+    [InlineData("[Command] public void A() { foreach (int n in stock.Values) { slots[0] = Math.Max(slots[0], n); if (n <= count) continue; count = n; } }")]
+    [InlineData("[Command] public int A() { Order? top = orders.Values.MaxBy(o => o.Amount); return top?.Amount ?? 0; }")]
+    [InlineData("public record struct Seat(int Row, int Column); readonly HashSet<Seat> free = []; [Command] public Seat A() => free.OrderBy(s => s.Row).ThenBy(s => s.Column).First();")]
+    [InlineData("public record Diff(List<int> Gone); [Command] public Diff A() { var diff = new Diff([.. stock.Values]); diff.Gone.Sort(); return diff; }")]
+    [InlineData("[Command] public bool A() { bool dirty = false; foreach (Order o in orders.Values) { o.Grow(); if (!dirty) dirty = true; } return dirty; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

@@ -31,6 +31,8 @@ public sealed class DIKE0053Tests
     [InlineData("private ImmutableList<int> kept = []; [Command] public Reply<int> A() { var some = kept.Where(n => n > 0); return Reply.From(reply => some.Sum()); }")]
     [InlineData("[Command] public Reply A(List<int> given) { numbers.AddRange(given); return Reply.Done.Then(reply => Console.WriteLine(given[0])); }")]
     [InlineData("[Command] public Reply<int> A(string id) { Order o = orders[id]; Drop(o); return Reply.From(reply => o.Amount); } private void Drop(Order o) => orders.Remove(o.Id);")]
+    [InlineData("[Command] public Reply<int> A(string id) { if (orders.TryGetValue(id, out Order? old)) orders.Remove(id); return Reply.From(reply => old?.Amount ?? 0); }")]
+    [InlineData("""[Command] public Reply<string> A(string id) { Order? o = orders.GetValueOrDefault(id); return Reply.From(reply => o is null ? "" : "of " + o?.Id); }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]
