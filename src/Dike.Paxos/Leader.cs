@@ -377,7 +377,9 @@ internal sealed class Leader
 
         Invariant.Require(_acceptor.Accepted == Ballot, $"accepted {_acceptor.Accepted}, leads in {Ballot}");
         _acceptor.Decide(decided);
-        if (decided >= _epoch.Start)
+
+        // An adopted stop-sign may have been decided before, and the next configuration be far ahead. A sole member that has forgotten it would confirm its own reads at once.
+        if (decided >= _epoch.Start && !_epoch.IsSealed)
         {
             _reads.Open();
         }

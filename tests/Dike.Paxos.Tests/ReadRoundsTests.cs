@@ -39,6 +39,25 @@ public sealed class ReadRoundsTests
         Assert.True(_replica.IsLeader);
     }
 
+    /// <summary>Seed 90006649: a group of one has grown, and its member has crashed before it wrote down that the change was decided.</summary>
+    [Fact]
+    public void Read_SoleMemberLeadsAgainBehindItsStopSign_IsRefused()
+    {
+        ImmutableArray<Member> alone = StopSigns.Members(1);
+        var earlier = new Ballot(1, 1, alone[0].Id);
+        var replica = new Replica(alone[0], alone, new RecoveredState(One, earlier, earlier, Slot.None, [StopSigns.Batch(1, 2, 1, 2, 3)]), new PaxosOptions());
+        var effects = new Effects();
+        replica.Start(effects);
+        replica.Synced(effects.Writes[^1].Number, effects);
+        Assert.True(replica.IsLeader);
+
+        replica.Read(7, effects);
+        replica.Synced(effects.Writes[^1].Number, effects);
+
+        Assert.Empty(effects.ReadsReady);
+        Assert.Equal([7], effects.ReadsRefused);
+    }
+
     [Fact]
     public void Read_BeforeTheFirstOwnEntryIsDecided_Waits()
     {
