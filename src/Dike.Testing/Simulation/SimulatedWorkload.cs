@@ -14,6 +14,9 @@ internal sealed class SimulatedWorkload
     /// <summary>Users of calls besides those of the plan have numbers from here.</summary>
     private const int FirstExtraUser = 1_000;
 
+    /// <summary>Leaders can come faster than calls end; without a limit the workload itself would exceed what <see cref="MemoryWatch"/> allows a client.</summary>
+    private const int MostOpenForNewLeaders = 12;
+
     /// <summary>How many low bits of an argument number the run's commands; those above are random, so that no two sums of arguments meet.</summary>
     private const int NumberBits = 24;
 
@@ -156,7 +159,7 @@ internal sealed class SimulatedWorkload
     private void Write(string key)
     {
         SimulatedClient client = _world.Clients[_random.Next(_world.Clients.Count)];
-        if (_canReadDirectly && client.SilentUntil <= _world.Time.Now)
+        if (_canReadDirectly && client.SilentUntil <= _world.Time.Now && client.Open < MostOpenForNewLeaders)
         {
             Extra(client, key, nameof(SimulatedMachine.Add), OperationKind.Command, ReadAfter);
         }
