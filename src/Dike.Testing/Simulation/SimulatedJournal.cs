@@ -224,7 +224,8 @@ internal sealed class SimulatedJournal
         var written = new List<(byte[] File, int At, BlockHeader Header)>();
         foreach (byte[] file in _files.ContentsOf(SegmentSuffix))
         {
-            long generation = SegmentHeader.Read(file.AsSpan(0, BlockFormat.BlockBytes), out string? _)!.Generation;
+            // A file whose header an earlier fault has spoiled holds no block that counts.
+            long? generation = SegmentHeader.Read(file.AsSpan(0, BlockFormat.BlockBytes), out string? _)?.Generation;
             for (int at = BlockFormat.BlockBytes; at < file.Length; at += BlockFormat.BlockBytes)
             {
                 if (BlockFormat.TryReadHeader(file.AsSpan(at, BlockFormat.BlockBytes), out BlockHeader header) && header.Generation == generation)
