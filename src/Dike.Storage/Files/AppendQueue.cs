@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 
 namespace Dike.Storage.Files;
@@ -7,8 +8,9 @@ internal sealed class AppendQueue
 {
     private const long MaxRecordBytes = 1L << 30;
     private readonly object _gate = new();
-    private List<QueuedRecord> _queued = [];
-    private List<QueuedRecord> _taken = [];
+    private List<LogRecord> _queued = [];
+    private List<LogRecord> _taken = [];
+    private long _queuedBytes;
     private long _lastPosition;
     private bool _isPoked;
     private bool _closed;
@@ -53,9 +55,11 @@ internal sealed class AppendQueue
     /// <returns>The position of the last.</returns>
     public long Add(ReadOnlySpan<LogRecord> records)
     {
+        long total = 0;
         foreach (ref readonly LogRecord record in records)
         {
             long bytes = RecordFormat.Measure(record.Write);
+            total += bytes;
             if (bytes > MaxRecordBytes)
             {
                 throw new ArgumentException(
@@ -71,12 +75,9 @@ internal sealed class AppendQueue
             }
 
             ObjectDisposedException.ThrowIf(_closed, typeof(WriteAheadLog));
-
-            foreach (ref readonly LogRecord record in records)
-            {
-                _queued.Add(new QueuedRecord(record, checked(++_lastPosition)));
-            }
-
+            _queued.AddRange(records);
+            _queuedBytes += total;
+            _lastPosition = checked(_lastPosition + records.Length);
             return _lastPosition;
         }
     }
@@ -107,14 +108,17 @@ internal sealed class AppendQueue
         }
     }
 
-    /// <summary>Takes all records there are. The list is valid until the next call, which must not come from two threads at once.</summary>
-    public IReadOnlyList<QueuedRecord> Take()
+    /// <summary>Takes all records there are. They are valid until the next call, which must not come from two threads at once.</summary>
+    /// <param name="lastPosition">The position of the last of them, if there are any.</param>
+    /// <param name="bytes">How many bytes they take together.</param>
+    public ReadOnlySpan<LogRecord> Take(out long lastPosition, out long bytes)
     {
         lock (_gate)
         {
             _taken.Clear();
             (_queued, _taken) = (_taken, _queued);
-            return _taken;
+            (lastPosition, bytes, _queuedBytes) = (_lastPosition, _queuedBytes, 0);
+            return CollectionsMarshal.AsSpan(_taken);
         }
     }
 
@@ -148,8 +152,3 @@ internal sealed class AppendQueue
         }
     }
 }
-
-/// <summary>A record and its position.</summary>
-/// <param name="Record">The record.</param>
-/// <param name="Position">Its position.</param>
-internal readonly record struct QueuedRecord(LogRecord Record, long Position);

@@ -11,6 +11,7 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
     private const int KeptBytes = 4 * 1024 * 1024;
     private AlignedBuffer _blocks = new(64 * BlockFormat.BlockBytes);
     private int _length;
+    private int _at;
     private long _payload;
 
     /// <summary>How many blocks the batch takes.</summary>
@@ -18,8 +19,7 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
 
     public void Clear()
     {
-        _length = 0;
-        _payload = 0;
+        (_length, _at, _payload) = (0, 0, 0);
         if (_blocks.Span.Length > KeptBytes)
         {
             _blocks.Dispose();
@@ -31,15 +31,15 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
     {
         while (!bytes.IsEmpty)
         {
-            int inBlock = (int)(_payload % BlockFormat.PayloadBytes);
-            if (inBlock == 0)
+            if (_at == _length)
             {
                 AddBlock();
             }
 
-            int fits = Math.Min(bytes.Length, BlockFormat.PayloadBytes - inBlock);
-            bytes[..fits].CopyTo(_blocks.Span[(_length - BlockFormat.PayloadBytes + inBlock)..]);
+            int fits = Math.Min(bytes.Length, _length - _at);
+            bytes[..fits].CopyTo(_blocks.Span[_at..]);
             bytes = bytes[fits..];
+            _at += fits;
             _payload += fits;
         }
     }
@@ -55,6 +55,7 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
         }
 
         Span<byte> blocks = _blocks.Span[.._length];
+        blocks[_at..].Clear();
         int count = _length / BlockFormat.BlockBytes;
         Invariant.Require(count == Blocks);
         for (int i = 0; i < count; i++)
@@ -78,7 +79,8 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
             _blocks.Grow((int)Math.Min(Math.Max(needed, 2L * _blocks.Span.Length), most));
         }
 
-        _blocks.Span.Slice(_length, BlockFormat.BlockBytes).Clear();
+        _at = needed - BlockFormat.PayloadBytes;
+        _blocks.Span[_length.._at].Clear();
         _length = needed;
     }
 }

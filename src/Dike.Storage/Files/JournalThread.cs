@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using Dike.Paxos;
 
 namespace Dike.Storage.Files;
@@ -18,7 +17,6 @@ internal sealed class JournalThread
     private readonly WriteAheadLogOptions _options;
     private readonly Action<long> _report;
     private readonly Action<Exception> _fail;
-    private readonly List<LogRecord> _batch = [];
     private readonly TaskCompletionSource<Exception?> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Thread _thread;
     private readonly Action _writeAll;
@@ -167,32 +165,30 @@ internal sealed class JournalThread
         }
     }
 
+    /// <summary>How many of the first records go into one batch; one at least.</summary>
+    private int CountOfBatch(ReadOnlySpan<LogRecord> queued)
+    {
+        int count = 0;
+        long bytes = 0;
+        while (count < queued.Length && (bytes += RecordFormat.Measure(queued[count].Write)) <= _options.MaxBatchBytes)
+        {
+            count++;
+        }
+
+        return Math.Max(1, count);
+    }
+
     private void WriteAll()
     {
-        IReadOnlyList<QueuedRecord> queued = _queue.Take();
-        int next = 0;
-        while (next < queued.Count && !_queue.IsDropping)
+        ReadOnlySpan<LogRecord> queued = _queue.Take(out long last, out long bytes);
+        while (!queued.IsEmpty && !_queue.IsDropping)
         {
-            long bytes = 0;
-            _batch.Clear();
-            long position = _synced;
-            while (next < queued.Count)
-            {
-                QueuedRecord record = queued[next];
-                bytes += RecordFormat.Measure(record.Record.Write);
-                if (_batch.Count > 0 && bytes > _options.MaxBatchBytes)
-                {
-                    break;
-                }
-
-                _batch.Add(record.Record);
-                position = record.Position;
-                next++;
-            }
-
-            Invariant.Require(position == _synced + _batch.Count, $"position {position}, synced {_synced}, {_batch.Count} records");
+            Invariant.Require(last == _synced + queued.Length, $"position {last}, synced {_synced}, {queued.Length} records");
+            int count = bytes <= _options.MaxBatchBytes ? queued.Length : CountOfBatch(queued);
+            long position = _synced + count;
             long begun = Stopwatch.GetTimestamp();
-            _writer.Write(CollectionsMarshal.AsSpan(_batch), position, BatchKind.Records);
+            _writer.Write(queued[..count], position, BatchKind.Records);
+            queued = queued[count..];
             _writtenAt = Stopwatch.GetTimestamp();
             _lastWrite = Stopwatch.GetElapsedTime(begun, _writtenAt);
             _synced = position;

@@ -12,7 +12,11 @@ namespace Dike.Storage.Files;
 internal static class RecordFormat
 {
     private const int Alignment = 8;
-    private const int ShortOutline = 512;
+
+    /// <summary>A header and the lines of a few batches.</summary>
+    private const int ShortFront = RecordHeader.Bytes + (4 * BatchLine.Bytes);
+
+    private static ReadOnlySpan<byte> Padding => [0, 0, 0, 0, 0, 0, 0];
 
     /// <summary>How many bytes a record takes.</summary>
     public static long Measure(LogWrite write)
@@ -44,15 +48,13 @@ internal static class RecordFormat
     {
         ImmutableArray<EntryBatch> batches = BatchesOf(record.Write);
         byte[] description = DescriptionFormat.ToBytes(record.Write);
-        int length = OutlineBytes(batches, description);
-        Span<byte> outline = length <= ShortOutline ? stackalloc byte[ShortOutline] : new byte[length];
-        outline = outline[..length];
-        WriteOutline(outline, batches, description);
-        RecordHeader header = HeaderOf(record, batches, outline);
-        Span<byte> fixedPart = stackalloc byte[RecordHeader.Bytes];
-        header.Write(fixedPart);
-        buffer.Append(fixedPart);
-        buffer.Append(outline);
+        int length = RecordHeader.Bytes + OutlineBytes(batches, description);
+        Span<byte> front = stackalloc byte[ShortFront];
+        front = length <= ShortFront ? front[..length] : new byte[length];
+        WriteOutline(front[RecordHeader.Bytes..], batches, description);
+        RecordHeader header = HeaderOf(record, batches, front[RecordHeader.Bytes..]);
+        header.Write(front[..RecordHeader.Bytes]);
+        buffer.Append(front);
         foreach (EntryBatch batch in batches)
         {
             // Written down as it is, it would look whole to the next start.
@@ -60,8 +62,7 @@ internal static class RecordFormat
             buffer.Append(batch.Payload.Span);
         }
 
-        fixedPart.Clear();
-        buffer.Append(fixedPart[..(int)(RoundUp(header.PayloadBytes) - header.PayloadBytes)]);
+        buffer.Append(Padding[..(int)(RoundUp(header.PayloadBytes) - header.PayloadBytes)]);
     }
 
     /// <summary>Reads the record at <paramref name="offset"/>; its payloads are slices of <paramref name="bytes"/>.</summary>
