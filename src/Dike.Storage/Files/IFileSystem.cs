@@ -25,6 +25,11 @@ internal interface IFileSystem
     /// <summary>Takes a file's name away; nothing happens if it is not there. It may come back after a crash until the directory is synced.</summary>
     void Delete(string path);
 
+    /// <summary>As <see cref="Delete"/>, for a file that may be large: to free a gigabyte at once holds up every sync on some disks.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="rest">Told behind each piece how long it took, if its space is freed in pieces.</param>
+    void DeleteSlowly(string path, Action<TimeSpan> rest) => Delete(path);
+
     void SyncDirectory(string path);
 
     /// <summary>How much space the disk of an existing directory has left for this process, in bytes.</summary>

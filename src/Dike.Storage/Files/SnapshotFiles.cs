@@ -270,7 +270,7 @@ public sealed class SnapshotFiles : ISnapshotStore
             dropped.ForEach(_index.Remove);
         }
 
-        unused.ForEach(_files.Delete);
+        unused.ForEach(path => _files.DeleteSlowly(path, new Pace(Rest).Rest));
     }
 
     private List<string> LoosePathsOf(IEnumerable<SnapshotName> names) => [.. names.Where(name => _index.FindPacked(name) is null).Select(LoosePathOf)];

@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// The two system calls that .NET does not offer: opening with O_DSYNC and O_DIRECT (its WriteThrough is O_SYNC, which also waits for the file's times),
-/// and syncing a directory. Only existing paths are opened, so that the variadic mode argument of <c>open</c> is never passed.
+/// The system calls that .NET does not offer: opening with O_DSYNC and O_DIRECT (its WriteThrough is O_SYNC, which also waits for the file's times),
+/// syncing a directory, and asking who else has a file. Only existing paths are opened, so that the variadic mode argument of <c>open</c> is never passed.
 /// </summary>
 internal static partial class UnixCalls
 {
@@ -16,6 +16,13 @@ internal static partial class UnixCalls
     private const int LinuxDataSync = 0x1000;
     private const int LinuxDirectX64 = 0x4000;
     private const int LinuxDirectArm64 = 0x10000;
+    private const int LinuxSetLease = 1024;
+    private const int LinuxSetSignal = 10;
+    private const int LinuxUrgentSignal = 23;
+    private const int LinuxWriteLock = 1;
+    private const int LinuxUnlock = 2;
+    private const int LinuxEmptyPath = 0x1000;
+    private const uint LinuxStatusOfLinks = 4;
     private const int InvalidArgument = 22;
     private const int NotSupported = 95;
 
@@ -37,6 +44,30 @@ internal static partial class UnixCalls
         int error = Marshal.GetLastPInvokeError();
         return error is InvalidArgument or NotSupported ? null : throw Failed("open", path, error);
     }
+
+    /// <summary>Opens a file for <see cref="IsLastHandle"/>; null where that cannot be asked, or it cannot be opened.</summary>
+    public static SafeFileHandle? TryOpen(string path) =>
+        CanOpenSynced && Open(path, ReadWrite | LinuxCloseOnExec) is >= 0 and int descriptor ? new SafeFileHandle(descriptor, ownsHandle: true) : null;
+
+    /// <summary>Whether a file is known to have no name any more, and to be open nowhere else: only then is a write lease granted (fcntl(2)).</summary>
+    public static bool IsLastHandle(SafeFileHandle file)
+    {
+        // As in statx(2), on every architecture: the fields that were filled in, and the number of names.
+        Span<uint> status = stackalloc uint[64];
+        try
+        {
+            // Who broke the lease in its short life would send a signal that ends the process; this one is ignored.
+            return Status(file, "", LinuxEmptyPath, LinuxStatusOfLinks, status) == 0 && (status[0] & LinuxStatusOfLinks) != 0 && status[4] == 0
+                && Control(file, LinuxSetSignal, LinuxUrgentSignal) == 0 && Control(file, LinuxSetLease, LinuxWriteLock) == 0 && Control(file, LinuxSetLease, LinuxUnlock) == 0;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // A C library without statx.
+            return false;
+        }
+    }
+
+    public static bool TryTruncate(SafeFileHandle file, long length) => Truncate(file, length) == 0;
 
     public static void SyncDirectory(string path)
     {
@@ -61,4 +92,13 @@ internal static partial class UnixCalls
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int Sync(SafeFileHandle descriptor);
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Status(SafeFileHandle descriptor, string path, int flags, uint mask, Span<uint> status);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(SafeFileHandle descriptor, int command, int argument);
+
+    [LibraryImport("libc", EntryPoint = "ftruncate")]
+    private static partial int Truncate(SafeFileHandle descriptor, long length);
 }

@@ -1,9 +1,44 @@
+using System.Diagnostics;
 using Dike.Storage.Files;
 
 namespace Dike.Storage.Tests.Files;
 
 public sealed class SystemFileTests
 {
+    private const int Large = 3 * SystemFileSystem.FreedBytes;
+
+    [Fact]
+    public void DeleteSlowly_FileThatIsBeingRead_StaysWholeForItsReader()
+    {
+        using TemporaryDirectory place = new();
+        string path = place.Combine("file");
+        File.WriteAllBytes(path, new byte[Large]);
+        using IStorageFile reading = new SystemFileSystem().Open(path, writable: false);
+
+        new SystemFileSystem().DeleteSlowly(path, static _ => Assert.Fail("It is cut."));
+
+        Assert.Equal((false, Large), (File.Exists(path), reading.Length));
+    }
+
+    [Fact]
+    public void DeleteSlowly_FileWithTwoNames_IsFreedInPiecesWithTheLastOne()
+    {
+        Assert.SkipUnless(UnixCalls.CanOpenSynced, "Elsewhere a file is freed at once.");
+        using TemporaryDirectory place = new();
+        (string path, string backup) = (place.Combine("file"), place.Combine("backup"));
+        File.WriteAllBytes(path, new byte[Large]);
+        using Process link = Process.Start("ln", [path, backup]);
+        link.WaitForExit();
+        int rests = 0;
+
+        new SystemFileSystem().DeleteSlowly(path, _ => rests++);
+        Assert.Equal((false, Large, 0), (File.Exists(path), new FileInfo(backup).Length, rests));
+
+        new SystemFileSystem().DeleteSlowly(backup, _ => rests++);
+        new SystemFileSystem().DeleteSlowly(backup, _ => rests++);
+        Assert.Equal((false, 2), (File.Exists(backup), rests));
+    }
+
     [Theory]
     [InlineData((int)WriteMode.DirectSynced)]
     [InlineData((int)WriteMode.Synced)]
