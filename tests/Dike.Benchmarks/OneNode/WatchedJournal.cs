@@ -19,6 +19,8 @@ internal sealed class WatchedJournal(ILogStore journal, bool isWhole) : ILogStor
     // Used by the node's shard only.
     private readonly Dictionary<GroupId, Queue<(Slot Last, long At, int Collections)>> _appended = [];
     private readonly Dictionary<GroupId, long> _leftOut = [];
+    private readonly List<(long At, TimeSpan Length)> _pauses = [];
+    private TimeSpan _paused;
 
     /// <summary>The snapshots since the start, in their order. Safe from any thread.</summary>
     public ImmutableArray<SnapshotSeen> Snapshots
@@ -78,6 +80,13 @@ internal sealed class WatchedJournal(ILogStore journal, bool isWhole) : ILogStor
         }
 
         long now = Stopwatch.GetTimestamp();
+        TimeSpan paused = GC.GetTotalPauseDuration();
+        if (paused > _paused)
+        {
+            _pauses.Add((now, paused - _paused));
+            _paused = paused;
+        }
+
         int collections = GC.CollectionCount(GC.MaxGeneration);
         foreach (EntryBatch batch in BatchesOf(record.Write))
         {
@@ -95,7 +104,7 @@ internal sealed class WatchedJournal(ILogStore journal, bool isWhole) : ILogStor
 
             lock (_lock)
             {
-                _snapshots.Add(new SnapshotSeen(snapshot.Bytes, begun, now, collections - before));
+                _snapshots.Add(new SnapshotSeen(snapshot.Bytes, begun, now, collections - before, _pauses.Where(pause => pause.At > begun).DefaultIfEmpty().Max(pause => pause.Length)));
             }
         }
     }

@@ -114,6 +114,7 @@ internal sealed class PauseRun(PauseOptions options, Report report)
         {
             ["longest_ms"] = Stopwatch.GetElapsedTime(during.Begun, during.Ended).TotalMilliseconds,
             ["longest_at_s"] = Stopwatch.GetElapsedTime(snapshot.BegunAt, Math.Max(during.Begun, snapshot.BegunAt)).TotalSeconds,
+            ["longest_collection_ms"] = snapshot.LongestCollection.TotalMilliseconds,
             ["collections"] = snapshot.Collections,
             ["longest_before_ms"] = Stopwatch.GetElapsedTime(before.Begun, before.Ended).TotalMilliseconds,
             ["snapshot_s"] = Stopwatch.GetElapsedTime(snapshot.BegunAt, snapshot.EndedAt).TotalSeconds,

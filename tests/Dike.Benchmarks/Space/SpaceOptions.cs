@@ -25,6 +25,9 @@ internal sealed record SpaceOptions
     /// <summary>How many commands each of them gets on average.</summary>
     public required int GroupCommands { get; init; }
 
+    /// <summary>How many keys each of them has on average, at most.</summary>
+    public required int GroupKeys { get; init; }
+
     /// <summary>When the processes end by themselves, whatever has become of the run.</summary>
     [JsonIgnore]
     public TimeSpan Limit => Spare + TimeSpan.FromSeconds((Commands + ((long)Groups * GroupCommands)) / SlowestCommandsPerSecond);

@@ -43,7 +43,7 @@ internal sealed class SpaceRun(SpaceOptions options, Report report)
     private async Task MeasureAsync(
         ProcessSet processes, string name, int size, string directory, Func<LoneNode, CancellationToken, Task<long>> send, CancellationToken cancellationToken)
     {
-        await using LoneNode node = await LoneNode.StartAsync(processes, ChildVerbs.Node, directory, cancellationToken);
+        LoneNode node = await LoneNode.StartAsync(processes, ChildVerbs.Node, directory, cancellationToken);
         long start = Stopwatch.GetTimestamp();
         Task<long> sending = send(node, cancellationToken);
         long most = 0;
@@ -56,16 +56,27 @@ internal sealed class SpaceRun(SpaceOptions options, Report report)
 
         long commands = await sending;
         double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
-        DiskUse use = DiskUse.Of(directory);
-        double goal = FreeMib + (3 * use.SnapshotBytes / Mebibyte);
+        DiskUse last = DiskUse.Of(directory);
+        DiskUse use = last;
+        using var rest = new PeriodicTimer(Pause);
+        for (DiskUse? before = null; use != before && await rest.WaitForNextTickAsync(cancellationToken);)
+        {
+            most = Math.Max(most, use.Bytes);
+            (before, use) = (use, DiskUse.Of(directory));
+        }
+
+        await node.DisposeAsync();
+        double snapshots = DiskUse.NewestSnapshots(directory) / Mebibyte;
         var runs = new RunSet(name, size);
         runs.Add(new OrderedDictionary<string, double>
         {
             ["disk_mib"] = use.Bytes / Mebibyte,
-            ["most_disk_mib"] = Math.Max(most, use.Bytes) / Mebibyte,
+            ["last_disk_mib"] = last.Bytes / Mebibyte,
+            ["most_disk_mib"] = most / Mebibyte,
+            ["rest_s"] = Stopwatch.GetElapsedTime(start).TotalSeconds - seconds,
             ["journal_mib"] = use.JournalBytes / Mebibyte,
-            ["snapshot_mib"] = use.SnapshotBytes / Mebibyte,
-            ["goal_mib"] = goal,
+            ["snapshot_mib"] = snapshots,
+            ["goal_mib"] = FreeMib + (3 * snapshots),
             ["files"] = use.Files,
             ["commands_s"] = commands / seconds,
         });
@@ -95,8 +106,9 @@ internal sealed class SpaceRun(SpaceOptions options, Report report)
 
         byte[] value = new byte[options.Payload];
         long commands = (long)options.Groups * options.GroupCommands;
+        long keys = (long)options.Groups * options.GroupKeys;
         await BulkLoad.RunAsync(
-            commands, value.Length, number => node.Client.Register(KeyRange.KeyOf(number), rings[(int)(number % options.Groups / MostPartitions)]).PutAsync(value), cancellationToken);
+            commands, value.Length, number => node.Client.Register(KeyRange.KeyOf(number % keys), rings[(int)(number % options.Groups / MostPartitions)]).PutAsync(value), cancellationToken);
         return commands;
     }
 }

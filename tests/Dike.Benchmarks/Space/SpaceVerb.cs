@@ -13,8 +13,9 @@ internal static class SpaceVerb
         Option<int> payload = CommandLine.Number("--payload", "The bytes of a command's argument", 1, 1 << 16, normal: 64);
         Option<int> groups = CommandLine.Number("--groups", "How many groups get a few commands each; 0 leaves them out", 0, 100_000, normal: 10_000);
         Option<int> groupCommands = CommandLine.Number("--group-commands", "How many commands each of them gets on average", 1, 10_000, normal: 5);
+        Option<int> groupKeys = CommandLine.Number("--group-keys", "To how many keys of each", 1, 10_000, normal: 40);
         Option<bool> json = new("--json") { Description = "The figures as one JSON document." };
-        var command = new Command("space", "Measures how much disk a node uses after many commands, and with many groups.") { commands, keys, payload, groups, groupCommands, json };
+        var command = new Command("space", "Measures how much disk a node uses after many commands, and with many groups.") { commands, keys, payload, groups, groupCommands, groupKeys, json };
         command.SetAction((parsed, cancellationToken) => RunAsync(
             new SpaceOptions
             {
@@ -23,6 +24,7 @@ internal static class SpaceVerb
                 Payload = parsed.GetValue(payload),
                 Groups = parsed.GetValue(groups),
                 GroupCommands = parsed.GetValue(groupCommands),
+                GroupKeys = parsed.GetValue(groupKeys),
             },
             parsed.GetValue(json),
             cancellationToken));
