@@ -10,6 +10,9 @@ internal sealed class ReceiveBuffer
 {
     private const int InitialBytes = 16 << 10;
 
+    /// <summary>Up to this size it also grows when a read has filled it: what one read brings is one turn, so calls that came together would be cut into batches with a sync each.</summary>
+    private const int AmpleBytes = 128 << 10;
+
     /// <summary>Less room than this is not worth a call to the system.</summary>
     private const int LeastRoomBytes = 4 << 10;
 
@@ -29,16 +32,17 @@ internal sealed class ReceiveBuffer
         int waiting = _end - _start;
         if (waiting == 0 && _bytes.Length > MaxKeptBytes)
         {
-            _bytes = new byte[InitialBytes];
+            (_bytes, _start, _end) = (new byte[InitialBytes], 0, 0);
         }
 
-        if (waiting == 0)
+        bool isTight = _end == _bytes.Length && _bytes.Length < AmpleBytes;
+        if (waiting == 0 && !isTight)
         {
             (_start, _end) = (0, 0);
         }
         else if (_bytes.Length - _end < LeastRoomBytes)
         {
-            byte[] into = waiting <= _bytes.Length / 2 ? _bytes : new byte[checked((int)Math.Min(2L * _bytes.Length, Array.MaxLength))];
+            byte[] into = waiting <= _bytes.Length / 2 && !isTight ? _bytes : new byte[checked((int)Math.Min(2L * _bytes.Length, Array.MaxLength))];
             _bytes.AsSpan(_start, waiting).CopyTo(into);
             (_bytes, _start, _end) = (into, 0, waiting);
         }
