@@ -8,21 +8,23 @@ namespace Dike.Node.Runtime;
 internal sealed class HandlerPatrol(string node, RunningHandler running, TimeSpan interval, TimeSpan electionTimeout, ILogger logger) : IAsyncDisposable
 {
     private readonly HandlerWatch _watch = new(running, (int)Math.Ceiling(electionTimeout / interval));
-    private readonly PeriodicTimer _timer = new(interval);
+    private readonly ManualResetEvent _stop = new(false);
     private Task _looking = Task.CompletedTask;
 
-    public void Start() => _looking = LookAsync();
+    /// <summary>On a thread of its own: one of the pool spins after each look, which took a node under load a tenth of its time.</summary>
+    public void Start() => _looking = Task.Factory.StartNew(Look, CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        _timer.Dispose();
+        _stop.Set();
         await _looking.ConfigureAwait(false);
+        _stop.Dispose();
     }
 
-    private async Task LookAsync()
+    private void Look()
     {
-        while (await _timer.WaitForNextTickAsync().ConfigureAwait(false))
+        while (!_stop.WaitOne(interval))
         {
             if (_watch.Look() is { } call)
             {
