@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using System.Runtime.CompilerServices;
+using System.Text;
 
 namespace Dike.Paxos;
 
@@ -14,7 +16,7 @@ internal static class Invariant
     {
         if (!condition)
         {
-            throw new InvariantViolatedException($"Does not hold: {expression}");
+            Fail(expression, null);
         }
     }
 
@@ -22,31 +24,41 @@ internal static class Invariant
     /// <exception cref="InvariantViolatedException"><paramref name="condition"/> does not hold.</exception>
     public static void Require(
         [DoesNotReturnIf(false)] bool condition,
-        [InterpolatedStringHandlerArgument(nameof(condition))] ref InvariantMessage values,
+        [InterpolatedStringHandlerArgument(nameof(condition))] InvariantMessage values,
         [CallerArgumentExpression(nameof(condition))] string expression = "")
     {
         if (!condition)
         {
-            throw new InvariantViolatedException($"Does not hold: {expression} ({values.ToText()})");
+            Fail(expression, values.Text);
         }
     }
+
+    // Apart, so that what is left of an assert in its caller is one comparison.
+    [DoesNotReturn]
+    private static void Fail(string expression, StringBuilder? values) =>
+        throw new InvariantViolatedException(values is null ? $"Does not hold: {expression}" : $"Does not hold: {expression} ({values})");
 }
 
 /// <summary>Formats the values of an assert, and nothing while it holds: asserts stay cheap enough to stay on.</summary>
 [InterpolatedStringHandler]
-internal ref struct InvariantMessage
+internal readonly struct InvariantMessage
 {
-    private DefaultInterpolatedStringHandler _text;
-
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public InvariantMessage(int literalLength, int formattedCount, bool condition, out bool isNeeded)
     {
         isNeeded = !condition;
-        _text = isNeeded ? new DefaultInterpolatedStringHandler(literalLength, formattedCount) : default;
+        Text = condition ? null : new StringBuilder(literalLength + formattedCount);
     }
 
-    public void AppendLiteral(string value) => _text.AppendLiteral(value);
+    /// <summary>A single reference: every call of a method clears the messages of all its asserts.</summary>
+    public StringBuilder? Text { get; }
 
-    public void AppendFormatted<T>(T value) => _text.AppendFormatted(value);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void AppendLiteral(string value) => Text!.Append(value);
 
-    public string ToText() => _text.ToStringAndClear();
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void AppendFormatted<T>(T value) => Append(Text!, value);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void Append<T>(StringBuilder text, T value) => text.Append(CultureInfo.InvariantCulture, $"{value}");
 }

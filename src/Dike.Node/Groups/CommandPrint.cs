@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using System.Text;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
@@ -18,10 +17,5 @@ internal static class CommandPrint
     public static bool AreEqual(Call one, Call other) =>
         one.Method == other.Method && one.Key == other.Key && one.Arguments.Span.SequenceEqual(other.Arguments.Span);
 
-    private static ulong Of(uint method, string key, ReadOnlySpan<byte> arguments)
-    {
-        Span<byte> utf8 = stackalloc byte[KeyRing.MaxKeyBytes];
-        ulong place = XxHash3.HashToUInt64(utf8[..Encoding.UTF8.GetBytes(key, utf8)], seed: method);
-        return XxHash3.HashToUInt64(arguments, unchecked((long)place));
-    }
+    private static ulong Of(uint method, string key, ReadOnlySpan<byte> arguments) => XxHash3.HashToUInt64(arguments, unchecked((long)KeyRing.Hash(key, seed: method)));
 }

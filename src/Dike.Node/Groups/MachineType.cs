@@ -45,9 +45,6 @@ internal abstract class MachineType
 internal sealed class MachineType<T> : MachineType
     where T : class, IStateMachine<T>
 {
-    // Only the code of packable types ever changes one.
-    private readonly MemoryPackWriterOptionalState _untouched = MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
-
     public override MachineContract Contract { get; } = T.Contract;
 
     public override object Create() => T.Create();
@@ -57,7 +54,7 @@ internal sealed class MachineType<T> : MachineType
     public override void Export(object machine, ref ArrayBufferWriter<byte> output)
     {
         using MemoryPackWriterOptionalState? own = Contract.HasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
-        var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, own ?? _untouched);
+        var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, own ?? UntouchedStates.Writer);
         T.Export((T)machine, ref writer);
         writer.Flush();
     }

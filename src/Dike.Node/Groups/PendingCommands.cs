@@ -21,6 +21,9 @@ internal sealed class PendingCommand(Call call, long number, long deadlineMs, Co
     /// <summary>Whether it was proposed here: from then on its end is not ours to say.</summary>
     public bool HasSlot { get; set; }
 
+    /// <summary>Whether it was applied or given up: it waits no more.</summary>
+    public bool HasEnded { get; set; }
+
     /// <summary>Who wants the answer: the first sender and its retries.</summary>
     public TicketList Tickets { get; } = new();
 }
@@ -32,7 +35,7 @@ internal sealed class PendingCommand(Call call, long number, long deadlineMs, Co
 internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
 {
     private readonly Dictionary<CommandId, PendingCommand> _byId = [];
-    private List<PendingCommand> _gathered = [];
+    private readonly List<PendingCommand> _gathered = [];
     private long _lastNumber;
 
     public int Count => _byId.Count;
@@ -97,11 +100,9 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
             return [];
         }
 
-        List<PendingCommand> gathered = _gathered;
-        _gathered = [];
-
-        // One that was applied, or given up, in the meantime waits no more.
-        gathered.RemoveAll(pending => !_byId.TryGetValue(pending.Call.CommandId, out PendingCommand? current) || current != pending);
+        _gathered.RemoveAll(static pending => pending.HasEnded);
+        PendingCommand[] gathered = [.. _gathered];
+        _gathered.Clear();
         return gathered;
     }
 
@@ -113,6 +114,7 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
             return false;
         }
 
+        pending.HasEnded = true;
         pending.Budget?.Commands.Give(pending.Call.Arguments.Length);
         node.Give(pending.Call.Arguments.Length);
         Bytes -= pending.Call.Arguments.Length;

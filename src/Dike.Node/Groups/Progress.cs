@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Versions;
@@ -85,7 +86,7 @@ internal sealed class Progress(
 
         bool wasRebuilt = loop.Advance(_applied, outputs);
         members.Report(outputs);
-        foreach (AppliedCommand applied in _applied)
+        foreach (ref readonly AppliedCommand applied in CollectionsMarshal.AsSpan(_applied))
         {
             deliveries.Deliver(applied, outputs);
         }

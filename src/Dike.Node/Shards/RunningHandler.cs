@@ -25,8 +25,9 @@ internal sealed class RunningHandler : IHandlerNotes
     {
         Invariant.Require(_number % 2 != 0, $"the end of {_call} for the second time");
 
-        // A full fence: what the next handler writes must not be seen under the number of this one.
-        Interlocked.Increment(ref _number);
+        // What the next handler writes must not be seen under the number of this one.
+        Volatile.Write(ref _number, _number + 1);
+        Volatile.WriteBarrier();
     }
 
     /// <summary>The handler with this number if it still runs, else null.</summary>

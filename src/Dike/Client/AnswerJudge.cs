@@ -57,6 +57,7 @@ internal static class AnswerJudge
 
     public static Verdict Judge(PendingCall call, Frame answer, NodeLink link) => answer switch
     {
+        CallResult { Status: CallStatus.Done } => Done(call),
         CallResult result => JudgeStatus(call, link, result.Status, result.Outcome, result.Code, result.Message, result.Slot),
         RingCreated created => JudgeStatus(call, link, created.Status, created.Outcome, created.Code, created.Message, 0),
         ReplicasCompared compared => JudgeStatus(call, link, compared.Status, Outcome.NotApplied, "", compared.Message, 0),
@@ -64,6 +65,8 @@ internal static class AnswerJudge
         SlotOrdered ordered => JudgeStatus(call, link, ordered.Status, Outcome.NotApplied, ordered.Code, ordered.Message, 0),
         _ => new Verdict(VerdictKind.End),
     };
+
+    private static Verdict Done(PendingCall call) => new(VerdictKind.End) { IsFromLeader = !IsStale(call) };
 
     private static Verdict JudgeStatus(PendingCall call, NodeLink link, CallStatus status, Outcome outcome, string code, string message, long slot)
     {
@@ -77,7 +80,7 @@ internal static class AnswerJudge
         };
         return status switch
         {
-            CallStatus.Done => new Verdict(VerdictKind.End) { IsFromLeader = !IsStale(call) },
+            CallStatus.Done => Done(call),
             CallStatus.Rejected or CallStatus.Failed or CallStatus.ReplyFailed or CallStatus.AlreadyAnswered or CallStatus.ContractMismatch =>
                 new Verdict(VerdictKind.End) { Error = error, IsFromLeader = status is CallStatus.Rejected && !IsStale(call) },
             CallStatus.NotLeader when message.Length > 0 =>

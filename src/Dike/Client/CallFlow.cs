@@ -340,7 +340,12 @@ internal sealed class CallFlow(
         WireFormat.Require(call.Link is null);
         bool isKnown = _calls.Remove(call.Id);
         WireFormat.Require(isKnown);
-        _waiting.Remove(call);
+        if (_waiting.Count > 0)
+        {
+            // Only then: the first hash code of an object is dear.
+            _waiting.Remove(call);
+        }
+
         if (call.Session is Session session)
         {
             if (error is DikeException { Outcome: Outcome.Unknown } or DikeCanceledException { Outcome: Outcome.Unknown })

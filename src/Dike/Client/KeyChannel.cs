@@ -55,10 +55,10 @@ internal sealed class KeyChannel : ICallChannel
     public IRingChannel Ring => new RingChannel(_shell, this);
 
     /// <exception cref="ContractMismatchException">The bytes are no such value.</exception>
-    public static TResult DecodeValue<TResult>(MethodContract method, ReadOnlySpan<byte> value, Decode<TResult> decode)
+    public static TResult DecodeValue<TResult>(MethodContract method, ReadOnlySpan<byte> value, Decode<TResult> decode, bool hasPackables = true)
     {
-        using MemoryPackReaderOptionalState state = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
-        var reader = new MemoryPackReader(value, state);
+        using MemoryPackReaderOptionalState? own = hasPackables ? MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
+        var reader = new MemoryPackReader(value, own ?? UntouchedStates.Reader);
         try
         {
             return decode(ref reader);
@@ -89,7 +89,7 @@ internal sealed class KeyChannel : ICallChannel
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(decode);
-        return SendAsync(method, arguments, encode, new ValueCaller<TResult>(method, decode), cancellationToken);
+        return SendAsync(method, arguments, encode, new ValueCaller<TResult>(method, decode, _machine.HasPackables), cancellationToken);
     }
 
     public Task CallAsync<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode, CancellationToken cancellationToken) =>
@@ -103,7 +103,7 @@ internal sealed class KeyChannel : ICallChannel
         byte[] encoded;
         try
         {
-            encoded = EncodedArguments.Of(arguments, encode);
+            encoded = EncodedArguments.Of(arguments, encode, _machine.HasPackables);
         }
 #pragma warning disable CA1031 // What a codec or a getter of the user's throws belongs to who awaits the call, like every other end of it.
         catch (Exception error)
@@ -115,8 +115,8 @@ internal sealed class KeyChannel : ICallChannel
         return _shell.CallAsync(RequestOf(method, encoded), caller, cancellationToken);
     }
 
-    private sealed class ValueCaller<TResult>(MethodContract method, Decode<TResult> decode) : Caller<TResult>
+    private sealed class ValueCaller<TResult>(MethodContract method, Decode<TResult> decode, bool hasPackables) : Caller<TResult>
     {
-        protected override TResult ValueOf(Frame reply) => DecodeValue(method, ((CallResult)reply).Value.Span, decode);
+        protected override TResult ValueOf(Frame reply) => DecodeValue(method, ((CallResult)reply).Value.Span, decode, hasPackables);
     }
 }

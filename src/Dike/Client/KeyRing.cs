@@ -20,15 +20,21 @@ internal static class KeyRing
             throw new ArgumentException(wrong, nameof(key));
         }
 
-        Span<byte> utf8 = stackalloc byte[MaxKeyBytes];
-        ulong point = XxHash3.HashToUInt64(utf8[..Encoding.UTF8.GetBytes(key, utf8)], seed: 0);
-
         // point · partitions / 2^64: equal arcs without the bias of a remainder.
-        return (int)Math.BigMul(point, (ulong)partitions, out _);
+        return (int)Math.BigMul(Hash(key, seed: 0), (ulong)partitions, out _);
+    }
+
+    /// <summary>XxHash3-64 of the UTF-8 of a legal key.</summary>
+    public static ulong Hash(string key, long seed)
+    {
+        Span<byte> utf8 = stackalloc byte[Math.Min(MaxKeyBytes, Encoding.UTF8.GetMaxByteCount(key.Length))];
+        return XxHash3.HashToUInt64(utf8[..Encoding.UTF8.GetBytes(key, utf8)], seed);
     }
 
     /// <summary>Why a key is not legal, or null.</summary>
-    public static string? Invalid(string key)
+    public static string? Invalid(string key) => key.Length is > 0 and <= MaxKeyBytes && Ascii.IsValid(key) ? null : InvalidText(key);
+
+    private static string? InvalidText(string key)
     {
         if (key.Length == 0)
         {

@@ -20,7 +20,7 @@ internal static class DeferralScope
         s_commandId = commandId;
     }
 
-    public static void Leave() => Enter(0, CommandId.None);
+    public static void Leave() => s_slot = 0;
 
     public static Deferred<T> Take<T>() => s_slot > 0 ? new Deferred<T>(s_slot, s_commandId) : new Deferred<T>(Interlocked.Increment(ref s_lastUnhosted), CommandId.None);
 }

@@ -13,16 +13,16 @@ internal static class EncodedArguments
     private static ArrayBufferWriter<byte>? s_buffer;
 
     /// <summary>Writes the arguments. What a codec throws (a value it refuses, a collection beyond its limits) goes to whoever wants them written.</summary>
-    public static byte[] Of<TArguments>(TArguments arguments, Encode<TArguments> encode)
+    public static byte[] Of<TArguments>(TArguments arguments, Encode<TArguments> encode, bool hasPackables = true)
     {
         ArrayBufferWriter<byte> buffer = s_buffer ?? new ArrayBufferWriter<byte>(256);
 
         // Taken while in use: a codec of the user's own may call a client.
         s_buffer = null;
         buffer.ResetWrittenCount();
-        using (MemoryPackWriterOptionalState state = MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default))
+        using (MemoryPackWriterOptionalState? own = hasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null)
         {
-            var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref buffer, state);
+            var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref buffer, own ?? UntouchedStates.Writer);
             encode(ref writer, arguments);
             writer.Flush();
         }

@@ -59,11 +59,11 @@ internal sealed class SendBuffer : IBufferWriter<byte>
 
     private void Reserve(int sizeHint)
     {
-        int needed = checked(Count + Math.Max(sizeHint, 1));
-        if (needed > _bytes.Length)
+        if (Math.Max(sizeHint, 1) > _bytes.Length - Count)
         {
-            long doubled = Math.Min(2L * _bytes.Length, Array.MaxLength);
-            Array.Resize(ref _bytes, (int)Math.Max(doubled, needed));
+            Grow(sizeHint);
         }
     }
+
+    private void Grow(int sizeHint) => Array.Resize(ref _bytes, (int)Math.Max(Math.Min(2L * _bytes.Length, Array.MaxLength), checked(Count + Math.Max(sizeHint, 1))));
 }

@@ -21,6 +21,9 @@ internal sealed record Call(
     /// <summary>No body is larger than this plus machine, key and arguments.</summary>
     public const int FixedBodyBytes = 96;
 
+    // Shared by all connections without a lock: whichever name a thread finds here is compared with its bytes.
+    private static string s_lastMachine = "";
+
     public override FrameKind Kind => FrameKind.Call;
 
     /// <summary>For a stale query, how old its answer may be, in milliseconds; 0 if the caller set no bound.</summary>
@@ -32,7 +35,7 @@ internal sealed record Call(
     public static Call Read(ref WireReader reader) => new(
         reader.Int64(),
         reader.Int32(),
-        reader.String(FrameLimits.MaxNameBytes),
+        reader.Name(ref s_lastMachine),
         reader.UInt32(),
         reader.Bool(),
         (Consistency)reader.Byte(),
@@ -55,10 +58,7 @@ internal sealed record Call(
         writer.UInt32(Method);
         writer.Bool(IsQuery);
         writer.Byte((byte)Consistency);
-        writer.Int64(CommandId.SessionStart);
-        writer.UInt64(CommandId.SessionNonce);
-        writer.UInt64(CommandId.Sequence);
-        writer.UInt64(AnsweredUpTo);
+        writer.Command(CommandId, AnsweredUpTo);
         writer.Int32(Attempt);
         writer.Int32(TimeoutMs);
         writer.String(Key);

@@ -35,7 +35,7 @@ internal static class FrameLimits
     /// <summary>The text itself, or as many of its characters as fit into <paramref name="maxBytes"/> with an ellipsis.</summary>
     public static string Shorten(string text, int maxBytes)
     {
-        if (Encoding.UTF8.GetByteCount(text) <= maxBytes)
+        if (text.Length == 0 || Encoding.UTF8.GetByteCount(text) <= maxBytes)
         {
             return text;
         }

@@ -9,7 +9,9 @@ internal static class WireFormat
     {
         if (!condition)
         {
-            throw new InvalidOperationException($"Invariant of the wire format broken: {expression}");
+            Fail(expression);
         }
     }
+
+    private static void Fail(string expression) => throw new InvalidOperationException($"Invariant of the wire format broken: {expression}");
 }

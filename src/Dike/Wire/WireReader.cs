@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Dike.Transport;
 
@@ -22,7 +23,7 @@ internal ref struct WireReader(ReadOnlySpan<byte> input)
     public bool Bool()
     {
         byte value = Byte();
-        return value <= 1 ? value == 1 : throw new InvalidFrameException($"a truth value is {value}, expected 0 or 1");
+        return value <= 1 ? value == 1 : throw Invalid($"a truth value is {value}, expected 0 or 1");
     }
 
     public ushort UInt16() => BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)));
@@ -37,17 +38,14 @@ internal ref struct WireReader(ReadOnlySpan<byte> input)
 
     public Guid Guid() => new(Take(16), bigEndian: true);
 
-    public string String(int maxBytes)
+    public string String(int maxBytes) => Take(Length(maxBytes)) is { IsEmpty: false } bytes ? TextOf(bytes) : "";
+
+    /// <summary>A name that is likely to be the last one again, which saves making it.</summary>
+    public string Name(ref string last)
     {
-        ReadOnlySpan<byte> bytes = Take(Length(maxBytes));
-        try
-        {
-            return StrictUtf8.GetString(bytes);
-        }
-        catch (DecoderFallbackException)
-        {
-            throw new InvalidFrameException("a text is not UTF-8");
-        }
+        ReadOnlySpan<byte> bytes = Take(Length(FrameLimits.MaxNameBytes));
+        string known = last;
+        return Ascii.Equals(bytes, known) ? known : last = TextOf(bytes);
     }
 
     public byte[] Bytes(int maxBytes) => Take(Length(maxBytes)).ToArray();
@@ -58,14 +56,14 @@ internal ref struct WireReader(ReadOnlySpan<byte> input)
         uint count = UInt32();
         return count * (ulong)minItemBytes <= (ulong)_rest.Length
             ? (int)count
-            : throw new InvalidFrameException($"{count} items of at least {minItemBytes} bytes announced, {_rest.Length} bytes remain");
+            : throw Invalid($"{count} items of at least {minItemBytes} bytes announced, {_rest.Length} bytes remain");
     }
 
     /// <summary>A count of at most <paramref name="maxItems"/> items that take at least <paramref name="minItemBytes"/> each.</summary>
     public int Count(int minItemBytes, int maxItems)
     {
         int count = Count(minItemBytes);
-        return count <= maxItems ? count : throw new InvalidFrameException($"{count} items announced, at most {maxItems} are allowed here");
+        return count <= maxItems ? count : throw Invalid($"{count} items announced, at most {maxItems} are allowed here");
     }
 
     /// <summary>Refuses bytes behind the last field.</summary>
@@ -73,21 +71,39 @@ internal ref struct WireReader(ReadOnlySpan<byte> input)
     {
         if (_rest.Length != 0)
         {
-            throw new InvalidFrameException($"{_rest.Length} bytes remain behind the last field");
+            throw Invalid($"{_rest.Length} bytes remain behind the last field");
         }
     }
+
+    private static string TextOf(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return StrictUtf8.GetString(bytes);
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new InvalidFrameException("a text is not UTF-8");
+        }
+    }
+
+    // Formatted apart: otherwise each field that is read would pay for the room of a message.
+    private static InvalidFrameException Invalid(FormattableString reason) => new(FormattableString.Invariant(reason));
+
+    private static InvalidFrameException TooShort(int count, int left) => Invalid($"{count} bytes expected, {left} remain");
 
     private int Length(int maxBytes)
     {
         uint length = UInt32();
-        return length <= (uint)maxBytes ? (int)length : throw new InvalidFrameException($"{length} bytes announced, at most {maxBytes} are allowed here");
+        return length <= (uint)maxBytes ? (int)length : throw Invalid($"{length} bytes announced, at most {maxBytes} are allowed here");
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> Take(int count)
     {
         if (count > _rest.Length)
         {
-            throw new InvalidFrameException($"{count} bytes expected, {_rest.Length} remain");
+            throw TooShort(count, _rest.Length);
         }
 
         ReadOnlySpan<byte> taken = _rest[..count];

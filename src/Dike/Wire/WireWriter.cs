@@ -48,6 +48,17 @@ internal readonly struct WireWriter(IBufferWriter<byte> output)
         output.Advance(sizeof(ulong));
     }
 
+    /// <summary>Session start, nonce and sequence, then the sequence up to which the session is answered.</summary>
+    public void Command(in CommandId id, ulong answeredUpTo)
+    {
+        Span<byte> span = output.GetSpan(32);
+        BinaryPrimitives.WriteInt64LittleEndian(span, id.SessionStart);
+        BinaryPrimitives.WriteUInt64LittleEndian(span[8..], id.SessionNonce);
+        BinaryPrimitives.WriteUInt64LittleEndian(span[16..], id.Sequence);
+        BinaryPrimitives.WriteUInt64LittleEndian(span[24..], answeredUpTo);
+        output.Advance(32);
+    }
+
     /// <summary>16 bytes in the order in which a GUID is printed.</summary>
     public void Guid(Guid value)
     {
@@ -60,17 +71,25 @@ internal readonly struct WireWriter(IBufferWriter<byte> output)
     /// <summary>Length in bytes as UInt32, then UTF-8.</summary>
     public void String(string value)
     {
-        int length = Encoding.UTF8.GetByteCount(value);
-        UInt32((uint)length);
-        Encoding.UTF8.GetBytes(value, output.GetSpan(length));
-        output.Advance(length);
+        // Nearly all are ASCII, whose length need not be counted first.
+        Span<byte> span = output.GetSpan(sizeof(uint) + value.Length);
+        if (Ascii.FromUtf16(value, span[sizeof(uint)..], out int length) != OperationStatus.Done)
+        {
+            span = output.GetSpan(sizeof(uint) + Encoding.UTF8.GetByteCount(value));
+            length = Encoding.UTF8.GetBytes(value, span[sizeof(uint)..]);
+        }
+
+        BinaryPrimitives.WriteInt32LittleEndian(span, length);
+        output.Advance(sizeof(uint) + length);
     }
 
     /// <summary>Length as UInt32, then the bytes.</summary>
     public void Bytes(ReadOnlySpan<byte> value)
     {
-        UInt32((uint)value.Length);
-        output.Write(value);
+        Span<byte> span = output.GetSpan(sizeof(uint) + value.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(span, value.Length);
+        value.CopyTo(span[sizeof(uint)..]);
+        output.Advance(sizeof(uint) + value.Length);
     }
 
     /// <summary>Bytes that another writer made, without a length: their own form says where they end.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Dike.Paxos;
 
@@ -13,6 +14,11 @@ namespace Dike.Node.Groups.Divergence;
 internal sealed class ResultChain
 {
     private readonly XxHash128 _hash = new();
+
+    // What a slot adds is gathered as long as it fits: a few bytes are hashed several times faster at once than piece by piece.
+    private readonly byte[] _gathered = new byte[128];
+    private int _length;
+    private bool _hasOverflowed;
 
     public UInt128 Value { get; private set; }
 
@@ -48,18 +54,18 @@ internal sealed class ResultChain
     private void Begin(Slot slot, byte kind)
     {
         Invariant.Require(slot >= Slot.First, $"slot {slot}");
-        Span<byte> head = stackalloc byte[25];
+        Span<byte> head = _gathered;
         BinaryPrimitives.WriteUInt128LittleEndian(head, Value);
         BinaryPrimitives.WriteInt64LittleEndian(head[16..], slot.Value);
         head[24] = kind;
-        _hash.Append(head);
+        _length = 25;
     }
 
     private void Append(long number)
     {
         Span<byte> bytes = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
-        _hash.Append(bytes);
+        Gather(bytes);
     }
 
     private void Append(string text)
@@ -77,11 +83,33 @@ internal sealed class ResultChain
     {
         // The length first, or two fields could share their bytes differently and hash alike.
         Append((long)bytes.Length);
+        Gather(bytes);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Gather(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.TryCopyTo(_gathered.AsSpan(_length)))
+        {
+            _length += bytes.Length;
+            return;
+        }
+
+        _hash.Append(_gathered.AsSpan(0, _length));
         _hash.Append(bytes);
+        (_length, _hasOverflowed) = (0, true);
     }
 
     private void End()
     {
+        if (!_hasOverflowed)
+        {
+            Value = XxHash128.HashToUInt128(_gathered.AsSpan(0, _length));
+            return;
+        }
+
+        _hash.Append(_gathered.AsSpan(0, _length));
+        _hasOverflowed = false;
         Value = _hash.GetCurrentHashAsUInt128();
         _hash.Reset();
     }
