@@ -51,7 +51,7 @@ public sealed class UndoTests
     /// <summary>The twin starts from an export before each command, so it never runs one again.</summary>
     [Theory]
     [InlineData(1)]
-    [InlineData(UndoPoints.Capacity + 3)]
+    [InlineData(UndoPoints.LeastPoints + 3)]
     public void Apply_FailuresAmongTicketsTimersAndRandomNumbers_ComesToWhatATwinDoes(int keys)
     {
         const int Commands = 3_000;
@@ -75,6 +75,52 @@ public sealed class UndoTests
 
         // Some ran again, and none more than once.
         Assert.InRange((int)probe.Create().GetType().GetField("Runs")!.GetValue(null)!, (2 * Commands) + 100, 3 * Commands);
+    }
+
+    /// <summary>Past every bound of the points: their number, their bytes, the commands of one and of all, and the log that they lean on.</summary>
+    [Theory]
+    [InlineData(2, 0, 5_000)]
+    [InlineData(40, 0, 100)]
+    [InlineData(40, UndoPoints.MostBytes / 20, 100)]
+    [InlineData(UndoPoints.MostPoints + 100, 0, 10)]
+    public void Apply_RareFailuresInALongLog_LoseAndDoubleNothing(int keys, int ballast, int commandsPerFailure)
+    {
+        LoneReplica replica = ReplicaOf($$"""
+            private long hash;
+            private byte[] ballast = [];
+            [Command] public Reply<long> Do(byte n) { hash = hash * 31 + n; if (n < 9) ballast = new byte[{{ballast}} * n / 4]; return n == 0 ? Reply.Reject<long>("no") : hash; }
+            """);
+        var random = new Random(keys);
+        long[] hashes = new long[keys];
+        for (int command = 1; command <= 4 * UndoPoints.MostSlots; command++)
+        {
+            (int key, byte n) = (random.Next(keys), (byte)(random.Next(commandsPerFailure) == 0 ? 0 : random.Next(1, 256)));
+            StoredResult result = replica.Apply("Do", [n], $"key-{key}");
+            hashes[key] = n == 0 ? hashes[key] : (hashes[key] * 31) + n;
+            Assert.Equal(n == 0 ? [] : BitConverter.GetBytes(hashes[key]), result.Value.ToArray());
+            if (command is 3_000 or 30_000)
+            {
+                replica.Applier.ReleaseLog();
+            }
+        }
+    }
+
+    [Fact]
+    public void Restart_ManySmallStatesGrowLarge_KeepsTheExportsOfFew()
+    {
+        const int Large = 100_000;
+        MachineProbe probe = MachineProbe.Of(Consumer.Of("[StateMachine] public partial class M { public byte[] A = []; }").Load(), "M");
+        var points = new UndoPoints(probe.Type);
+        KeptMachine[] machines = [.. Enumerable.Range(0, 200).Select(_ => new KeptMachine(probe.Create()))];
+        foreach (int bytes in (int[])[1, Large])
+        {
+            foreach (ref KeptMachine kept in machines.AsSpan())
+            {
+                kept.Machine.GetType().GetField("A")!.SetValue(kept.Machine, new byte[bytes]);
+                Assert.NotNull(points.Restart(ref kept));
+                Assert.InRange(points.Bytes, bytes, (UndoPoints.LeastPoints + 1) * Large);
+            }
+        }
     }
 
     [Fact]

@@ -138,6 +138,9 @@ internal sealed class Applier
     /// <summary>Runs a query on the applied state.</summary>
     public StoredResult Query(Call call) => _runner.Query(call, Applied);
 
+    /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
+    public void ReleaseLog() => _runner.ReleaseLog();
+
     /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
     [MemberNotNull(nameof(Version), nameof(Chain), nameof(Sessions), nameof(Timers), nameof(States), nameof(_runner))]
     public void Reset()
@@ -180,6 +183,7 @@ internal sealed class Applier
         // Borrowed: the entries take more memory than the payload that they are read from, and are needed only here.
         LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
         LogBatch decoded = Decode(batch, entries);
+        _runner.Enter(batch);
         ApplyEntries(batch, decoded, through, applied, outputs);
         Array.Clear(entries, 0, batch.Count);
         ArrayPool<LogEntry>.Shared.Return(entries);
@@ -224,9 +228,9 @@ internal sealed class Applier
                 ApplyCommand(entry, header, version, slot, applied, outputs);
                 break;
             case LogEntryKind.StateCheck:
-                Chain.Advance(slot, entry.Kind, (long)entry.CheckId);
+                Chain.Advance(slot, entry.Kind, (long)entry.Number);
                 stateHash = StateHash.Compute(LogTime, Sessions, Timers, States);
-                var check = new StateCheckResult(entry.CheckId, slot.Value, stateHash.Value.ToString("x32", CultureInfo.InvariantCulture));
+                var check = new StateCheckResult(entry.Number, slot.Value, stateHash.Value.ToString("x32", CultureInfo.InvariantCulture));
                 Checks.Add(check);
                 outputs.StateChecks.Add(check);
                 break;

@@ -144,12 +144,16 @@ internal static class BatchCodec
         return new LogBatch(header, new ArraySegment<LogEntry>(entries, 0, count));
     }
 
+    /// <summary>Reads a command once more, by its <see cref="LogEntry.Offset"/>.</summary>
+    public static LogEntry CommandAt(ReadOnlyMemory<byte> payload, int offset)
+    {
+        var reader = new WireReader(payload.Span[offset..]);
+        return ReadCommand(ref reader, payload);
+    }
+
     private static WireWriter WriteCommand(WireWriter writer, in LogEntry entry)
     {
-        writer.Int64(entry.CommandId.SessionStart);
-        writer.UInt64(entry.CommandId.SessionNonce);
-        writer.UInt64(entry.CommandId.Sequence);
-        writer.UInt64(entry.AnsweredUpTo);
+        writer.Command(entry.CommandId, entry.AnsweredUpTo);
         writer.UInt64(entry.Holder.Incarnation);
         writer.UInt64(entry.Holder.Boot);
         writer.UInt32(entry.Method);
@@ -160,7 +164,7 @@ internal static class BatchCodec
 
     private static WireWriter WriteStateCheck(WireWriter writer, in LogEntry entry)
     {
-        writer.UInt64(entry.CheckId);
+        writer.UInt64(entry.Number);
         return writer;
     }
 
@@ -224,6 +228,7 @@ internal static class BatchCodec
 
     private static LogEntry ReadCommand(ref WireReader reader, ReadOnlyMemory<byte> payload)
     {
+        int offset = payload.Length - reader.Remaining;
         var commandId = new CommandId(reader.Int64(), reader.UInt64(), reader.UInt64());
         ulong answeredUpTo = reader.UInt64();
         if (commandId.SessionStart < 1 || commandId.Sequence <= answeredUpTo)
@@ -239,6 +244,6 @@ internal static class BatchCodec
         int length = reader.Count(1);
         ReadOnlyMemory<byte> rest = payload[^reader.Remaining..];
         reader = new WireReader(rest.Span[length..]);
-        return new LogEntry(LogEntryKind.Command, 0, commandId, answeredUpTo, holder, method, key, rest[..length]);
+        return new LogEntry(LogEntryKind.Command, (ulong)offset, commandId, answeredUpTo, holder, method, key, rest[..length]);
     }
 }

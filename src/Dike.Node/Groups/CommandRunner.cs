@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
@@ -38,7 +39,8 @@ internal sealed class CommandRunner
 
     // What the context of the command being run is made from; one delegate for all commands, because few handlers ask for it.
     private readonly Func<CommandContext> _makeContext;
-    private LogEntry _entry;
+    private string _key = "";
+    private CommandId _commandId;
     private BatchHeader _header;
     private Slot _slot;
     private long _logTime;
@@ -59,6 +61,9 @@ internal sealed class CommandRunner
         _undo = new UndoPoints(type);
     }
 
+    /// <inheritdoc cref="UndoPoints.Enter"/>
+    public void Enter(EntryBatch batch) => _undo.Enter(batch);
+
     /// <summary>Applies one command.</summary>
     /// <exception cref="GroupHaltedException">What happened is not a result of the command but of this process or build: other replicas may have applied it.</exception>
     public CommandOutcome Run(in LogEntry entry, BatchHeader header, int version, Slot slot, long logTime)
@@ -72,17 +77,17 @@ internal sealed class CommandRunner
                 + "Start this node with the build that the other members run.");
         }
 
-        _entry = entry;
+        (_key, _commandId) = (entry.Key, entry.CommandId);
         _header = header;
         _version = version;
         _slot = slot;
         _logTime = logTime;
         _scratch.Prepare(_makeContext);
-        object? existing = _states.Find(entry.Key);
+        ref KeptMachine existing = ref _states.At(entry.Key);
         _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, slot));
         try
         {
-            CommandOutcome outcome = existing is null ? RunOnNew() : RunOnExisting(existing);
+            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry) : RunOnExisting(ref existing, entry);
             if (outcome.Result.KeepsChanges)
             {
                 SetTimers();
@@ -119,7 +124,7 @@ internal sealed class CommandRunner
             object? machine = _states.Find(call.Key);
             return machine is null && !_states.TryCreate(out machine, out Exception? failure)
                 ? StoredResult.Failed(applied, failure)
-                : Invoke(machine, call.Method, call.Arguments.Span, applied).Result;
+                : Invoke(machine, call.Method, call.Arguments.Span, applied, default).Result;
         }
         catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)
         {
@@ -131,75 +136,80 @@ internal sealed class CommandRunner
         }
     }
 
+    /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
+    public void ReleaseLog() => _undo.ReleaseLog();
+
     private CommandContext MakeContext() => new(
         _type.Contract.Name,
         _description.Partition,
-        _entry.Key,
+        _key,
         _slot.Value,
         _version,
         new DateTimeOffset(_logTime, TimeSpan.Zero),
         _header.Seed,
-        _entry.CommandId,
+        _commandId,
         _desk,
         Math.Max(0, _header.MaxTimers - _timers.Count));
 
-    private CommandOutcome RunOnNew()
+    private CommandOutcome RunOnNew(in LogEntry entry)
     {
         if (!_states.TryCreate(out object? machine, out Exception? failure))
         {
             return new CommandOutcome(StoredResult.Failed(_slot, failure), null, null);
         }
 
-        CommandOutcome outcome = RunOn(machine);
+        var kept = new KeptMachine(machine);
+        CommandOutcome outcome = RunOn(ref kept, entry);
         if (outcome.Result.KeepsChanges && !IsForgotten())
         {
-            _states.Put(_entry.Key, machine);
+            _states.Put(_key, kept);
         }
 
         return outcome;
     }
 
-    private CommandOutcome RunOnExisting(object machine)
+    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry)
     {
         UndoPoint? point = null;
-        if (_type.Contract.Undo != UndoKind.Fields && !_undo.TryGet(machine, out point, out Exception? failure))
+        if (_type.Contract.Undo != UndoKind.Fields && (point = _undo.Get(ref kept)) is null)
         {
             // Something else than a command has changed it, or another build has made it. It could not be restored, so the command is not run.
-            return new CommandOutcome(StoredResult.Failed(_slot, failure), null, null);
+            return new CommandOutcome(StoredResult.Failed(_slot, _undo.Failure!), null, null);
         }
 
-        _states.BeforeChange(_entry.Key);
-        CommandOutcome outcome = RunOn(machine);
+        _states.BeforeChange(_key);
+        CommandOutcome outcome = RunOn(ref kept, entry);
         if (!outcome.Result.KeepsChanges)
         {
-            Undo(point);
+            // Without a point the dispatch table has put the fields back.
+            kept.Machine = point is null ? kept.Machine : Undo(point);
         }
         else if (IsForgotten())
         {
-            _states.Drop(_entry.Key);
+            _states.Drop(_key);
             point?.Machine = null;
         }
         else if (_type.Contract.Undo == UndoKind.Replay)
         {
-            point!.Add(new PastCommand(_slot, _entry.CommandId, _entry.Method, _entry.Arguments.Length, _scratch.ContextIfUsed), _entry.Arguments.Span);
+            _undo.Add(point!, entry, _slot, _scratch.ContextIfUsed);
         }
 
         return outcome;
     }
 
-    private CommandOutcome RunOn(object machine)
+    private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry)
     {
-        CommandOutcome outcome = Invoke(machine, _entry.Method, _entry.Arguments.Span, _slot);
-        if (outcome.Result.Status == CallStatus.ContractMismatch && _type.Contract.Check(_entry.Method, _entry.Arguments.Span) == Fit.No)
+        CommandOutcome outcome = Invoke(kept.Machine, entry.Method, entry.Arguments.Span, _slot, entry.Holder);
+        if (outcome.Result.Status == CallStatus.ContractMismatch && _type.Contract.Check(entry.Method, entry.Arguments.Span) == Fit.No)
         {
             // No leader proposes what its own build cannot read, so others have applied it.
             throw new GroupHaltedException(
                 _slot,
-                $"this build cannot read the arguments of {_type.Contract.Name}.{_type.Contract.Find(_entry.Method)!.Name}: one with another contract has taken the command. Start this node with that build.");
+                $"this build cannot read the arguments of {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name}: one with another contract has taken the command. Start this node with that build.");
         }
 
         bool mustExport = _type.Contract.Undo == UndoKind.Export && outcome.Result.KeepsChanges && !IsForgotten();
-        return mustExport && !_undo.TryRestart(machine, out _, out Exception? failure) ? new CommandOutcome(StoredResult.Failed(_slot, failure), null, null) : outcome;
+        return mustExport && _undo.Restart(ref kept) is null ? new CommandOutcome(StoredResult.Failed(_slot, _undo.Failure!), null, null) : outcome;
     }
 
     /// <summary>The command has succeeded, so the timers that it has set are pending from now on. If it forgets its key, all timers of the key go, those among them.</summary>
@@ -207,7 +217,7 @@ internal sealed class CommandRunner
     {
         if (IsForgotten() && _type.Contract.Scope == StateScope.Key)
         {
-            _timers.Forget(_entry.Key);
+            _timers.Forget(_key);
             return;
         }
 
@@ -215,38 +225,29 @@ internal sealed class CommandRunner
         for (int ordinal = 0; ordinal < wanted?.Count; ordinal++)
         {
             var id = new TimerId(_logTime + wanted[ordinal].Call.Delay.Ticks, _slot, ordinal);
-            _timers.Add(new PendingTimer(id, _entry.Key, wanted[ordinal].Method, wanted[ordinal].Arguments));
+            _timers.Add(new PendingTimer(id, _key, wanted[ordinal].Method, wanted[ordinal].Arguments));
         }
     }
 
-    /// <param name="point">Null where the dispatch table has put the fields back.</param>
-    private void Undo(UndoPoint? point)
+    /// <returns>The machine as it was before the command.</returns>
+    private object Undo(UndoPoint point)
     {
-        if (point is null)
-        {
-            return;
-        }
-
         try
         {
             object machine = _type.Import(point.Export.WrittenSpan);
-            ReadOnlySpan<byte> arguments = point.Arguments;
-            foreach (ref readonly PastCommand command in point.Commands)
+            foreach (CommandPlace place in point.Commands)
             {
-                RunAgain(machine, command, arguments[..command.ArgumentBytes]);
-                arguments = arguments[command.ArgumentBytes..];
+                RunAgain(machine, _undo.At(place));
             }
 
-            _states.Replace(_entry.Key, machine);
-
-            // Failures come in runs: the next one must not run all those commands once more.
-            point.Machine = point.Commands.IsEmpty ? machine : null;
+            _undo.Undone(point, machine);
+            return machine;
         }
         catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
         {
             throw new GroupHaltedException(
                 _slot,
-                $"the command failed and the state of key '{_entry.Key}' before it cannot be imported again: {failure.GetType()}: {failure.Message}",
+                $"the command failed and the state of key '{_key}' before it cannot be imported again: {failure.GetType()}: {failure.Message}",
                 failure);
         }
         finally
@@ -256,11 +257,11 @@ internal sealed class CommandRunner
     }
 
     /// <summary>Only what it does to the machine counts: its reply, timers and answers to tickets were taken the first time.</summary>
-    private void RunAgain(object machine, in PastCommand command, ReadOnlySpan<byte> arguments)
+    private void RunAgain(object machine, in PastCommand command)
     {
         _scratch.Prepare(command.Context is { } context ? context.Again : null);
-        var call = new MachineCall(command.Method, arguments, _scratch);
-        DeferralScope.Enter(command.Slot.Value, command.CommandId);
+        var call = new MachineCall(command.Entry.Method, command.Entry.Arguments.Span, _scratch);
+        DeferralScope.Enter(command.Slot.Value, command.Entry.CommandId);
         _type.Invoke(machine, ref call);
         if (!call.IsKept)
         {
@@ -270,12 +271,12 @@ internal sealed class CommandRunner
 
     private bool IsForgotten() => _scratch.ContextIfUsed is { IsForgotten: true };
 
-    private CommandOutcome Invoke(object machine, uint method, ReadOnlySpan<byte> arguments, Slot slot)
+    private CommandOutcome Invoke(object machine, uint method, ReadOnlySpan<byte> arguments, Slot slot, Holder holder)
     {
         try
         {
             var call = new MachineCall(method, arguments, _scratch);
-            DeferralScope.Enter(slot.Value, _entry.CommandId);
+            DeferralScope.Enter(slot.Value, _commandId);
             _type.Invoke(machine, ref call);
         }
         catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
@@ -301,7 +302,7 @@ internal sealed class CommandRunner
         }
 
         StoredResult result = tail is { IsDeferred: true } ? StoredResult.Deferred(slot)
-            : _scratch.Computation is not null ? StoredResult.Computed(slot, _entry.Holder)
+            : _scratch.Computation is not null ? StoredResult.Computed(slot, holder)
             : StoredResult.Done(slot, _scratch.Result.ToArray());
         return new CommandOutcome(result, tail, _scratch.Computation) { Completions = _scratch.ContextIfUsed is { } context ? [.. context.Completions] : [] };
     }

@@ -1,4 +1,5 @@
 using Dike.Node.Groups.Timers;
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
@@ -25,9 +26,9 @@ internal enum LogEntryKind : byte
     TakeSnapshot = 6,
 }
 
-/// <summary>What one slot says. The fields behind <paramref name="CheckId"/> belong to <see cref="LogEntryKind.Command"/>.</summary>
+/// <summary>What one slot says. The fields behind <paramref name="Number"/> belong to <see cref="LogEntryKind.Command"/>.</summary>
 /// <param name="Kind">What it is for.</param>
-/// <param name="CheckId">The number of a <see cref="LogEntryKind.StateCheck"/>.</param>
+/// <param name="Number">The number of a <see cref="LogEntryKind.StateCheck"/>; of other kinds what their properties say.</param>
 /// <param name="CommandId">Session and sequence.</param>
 /// <param name="AnsweredUpTo">All sequences of the session up to it have been answered to the caller.</param>
 /// <param name="Holder">The process that holds the caller's request; of a <see cref="LogEntryKind.FireTimer"/> the one that has proposed it. It runs the reply delegates.</param>
@@ -36,7 +37,7 @@ internal enum LogEntryKind : byte
 /// <param name="Arguments">The serialized arguments; a slice of the batch's payload.</param>
 internal readonly record struct LogEntry(
     LogEntryKind Kind,
-    ulong CheckId,
+    ulong Number,
     CommandId CommandId,
     ulong AnsweredUpTo,
     Holder Holder,
@@ -44,29 +45,33 @@ internal readonly record struct LogEntry(
     string Key,
     ReadOnlyMemory<byte> Arguments)
 {
+    /// <summary>Where the fields of a command begin in the payload that it was read from; 0 if it was read from none.</summary>
+    public int Offset => (int)Number;
+
+    // Other kinds keep their numbers where a command has its own: each command would pay for copying more fields.
+
     /// <summary>The active version that a <see cref="LogEntryKind.RaiseVersion"/> expects, 0 for none; with another one it changes nothing.</summary>
-    public int VersionBefore { get; init; }
+    public int VersionBefore => (int)Method;
 
     /// <summary>The version that a <see cref="LogEntryKind.RaiseVersion"/> makes the active one.</summary>
-    public int Version { get; init; }
+    public int Version => (int)Number;
 
     /// <summary>The slot of a <see cref="LogEntryKind.SkipSlot"/>.</summary>
-    public long SkippedSlot { get; init; }
+    public long SkippedSlot => (long)Number;
 
     /// <summary>The timer of a <see cref="LogEntryKind.FireTimer"/>.</summary>
-    public TimerId Timer { get; init; }
+    public TimerId Timer => new((long)Number, new Slot((long)AnsweredUpTo), (int)Method);
 
     /// <summary>How many payload bytes had been applied since a snapshot was due when a <see cref="LogEntryKind.TakeSnapshot"/> was proposed; with fewer at its slot it changes nothing.</summary>
-    public long BytesSinceDue { get; init; }
+    public long BytesSinceDue => (long)Number;
 
-    public static LogEntry RaiseVersion(int before, int version) =>
-        new(LogEntryKind.RaiseVersion, 0, default, 0, default, 0, "", default) { VersionBefore = before, Version = version };
+    public static LogEntry RaiseVersion(int before, int version) => new(LogEntryKind.RaiseVersion, (ulong)version, default, 0, default, (uint)before, "", default);
 
-    public static LogEntry Skip(long slot) => new(LogEntryKind.SkipSlot, 0, default, 0, default, 0, "", default) { SkippedSlot = slot };
+    public static LogEntry Skip(long slot) => new(LogEntryKind.SkipSlot, (ulong)slot, default, 0, default, 0, "", default);
 
-    public static LogEntry FireTimer(TimerId timer, Holder holder) => new(LogEntryKind.FireTimer, 0, default, 0, holder, 0, "", default) { Timer = timer };
+    public static LogEntry FireTimer(TimerId timer, Holder holder) => new(LogEntryKind.FireTimer, (ulong)timer.Due, default, (ulong)timer.Slot.Value, holder, (uint)timer.Ordinal, "", default);
 
-    public static LogEntry TakeSnapshot(long bytesSinceDue) => new(LogEntryKind.TakeSnapshot, 0, default, 0, default, 0, "", default) { BytesSinceDue = bytesSinceDue };
+    public static LogEntry TakeSnapshot(long bytesSinceDue) => new(LogEntryKind.TakeSnapshot, (ulong)bytesSinceDue, default, 0, default, 0, "", default);
 
     public static LogEntry StateCheck(ulong checkId) => new(LogEntryKind.StateCheck, checkId, default, 0, default, 0, "", default);
 

@@ -1,9 +1,15 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 using Dike.Node.Groups.Snapshots;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups;
+
+/// <summary>The machine of a key.</summary>
+/// <param name="Machine">The machine.</param>
+/// <param name="Point">Its last undo point, which may be another machine's by now. Not replicated.</param>
+internal record struct KeptMachine(object Machine, UndoPoint? Point = null);
 
 /// <summary>
 /// The live machines of a group: one per key, or one for the whole partition. Replicated state, changed only while an entry is applied.
@@ -11,7 +17,7 @@ namespace Dike.Node.Groups;
 /// </summary>
 internal sealed class StateTable(MachineType type)
 {
-    private readonly Dictionary<string, object> _machines = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, KeptMachine> _machines = new(StringComparer.Ordinal);
 
     // Kept in order all the time, because a snapshot that had to sort a million keys first would hold up the commands meanwhile.
     private readonly SortedSet<string> _keys = new(StringComparer.Ordinal);
@@ -30,7 +36,10 @@ internal sealed class StateTable(MachineType type)
     public void BeforeChange(string key) => Capture?.BeforeChange(Place(key));
 
     /// <summary>The machine of a key, or null.</summary>
-    public object? Find(string key) => _machines.TryGetValue(Place(key), out object? machine) ? machine : null;
+    public object? Find(string key) => _machines.TryGetValue(Place(key), out KeptMachine kept) ? kept.Machine : null;
+
+    /// <summary>The same for who may replace it; a null reference if there is none. Valid until a key comes or goes.</summary>
+    public ref KeptMachine At(string key) => ref CollectionsMarshal.GetValueRefOrNullRef(_machines, Place(key));
 
     /// <summary>Makes a machine in its initial state.</summary>
     public bool TryCreate([NotNullWhen(true)] out object? machine, [NotNullWhen(false)] out Exception? failure)
@@ -50,9 +59,8 @@ internal sealed class StateTable(MachineType type)
     }
 
     /// <summary>Makes <paramref name="machine"/> the machine of a key that has none.</summary>
-    public void Put(string key, object machine)
+    public void Put(string key, KeptMachine machine)
     {
-        ArgumentNullException.ThrowIfNull(machine);
         Add(Place(key), machine);
         Capture?.Created(Place(key));
     }
@@ -80,20 +88,13 @@ internal sealed class StateTable(MachineType type)
         return isExported;
     }
 
-    /// <summary>Gives a key another machine in the place of the one that it has.</summary>
-    public void Replace(string key, object machine)
-    {
-        Invariant.Require(_machines.ContainsKey(Place(key)), $"key '{key}'");
-        _machines[Place(key)] = machine;
-    }
-
     /// <summary>Makes a machine from what an export gave, and makes it the key's.</summary>
     public bool TryImport(string key, ReadOnlySpan<byte> state, [NotNullWhen(false)] out Exception? failure)
     {
         Invariant.Require(!_machines.ContainsKey(Place(key)), $"key {key}");
         try
         {
-            Add(Place(key), type.Import(state));
+            Add(Place(key), new KeptMachine(type.Import(state)));
         }
         catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
         {
@@ -105,7 +106,7 @@ internal sealed class StateTable(MachineType type)
         return true;
     }
 
-    private void Add(string key, object machine)
+    private void Add(string key, KeptMachine machine)
     {
         _machines.Add(key, machine);
         _keys.Add(key);

@@ -1,63 +1,65 @@
 using System.Buffers;
-using System.Runtime.InteropServices;
+using System.Runtime.CompilerServices;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups;
 
-/// <summary>A command that has succeeded since an <see cref="UndoPoint"/>: all that its handler saw.</summary>
-/// <param name="Slot">Its slot.</param>
-/// <param name="CommandId">Its id.</param>
-/// <param name="Method">Its method.</param>
-/// <param name="ArgumentBytes">The length of its arguments.</param>
-/// <param name="Context">Its context, if it asked for one.</param>
-internal readonly record struct PastCommand(Slot Slot, CommandId CommandId, uint Method, int ArgumentBytes, CommandContext? Context);
-
 /// <summary>
-/// What one machine can be made again from: an export, and the commands since. It takes commands in proportion to the size of the export, so a command pays for a few bytes of one, not
-/// for the whole state, and an undo costs a few times an import. Not replicated: replicas have theirs at different slots and come to the same state. Owned by <see cref="UndoPoints"/>.
+/// What one machine can be made again from: an export, and the commands since. Not replicated: replicas have theirs at different slots and come to the same state. Owned by <see cref="UndoPoints"/>.
 /// </summary>
 internal sealed class UndoPoint
 {
-    /// <summary>How many commands are run again for one undo at most; others wait meanwhile.</summary>
-    public const int MaxCommands = 1_024;
-    private const int ExportBytesPerCommand = 16;
+    private CommandPlace[] _commands = [];
+    private int _count;
+    private int _limit;
 
-    private readonly ArrayBufferWriter<byte> _arguments = new();
-    private readonly List<PastCommand> _commands = [];
-
-    /// <summary>The machine whose present state it leads to, or null.</summary>
+    /// <summary>Whose it is, or null.</summary>
     public object? Machine { get; set; }
 
-    public ArrayBufferWriter<byte> Export { get; private set; } = new();
+    public ArrayBufferWriter<byte> Export { get; set; } = new();
 
-    public ReadOnlySpan<PastCommand> Commands => CollectionsMarshal.AsSpan(_commands);
+    /// <summary>The commands since the export, the oldest first.</summary>
+    public ReadOnlySpan<CommandPlace> Commands => _commands.AsSpan(0, _count);
 
-    /// <summary>Those of all commands, one behind the other.</summary>
-    public ReadOnlySpan<byte> Arguments => _arguments.WrittenSpan;
+    /// <summary>Whether it takes one more command. Otherwise it leads nowhere: the machine must be exported anew.</summary>
+    public bool HasRoom => _count < _limit;
 
-    /// <summary>Starts from an export of the machine as it is.</summary>
-    /// <returns>The buffer of the export before, which is free now.</returns>
-    public ArrayBufferWriter<byte> Restart(object machine, ArrayBufferWriter<byte> export)
+    /// <summary>For how many commands it holds memory.</summary>
+    public int Capacity => _commands.Length;
+
+    /// <summary>The machine is as it was exported; so many commands may follow.</summary>
+    public void Restart(int limit)
     {
-        Invariant.Require(export != Export, $"an export of {export.WrittenCount} bytes");
-        ArrayBufferWriter<byte> free = Export;
-        (Machine, Export) = (machine, export);
-        _arguments.ResetWrittenCount();
-        _commands.Clear();
-        return free;
+        Invariant.Require(limit > 0 && Machine is not null, $"{limit} commands on {Machine}");
+        (_count, _limit) = (0, limit);
     }
 
-    /// <summary>A command has succeeded. If it is one too many, the point leads nowhere any more.</summary>
-    public void Add(in PastCommand command, ReadOnlySpan<byte> arguments)
+    /// <summary>A command has succeeded. An assert here would double what that costs.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Add(CommandPlace command)
     {
-        Invariant.Require(Machine is not null && command.ArgumentBytes == arguments.Length, $"slot {command.Slot}");
-        if (_commands.Count >= Math.Min(MaxCommands, Export.WrittenCount / ExportBytesPerCommand) || arguments.Length > Export.WrittenCount - _arguments.WrittenCount)
+        (CommandPlace[] commands, int count) = (_commands, _count);
+        _count = count + 1;
+        if ((uint)count < (uint)commands.Length)
         {
-            Machine = null;
-            return;
+            commands[count] = command;
         }
+        else
+        {
+            Grow(command);
+        }
+    }
 
-        _commands.Add(command);
-        _arguments.Write(arguments);
+    /// <summary>Its commands are forgotten. If it had none, it still takes some, up to <paramref name="limit"/>.</summary>
+    public void DropCommands(int limit, bool keepsMemory)
+    {
+        Invariant.Require(_count <= _limit, $"{_count} of {_limit} commands");
+        (_count, _limit, _commands) = (0, _count == 0 ? Math.Min(_limit, limit) : 0, keepsMemory ? _commands : []);
+    }
+
+    private void Grow(CommandPlace last)
+    {
+        Array.Resize(ref _commands, 2 * _count);
+        _commands[_count - 1] = last;
     }
 }

@@ -1,35 +1,71 @@
 using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups;
 
-/// <summary>The undo points of the machines that a group has changed last. Few, because each is as large as its state. Owned by the <see cref="CommandRunner"/>.</summary>
+/// <summary>
+/// The undo points of the machines that a group has changed last, and the commands since: one that succeeds pays for eight bytes. Bounded, because each point is as
+/// large as its state. Owned by the <see cref="CommandRunner"/>.
+/// </summary>
 internal sealed class UndoPoints(MachineType type)
 {
-    public const int Capacity = 8;
+    /// <summary>So many machines have a point, however large they are.</summary>
+    public const int LeastPoints = 8;
+
+    /// <summary>So many do, as long as their exports take no more than <see cref="MostBytes"/>.</summary>
+    public const int MostPoints = 1_024;
+    public const int MostBytes = 512 << 10;
+
+    /// <summary>The points begin anew with the first batch behind so many slots.</summary>
+    public const int MostSlots = 16_384;
+
+    /// <summary>How many are run again for one undo at most, while others wait. Only the first undo of a group may take more: until then a large state is exported more rarely.</summary>
+    public const int CommandsPerPoint = 1_024;
+    private const int ExportBytesPerCommand = 4;
 
     /// <summary>A buffer above this size is not kept for a much smaller state: one large key would in time make all of them large.</summary>
     private const int SmallBytes = 64 << 10;
 
     private readonly List<UndoPoint> _points = [];
     private ArrayBufferWriter<byte> _free = new();
+    private PastCommands _commands = new();
     private int _next;
+    private bool _wasFull;
+    private bool _hasUndone;
 
-    /// <summary>The point that leads to the machine as it is; made now if there is none.</summary>
-    public bool TryGet(object machine, [NotNullWhen(true)] out UndoPoint? point, [NotNullWhen(false)] out Exception? failure)
+    /// <summary>How many bytes the buffers of the points take.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Why the last export failed that did.</summary>
+    public Exception? Failure { get; private set; }
+
+    /// <summary>The next commands are of this batch.</summary>
+    public void Enter(EntryBatch batch)
     {
-        (point, failure) = (Find(machine), null);
-        return point is not null || TryRestart(machine, out point, out failure);
+        if (_commands.Slots >= MostSlots)
+        {
+            _wasFull = true;
+            DropCommands();
+        }
+
+        if (type.Contract.Undo == UndoKind.Replay)
+        {
+            _commands.Enter(batch);
+        }
     }
 
-    /// <summary>Exports the machine as it is. If it cannot be, the point that it had is still there.</summary>
-    public bool TryRestart(object machine, [NotNullWhen(true)] out UndoPoint? point, [NotNullWhen(false)] out Exception? failure)
+    /// <summary>The point that leads to the machine as it is, with room for one more command; made now if there is none. Null if that fails.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public UndoPoint? Get(ref KeptMachine kept) => kept.Point is { HasRoom: true } point && point.Machine == kept.Machine ? point : Restart(ref kept);
+
+    /// <summary>Exports the machine as it is. Null if it cannot be: then the point that it had is still there.</summary>
+    public UndoPoint? Restart(ref KeptMachine kept)
     {
-        point = null;
-        if (!type.TryExport(machine, _free, out failure))
+        if (!type.TryExport(kept.Machine, _free, out Exception? failure))
         {
-            return false;
+            Failure = failure;
+            return null;
         }
 
         if (_free.Capacity > SmallBytes && _free.WrittenCount < _free.Capacity / 4)
@@ -39,34 +75,84 @@ internal sealed class UndoPoints(MachineType type)
             _free = fitting;
         }
 
-        point = Find(machine) ?? Find(null) ?? Another();
-        _free = point.Restart(machine, _free);
-        Invariant.Require(_points.Count <= Capacity, $"{_points.Count} points");
-        return true;
+        UndoPoint point = kept.Point?.Machine == kept.Machine ? kept.Point : kept.Point = Another();
+        Bytes += _free.Capacity - point.Export.Capacity;
+        (point.Machine, point.Export, _free) = (kept.Machine, _free, point.Export);
+        point.Restart(Math.Max(CommandsPerPoint, _hasUndone ? 0 : point.Export.WrittenCount / ExportBytesPerCommand));
+        Trim(MostBytes, point);
+        return point;
     }
 
-    private UndoPoint? Find(object? machine)
+    /// <summary>A command has succeeded on the machine of a point.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Add(UndoPoint point, in LogEntry entry, Slot slot, CommandContext? context) => point.Add(_commands.Keep(entry, slot, context));
+
+    public PastCommand At(CommandPlace place) => _commands.At(place);
+
+    /// <summary>A machine was made again from a point, and takes the place of its old one.</summary>
+    public void Undone(UndoPoint point, object machine)
     {
-        foreach (UndoPoint point in _points)
+        Invariant.Require(point.HasRoom && point.Machine != machine, $"{point.Commands.Length} commands");
+        point.Machine = machine;
+
+        // Failures come in runs: the next one must not run all those commands once more.
+        point.DropCommands(CommandsPerPoint, keepsMemory: true);
+        if (!_hasUndone)
         {
-            if (point.Machine == machine)
-            {
-                return point;
-            }
+            _hasUndone = true;
+            _points.ForEach(static other => other.DropCommands(CommandsPerPoint, keepsMemory: false));
+        }
+    }
+
+    /// <summary>The log so far is about to be cut: nothing of it is held here any more. Unless the group is busy, it gives up its memory, too.</summary>
+    public void ReleaseLog()
+    {
+        DropCommands();
+        if (!_wasFull)
+        {
+            _commands = new PastCommands();
+            Trim(0, null);
         }
 
-        return null;
+        _wasFull = false;
     }
 
     private UndoPoint Another()
     {
-        if (_points.Count < Capacity)
+        if (_points.Count < LeastPoints || (_points.Count < MostPoints && Bytes + _free.Capacity <= MostBytes))
         {
             _points.Add(new UndoPoint());
+            return _points[^1];
         }
 
-        UndoPoint oldest = _points[_next];
-        _next = (_next + 1) % Capacity;
-        return oldest;
+        int oldest = _next % _points.Count;
+        _next = oldest + 1;
+        return _points[oldest];
+    }
+
+    private void Trim(long keptBytes, UndoPoint? needed)
+    {
+        while (_points.Count > LeastPoints && Bytes > keptBytes && _points[^1] != needed)
+        {
+            Bytes -= _points[^1].Export.Capacity;
+
+            // Keys may name it for good.
+            _points[^1].DropCommands(0, keepsMemory: false);
+            (_points[^1].Machine, _points[^1].Export) = (null, new ArrayBufferWriter<byte>());
+            _points.RemoveAt(_points.Count - 1);
+        }
+
+        Invariant.Require(Bytes >= 0 && _points.Count <= MostPoints, $"{_points.Count} points of {Bytes} bytes");
+    }
+
+    private void DropCommands()
+    {
+        _commands.Clear();
+        int capacity = 0;
+        foreach (UndoPoint point in _points)
+        {
+            capacity += point.Capacity;
+            point.DropCommands(CommandsPerPoint, keepsMemory: _wasFull && capacity <= 4 * MostSlots);
+        }
     }
 }

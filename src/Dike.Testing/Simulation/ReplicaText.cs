@@ -85,7 +85,7 @@ internal static class ReplicaText
         LogEntryKind.Command => Text($"{SimulatedCalls.NameOf(entry.Method)}('{entry.Key}') {entry.CommandId}"),
         LogEntryKind.RaiseVersion => Text($"version {entry.VersionBefore} -> {entry.Version}"),
         LogEntryKind.SkipSlot => Text($"skips slot {entry.SkippedSlot}"),
-        _ => Text($"{entry.Kind} {entry.CheckId}"),
+        _ => Text($"{entry.Kind} {entry.Number}"),
     };
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);

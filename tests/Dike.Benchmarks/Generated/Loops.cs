@@ -7,22 +7,22 @@ namespace Dike.Benchmarks.Generated;
 /// <summary>Times two small pieces of work in turns, so that both meet the same moods of the machine.</summary>
 internal static class Loops
 {
-    private const int Calls = 2_000;
+    private const int Calls = 2_048;
     private const int Turns = 50;
 
     /// <returns>Nanoseconds and allocated bytes per call of each, their ratio, and their difference.</returns>
-    public static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int size, Action own, string otherName, Action other)
+    public static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int size, Action own, string otherName, Action other, int callsEach = 1)
     {
         for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start).TotalSeconds < options.WarmSeconds;)
         {
-            Time(own);
-            Time(other);
+            Time(own, callsEach);
+            Time(other, callsEach);
         }
 
         (RunSet first, RunSet second) = (new("dike", size), new(otherName, size));
         for (int run = 0; run < options.Runs; run++)
         {
-            var turns = Enumerable.Range(0, Turns).Select(_ => (Own: Time(own), Other: Time(other))).ToList();
+            var turns = Enumerable.Range(0, Turns).Select(_ => (Own: Time(own, callsEach), Other: Time(other, callsEach))).ToList();
             first.Add(new() { ["ns"] = turns.Average(turn => turn.Own.Ns), ["more_ns"] = turns.Average(turn => turn.Own.Ns - turn.Other.Ns), ["alloc_bytes"] = turns.Average(turn => turn.Own.Bytes) });
             second.Add(new() { ["ns"] = turns.Average(turn => turn.Other.Ns), ["alloc_bytes"] = turns.Average(turn => turn.Other.Bytes) });
         }
@@ -32,10 +32,10 @@ internal static class Loops
 
     // Not optimized by profile, which would favour whichever work came first.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static (double Ns, double Bytes) Time(Action work)
+    private static (double Ns, double Bytes) Time(Action work, int callsEach)
     {
         (long allocated, long start) = (GC.GetAllocatedBytesForCurrentThread(), Stopwatch.GetTimestamp());
-        for (int call = 0; call < Calls; call++)
+        for (int call = 0; call < Calls; call += callsEach)
         {
             work();
         }

@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using Dike.Benchmarks.Figures;
 using Dike.Node.Groups;
+using Dike.Paxos;
 
 namespace Dike.Benchmarks.Generated;
 
@@ -27,53 +29,77 @@ internal sealed partial class ListSum
     public long Add(long n) => _sum += n;
 }
 
-/// <summary>What a command that succeeds pays for each <see cref="UndoKind"/>: dispatch with the steps that a group adds to it, against dispatch alone.</summary>
+/// <summary>What a command that succeeds pays for each <see cref="UndoKind"/>: dispatch of a batch with the steps that a group adds to it, against dispatch alone.</summary>
 internal static class UndoRuns
 {
-    private static readonly byte[] Arguments = BitConverter.GetBytes(1L);
+    private const int BatchSlots = 64;
 
-    public static IEnumerable<Figure> Measure(GeneratedOptions options)
-    {
-        Action bare = Dispatch(new ListSum());
-        return
-        [
-            .. Loops.Compare(options, "undo_fields", 0, Dispatch(new FlatSum()), "dispatch", bare),
-            .. Loops.Compare(options, "undo_replay", 100, WithPoints(100, UndoKind.Replay), "dispatch", bare),
-            .. Loops.Compare(options, "undo_replay_large", 10_000, WithPoints(10_000, UndoKind.Replay), "dispatch", bare),
-            .. Loops.Compare(options, "undo_export", 100, WithPoints(100, UndoKind.Export), "dispatch", bare),
-        ];
-    }
+    public static IEnumerable<Figure> Measure(GeneratedOptions options) =>
+    [
+        .. Compare(options, "undo_fields", 0, new Load(new MachineType<FlatSum>(), new FlatSum()).Dispatch),
+        .. Compare(options, "undo_replay", 100, LoadOf(100).WithReplay),
+        .. Compare(options, "undo_replay_large", 10_000, LoadOf(10_000).WithReplay),
+        .. Compare(options, "undo_export", 100, LoadOf(100).WithExport),
+    ];
 
-    private static Action Dispatch<T>(T machine)
-        where T : class, IStateMachine<T>
-    {
-        var scratch = new MachineCallScratch(hasPackables: false);
-        uint tag = T.Contract.Methods[0].Tag;
-        return () =>
-        {
-            var call = new MachineCall(tag, Arguments, scratch);
-            T.Invoke(machine, ref call);
-        };
-    }
+    private static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int items, Action own) => Loops.Compare(options, metric, items, own, "dispatch", LoadOf(items).Dispatch, BatchSlots);
 
-    private static Action WithPoints(int items, UndoKind kind)
+    private static Load LoadOf(int items)
     {
         var machine = new ListSum();
         machine.Ballast.AddRange(new long[items]);
-        var points = new UndoPoints(new MachineType<ListSum>());
-        Action dispatch = Dispatch(machine);
-        return () =>
+        return new Load(new MachineType<ListSum>(), machine);
+    }
+
+    private sealed class Load(MachineType type, object machine)
+    {
+        private readonly UndoPoints _points = new(type);
+        private readonly MachineCallScratch _scratch = new(hasPackables: false);
+        private readonly LogEntry _entry = new() { Number = BatchCodec.HeaderBytes + 1, Method = type.Contract.Methods[0].Tag, Arguments = BitConverter.GetBytes(1L) };
+
+        // The same ones again and again, so that what is allocated is the undo's own.
+        private readonly EntryBatch[] _batches =
+            [.. Enumerable.Range(0, UndoPoints.MostSlots / BatchSlots).Select(index => new EntryBatch(Slot.First + (index * BatchSlots), BatchSlots, EntryKind.Commands, new byte[1]))];
+
+        private KeptMachine _kept = new(machine);
+        private int _next;
+
+        public void Dispatch()
         {
-            points.TryGet(machine, out UndoPoint? point, out _);
-            dispatch();
-            if (kind == UndoKind.Export)
+            for (int index = 0; index < BatchSlots; index++)
             {
-                points.TryRestart(machine, out _, out _);
+                Run();
             }
-            else
+        }
+
+        public void WithReplay()
+        {
+            EntryBatch batch = _batches[_next++ % _batches.Length];
+            _points.Enter(batch);
+            for (long slot = batch.First.Value, end = slot + BatchSlots; slot < end; slot++)
             {
-                point!.Add(new PastCommand(default, default, 0, Arguments.Length, null), Arguments);
+                UndoPoint point = _points.Get(ref _kept)!;
+                Run();
+                _points.Add(point, _entry, new Slot(slot), _scratch.ContextIfUsed);
             }
-        };
+        }
+
+        public void WithExport()
+        {
+            for (int index = 0; index < BatchSlots; index++)
+            {
+                _points.Get(ref _kept);
+                Run();
+                _points.Restart(ref _kept);
+            }
+        }
+
+        // As in Loops: one body serves both sides, and must favour neither.
+        [MethodImpl(MethodImplOptions.NoInlining | MethodImplOptions.AggressiveOptimization)]
+        private void Run()
+        {
+            var call = new MachineCall(_entry.Method, _entry.Arguments.Span, _scratch);
+            type.Invoke(_kept.Machine, ref call);
+        }
     }
 }

@@ -188,7 +188,7 @@ public sealed class ApplierTests
     {
         Apply(_caller.Command(Ledger.Add, 0));
         State(_applier).Value = long.MinValue;
-        Apply([.. Enumerable.Range(0, UndoPoints.Capacity).Select(other => _caller.Command(Ledger.Add, 3, $"takes-its-undo-point-{other}"))]);
+        Apply([.. Enumerable.Range(0, UndoPoints.MostPoints).Select(other => _caller.Command(Ledger.Add, 3, $"takes-its-undo-point-{other}"))]);
         Apply(_caller.Command(Ledger.Add, 1), _caller.Command(Ledger.Add, 2, "other-key"));
 
         Assert.Equal((CallStatus.Failed, "System.NotSupportedException"), (_applied[^2].Result!.Status, _applied[^2].Result!.Code));

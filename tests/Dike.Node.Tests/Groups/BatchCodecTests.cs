@@ -30,7 +30,7 @@ public sealed class BatchCodecTests
         Assert.Equal(LogEntry.Skip(9), batch.Entries[4]);
         Assert.Equal(Timer, batch.Entries[5]);
         Assert.Equal(LogEntry.TakeSnapshot(7), batch.Entries[6]);
-        Assert.Equal(Command with { Arguments = default }, batch.Entries[0] with { Arguments = default });
+        Assert.Equal(Command with { Arguments = default, Number = BatchCodec.HeaderBytes + 1 }, batch.Entries[0] with { Arguments = default });
         Assert.Equal(Command.Arguments.ToArray(), batch.Entries[0].Arguments.ToArray());
         Assert.Equal(LogEntry.StateCheck(5), batch.Entries[1]);
         Assert.Equal(0, batch.Entries[2].Arguments.Length);
