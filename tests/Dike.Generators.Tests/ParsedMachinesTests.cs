@@ -43,6 +43,41 @@ public sealed class ParsedMachinesTests
         Assert.Equal(ModelOf(fresh), second);
     }
 
+    [Theory]
+    [InlineData("class Far { int a; }", "class Far { long b; }", true)]
+    [InlineData("class Far;", "class Farther { M m; }", true)]
+    [InlineData("class InBody;", "struct InBody;", true)]
+    [InlineData("public partial class Deep { public int A; }", "public partial class Deep { public long A; }", false)]
+    [InlineData("partial class Limits { const int Base = 1; }", "partial class Limits { const int Base = 2; }", false)]
+    [InlineData("public partial class Named { public int A; }", "", false)]
+    [InlineData("class Documented;", "", false)]
+    [InlineData("", "class CommandAttribute : Attribute;", false)]
+    [InlineData("", "public record Guid(int A);", false)]
+    [InlineData("", "namespace Guid;", false)]
+    [InlineData("", "global using Guid = string;", false)]
+    [InlineData("", "class IMOneWay;", false)]
+    [InlineData("class IM;", "", false)]
+    public void Get_DeclarationElsewhereEdited_ModelIsKeptUnlessANameLeadsThere(string before, string after, bool isKept)
+    {
+        string[] files =
+        [
+            "[StateMachine] public partial class M {\n/// <summary><see cref=\"Documented\"/></summary>\n[Command] public void Put(Item item, Alias alias, Guid id, int n = Usual) => new InBody(); }",
+            "global using Alias = Named; global using static Limits;",
+            "public sealed record Item(Deep Deep);",
+            "public sealed partial class Deep { public byte B; }",
+            "public sealed partial class Named { public byte B; }",
+            "partial class Limits { public const int Usual = Base; }",
+        ];
+        CSharpCompilation compilation = Consumer.Compile([.. files, before]);
+        CSharpCompilation fresh = Consumer.Compile([.. files, after]);
+        MachineModel first = ModelOf(compilation);
+
+        MachineModel second = ModelOf(compilation.ReplaceSyntaxTree(compilation.SyntaxTrees[^1], fresh.SyntaxTrees[^1]));
+
+        Assert.Equal((isKept, isKept), (ReferenceEquals(first, second), first == second));
+        Assert.Equal(ModelOf(fresh), second);
+    }
+
     [Fact]
     public void Get_OptionsOrAReferencedProjectChanged_ParsesAgain()
     {

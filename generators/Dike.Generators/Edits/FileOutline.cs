@@ -1,0 +1,80 @@
+using System.Runtime.CompilerServices;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Text;
+
+namespace Dike.Generators.Edits;
+
+/// <summary>Which names a file declares and which it uses, from its syntax alone. Lives as long as that does.</summary>
+internal sealed class FileOutline
+{
+    private const string Suffix = "Attribute";
+
+    private static readonly ConditionalWeakTable<SyntaxTree, FileOutline> Known = new();
+
+    private readonly CompilationUnitSyntax _root;
+
+    private FileOutline(SyntaxTree tree)
+    {
+        _root = tree.GetCompilationUnitRoot();
+        AddDeclared(_root.Members, "");
+    }
+
+    /// <summary>Its outermost types. What is inside one can only be reached by somebody who names it.</summary>
+    public List<string> Types { get; } = [];
+
+    public List<string> Namespaces { get; } = [];
+
+    /// <summary>Whether it has something that counts without being named: the language itself looks for types in <c>System</c>.</summary>
+    public bool IsGlobal => _root.AttributeLists.Count > 0
+        || _root.Usings.Any(directive => directive.GlobalKeyword.IsKind(SyntaxKind.GlobalKeyword))
+        || Namespaces.Exists(name => name.StartsWith("System.", StringComparison.Ordinal));
+
+    /// <summary>All names outside the bodies of methods, also in documentation.</summary>
+    public HashSet<string> Mentions => field ??=
+    [
+        .. _root.DescendantTokens(node => !IsPlainBody(node), descendIntoTrivia: true).Where(token => token.IsKind(SyntaxKind.IdentifierToken)).Select(token => NameOf(token.ValueText)),
+    ];
+
+    public static FileOutline Of(SyntaxTree tree) => Known.GetValue(tree, static key => new FileOutline(key));
+
+    /// <summary>An attribute goes by two names; this is the one for both.</summary>
+    public static string NameOf(string name) => name.EndsWith(Suffix, StringComparison.Ordinal) ? NameOf(name.Substring(0, name.Length - Suffix.Length)) : name;
+
+    public static bool DifferInBodiesOnly(SyntaxTree one, SyntaxTree other) => one.Options == other.Options && TextAroundBodies(one).SequenceEqual(TextAroundBodies(other));
+
+    private static IEnumerable<string> TextAroundBodies(SyntaxTree tree)
+    {
+        SourceText text = tree.GetText();
+        int start = 0;
+        foreach (SyntaxNode body in tree.GetRoot().DescendantNodes(node => node is CompilationUnitSyntax or MemberDeclarationSyntax).Where(IsPlainBody))
+        {
+            yield return text.ToString(TextSpan.FromBounds(start, body.SpanStart));
+            start = body.Span.End;
+        }
+
+        yield return text.ToString(TextSpan.FromBounds(start, text.Length));
+    }
+
+    /// <summary>A directive holds beyond the body that it stands in, and a method that uses a parameter of a primary constructor makes a field of it.</summary>
+    private static bool IsPlainBody(SyntaxNode node) =>
+        node is BlockSyntax or ArrowExpressionClauseSyntax && node is { ContainsDirectives: false, Parent: MethodDeclarationSyntax { Parent: TypeDeclarationSyntax { ParameterList: null } } };
+
+    private void AddDeclared(SyntaxList<MemberDeclarationSyntax> members, string outer)
+    {
+        foreach (MemberDeclarationSyntax member in members)
+        {
+            if (member is BaseNamespaceDeclarationSyntax space)
+            {
+                string name = $"{outer}{space.Name}.";
+                Namespaces.Add(name);
+                AddDeclared(space.Members, name);
+            }
+            else if (((member as BaseTypeDeclarationSyntax)?.Identifier ?? (member as DelegateDeclarationSyntax)?.Identifier) is { } identifier)
+            {
+                Types.Add(NameOf(identifier.ValueText));
+            }
+        }
+    }
+}
