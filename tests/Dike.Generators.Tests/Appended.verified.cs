@@ -503,11 +503,7 @@ file static class MCodec
             return;
         }
 
-        WriteNumber(ref writer, value.Count);
-        foreach (byte item in value)
-        {
-            WriteByte(ref writer, item);
-        }
+        WriteRaw<byte>(ref writer, value.Count, global::System.Runtime.InteropServices.CollectionsMarshal.AsSpan(value));
     }
 
     internal static global::System.Collections.Generic.List<byte> RestoreListOfByte(ref global::MemoryPack.MemoryPackReader reader, global::System.Collections.Generic.List<byte> existing)
@@ -631,8 +627,7 @@ file static class MCodec
         }
 
         // A lone surrogate has no bytes in UTF-8, and must not change silently.
-        WriteNumber(ref writer, ~value.Length);
-        WriteRaw<char>(ref writer, value);
+        WriteRaw<char>(ref writer, ~value.Length, value);
     }
 
     internal static string ReadText(ref global::MemoryPack.MemoryPackReader reader)
@@ -724,15 +719,21 @@ file static class MCodec
         return length >= 0 && (long)length * minimumSize <= reader.Remaining ? true : throw Malformed("length");
     }
 
-    internal static void WriteRaw<T>(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<T> items)
+    internal static void WriteRaw<T>(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, int header, global::System.ReadOnlySpan<T> items)
         where T : unmanaged
     {
         if (global::System.BitConverter.IsLittleEndian)
         {
-            WriteBytes(ref writer, global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items));
+            var raw = global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items);
+            int room = checked(sizeof(int) + raw.Length);
+            var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(room), room);
+            global::System.Runtime.InteropServices.MemoryMarshal.Write(bytes, header);
+            raw.CopyTo(bytes.Slice(sizeof(int)));
+            writer.Advance(room);
             return;
         }
 
+        WriteNumber(ref writer, header);
         foreach (T item in items)
         {
             WriteNumber(ref writer, item);

@@ -431,8 +431,7 @@ file static class ArithmeticCodec
         }
 
         // A lone surrogate has no bytes in UTF-8, and must not change silently.
-        WriteNumber(ref writer, ~value.Length);
-        WriteRaw<char>(ref writer, value);
+        WriteRaw<char>(ref writer, ~value.Length, value);
     }
 
     internal static string ReadText(ref global::MemoryPack.MemoryPackReader reader)
@@ -461,15 +460,21 @@ file static class ArithmeticCodec
         return value != global::System.Text.Encoding.UTF8.GetString(global::System.Text.Encoding.UTF8.GetBytes(value)) ? value : throw Malformed("UTF-16 text");
     }
 
-    internal static void WriteRaw<T>(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<T> items)
+    internal static void WriteRaw<T>(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, int header, global::System.ReadOnlySpan<T> items)
         where T : unmanaged
     {
         if (global::System.BitConverter.IsLittleEndian)
         {
-            WriteBytes(ref writer, global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items));
+            var raw = global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items);
+            int room = checked(sizeof(int) + raw.Length);
+            var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(room), room);
+            global::System.Runtime.InteropServices.MemoryMarshal.Write(bytes, header);
+            raw.CopyTo(bytes.Slice(sizeof(int)));
+            writer.Advance(room);
             return;
         }
 
+        WriteNumber(ref writer, header);
         foreach (T item in items)
         {
             WriteNumber(ref writer, item);
@@ -483,15 +488,6 @@ file static class ArithmeticCodec
         for (int index = 0; !global::System.BitConverter.IsLittleEndian && index < items.Length; index++)
         {
             items[index] = Reversed(items[index]);
-        }
-    }
-
-    internal static void WriteBytes(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<byte> bytes)
-    {
-        if (bytes.Length > 0)
-        {
-            bytes.CopyTo(global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(bytes.Length), bytes.Length));
-            writer.Advance(bytes.Length);
         }
     }
 

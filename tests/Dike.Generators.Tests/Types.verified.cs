@@ -626,8 +626,7 @@ file static class AllCodec
             return;
         }
 
-        WriteNumber(ref writer, value.Length);
-        WriteRaw<byte>(ref writer, value);
+        WriteRaw<byte>(ref writer, value.Length, value);
     }
 
     internal static byte[] ReadArrayOfByte(ref global::MemoryPack.MemoryPackReader reader)
@@ -650,8 +649,7 @@ file static class AllCodec
             return;
         }
 
-        WriteNumber(ref writer, value.Length);
-        WriteRaw<char>(ref writer, value);
+        WriteRaw<char>(ref writer, value.Length, value);
     }
 
     internal static char[] ReadArrayOfChar(ref global::MemoryPack.MemoryPackReader reader)
@@ -705,8 +703,7 @@ file static class AllCodec
             return;
         }
 
-        WriteNumber(ref writer, value.Length);
-        WriteRaw<int>(ref writer, value);
+        WriteRaw<int>(ref writer, value.Length, value);
     }
 
     internal static int[] ReadArrayOfInt32(ref global::MemoryPack.MemoryPackReader reader)
@@ -729,8 +726,7 @@ file static class AllCodec
             return;
         }
 
-        WriteNumber(ref writer, value.Length);
-        WriteRaw<long>(ref writer, value);
+        WriteRaw<long>(ref writer, value.Length, value);
     }
 
     internal static long[] ReadArrayOfInt64(ref global::MemoryPack.MemoryPackReader reader)
@@ -2586,11 +2582,7 @@ file static class AllCodec
             return;
         }
 
-        WriteNumber(ref writer, value.Count);
-        foreach (int item in value)
-        {
-            WriteInt32(ref writer, item);
-        }
+        WriteRaw<int>(ref writer, value.Count, global::System.Runtime.InteropServices.CollectionsMarshal.AsSpan(value));
     }
 
     internal static global::System.Collections.Generic.List<int> RestoreListOfInt32(ref global::MemoryPack.MemoryPackReader reader, global::System.Collections.Generic.List<int> existing)
@@ -2728,8 +2720,7 @@ file static class AllCodec
 
     internal static void WriteMemoryOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Memory<byte> value)
     {
-        WriteNumber(ref writer, value.Length);
-        WriteRaw<byte>(ref writer, value.Span);
+        WriteRaw<byte>(ref writer, value.Length, value.Span);
     }
 
     internal static global::System.Memory<byte> ReadMemoryOfByte(ref global::MemoryPack.MemoryPackReader reader)
@@ -2746,8 +2737,7 @@ file static class AllCodec
 
     internal static void WriteMemoryOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Memory<int> value)
     {
-        WriteNumber(ref writer, value.Length);
-        WriteRaw<int>(ref writer, value.Span);
+        WriteRaw<int>(ref writer, value.Length, value.Span);
     }
 
     internal static global::System.Memory<int> ReadMemoryOfInt32(ref global::MemoryPack.MemoryPackReader reader)
@@ -3005,8 +2995,7 @@ file static class AllCodec
 
     internal static void WriteReadOnlyMemoryOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlyMemory<byte> value)
     {
-        WriteNumber(ref writer, value.Length);
-        WriteRaw<byte>(ref writer, value.Span);
+        WriteRaw<byte>(ref writer, value.Length, value.Span);
     }
 
     internal static global::System.ReadOnlyMemory<byte> ReadReadOnlyMemoryOfByte(ref global::MemoryPack.MemoryPackReader reader)
@@ -3584,8 +3573,7 @@ file static class AllCodec
         }
 
         // A lone surrogate has no bytes in UTF-8, and must not change silently.
-        WriteNumber(ref writer, ~value.Length);
-        WriteRaw<char>(ref writer, value);
+        WriteRaw<char>(ref writer, ~value.Length, value);
     }
 
     internal static string ReadText(ref global::MemoryPack.MemoryPackReader reader)
@@ -3696,15 +3684,21 @@ file static class AllCodec
         return length >= 0 && (long)length * minimumSize <= reader.Remaining ? true : throw Malformed("length");
     }
 
-    internal static void WriteRaw<T>(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<T> items)
+    internal static void WriteRaw<T>(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, int header, global::System.ReadOnlySpan<T> items)
         where T : unmanaged
     {
         if (global::System.BitConverter.IsLittleEndian)
         {
-            WriteBytes(ref writer, global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items));
+            var raw = global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items);
+            int room = checked(sizeof(int) + raw.Length);
+            var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(room), room);
+            global::System.Runtime.InteropServices.MemoryMarshal.Write(bytes, header);
+            raw.CopyTo(bytes.Slice(sizeof(int)));
+            writer.Advance(room);
             return;
         }
 
+        WriteNumber(ref writer, header);
         foreach (T item in items)
         {
             WriteNumber(ref writer, item);

@@ -209,8 +209,7 @@ file static class WindowCodec
             return;
         }
 
-        WriteNumber(ref writer, value.Length);
-        WriteRaw<long>(ref writer, value);
+        WriteRaw<long>(ref writer, value.Length, value);
     }
 
     internal static long[] ReadArrayOfInt64(ref global::MemoryPack.MemoryPackReader reader)
@@ -255,15 +254,21 @@ file static class WindowCodec
         return length >= 0 && (long)length * minimumSize <= reader.Remaining ? true : throw Malformed("length");
     }
 
-    internal static void WriteRaw<T>(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<T> items)
+    internal static void WriteRaw<T>(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, int header, global::System.ReadOnlySpan<T> items)
         where T : unmanaged
     {
         if (global::System.BitConverter.IsLittleEndian)
         {
-            WriteBytes(ref writer, global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items));
+            var raw = global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items);
+            int room = checked(sizeof(int) + raw.Length);
+            var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(room), room);
+            global::System.Runtime.InteropServices.MemoryMarshal.Write(bytes, header);
+            raw.CopyTo(bytes.Slice(sizeof(int)));
+            writer.Advance(room);
             return;
         }
 
+        WriteNumber(ref writer, header);
         foreach (T item in items)
         {
             WriteNumber(ref writer, item);
@@ -277,15 +282,6 @@ file static class WindowCodec
         for (int index = 0; !global::System.BitConverter.IsLittleEndian && index < items.Length; index++)
         {
             items[index] = Reversed(items[index]);
-        }
-    }
-
-    internal static void WriteBytes(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<byte> bytes)
-    {
-        if (bytes.Length > 0)
-        {
-            bytes.CopyTo(global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(bytes.Length), bytes.Length));
-            writer.Advance(bytes.Length);
         }
     }
 

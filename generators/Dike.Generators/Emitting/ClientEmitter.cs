@@ -115,7 +115,7 @@ internal static class ClientEmitter
     {
         foreach (string line in kind.Returns is null ? ScheduleEmitter.WithoutReturns(handler.Documentation) : handler.Documentation)
         {
-            writer.Line("/// " + line);
+            writer.Line($"/// {line}");
         }
 
         if (kind.Returns is not null)
@@ -128,23 +128,23 @@ internal static class ClientEmitter
             writer.Line(handler.Obsolete);
         }
 
-        writer.Line(SignatureOf(kind, handler, owner: "") + ";").Line();
+        EmitSignature(writer, kind, handler, owner: "", ";").Line();
     }
 
     /// <summary>With an owner it is that of an explicit implementation, which has no defaults.</summary>
-    private static string SignatureOf(ClientKind kind, HandlerModel handler, string owner)
+    private static CodeWriter EmitSignature(CodeWriter writer, ClientKind kind, HandlerModel handler, string owner, string end)
     {
         IEnumerable<string> parameters = handler.WireParameters.Select(parameter => Declare(parameter.Type, parameter.Name, parameter.Default));
         return kind.Returns is null
-            ? $"void {owner}{handler.Name}({string.Join(", ", parameters)})"
-            : $"{kind.Returns(handler.ResultType)} {owner}{handler.ClientMethod}({string.Join(", ", parameters.Append(Declare(TokenType, TokenOf(handler), "default")))})";
+            ? writer.Line($"void {owner}{handler.Name}({string.Join(", ", parameters)}){end}")
+            : writer.Line($"{kind.Returns(handler.ResultType)} {owner}{handler.ClientMethod}({string.Join(", ", parameters.Append(Declare(TokenType, TokenOf(handler), "default")))}){end}");
 
         string Declare(string type, string name, string? value) => value is null || owner.Length > 0 ? $"{type} {name}" : $"{type} {name} = {value}";
     }
 
     private static void EmitCall(CodeWriter writer, MachineModel machine, ClientKind kind, HandlerModel handler, Dictionary<string, CodecModel> codecs)
     {
-        writer.Line(SignatureOf(kind, handler, $"{machine.Interface}{kind.Suffix}.") + " =>");
+        EmitSignature(writer, kind, handler, $"{machine.Interface}{kind.Suffix}.", " =>");
         if (!handler.IsValid)
         {
             writer.Line($"    throw new global::System.NotSupportedException({Text(PartEmitter.StubMessage(handler.Name))});").Line();

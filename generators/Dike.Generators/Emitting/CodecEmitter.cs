@@ -21,13 +21,14 @@ internal sealed class CodecEmitter
         _sharedClass = machine.CodecClass;
     }
 
-    public static void EmitShared(CodeWriter writer, MachineModel machine)
+    /// <summary>Nothing that was written before <paramref name="callersAt"/> calls a codec's helpers.</summary>
+    public static void EmitShared(CodeWriter writer, MachineModel machine, int callersAt)
     {
         var body = new CodeWriter();
         new CodecEmitter(body, machine).EmitAll(machine.Codecs.Where(codec => !codec.IsPrivate));
         writer.Line(GeneratedCode).Open($"file static class {machine.ClientName}Codec");
-        writer.Line(body.ToString().TrimEnd('\n')).Line();
-        SupportEmitter.Emit(writer, writer.ToString());
+        writer.Line(body.ToBody()).Line();
+        SupportEmitter.Emit(writer, callersAt);
         writer.Close();
     }
 

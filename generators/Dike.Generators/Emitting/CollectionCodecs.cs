@@ -37,7 +37,7 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
             emitter.EmitAbsence(write, codec, "value is null");
         }
 
-        write.Line(emitter.WriteNumber(codec, "value.Length")).Line($"WriteRaw<{element}>(ref writer, value{(isMemory ? ".Span" : "")});");
+        write.Line($"WriteRaw<{element}>(ref writer, value.Length, value{(isMemory ? ".Span" : "")});");
         var read = new CodeWriter();
         read.Open($"if (!TryReadLength(ref reader, sizeof({element}), out int length))");
         read.Line(isMemory ? $"throw Malformed({Text(codec.ContractType)});" : "return null;").Close().Line();
@@ -54,6 +54,9 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
         string element = emitter.Part(codec, 0).Type;
         switch (codec.Form)
         {
+            case TypeForm.List when ScalarTypes.IsRaw(emitter.Part(codec, 0).Scalar):
+                write.Line($"WriteRaw<{element}>(ref writer, value.Count, global::System.Runtime.InteropServices.CollectionsMarshal.AsSpan(value));");
+                break;
             case TypeForm.Stack:
                 // Enumeration starts at the top; the bottom goes first, so that a reader can push.
                 write.Line($"{element}[] items = value.ToArray();").Line(emitter.WriteNumber(codec, "items.Length"));

@@ -94,7 +94,7 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
     private string ComparerCheck(string expected)
     {
         string call = emitter.Shared(codec, $"RequireComparer(value.{Comparer()}, {expected}, {Text(codec.ContractType)});");
-        return new CodeWriter().Open("if (value is not null)").Line(call).Close().ToString();
+        return new CodeWriter().Open("if (value is not null)").Line(call).Close().End();
     }
 
     private string DefaultComparer()

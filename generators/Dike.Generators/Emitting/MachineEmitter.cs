@@ -17,6 +17,7 @@ internal static class MachineEmitter
         ClientEmitter.EmitInterfaces(writer, machine);
         ClientEmitter.EmitAccessors(writer, machine);
         ScheduleEmitter.Emit(writer, machine);
+        int callersAt = writer.Written.Length;
         if (machine.CanBeExtended)
         {
             PartEmitter.Emit(writer, machine);
@@ -24,7 +25,7 @@ internal static class MachineEmitter
 
         ContractEmitter.Emit(writer, machine);
         ClientEmitter.EmitProxy(writer, machine);
-        CodecEmitter.EmitShared(writer, machine);
-        return writer.ToString();
+        CodecEmitter.EmitShared(writer, machine, callersAt);
+        return writer.End();
     }
 }

@@ -30,7 +30,7 @@ internal static class ScheduleEmitter
         string schedule = ClientEmitter.FreeName(command, "schedule");
         foreach (string line in WithoutReturns(command.Documentation))
         {
-            writer.Line("/// " + line);
+            writer.Line($"/// {line}");
         }
 
         writer.Line($"/// <param name=\"{schedule}\">When it runs.</param>");

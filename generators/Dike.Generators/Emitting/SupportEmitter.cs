@@ -27,18 +27,33 @@ internal static class SupportEmitter
         ("Malformed", Malformed),
     ];
 
-    /// <summary>Emits what <paramref name="text"/> calls, and what that calls: each method may use those behind it in the list.</summary>
-    public static void Emit(CodeWriter writer, string text)
+    private static readonly (string Name, string Text)[] Spelled =
+        [.. Methods.Select(method => (method.Name, method.Text.Replace("{Writer}", GeneratedNames.Writer).Replace("{Reader}", GeneratedNames.Reader)))];
+
+    /// <summary>Emits what the text from <paramref name="callersAt"/> on calls, and what that calls: each method may use those behind it in the list.</summary>
+    public static void Emit(CodeWriter writer, int callersAt)
     {
-        var callers = new List<string> { text };
-        foreach ((string name, string method) in Methods)
+        foreach ((string name, string method) in Spelled)
         {
-            if (callers.Any(caller => caller.Contains(name + "(") || caller.Contains(name + "<")))
+            if (Calls(writer.Written.Slice(callersAt), name))
             {
-                writer.Line(method.Replace("{Writer}", GeneratedNames.Writer).Replace("{Reader}", GeneratedNames.Reader)).Line();
-                callers.Insert(0, method);
+                writer.Line(method).Line();
             }
         }
+    }
+
+    private static bool Calls(ReadOnlySpan<char> text, string name)
+    {
+        // From the end, where the codecs are.
+        for (int at = text.Length; (at = text.Slice(0, at).LastIndexOf(name.AsSpan())) >= 0;)
+        {
+            if (text[at + name.Length] is '(' or '<')
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private const string RequireValue = """
@@ -75,8 +90,7 @@ internal static class SupportEmitter
             }
 
             // A lone surrogate has no bytes in UTF-8, and must not change silently.
-            WriteNumber(ref writer, ~value.Length);
-            WriteRaw<char>(ref writer, value);
+            WriteRaw<char>(ref writer, ~value.Length, value);
         }
         """;
 
@@ -205,15 +219,21 @@ internal static class SupportEmitter
         """;
 
     private const string WriteRaw = """
-        internal static void WriteRaw<T>(ref {Writer} writer, global::System.ReadOnlySpan<T> items)
+        internal static void WriteRaw<T>(ref {Writer} writer, int header, global::System.ReadOnlySpan<T> items)
             where T : unmanaged
         {
             if (global::System.BitConverter.IsLittleEndian)
             {
-                WriteBytes(ref writer, global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items));
+                var raw = global::System.Runtime.InteropServices.MemoryMarshal.AsBytes(items);
+                int room = checked(sizeof(int) + raw.Length);
+                var bytes = global::System.Runtime.InteropServices.MemoryMarshal.CreateSpan(ref writer.GetSpanReference(room), room);
+                global::System.Runtime.InteropServices.MemoryMarshal.Write(bytes, header);
+                raw.CopyTo(bytes.Slice(sizeof(int)));
+                writer.Advance(room);
                 return;
             }
 
+            WriteNumber(ref writer, header);
             foreach (T item in items)
             {
                 WriteNumber(ref writer, item);

@@ -16,6 +16,9 @@ internal readonly struct EquatableArray<T>(IEnumerable<T> items) : IEquatable<Eq
 
     public T this[int index] => _items is null ? throw new ArgumentOutOfRangeException(nameof(index)) : _items[index];
 
+    /// <summary>The items that do not match; no copy if that is all.</summary>
+    public IReadOnlyList<T> Without(Predicate<T> match) => _items is null ? [] : Array.Exists(_items, match) ? _items.Where(item => !match(item)).ToArray() : _items;
+
     public bool Equals(EquatableArray<T> other) => this.SequenceEqual(other);
 
     public override bool Equals(object? obj) => obj is EquatableArray<T> other && Equals(other);

@@ -56,5 +56,5 @@ internal sealed record HandlerModel(
     bool IsValid)
 {
     /// <summary>The parameters that travel: all but the context.</summary>
-    public IReadOnlyList<ParameterModel> WireParameters => [.. Parameters.Where(parameter => !parameter.IsContext)];
+    public IReadOnlyList<ParameterModel> WireParameters => Parameters.Without(static parameter => parameter.IsContext);
 }

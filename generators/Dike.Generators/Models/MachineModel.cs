@@ -90,16 +90,16 @@ internal sealed record MachineModel(
     bool IsValid)
 {
     /// <summary>The interface, as generated code spells it.</summary>
-    public string Interface => Qualify("I" + ClientName);
+    public string Interface { get; } = Qualify(Namespace, "I" + ClientName);
 
     /// <summary>The file-local client, as generated code spells it.</summary>
-    public string ProxyClass => Qualify(ClientName + "Proxy");
+    public string ProxyClass { get; } = Qualify(Namespace, ClientName + "Proxy");
 
     /// <summary>The file-local class of the codecs, as other generated code spells it.</summary>
-    public string CodecClass => Qualify(ClientName + "Codec");
+    public string CodecClass { get; } = Qualify(Namespace, ClientName + "Codec");
 
     /// <summary>The file-local class of the contract, as other generated code spells it.</summary>
-    public string ContractClass => Qualify(ClientName + "Contract");
+    public string ContractClass { get; } = Qualify(Namespace, ClientName + "Contract");
 
-    private string Qualify(string name) => Namespace.Length == 0 ? "global::" + name : "global::" + Namespace + "." + name;
+    private static string Qualify(string space, string name) => space.Length == 0 ? "global::" + name : "global::" + space + "." + name;
 }

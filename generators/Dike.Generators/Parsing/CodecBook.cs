@@ -90,7 +90,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             shape.Type.IsReferenceType,
             shape.Type.IsSealed,
             IsReachable(entry, entry.Parts, new HashSet<Entry>()),
-            !compilation.IsSymbolAccessibleWithin(shape.Type, compilation.Assembly),
+            !SymbolNames.IsVisibleIn(compilation, shape.Type),
             entry.NeedsDelegates,
             HoldsReferences(entry, new HashSet<Entry>()),
             entry.IsReplaceable,

@@ -46,7 +46,7 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     {
         IArrayTypeSymbol array => IsSpellable(array.ElementType),
         INamedTypeSymbol { IsRefLikeType: false, IsFileLocal: false, TypeKind: not TypeKind.Error } named =>
-            compilation.IsSymbolAccessibleWithin(type, compilation.Assembly)
+            SymbolNames.IsVisibleIn(compilation, type)
             && named.TypeArguments.All(IsSpellable)
             && (named.ContainingType is null || IsSpellable(named.ContainingType)),
         _ => false,
@@ -56,7 +56,7 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     {
         bool valid = handler.Problem == HandlerProblem.None;
         IMethodSymbol method = handler.Method;
-        AttributeData? obsolete = SymbolNames.FindAttribute(method, KnownNames.Obsolete);
+        AttributeData? obsolete = handler.Obsolete;
         string[] omitted = [.. method.Parameters.Where(HandlerShape.IsContext).Select(parameter => parameter.Name)];
         string kind = handler.IsQuery ? "Query" : "Command";
         string wireName = WireNames.IsLegal(handler.WireName) ? handler.WireName : method.Name;

@@ -122,7 +122,7 @@ internal static class MachineParser
 
     /// <summary>Whether the class can be the type argument of a method that stands beside it.</summary>
     private static bool CanBeNamed(INamedTypeSymbol type, Compilation compilation) =>
-        type is { IsStatic: false, IsValueType: false, IsGenericType: false, IsFileLocal: false } && compilation.IsSymbolAccessibleWithin(type, compilation.Assembly);
+        type is { IsStatic: false, IsValueType: false, IsGenericType: false, IsFileLocal: false } && SymbolNames.IsVisibleIn(compilation, type);
 
     /// <summary>The client is public where the machine and all types in its signatures are.</summary>
     private static bool IsPublic(MachineShape machine) =>

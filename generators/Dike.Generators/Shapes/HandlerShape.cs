@@ -39,7 +39,7 @@ internal enum HandlerProblem
 /// then every parameter but the context and the result has a codec.
 /// </summary>
 /// <param name="Method">The method that carries the attribute, of the machine's own class or a base class; it may be overridden.</param>
-/// <param name="Attribute">Its attribute, whose name is the wire name.</param>
+/// <param name="Attribute">Its attribute or an equal one, whose name is the wire name.</param>
 /// <param name="IsQuery">Whether it only reads.</param>
 /// <param name="WireName">The name on the wire.</param>
 /// <param name="Form">What it returns.</param>
@@ -51,6 +51,8 @@ internal sealed record HandlerShape(
 {
     /// <summary>The parameters that travel: all but the context.</summary>
     public ImmutableArray<IParameterSymbol> WireParameters { get; } = Method.Parameters.RemoveAll(IsContext);
+
+    public AttributeData? Obsolete { get; init; }
 
     /// <summary>The number on the wire.</summary>
     public uint Tag { get; } = WireNames.TagOf(WireName);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Shapes;
 
@@ -14,6 +15,8 @@ internal sealed class HandlerShapes(TypeClassifier types)
         "System.Threading.Tasks.ValueTask",
         "System.Threading.Tasks.ValueTask`1",
         "System.Collections.Generic.IAsyncEnumerable`1");
+
+    private readonly Dictionary<(SyntaxNode Class, string Attribute), IMethodSymbol> _firstMarked = [];
 
     public ImmutableArray<HandlerShape> Find(INamedTypeSymbol machine)
     {
@@ -59,10 +62,27 @@ internal sealed class HandlerShapes(TypeClassifier types)
     private static string ClientSignature(HandlerShape handler) =>
         handler.ClientMethod + "(" + string.Join(",", handler.WireParameters.Select(parameter => parameter.Type.ToDisplayString())) + ")";
 
+    /// <summary>
+    /// A method with the same attributes, which may be bound already. A bare <c>[Command]</c> means the same on all methods of a class, and to bind each was a quarter of the generator's time.
+    /// </summary>
+    private IMethodSymbol MarkedLike(IMethodSymbol method)
+    {
+        if (method is not { IsPartialDefinition: false, Arity: 0, DeclaringSyntaxReferences.Length: 1 }
+            || method.DeclaringSyntaxReferences[0].GetSyntax() is not MethodDeclarationSyntax { AttributeLists: { Count: 1 } lists, Parent: { } parent }
+            || lists[0] is not { Target: null, Attributes: { Count: 1 } attributes }
+            || attributes[0] is not { ArgumentList: null, Name: IdentifierNameSyntax name })
+        {
+            return method;
+        }
+
+        return _firstMarked.TryGetValue((parent, name.Identifier.Text), out IMethodSymbol? first) ? first : _firstMarked[(parent, name.Identifier.Text)] = method;
+    }
+
     private HandlerShape? Inspect(IMethodSymbol method)
     {
-        AttributeData? command = SymbolNames.FindAttribute(method, KnownNames.CommandAttribute);
-        AttributeData? query = SymbolNames.FindAttribute(method, KnownNames.QueryAttribute);
+        IMethodSymbol marked = MarkedLike(method);
+        AttributeData? command = SymbolNames.FindAttribute(marked, KnownNames.CommandAttribute);
+        AttributeData? query = SymbolNames.FindAttribute(marked, KnownNames.QueryAttribute);
         if ((command ?? query) is not { } attribute)
         {
             return null;
@@ -72,7 +92,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
         (ResultForm form, ITypeSymbol? result) = ResultOf(method);
         var shape = new HandlerShape(method, attribute, command is null, wireName, form, result, HandlerProblem.None, "");
         (HandlerProblem problem, string detail) = command is not null && query is not null ? (HandlerProblem.CommandAndQuery, "") : Check(shape);
-        return shape with { Problem = problem, Detail = detail };
+        return shape with { Problem = problem, Detail = detail, Obsolete = SymbolNames.FindAttribute(marked, KnownNames.Obsolete) };
     }
 
     private (HandlerProblem Problem, string Detail) Check(HandlerShape handler)

@@ -15,7 +15,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
     /// <summary>Whether generated code can name <paramref name="symbol"/>: everywhere in the assembly, or at least inside the machine.</summary>
     public bool IsAccessible(ISymbol symbol) =>
-        compilation.IsSymbolAccessibleWithin(symbol, compilation.Assembly) || compilation.IsSymbolAccessibleWithin(symbol, machine);
+        SymbolNames.IsVisibleIn(compilation, symbol) || compilation.IsSymbolAccessibleWithin(symbol, machine);
 
     public TypeShape Classify(INamedTypeSymbol type)
     {

@@ -20,7 +20,7 @@ internal static class ScalarTypes
     public static int MinimumSizeOf(string scalar) => WireType.SizeOf(scalar)!.Value;
 
     /// <summary>Integers and characters: every bit pattern is a value of its own, so arrays of them can be copied as they lie in memory.</summary>
-    public static bool IsRaw(ITypeSymbol type) => type.SpecialType is
-        SpecialType.System_Byte or SpecialType.System_SByte or SpecialType.System_Int16 or SpecialType.System_UInt16 or SpecialType.System_Char
-        or SpecialType.System_Int32 or SpecialType.System_UInt32 or SpecialType.System_Int64 or SpecialType.System_UInt64;
+    public static bool IsRaw(string? scalar) => scalar is "Byte" or "SByte" or "Int16" or "UInt16" or "Char" or "Int32" or "UInt32" or "Int64" or "UInt64";
+
+    public static bool IsRaw(ITypeSymbol type) => IsRaw(NameOf(type));
 }

@@ -25,6 +25,9 @@ internal static class SymbolNames
     public static string NameOf(INamespaceSymbol? space) =>
         space?.ContainingNamespace is { IsGlobalNamespace: false } outer ? NameOf(outer) + "." + space.Name : space?.Name ?? "";
 
+    /// <summary>Whether all of the assembly can name a symbol. The compiler goes through all references to answer that, so it is not asked where the answer is plain.</summary>
+    public static bool IsVisibleIn(Compilation compilation, ISymbol symbol) => IsPublic(symbol) || compilation.IsSymbolAccessibleWithin(symbol, compilation.Assembly);
+
     public static AttributeData? FindAttribute(ISymbol symbol, string metadataName)
     {
         foreach (AttributeData attribute in symbol.GetAttributes())
@@ -57,4 +60,8 @@ internal static class SymbolNames
     /// <summary>The wire name: the attribute's first argument, or the symbol's own name.</summary>
     public static string WireNameOf(ISymbol symbol, AttributeData attribute) =>
         attribute.ConstructorArguments.FirstOrDefault().Value is string name ? name : symbol.Name;
+
+    private static bool IsPublic(ISymbol symbol) => symbol.DeclaredAccessibility == Accessibility.Public
+        && (symbol.ContainingType is not { } outer || IsPublic(outer))
+        && (symbol is not INamedTypeSymbol { Arity: > 0 } type || type.TypeArguments.All(IsPublic));
 }

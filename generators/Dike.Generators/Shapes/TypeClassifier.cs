@@ -57,7 +57,7 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
     }
 
     /// <summary>Whether callers can name the type: the generated interface stands outside the machine.</summary>
-    public bool IsVisibleToCallers(ITypeSymbol type) => compilation.IsSymbolAccessibleWithin(type, compilation.Assembly);
+    public bool IsVisibleToCallers(ITypeSymbol type) => SymbolNames.IsVisibleIn(compilation, type);
 
     /// <summary>Why a value of the type cannot be sent or kept, naming the part at fault; null if it can.</summary>
     /// <param name="type">The type of a parameter, a result or a state member.</param>
