@@ -13,7 +13,7 @@ namespace Dike.Analyzers;
 
 /// <summary>
 /// Hosts the rules about what handlers do: one engine per compilation, every handler, constructor and initializer of a machine explored from its own line.
-/// Findings are reported at the end of the machine's type, never at the end of the compilation, so editors show them while one types.
+/// Findings are reported with the file that they are in, never at the end of the compilation, so editors show them while one types.
 /// Generated parts of a machine are followed but never reported in: nobody could fix them.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
@@ -30,7 +30,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     public override void Initialize(AnalysisContext context)
     {
         context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.Analyze);
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(OnCompilationStart);
     }
 
@@ -39,8 +39,8 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         if (KnownTypes.IfMachinesIn(context.Compilation) is { } types)
         {
             var engine = new DeterminismEngine(context.Compilation, types);
-            context.RegisterSymbolStartAction(start => OnTypeStart(start, engine), SymbolKind.NamedType);
-            context.RegisterSemanticModelAction(file => engine.Bodies.Keep(file.SemanticModel));
+            ILookup<SyntaxTree, INamedTypeSymbol> machines = context.Compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine).ByFile();
+            context.RegisterSemanticModelAction(file => OnFile(file, machines[file.SemanticModel.SyntaxTree], engine));
         }
 
         if (context.Compilation.Assembly.GetAttributes().Any(attribute => Declarations.RowOf(attribute) is not null))
@@ -49,29 +49,34 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    private static void OnTypeStart(SymbolStartAnalysisContext context, DeterminismEngine engine)
+    /// <summary>By file, because in a build the compiler has bound all bodies by then. Actions at the start and end of types would cost a tenth of a compile by themselves.</summary>
+    private static void OnFile(SemanticModelAnalysisContext context, IEnumerable<INamedTypeSymbol> machines, DeterminismEngine engine)
     {
-        var machine = (INamedTypeSymbol)context.Symbol;
-        if (engine.Types.IsPartOfMachine(machine))
+        engine.Bodies.Keep(context.SemanticModel);
+        SyntaxTree file = context.SemanticModel.SyntaxTree;
+        foreach (Diagnostic fault in machines.SelectMany(machine => Check(machine, file, engine.With(context.CancellationToken), context.Options.AnalyzerConfigOptionsProvider)))
         {
-            context.RegisterSymbolEndAction(end => Check(machine, engine.With(end.CancellationToken), end.Options.AnalyzerConfigOptionsProvider).ToList().ForEach(end.ReportDiagnostic));
+            context.ReportDiagnostic(fault);
         }
     }
 
-    private static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, DeterminismEngine engine, AnalyzerConfigOptionsProvider settings)
+    private static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, SyntaxTree file, DeterminismEngine engine, AnalyzerConfigOptionsProvider settings)
     {
         KnownTypes types = engine.Types;
         var isUndoCostly = new Lazy<bool>(() =>
             types.MachineAttribute(machine) is { } attribute && MachineShape.Of(machine, attribute, engine.Compilation) is { Problem: MachineProblem.None } shape && UndoKinds.Of(shape) != UndoKind.Fields);
-        IEnumerable<Diagnostic> ofRoots =
-            from file in machine.GetMembers().Where(types.IsRoot).Select(root => root.Definition()).GroupBy(root => root.Locations[0].SourceTree!)
-            let options = new CheckOptions(settings.GetOptions(file.Key))
-            from diagnostic in file.SelectMany(root => Check(root, new RootCheck(engine, root, options), isUndoCostly)).Concat(DIKE0008_FaultySetting.Check(machine, file.Key, options))
-            select diagnostic;
+        var options = new CheckOptions(settings.GetOptions(file));
+        IEnumerable<Diagnostic> ofRoots = machine.GetMembers().Where(types.IsRoot).Select(root => root.Definition()).Where(root => root.Locations[0].SourceTree == file)
+            .SelectMany(root => Check(root, new RootCheck(engine, root, options), isUndoCostly)).Concat(DIKE0008_FaultySetting.Check(machine, file, options));
+        if (types.MachineAttribute(machine)?.ApplicationSyntaxReference?.SyntaxTree is not { } marked)
+        {
+            return ofRoots;
+        }
 
         // What an abstract class leaves to its heirs may stand in their export, so each machine answers for all that it is made of.
         var uses = new MemberUses(engine, machine);
-        return types.IsMachine(machine) ? ofRoots.Concat(DIKE0015_StateLeftOut.Check(machine, uses)).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)) : ofRoots;
+        return ofRoots.Concat(DIKE0015_StateLeftOut.Check(machine, uses).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation))
+            .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));
     }
 
     private static IEnumerable<Diagnostic> Check(ISymbol root, RootCheck check, Lazy<bool> isUndoCostly)

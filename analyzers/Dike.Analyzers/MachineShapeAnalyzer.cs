@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -34,26 +36,24 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 start.RegisterSymbolAction(symbol => OnType(symbol, types), SymbolKind.NamedType);
                 var machines = new Lazy<IReadOnlyList<StateParts>>(() =>
                     [.. types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Select(type => new StateParts(MachineShape.Of(type, types.MachineAttribute(type)!, start.Compilation)))]);
-                var states = new StateTypes(start.Compilation, types);
-                start.RegisterSymbolStartAction(type => OnTypeStart(type, states, machines), SymbolKind.NamedType);
+                var states = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() =>
+                    StateTypes.Behind(types.MachinesIn(start.Compilation.Assembly.GlobalNamespace), start.Compilation).OfType<INamedTypeSymbol>().ByFile());
+                start.RegisterSemanticModelAction(file => OnFile(file, states.Value, machines));
             }
         });
     }
 
-    /// <summary>To ask for operations has the compiler make them for every body, so it is done only in the types of which a state is made.</summary>
-    private static void OnTypeStart(SymbolStartAnalysisContext context, StateTypes states, Lazy<IReadOnlyList<StateParts>> machines)
+    /// <summary>To ask for operations has the compiler make them for a whole body, so it is done only beside the types of which a state is made.</summary>
+    private static void OnFile(SemanticModelAnalysisContext context, ILookup<SyntaxTree, INamedTypeSymbol> states, Lazy<IReadOnlyList<StateParts>> machines)
     {
-        if (states.Contains((INamedTypeSymbol)context.Symbol))
+        (SemanticModel model, CancellationToken cancellation) = (context.SemanticModel, context.CancellationToken);
+        foreach (SyntaxNode node in states.Contains(model.SyntaxTree) ? model.SyntaxTree.GetRoot(cancellation).DescendantNodes().OfType<BaseObjectCreationExpressionSyntax>() : [])
         {
-            context.RegisterOperationAction(operation => OnCreation(operation, machines), OperationKind.ObjectCreation);
-        }
-    }
-
-    private static void OnCreation(OperationAnalysisContext context, Lazy<IReadOnlyList<StateParts>> machines)
-    {
-        if (DIKE0017_NestedComparer.Check((IObjectCreationOperation)context.Operation, context.ContainingSymbol.ContainingType, machines) is { } fault)
-        {
-            context.ReportDiagnostic(fault);
+            if (model.GetOperation(node, cancellation) is IObjectCreationOperation creation
+                && DIKE0017_NestedComparer.Check(creation, model.GetEnclosingSymbol(node.SpanStart, cancellation)?.ContainingType, machines) is { } fault)
+            {
+                context.ReportDiagnostic(fault);
+            }
         }
     }
 

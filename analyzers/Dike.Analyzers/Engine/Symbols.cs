@@ -92,6 +92,10 @@ internal static class Symbols
         }
     }
 
+    /// <summary>Each type under all files that have a part of it.</summary>
+    public static ILookup<SyntaxTree, INamedTypeSymbol> ByFile(this IEnumerable<INamedTypeSymbol> types) =>
+        types.SelectMany(type => type.DeclaringSyntaxReferences.Select(part => part.SyntaxTree).Distinct(), (type, file) => (type, file)).ToLookup(pair => pair.file, pair => pair.type);
+
     /// <summary>All types below a namespace or type, however deep.</summary>
     public static IEnumerable<INamedTypeSymbol> AllTypes(this INamespaceOrTypeSymbol container) =>
         container.GetTypeMembers().SelectMany(type => type.AllTypes().Prepend(type)).Concat((container as INamespaceSymbol)?.GetNamespaceMembers().SelectMany(AllTypes) ?? []);

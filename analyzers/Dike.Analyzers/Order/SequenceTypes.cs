@@ -23,11 +23,11 @@ internal static class SequenceTypes
 
     /// <summary>Whether the type keeps items in the order in which they come: arrays, lists, queues, and the interfaces behind which they may be.</summary>
     public static bool KeepsOrderOfArrival(ITypeSymbol? type) =>
-        Mutability.IsWindow(type) || (IsCollection(type) && (type!.Name == "OrderedDictionary" || !type.AllInterfaces.Prepend(type).Any(PromisesNoOrder)));
+        Mutability.IsWindow(type) || (IsCollection(type) && (type!.Name == "OrderedDictionary" || !type.OriginalDefinition.AllInterfaces.Prepend(type).Any(PromisesNoOrder)));
 
     public static bool IsSorted(ITypeSymbol? type) => type?.Name.Contains("Sorted") == true;
 
-    public static bool IsCollection(ITypeSymbol? type) => type is { SpecialType: not (>= SpecialType.System_Void and <= SpecialType.System_String) } && (IsEnumerable(type) || type.AllInterfaces.Any(IsEnumerable));
+    public static bool IsCollection(ITypeSymbol? type) => type is { SpecialType: not (>= SpecialType.System_Void and <= SpecialType.System_String) } && (IsEnumerable(type) || type.OriginalDefinition.AllInterfaces.Any(IsEnumerable));
 
     private static bool IsEnumerable(ITypeSymbol type) => type.SpecialType == SpecialType.System_Collections_IEnumerable;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text;
 using Basic.Reference.Assemblies;
 using Dike.Analyzers;
@@ -9,8 +10,9 @@ using Dike.Generators;
 namespace Dike.Benchmarks.Analysis;
 
 /// <summary>
-/// Compiles one project in turns without analyzers, with Dike's, and with BannedApiAnalyzers on the same catalogue. All of that three times: with the generator alone (<c>bare</c>), beside the
-/// analyzers that the SDK runs in every build (<c>sdk</c>), and with <c>[StateMachine]</c> taken away (<c>idle</c>). What an empty file takes, mostly the start of the client, is subtracted.
+/// Compiles one project in turns without analyzers, with Dike's, and with BannedApiAnalyzers on the same catalogue. All of that four times: with the generator alone (<c>bare</c>), beside the
+/// analyzers that the SDK runs in every build (<c>sdk</c>), the same as a library whose helpers are all public, so that their facts are written (<c>library</c>), and with
+/// <c>[StateMachine]</c> taken away (<c>idle</c>). What an empty file takes, mostly the start of the client, is subtracted.
 /// </summary>
 internal sealed class CompileRuns
 {
@@ -58,18 +60,25 @@ internal sealed class CompileRuns
         (string Name, string[] Arguments)[] projects =
         [
             ("bare_s", files), ("sdk_s", [.. files, .. AnalyzersIn("NetAnalyzers")]),
+            ("library_s", [.. Write("Public", AnalyzedProject.Files(machines).Select(text => text.Replace("internal", "public", StringComparison.Ordinal))), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_WITH_MACHINES"]),
             ("idle_s", Write("Idle", AnalyzedProject.Files(machines).Select(text => text.Replace("[StateMachine]", "", StringComparison.Ordinal)))),
         ];
         RunSet[] sets = [.. _systems.Select(system => new RunSet(system.Name, machines))];
         double empty = Enumerable.Range(0, 3).Min(_ => _compiler.Compile([.. _always, .. Write("Empty", [""])], ""));
         for (int run = 0; run < runs; run++)
         {
-            // The server keeps getting faster, which would favour whoever comes last.
-            foreach (((string name, string[] arguments, string says), RunSet set) in run % 2 == 0 ? _systems.Zip(sets) : _systems.Zip(sets).Reverse())
+            OrderedDictionary<string, double>[] seconds = [.. sets.Select(_ => new OrderedDictionary<string, double>())];
+            foreach ((string project, string[] sources) in projects)
             {
-                set.Add(new(projects.Select(project =>
-                    KeyValuePair.Create(project.Name, _compiler.Compile([.. _always, .. project.Arguments, .. arguments], (name, project.Name) is ("dike", "idle_s") ? "" : says) - empty))));
+                // The server keeps getting faster, which would favour whoever comes last.
+                foreach (((string name, string[] arguments, string says), OrderedDictionary<string, double> measures) in run % 2 == 0 ? _systems.Zip(seconds) : _systems.Zip(seconds).Reverse())
+                {
+                    measures[project] = _compiler.Compile([.. _always, .. sources, .. arguments], (name, project) is ("dike", "idle_s") ? "" : says) - empty;
+                }
             }
+
+            sets.Zip(seconds).ToList().ForEach(pair => pair.First.Add(pair.Second));
+            Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Run {run + 1} of {runs} with {machines} machines: {seconds.Sum(measures => measures.Values.Sum()):f0} s"));
         }
 
         return [.. sets.SelectMany(set => set.Figures()), .. projects.SelectMany(project => _systems.Zip(sets, (system, set) => set.RatioTo(sets[0], project.Name, $"{system.Name}_{project.Name[..^2]}")).Skip(1))];

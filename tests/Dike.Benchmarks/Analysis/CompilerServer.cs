@@ -41,6 +41,9 @@ internal sealed class CompilerServer : IDisposable
     {
         var start = new ProcessStartInfo("dotnet", [Path.Combine(FolderOf("Compiler"), program), .. arguments]) { WorkingDirectory = _folder.FullName, RedirectStandardOutput = true };
         start.Environment["TMPDIR"] = _folder.FullName;
+
+        // Otherwise the server is still compiling itself after many minutes.
+        start.Environment["DOTNET_TieredPGO"] = "0";
         using Process process = Process.Start(start)!;
         string said = process.StandardOutput.ReadToEnd();
         process.WaitForExit();

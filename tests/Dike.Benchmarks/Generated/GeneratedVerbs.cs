@@ -25,7 +25,7 @@ internal static class GeneratedVerbs
     public static Command Analyzers() => Make(
         new Command("analyzers", "Measures a compile with and without the analyzers, beside BannedApiAnalyzers, and the heap after ten edits for each run."),
         CommandLine.Numbers("--machines", "How many machines of 20 handlers the project has, one series each", 100, [5]),
-        warmSeconds: 90,
+        warmSeconds: 45,
         options => CompileRuns.Measure(options).Concat(options.Machines!.SelectMany(machines => new EditRuns(machines).Measure(10 * options.Runs))));
 
     private static Command Make(Command command, Option<int[]>? machines, double warmSeconds, Func<GeneratedOptions, IEnumerable<Figure>> measure)
