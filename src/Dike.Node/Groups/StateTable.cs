@@ -68,6 +68,7 @@ internal sealed class StateTable(MachineType type)
     public void Drop(string key)
     {
         bool isGone = _machines.Remove(Place(key)) & _keys.Remove(Place(key));
+        Capture?.Dropped(Place(key));
         Invariant.Require(isGone && _keys.Count == _machines.Count, $"key '{key}' of {_machines.Count}, {_keys.Count} in order");
     }
 

@@ -25,9 +25,9 @@ internal sealed class SnapshotWriter
     private readonly BlockCutter _cutter;
     private readonly int _keys;
 
-    // What keys were at the slot that have changed since, and those keys in order.
+    // What keys were at the slot that have changed since, and in order those of them that the table has dropped.
     private readonly Dictionary<string, byte[]> _preImages = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _changed = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _dropped = new(StringComparer.Ordinal);
 
     // Keys that did not exist at the slot.
     private readonly HashSet<string> _created = new(StringComparer.Ordinal);
@@ -90,7 +90,6 @@ internal sealed class SnapshotWriter
         if (!isWritten && Failure is null && !_created.Contains(key) && !_preImages.ContainsKey(key) && TryExport(key, out ReadOnlySpan<byte> state))
         {
             _preImages.Add(key, state.ToArray());
-            _changed.Add(key);
             _bytesAside += state.Length + BytesPerKey;
         }
     }
@@ -104,6 +103,15 @@ internal sealed class SnapshotWriter
         }
     }
 
+    /// <summary>A key has lost its state: the table will not name it any more.</summary>
+    public void Dropped(string key)
+    {
+        if (_preImages.ContainsKey(key))
+        {
+            _dropped.Add(key);
+        }
+    }
+
     /// <summary>Writes keys until so many bytes are written or none is left; one key at least.</summary>
     public void Continue(int budget)
     {
@@ -112,10 +120,9 @@ internal sealed class SnapshotWriter
         bool isThere = present.MoveNext();
         while (Failure is null && !IsDone && _cutter.Bytes < until)
         {
-            // A key that is gone by now is only among those that have changed.
-            string? changed = _changed.Min;
-            bool isChanged = changed is not null && (!isThere || string.CompareOrdinal(changed, present.Current) <= 0);
-            string key = isChanged ? changed! : present.Current;
+            string? dropped = _dropped.Min;
+            bool isDropped = dropped is not null && (!isThere || string.CompareOrdinal(dropped, present.Current) <= 0);
+            string key = isDropped ? dropped! : present.Current;
             isThere = isThere && (key != present.Current || present.MoveNext());
             Invariant.Require(_last is null || string.CompareOrdinal(key, _last) > 0, $"key '{key}' behind '{_last}'");
             WriteKey(key);
@@ -208,7 +215,7 @@ internal sealed class SnapshotWriter
         _writer.String(key);
         if (_preImages.Remove(key, out byte[]? preImage))
         {
-            _changed.Remove(key);
+            _dropped.Remove(key);
             _bytesAside -= preImage.Length + BytesPerKey;
             _writer.Bytes(preImage);
         }
