@@ -105,6 +105,24 @@ public sealed class UndoTests
         }
     }
 
+    [Theory]
+    [InlineData(0, 1_000, UndoPoints.LeastCommandsPerPoint)]
+    [InlineData(UndoPoints.MostCommandBytes / 10, 60, 10)]
+    public void Apply_RejectionOfASmallState_RunsFewCommandsAgain(int timerBytes, int commands, int most)
+    {
+        LoneReplica replica = ReplicaOf($$"""
+            public static int Runs;
+            private readonly List<int> items = [];
+            [Command] public void Do(CommandContext context) { Runs++; context.After(this, TimeSpan.FromDays(1)).Fire(new byte[{{timerBytes}}]); }
+            [Command] public void Fire(byte[] bytes) { }
+            [Command] public Reply Fail() => Reply.Reject("no");
+            [Command] public int Tell() => Runs;
+            """);
+        Enumerable.Repeat("Do", commands - 1).Append("Fail").ToList().ForEach(command => replica.Apply(command, []));
+
+        Assert.InRange(BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span), commands, commands + most);
+    }
+
     [Fact]
     public void Restart_ManySmallStatesGrowLarge_KeepsTheExportsOfFew()
     {

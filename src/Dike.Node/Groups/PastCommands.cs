@@ -28,11 +28,15 @@ internal sealed class PastCommands
     /// <summary>How many slots it spans.</summary>
     public long Slots => _batches.Count == 0 ? 0 : _batches[^1].Last.Value + 1 - _batches[0].First.Value;
 
+    /// <summary>How many bytes of arguments and values it keeps alive, about.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>The next commands are of this batch.</summary>
     public void Enter(EntryBatch batch)
     {
         Invariant.Require(_batches.Count == 0 || batch.First >= _batches[^1].First, $"{batch} behind {Slots} slots");
         _batches.Add(batch);
+        Bytes += batch.Payload.Length;
     }
 
     /// <summary>Keeps a command until <see cref="Clear"/>.</summary>
@@ -52,11 +56,18 @@ internal sealed class PastCommands
     {
         _batches.Clear();
         _whole.Clear();
+        Bytes = 0;
     }
 
     private int KeepWhole(in LogEntry entry, Slot slot, CommandContext? context)
     {
         _whole.Add(new PastCommand(slot, entry, context));
+        Bytes += entry.Arguments.Length;
+        if (context is { Timers.Count: > 0 } or { Completions.Count: > 0 })
+        {
+            Bytes += context.Timers.Sum(static timer => timer.Arguments.LongLength) + context.Completions.Sum(static completion => completion.Value?.LongLength ?? 0);
+        }
+
         return ~(_whole.Count - 1);
     }
 

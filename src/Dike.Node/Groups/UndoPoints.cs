@@ -17,12 +17,16 @@ internal sealed class UndoPoints(MachineType type)
     public const int MostPoints = 1_024;
     public const int MostBytes = 512 << 10;
 
-    /// <summary>The points begin anew with the first batch behind so many slots.</summary>
+    /// <summary>The points begin anew with the first batch behind so many slots, or behind commands of so many more bytes than the exports have.</summary>
     public const int MostSlots = 16_384;
+    public const int MostCommandBytes = 4 << 20;
 
     /// <summary>How many are run again for one undo at most, while others wait. Only the first undo of a group may take more: until then a large state is exported more rarely.</summary>
     public const int CommandsPerPoint = 1_024;
-    private const int ExportBytesPerCommand = 4;
+
+    /// <summary>A small state is cheap to export, whatever its handlers cost to run again.</summary>
+    public const int LeastCommandsPerPoint = 64;
+    private const int ExportBytesPerCommand = 2;
 
     /// <summary>A buffer above this size is not kept for a much smaller state: one large key would in time make all of them large.</summary>
     private const int SmallBytes = 64 << 10;
@@ -43,7 +47,7 @@ internal sealed class UndoPoints(MachineType type)
     /// <summary>The next commands are of this batch.</summary>
     public void Enter(EntryBatch batch)
     {
-        if (_commands.Slots >= MostSlots)
+        if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes)
         {
             _wasFull = true;
             DropCommands();
@@ -78,7 +82,7 @@ internal sealed class UndoPoints(MachineType type)
         UndoPoint point = kept.Point?.Machine == kept.Machine ? kept.Point : kept.Point = Another();
         Bytes += _free.Capacity - point.Export.Capacity;
         (point.Machine, point.Export, _free) = (kept.Machine, _free, point.Export);
-        point.Restart(Math.Max(CommandsPerPoint, _hasUndone ? 0 : point.Export.WrittenCount / ExportBytesPerCommand));
+        point.Restart(Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, _hasUndone ? CommandsPerPoint : MostSlots));
         Trim(MostBytes, point);
         return point;
     }
