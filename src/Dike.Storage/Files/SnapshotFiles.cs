@@ -90,7 +90,7 @@ public sealed class SnapshotFiles : ISnapshotStore
     public void DropBehind(GroupId group, Slot slot)
     {
         // What comes back, after a crash or out of a pack, is dropped again when the group is opened next, which is before it saves anything.
-        Keep(group, slot);
+        Keep(group, slot).ForEach(_files.Delete);
     }
 
     /// <inheritdoc/>
@@ -146,6 +146,7 @@ public sealed class SnapshotFiles : ISnapshotStore
     internal void Adopt(string draft, GroupId group, SnapshotInfo snapshot, long length)
     {
         var name = new SnapshotName(group, snapshot.Slot);
+        List<string> unused;
         lock (_saving)
         {
             try
@@ -164,9 +165,11 @@ public sealed class SnapshotFiles : ISnapshotStore
                 _index.AddLoose(name, mayBePacked: snapshot.Bytes <= PackDraft.LargestSnapshot);
             }
 
-            Keep(group, through: new Slot(long.MaxValue));
+            unused = Keep(group, through: new Slot(long.MaxValue));
             Pack();
         }
+
+        unused.ForEach(path => _files.DeleteSlowly(path, new Pace(Rest).Rest));
     }
 
     /// <summary>A snapshot that took the last bytes would leave none for the documents, without which no segment can be given up.</summary>
@@ -259,18 +262,17 @@ public sealed class SnapshotFiles : ISnapshotStore
     }
 
     /// <summary>Keeps the last two of a group up to a slot, and drops the others.</summary>
-    private void Keep(GroupId group, Slot through)
+    /// <returns>The files that are to be deleted.</returns>
+    private List<string> Keep(GroupId group, Slot through)
     {
-        List<string> unused;
         lock (_gate)
         {
             IEnumerable<Slot> kept = _index.SlotsOf(group).Where(slot => slot <= through).Take(ISnapshotStore.Kept);
             List<SnapshotName> dropped = [.. _index.SlotsOf(group).Except(kept).Select(slot => new SnapshotName(group, slot))];
-            unused = LoosePathsOf(dropped);
+            List<string> unused = LoosePathsOf(dropped);
             dropped.ForEach(_index.Remove);
+            return unused;
         }
-
-        unused.ForEach(path => _files.DeleteSlowly(path, new Pace(Rest).Rest));
     }
 
     private List<string> LoosePathsOf(IEnumerable<SnapshotName> names) => [.. names.Where(name => _index.FindPacked(name) is null).Select(LoosePathOf)];
