@@ -66,8 +66,8 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         var isUndoCostly = new Lazy<bool>(() =>
             types.MachineAttribute(machine) is { } attribute && MachineShape.Of(machine, attribute, engine.Compilation) is { Problem: MachineProblem.None } shape && UndoKinds.Of(shape) != UndoKind.Fields);
         var options = new CheckOptions(settings.GetOptions(file));
-        IEnumerable<Diagnostic> ofRoots = machine.GetMembers().Where(types.IsRoot).Select(root => root.Definition()).Where(root => root.Locations[0].SourceTree == file)
-            .SelectMany(root => Check(root, new RootCheck(engine, root, options), isUndoCostly)).Concat(DIKE0008_FaultySetting.Check(machine, file, options));
+        ISymbol[] roots = [.. machine.GetMembers().Where(types.IsRoot).Select(root => root.Definition()).Where(root => root.Locations[0].SourceTree == file)];
+        IEnumerable<Diagnostic> ofRoots = roots.SelectMany(root => Check(root, new RootCheck(engine, root, options), isUndoCostly)).Concat(roots.Length > 0 ? DIKE0008_FaultySetting.Check(machine, file, options) : []);
         if (types.MachineAttribute(machine)?.ApplicationSyntaxReference?.SyntaxTree is not { } marked)
         {
             return ofRoots;
