@@ -17,6 +17,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
         "System.Collections.Generic.IAsyncEnumerable`1");
 
     private readonly Dictionary<(SyntaxNode Class, string Attribute), IMethodSymbol> _firstMarked = [];
+    private readonly Dictionary<ITypeSymbol, string?> _problems = new(SymbolEqualityComparer.IncludeNullability);
 
     public ImmutableArray<HandlerShape> Find(INamedTypeSymbol machine)
     {
@@ -106,7 +107,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
             { DeclaredAccessibility: not (Accessibility.Public or Accessibility.Internal or Accessibility.ProtectedOrInternal) } => HandlerProblem.NotAccessible,
             { RefKind: not RefKind.None } => HandlerProblem.ReturnsByReference,
             { IsAsync: true } => HandlerProblem.Asynchronous,
-            _ when Awaitables.Contains(SymbolNames.MetadataNameOf(method.ReturnType.OriginalDefinition)) => HandlerProblem.Asynchronous,
+            _ when IsAwaitable(method.ReturnType) => HandlerProblem.Asynchronous,
             _ when handler.IsQuery && handler.Form != ResultForm.Value => HandlerProblem.QueryWithoutValue,
             _ when handler.IsQuery && method.Parameters.Any(HandlerShape.IsContext) => HandlerProblem.QueryWithContext,
             _ when method.Parameters.Count(HandlerShape.IsContext) > 1 => HandlerProblem.SeveralContexts,
@@ -136,8 +137,11 @@ internal sealed class HandlerShapes(TypeClassifier types)
             : (HandlerProblem.None, "");
     }
 
-    private string? FindProblem(ITypeSymbol type) =>
-        types.FindProblem(type, inState: false) ?? (types.IsVisibleToCallers(type) ? null : $"{type.ToDisplayString()} is not accessible to callers");
+    private string? FindProblem(ITypeSymbol type) => _problems.TryGetValue(type, out string? known)
+        ? known
+        : _problems[type] = types.FindProblem(type, inState: false) ?? (types.IsVisibleToCallers(type) ? null : $"{type.ToDisplayString()} is not accessible to callers");
+
+    private static bool IsAwaitable(ITypeSymbol type) => type.Name != "Reply" && Awaitables.Contains(SymbolNames.MetadataNameOf(type.OriginalDefinition));
 
     private static (ResultForm Form, ITypeSymbol? Result) ResultOf(IMethodSymbol method)
     {
@@ -151,7 +155,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
             return (ResultForm.Reply, null);
         }
 
-        if (Awaitables.Contains(SymbolNames.MetadataNameOf(method.ReturnType.OriginalDefinition)))
+        if (IsAwaitable(method.ReturnType))
         {
             // Faulty, but its callers go on compiling against what it would be without the task.
             return method.ReturnType is INamedTypeSymbol { Arity: 1 } task ? (ResultForm.Value, task.TypeArguments[0]) : (ResultForm.Void, null);
