@@ -19,8 +19,9 @@ internal sealed class WatchedJournal(ILogStore journal, bool isWhole) : ILogStor
     // Used by the node's shard only.
     private readonly Dictionary<GroupId, Queue<(Slot Last, long At, int Collections)>> _appended = [];
     private readonly Dictionary<GroupId, long> _leftOut = [];
-    private readonly List<(long At, TimeSpan Length)> _pauses = [];
+    private readonly List<CollectorPause> _pauses = [];
     private TimeSpan _paused;
+    private long _lookedAt;
 
     /// <summary>The snapshots since the start, in their order. Safe from any thread.</summary>
     public ImmutableArray<SnapshotSeen> Snapshots
@@ -83,10 +84,11 @@ internal sealed class WatchedJournal(ILogStore journal, bool isWhole) : ILogStor
         TimeSpan paused = GC.GetTotalPauseDuration();
         if (paused > _paused)
         {
-            _pauses.Add((now, paused - _paused));
+            _pauses.Add(new CollectorPause(_lookedAt, Stopwatch.GetTimestamp(), paused - _paused));
             _paused = paused;
         }
 
+        _lookedAt = now;
         int collections = GC.CollectionCount(GC.MaxGeneration);
         foreach (EntryBatch batch in BatchesOf(record.Write))
         {
@@ -104,7 +106,7 @@ internal sealed class WatchedJournal(ILogStore journal, bool isWhole) : ILogStor
 
             lock (_lock)
             {
-                _snapshots.Add(new SnapshotSeen(snapshot.Bytes, begun, now, collections - before, _pauses.Where(pause => pause.At > begun).DefaultIfEmpty().Max(pause => pause.Length)));
+                _snapshots.Add(new SnapshotSeen(snapshot.Bytes, begun, now, collections - before, [.. _pauses.Where(pause => pause.Before > begun)]));
             }
         }
     }

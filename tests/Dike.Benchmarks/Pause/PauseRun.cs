@@ -114,7 +114,9 @@ internal sealed class PauseRun(PauseOptions options, Report report)
         {
             ["longest_ms"] = Stopwatch.GetElapsedTime(during.Begun, during.Ended).TotalMilliseconds,
             ["longest_at_s"] = Stopwatch.GetElapsedTime(snapshot.BegunAt, Math.Max(during.Begun, snapshot.BegunAt)).TotalSeconds,
-            ["longest_collection_ms"] = snapshot.LongestCollection.TotalMilliseconds,
+            ["longest_collection_ms"] = snapshot.Pauses.DefaultIfEmpty().Max(pause => pause.Length.TotalMilliseconds),
+            ["longest_own_ms"] = calls.Where(call => call.Begun < snapshot.EndedAt && call.Ended > snapshot.BegunAt).DefaultIfEmpty()
+                .Max(call => Stopwatch.GetElapsedTime(call.Begun, call.Ended).TotalMilliseconds - snapshot.Pauses.Sum(pause => pause.MillisecondsIn(call.Begun, call.Ended))),
             ["collections"] = snapshot.Collections,
             ["longest_before_ms"] = Stopwatch.GetElapsedTime(before.Begun, before.Ended).TotalMilliseconds,
             ["snapshot_s"] = Stopwatch.GetElapsedTime(snapshot.BegunAt, snapshot.EndedAt).TotalSeconds,
