@@ -8,6 +8,9 @@ internal sealed class CompilerServer : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("dike-compile-");
 
+    /// <summary>On Unix it is a file beside the folder, so it cannot have the same name.</summary>
+    private string Pipe => _folder.Name + "-pipe";
+
     /// <summary>A folder that the project file has named.</summary>
     public static string FolderOf(string name) => typeof(CompilerServer).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(one => one.Key == name).Value!;
 
@@ -25,7 +28,7 @@ internal sealed class CompilerServer : IDisposable
     {
         File.WriteAllLines(Path.Combine(_folder.FullName, "arguments"), arguments);
         long start = Stopwatch.GetTimestamp();
-        string said = Run("csc.dll", $"-shared:{_folder.Name}", "-keepalive:60", "-nologo", "-noconfig", "-target:library", "-nullable:enable", "-debug:portable", "-out:Shop.dll", "@arguments");
+        string said = Run("csc.dll", $"-shared:{Pipe}", "-keepalive:60", "-nologo", "-noconfig", "-target:library", "-nullable:enable", "-debug:portable", "-out:Shop.dll", "@arguments");
         return said.Contains(expected, StringComparison.Ordinal) && !said.Contains("AD0001", StringComparison.Ordinal)
             ? Stopwatch.GetElapsedTime(start).TotalSeconds
             : throw new BenchmarkException($"The compiler was to say '{expected}', and said: {said}");
@@ -33,7 +36,7 @@ internal sealed class CompilerServer : IDisposable
 
     public void Dispose()
     {
-        Run("VBCSCompiler.dll", $"-pipename:{_folder.Name}", "-shutdown");
+        Run("VBCSCompiler.dll", $"-pipename:{Pipe}", "-shutdown");
         _folder.Delete(recursive: true);
     }
 
