@@ -1,4 +1,7 @@
 using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -16,4 +19,17 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] private readonly StringBuilder buffer = new(); [Command] public string A(string s) { buffer.Clear(); buffer.Append(s); return buffer.ToString(); }")]
     [InlineData("[Transient] private int? sum; [Command] public void A(int n) { numbers.Add(n); sum = null; } [Command] public int B() => sum ??= numbers.Sum();")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    [Fact]
+    public async Task Faults_InOtherPartsAndABaseClass_AreFlaggedOnceEach()
+    {
+        CSharpCompilation compilation = AnalyzerRun.Compile(
+            "[Dike.StateMachine] partial class M : B { int n; }",
+            "partial class M { [Dike.Transient] int next; } partial class M { [Dike.Command] public void A() => n = ++next + ++last; }",
+            "abstract class B { [Dike.Transient] protected int last; }");
+
+        IEnumerable<Diagnostic> said = await compilation.WithAnalyzers([new HandlerDeterminismAnalyzer()]).GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(["DIKE0018", "DIKE0018"], said.Select(one => one.Id));
+    }
 }

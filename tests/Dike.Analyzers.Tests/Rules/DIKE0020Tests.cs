@@ -6,6 +6,15 @@ namespace Dike.Analyzers.Tests.Rules;
 public sealed class DIKE0020Tests
 {
     [Fact]
+    public async Task RecordedAndNotShipped_IsQuiet()
+    {
+        using UserProject project = await UserProject.ShippedAsync("[StateMachine] partial class A;");
+        project.Write(UserProject.Shipped, "");
+        project.Write(UserProject.Unshipped, "A machine | key | 1 | 1\n");
+        Assert.Empty(await project.DiagnosticsAsync());
+    }
+
+    [Fact]
     public async Task NoFiles_FixAllMakesThemWithAllMachines()
     {
         using var project = new UserProject("[StateMachine] partial class B { int z; long[] a = []; [Command] public int F(string? s) => z; } [StateMachine] partial class A;");

@@ -4,6 +4,14 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0024Tests
 {
+    [Fact]
+    public async Task CommentsEmptyLinesAndARetiredMachine_IsQuiet()
+    {
+        using UserProject project = await UserProject.ShippedAsync(ContractChangesTests.Account);
+        project.Write(UserProject.Unshipped, "# gone since the last release\n\n*RETIRED* Old machine | key | 1 | 1\n");
+        Assert.Empty(await project.DiagnosticsAsync());
+    }
+
     [Theory]
     [InlineData("<<<<<<< HEAD", "is no line of a contract")]
     [InlineData("Account state x | many | Int32", "is no line of a contract")]
