@@ -166,6 +166,13 @@ internal sealed class HardState
         RequireSound(write);
     }
 
+    /// <summary>Takes over who has founded the group, which only its caller knew.</summary>
+    public void Name(ReplicaId self, ImmutableArray<Member> members)
+    {
+        Invariant.Require(Members.IsEmpty && Configuration == ConfigurationId.First, $"replica {self} is named in configuration {Configuration}, which has {Members.Length} members");
+        (Self, Members) = (self, members);
+    }
+
     public void Decide(Slot through)
     {
         Invariant.Require(through > Decided, $"decided {Decided}, then {through}");

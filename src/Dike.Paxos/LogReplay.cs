@@ -106,6 +106,12 @@ internal sealed class LogReplay
                 _state.Log.TryRepair(batch);
             }
 
+            if (isSame && _state.Members.IsEmpty && !state.Members.IsEmpty)
+            {
+                // A founder's records name nobody, nor does a checkpoint that was made of them while its group was not open.
+                _state.Name(state.Self, state.Members);
+            }
+
             _state.IsInDoubt = state.IsInDoubt;
             return isSame ? null : Describe(checkpoint, $"it says accepted {state.Accepted} through slot {checkpoint.Last}, they say {_state.Accepted} through {_state.Log.Last}");
         }

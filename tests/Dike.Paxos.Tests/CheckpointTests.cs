@@ -68,6 +68,18 @@ public sealed class CheckpointTests
         Assert.Equal(new Slot(2), LogReplay.Replay(RecoveredState.Empty, [first, last]).Decided);
     }
 
+    /// <summary>The journal may ask for a checkpoint before the group is open, and so before anybody knows its founders.</summary>
+    [Fact]
+    public void ToState_OnlyTheLastCheckpointNamesTheFounders_KnowsThemWithTheOlderRecordsAndWithout()
+    {
+        var unnamed = new RecoveredState(One, First, First, Slot.None, [Batch(1)]);
+        RecoveredState named = unnamed with { Self = new ReplicaId(1), Members = [new Member(new ReplicaId(1), 0, "a", 7)] };
+        var last = new CheckpointWrite(0, named, Slot.First);
+
+        Assert.Equal(Text(named), Text(LogReplay.Replay(RecoveredState.Empty, [last])));
+        Assert.Equal(Text(named), Text(LogReplay.Replay(RecoveredState.Empty, [new CheckpointWrite(0, unnamed, Slot.First), last])));
+    }
+
     /// <summary>Behind a checkpoint everything is known: nothing may excuse a record that does not fit there, not even another checkpoint.</summary>
     [Fact]
     public void ToState_ContradictionBehindACheckpoint_IsRefusedWhateverFollows()
