@@ -165,8 +165,8 @@ internal sealed class JournalFiles
         return segment;
     }
 
-    /// <summary>Gives up the segments before <paramref name="first"/>, whose first block is <paramref name="firstLsn"/>. A few files are kept to be used again.</summary>
-    public void GiveUp(long first, long firstLsn)
+    /// <summary>Gives up the segments before <paramref name="first"/>, whose first block is <paramref name="firstLsn"/>. A few files are kept to be used again, the others deleted with a <paramref name="rest"/> now and then.</summary>
+    public void GiveUp(long first, long firstLsn, Action<TimeSpan>? rest = null)
     {
         Invariant.Require(first > _manifest.First && first <= _manifest.Last && firstLsn > _manifest.FirstLsn, $"the journal is to start with segment {first}, block {firstLsn}, after {_manifest}");
         long from = _manifest.First;
@@ -183,7 +183,7 @@ internal sealed class JournalFiles
         long mostSpares = Files.FreeBytes(_path) - _directory.SnapshotReserve < AmpleBytes ? 1 : Math.Max(1, MostFiles - (manifest.Last - first + 1));
         while (_spares.Count > mostSpares)
         {
-            Files.Delete(SegmentPath(_path, _spares.Dequeue()));
+            Files.DeleteSlowly(SegmentPath(_path, _spares.Dequeue()), rest ?? (static _ => { }));
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 
 namespace Dike.Storage.Files;
@@ -29,7 +30,7 @@ internal sealed class JournalUse
         if (_newest?.Number != number)
         {
             Invariant.Require(number > (_newest?.Number ?? 0) && firstLsn >= (_newest?.FirstLsn ?? 1), $"segment {number} from block {firstLsn}, after segment {_newest?.Number} from block {_newest?.FirstLsn}");
-            _isMoving = _newest is not null && 2 * _newest.MovedBytes > _newest.Bytes;
+            _isMoving = _newest is { IsMoved: true };
             _newest = new Content(number, firstLsn, segment.Header.Bytes, []);
             _segments.Enqueue(_newest);
             Bytes += segment.Header.Bytes;
@@ -41,8 +42,8 @@ internal sealed class JournalUse
     {
         Invariant.Require(_newest is not null, $"a record of group {record.Group} in no segment");
         Slot last = NeededRecords.LastEntryOf(record.Write);
-        Slot highest = _newest.Highest.GetValueOrDefault(record.Group);
-        _newest.Highest[record.Group] = last > highest ? last : highest;
+        ref Slot highest = ref CollectionsMarshal.GetValueRefOrAddDefault(_newest.Highest, record.Group, out _);
+        highest = last > highest ? last : highest;
         if (record.Write is CheckpointWrite checkpoint)
         {
             _stands[record.Group] = new Stand(_newest.Number, checkpoint.State.Last, checkpoint.IsWhole);
@@ -68,10 +69,10 @@ internal sealed class JournalUse
             : [];
 
     /// <summary>
-    /// The groups that are to write a checkpoint, because the segments have more than <paramref name="targetBytes"/>. None behind a segment full of checkpoints: where groups at rest have more than
-    /// that, each would fill the next one, without end and for nothing.
+    /// The groups that are to write a checkpoint, because the segments have more than <paramref name="targetBytes"/>. None where a segment full of checkpoints would follow another: where groups at rest
+    /// have more than that, each would fill the next one, without end and for nothing.
     /// </summary>
-    public ImmutableArray<GroupId> Overdue(long targetBytes) => Bytes > targetBytes && !_isMoving ? Holders() : [];
+    public ImmutableArray<GroupId> Overdue(long targetBytes) => Bytes > targetBytes && !(_isMoving && _segments.Peek().IsMoved) ? Holders() : [];
 
     private bool IsNeeded(Content segment, GroupId group, Slot highest) =>
         !_stands.TryGetValue(group, out Stand stand) || segment.Number >= stand.Segment || (!stand.IsWhole && highest > stand.Snapshot);
@@ -81,6 +82,8 @@ internal sealed class JournalUse
     {
         /// <summary>How much of it checkpoints take.</summary>
         public long MovedBytes { get; set; }
+
+        public bool IsMoved => 2 * MovedBytes > Bytes;
     }
 
     /// <summary>A group's last checkpoint: the segment it is in, its snapshot's slot, and whether it needs no older entries.</summary>

@@ -111,6 +111,11 @@ internal sealed class JournalWriter : IDisposable
         {
             _use.Note(record);
         }
+
+        if (kind == BatchKind.Idle)
+        {
+            Settle();
+        }
     }
 
     /// <inheritdoc cref="SegmentSource.Shortage"/>
@@ -138,7 +143,7 @@ internal sealed class JournalWriter : IDisposable
     }
 
     /// <summary>
-    /// Takes the groups that keep the oldest segment, if the journal is longer than it should be: once per segment that was begun. While the disk is full, however long it is: once per segment that
+    /// Takes the groups that keep the oldest segment, if the journal is longer than it should be: once per segment that was begun, or given up at rest. While the disk is full, however long it is: once per segment that
     /// is the oldest. Safe to call from any thread.
     /// </summary>
     public IReadOnlyList<GroupId> TakeOverdue() => Interlocked.Exchange(ref _overdue, null) ?? [];
@@ -151,6 +156,22 @@ internal sealed class JournalWriter : IDisposable
     {
         _file.Dispose();
         _buffer.Dispose();
+    }
+
+    /// <summary>No new segment may be begun for long, so what a burst has left behind goes now. The next groups are asked only if the last ones have made room: that comes to an end.</summary>
+    private void Settle()
+    {
+        long bytes = _use.Bytes;
+        if (bytes > _targetBytes)
+        {
+            _use.Shrink();
+        }
+
+        if (_use.Bytes < bytes)
+        {
+            _segments.Prepare(_use.Start);
+            Volatile.Write(ref _overdue, _use.Overdue(_targetBytes));
+        }
     }
 
     private void NextSegment(int blocks)

@@ -31,7 +31,7 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
         {
             lock (_gate)
             {
-                return _prepared.Count >= Reserve;
+                return _prepared.Count >= Reserve && !_isPreparing && !IsForSpace(_failure);
             }
         }
     }
@@ -48,6 +48,9 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
         }
     }
 
+    /// <summary>Whether a segment is missing, or one can go. For the task, and for the journal thread while there is none.</summary>
+    private bool HasWork => _prepared.Count < Reserve || _start.Lsn > files.FirstLsn;
+
     /// <summary>Starts to prepare what is missing, also if a full disk was in the way before. Segments before <paramref name="start"/> are given up with that, because their files may be used again.</summary>
     /// <param name="start">The first segment that is needed, and its first block.</param>
     public void Prepare((long Segment, long Lsn) start)
@@ -55,7 +58,7 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
         lock (_gate)
         {
             _start = start;
-            if (_isPreparing || _prepared.Count >= Reserve || (_failure is not null && !IsForSpace(_failure)))
+            if (_isPreparing || !(_failure is null ? HasWork : IsForSpace(_failure)))
             {
                 return;
             }
@@ -167,11 +170,16 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
         Task awaited = _awaited.Task;
         Action<TimeSpan>? rest = options.PreparesAtOnce ? null : new Pace(time => awaited.Wait(time)).Rest;
         Exception? failure = null;
-        while (failure is null && MustGoOn(out (long Segment, long Lsn) start))
+        while (failure is null && MustGoOn(out (long Segment, long Lsn) start, out bool isMissing))
         {
             try
             {
-                GiveUp(start);
+                GiveUp(start, rest);
+                if (!isMissing)
+                {
+                    continue;
+                }
+
                 Segment made = files.AddSegment(options.SegmentBytes, rest);
                 lock (_gate)
                 {
@@ -193,13 +201,13 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
         }
     }
 
-    /// <summary>Whether another segment is missing; otherwise this is over.</summary>
-    private bool MustGoOn(out (long Segment, long Lsn) start)
+    /// <summary>Whether there is more to do; otherwise this is over.</summary>
+    private bool MustGoOn(out (long Segment, long Lsn) start, out bool isMissing)
     {
         lock (_gate)
         {
-            start = _start;
-            if (_prepared.Count < Reserve && !_isStopping)
+            (start, isMissing) = (_start, _prepared.Count < Reserve);
+            if (HasWork && !_isStopping)
             {
                 return true;
             }
@@ -219,11 +227,11 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
         }
     }
 
-    private void GiveUp((long Segment, long Lsn) start)
+    private void GiveUp((long Segment, long Lsn) start, Action<TimeSpan>? rest = null)
     {
         if (start.Lsn > files.FirstLsn)
         {
-            files.GiveUp(start.Segment, start.Lsn);
+            files.GiveUp(start.Segment, start.Lsn, rest);
         }
     }
 }

@@ -49,6 +49,37 @@ public sealed class JournalSpaceTests
         Assert.True(isKept == (made <= 8), $"{made} files were filled");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Write_IdleBehindABurst_GivesUpSegmentsWithoutANewOne(bool isFullMeanwhile)
+    {
+        var disk = new FaultyFileSystem();
+        using DataDirectory directory = DataDirectory.Open(JournalOnFaultyDisk.Place, disk);
+        JournalFiles files = JournalFiles.Open(directory, JournalOnFaultyDisk.Identity, Options.SegmentBytes);
+        (JournalWriter begun, long position) = JournalWriter.Begin(files, JournalRecovery.Run(files, static _ => { }), Options with { PreparesAtOnce = true });
+        using JournalWriter writer = begun;
+
+        // Twenty segments of seven batches each, and one batch in the next.
+        while (position < 140)
+        {
+            writer.Write([LogWrites.Promise(position < 130 ? 1 : 2, 1)], ++position, BatchKind.Records);
+        }
+
+        writer.Write([new LogRecord(Assert.Single(writer.TakeOverdue()), new CheckpointWrite(0, RecoveredState.Empty, Slot.None))], ++position, BatchKind.Records);
+        Assert.Equal(23, disk.FileNames($"{JournalOnFaultyDisk.Place}/journal").Count);
+        disk.IsFull = isFullMeanwhile;
+        writer.Write([], position, BatchKind.Idle);
+        Assert.Equal([new GroupId(2)], writer.TakeOverdue());
+        Assert.Equal(isFullMeanwhile, writer.Shortage is not null);
+
+        disk.IsFull = false;
+        writer.RetryPreparation();
+        writer.Write([], position, BatchKind.Idle);
+        Assert.Equal((8, null), (disk.FileNames($"{JournalOnFaultyDisk.Place}/journal").Count, writer.Shortage));
+        Assert.Empty(writer.TakeOverdue());
+    }
+
     /// <summary>A group at rest that nobody asks for a checkpoint keeps everything from its records on.</summary>
     [Fact]
     public async Task Append_OneGroupGivesNoCheckpoint_NothingOfItIsLost()

@@ -59,7 +59,7 @@ public sealed class JournalUseTests
 
     /// <summary>Groups at rest that have more than the target: asked again and again, they would fill one segment after the other.</summary>
     [Fact]
-    public void Overdue_LastSegmentHeldMostlyCheckpoints_AsksNobody()
+    public void Overdue_OldestAndLastSegmentHoldMostlyCheckpoints_AsksNobody()
     {
         Enter();
         Note(1, Accept(1, 1));
@@ -69,11 +69,15 @@ public sealed class JournalUseTests
 
         Note(2, Checkpoint(snapshot: 0, last: 1, [new EntryBatch(new Slot(1), 1, EntryKind.Commands, new byte[5 * BlockFormat.BlockBytes])]));
         Enter();
+        Assert.Equal([new GroupId(1)], _use.Overdue(0));
+
+        Note(1, Checkpoint(snapshot: 1, last: 1));
+        _use.Shrink();
         Assert.Empty(_use.Overdue(0));
 
         Note(3, Accept(1, 1));
         Enter();
-        Assert.Equal([new GroupId(1)], _use.Overdue(0));
+        Assert.Equal([new GroupId(2)], _use.Overdue(0));
     }
 
     private static EntryBatch Batch(long first, int count) => new(new Slot(first), count, EntryKind.Commands, new byte[] { 1 });
