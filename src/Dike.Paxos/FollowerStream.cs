@@ -291,12 +291,16 @@ internal sealed class FollowerStream(int member, LeaderEpoch epoch, Membership m
             // for what it has asked for; what it does not expect it would give up for lost, promise anew, and be sent the same again, for ever.
             batches = Current == Phase.Pulling ? batches : [];
             Current = Phase.Pulling;
+            outbox.Mark(RareBranch.FollowerIsFedFromTheStore, batches is [{ Released: not null }, ..]);
             outbox.Send(Id, new LogChunk(acceptor.Configuration, epoch.Ballot, _nonce, after, batches, acceptor.Log.Last));
             return;
         }
 
         // Whoever takes this over claims the leader's ballot for its log: it must be all of the log, and the leader's own must be in that ballot.
         Invariant.Require(end == acceptor.Log.Last && acceptor.Accepted == epoch.Ballot, $"synchronises replica {Id} through {end} of {acceptor.Log.Last}, accepted {acceptor.Accepted}, leads in {epoch.Ballot}");
+
+        // It would be overtaken by the Accepts behind it while the store reads.
+        Invariant.Require(batches.All(static batch => batch.Released is null), $"synchronises replica {Id} with released entries behind {after}");
         Current = Phase.InSession;
         _session = outbox.NextNumber();
         _sequence = 0;

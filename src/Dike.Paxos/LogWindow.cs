@@ -1,17 +1,19 @@
 using System.Collections.Immutable;
-using System.Runtime.InteropServices;
 
 namespace Dike.Paxos;
 
 /// <summary>
 /// A replica's log in memory: consecutive batches behind <see cref="Base"/>, which is slot 0 or the slot of a snapshot that stands for everything through it. A batch is never
 /// split: every cut and every read starts at the end of a batch. What lies before the base is unknown. A batch whose payload is lost keeps its place, but nothing reads past it. Owned by
-/// <see cref="HardState"/>, which alone changes it.
+/// <see cref="HardState"/>, which alone changes what it says.
 /// </summary>
-internal sealed class LogWindow
+internal sealed class LogWindow : ILogMemory
 {
     private readonly List<EntryBatch> _batches = [];
     private int _faultyBatches;
+
+    // Of so many at the front the commands are released.
+    private int _released;
 
     /// <summary>The slot behind which the log starts.</summary>
     public Slot Base { get; private set; }
@@ -22,8 +24,11 @@ internal sealed class LogWindow
     /// <summary>The last batch, or null.</summary>
     public EntryBatch? LastBatch => _batches.Count == 0 ? null : _batches[^1];
 
-    /// <summary>How many bytes the payloads have that are there.</summary>
+    /// <summary>How many bytes the payloads have that are not lost.</summary>
     public long Bytes { get; private set; }
+
+    /// <inheritdoc/>
+    public long BytesInMemory { get; private set; }
 
     /// <summary>Whether every batch has its payload.</summary>
     public bool IsWhole => _faultyBatches == 0;
@@ -39,8 +44,10 @@ internal sealed class LogWindow
         Invariant.Require(batch.Count >= 1, $"{batch}");
         Invariant.Require(batch.First == Last + 1, $"{batch} behind slot {Last}");
         Invariant.Require(batch.Lost is null || batch.Kind == EntryKind.Commands, $"{batch}, which the log cannot do without");
+        Invariant.Require(batch.Released is null, $"{batch} comes without its payload");
         _batches.Add(batch);
         Bytes += batch.Payload.Length;
+        BytesInMemory += batch.Payload.Length;
         _faultyBatches += batch.Lost is null ? 0 : 1;
     }
 
@@ -49,6 +56,7 @@ internal sealed class LogWindow
     {
         Invariant.Require(EndsAt(slot), $"slot {slot} of a log behind {Base} through {Last}");
         int index = IndexBehind(slot);
+        Invariant.Require(index >= _released, $"cut behind slot {slot}, batch {index}, although {_released} are released and so decided");
         Remove(index, _batches.Count - index);
         Invariant.Require(Last == slot, $"cut behind {slot}, the log ends at {Last}");
     }
@@ -76,9 +84,34 @@ internal sealed class LogWindow
 
         _batches[IndexBehind(new Slot(batch.First.Value - 1))] = batch;
         Bytes += batch.Payload.Length;
+        BytesInMemory += batch.Payload.Length;
         _faultyBatches--;
         Invariant.Require(StartingAt(batch.First) == batch && _faultyBatches >= 0, $"{batch} repaired, {_faultyBatches} are left");
         return true;
+    }
+
+    /// <inheritdoc/>
+    public void Release(Slot through, long keptBytes)
+    {
+        int end = IndexBehind(through);
+        long bytes = BytesInMemory;
+        for (int index = Math.Max(end, _released); index < _batches.Count; index++)
+        {
+            bytes -= _batches[index].Bytes;
+        }
+
+        for (; _released < end && bytes - _batches[_released].Bytes >= keptBytes; _released++)
+        {
+            EntryBatch batch = _batches[_released];
+            Invariant.Require(batch.Lost is null, $"{batch} is released through slot {through}");
+            bytes -= batch.Bytes;
+            BytesInMemory -= batch.Bytes;
+
+            // The core reads what the other kinds say, and they are short.
+            _batches[_released] = batch.Kind == EntryKind.Commands ? batch with { Payload = default, Released = batch.Print } : batch;
+        }
+
+        Invariant.Require(BytesInMemory >= 0 && BytesInMemory <= Bytes, $"{BytesInMemory} of {Bytes} bytes are in memory");
     }
 
     /// <summary>Whether a batch ends at <paramref name="slot"/>, or the log starts behind it.</summary>
@@ -121,9 +154,9 @@ internal sealed class LogWindow
         int start = IndexBehind(behind);
         int end = start;
         long bytes = 0;
-        while (end < _batches.Count && _batches[end].Last <= through && _batches[end].Lost is null && (end == start || bytes + _batches[end].Payload.Length <= maxBytes))
+        while (end < _batches.Count && _batches[end].Last <= through && _batches[end].Lost is null && (end == start || bytes + _batches[end].Bytes <= maxBytes))
         {
-            bytes += _batches[end].Payload.Length;
+            bytes += _batches[end].Bytes;
             end++;
         }
 
@@ -156,18 +189,21 @@ internal sealed class LogWindow
 
     public ImmutableList<EntryBatch> ToImmutable() => [.. _batches];
 
-    /// <summary>Whether all payloads are there and together have at most so many bytes.</summary>
+    /// <summary>Whether no payload is lost and all together have at most so many bytes.</summary>
     public bool HasAtMost(long bytes) => IsWhole && Bytes <= bytes;
 
     private void Remove(int index, int count)
     {
-        foreach (EntryBatch batch in CollectionsMarshal.AsSpan(_batches).Slice(index, count))
+        for (int at = index; at < index + count; at++)
         {
-            Bytes -= batch.Payload.Length;
+            EntryBatch batch = _batches[at];
+            Bytes -= batch.Bytes;
+            BytesInMemory -= at < _released ? 0 : batch.Bytes;
             _faultyBatches -= batch.Lost is null ? 0 : 1;
         }
 
         _batches.RemoveRange(index, count);
+        _released -= Math.Clamp(_released - index, 0, count);
         Invariant.Require(_batches.Count > 0 ? Bytes >= 0 && _faultyBatches >= 0 : Bytes == 0 && _faultyBatches == 0, $"{_batches.Count} batches have {Bytes} bytes, {_faultyBatches} are faulty");
     }
 

@@ -140,4 +140,7 @@ internal enum RareBranch
 
     /// <summary>Somebody was told so often that its configuration is over that it is given up.</summary>
     EndOfConfigurationIsToldInVain,
+
+    /// <summary>What a follower lacks has left the leader's memory: it is read from the store.</summary>
+    FollowerIsFedFromTheStore,
 }

@@ -66,8 +66,7 @@ internal sealed class Repairs(Links links, Acceptor acceptor, Outbox outbox, Pax
             Invariant.Require(acceptor.Snapshot is not null, $"the log starts behind {acceptor.Log.Base}");
             outbox.Send(from, new OfferSnapshot(acceptor.Configuration, Ballot.None, 0, acceptor.Snapshot));
         }
-        else if (acceptor.Log.StartingAt(ask.First) is { Kind: EntryKind.Commands, Lost: null } own && own.Count == ask.Count && own.Payload.Length == ask.Bytes
-            && LostPayload.Of(own.Payload.Span).Checksum == ask.Checksum)
+        else if (acceptor.Log.StartingAt(ask.First) is { Kind: EntryKind.Commands, Lost: null } own && own.Count == ask.Count && own.Bytes == ask.Bytes && own.Print.Checksum == ask.Checksum)
         {
             outbox.Send(from, new Repair(acceptor.Configuration, own));
         }

@@ -54,8 +54,11 @@ internal sealed class Replica
     /// <summary>The last slot of the log, decided or not.</summary>
     public Slot Last => _acceptor.Log.Last;
 
-    /// <summary>How many bytes of payload the log in memory has: all since the last snapshot.</summary>
+    /// <summary>How many bytes of payload the log has: all since the last snapshot.</summary>
     public long LogBytes => _acceptor.Log.Bytes;
+
+    /// <summary>What of that is in memory.</summary>
+    public ILogMemory Memory => _acceptor.Log;
 
     /// <summary>Through which slot the log on disk reaches: the next start finds at least as many slots.</summary>
     public Slot LastOnDisk => _acceptor.LastOnDisk;

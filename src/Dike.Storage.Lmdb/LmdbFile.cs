@@ -8,7 +8,7 @@ namespace Dike.Storage.Lmdb;
 
 /// <summary>
 /// The one file of a node's log in LMDB: the table <c>records</c> with each record under its position, and the table <c>node</c>, which says whose it is and where the last run began. A change is
-/// one transaction, synced when it returns. Used by one thread at a time: opener, then the store's own.
+/// one transaction, synced when it returns. Changed by one thread at a time: opener, then the store's own.
 /// </summary>
 internal sealed class LmdbFile : IDisposable
 {
@@ -24,6 +24,10 @@ internal sealed class LmdbFile : IDisposable
     private readonly long _reserveBytes;
     private readonly LightningEnvironment _environment;
     private readonly ArrayBufferWriter<byte> _record = new();
+
+    // Held by who reads, and by who moves or ends the map: LMDB allows neither during a transaction.
+    private readonly Lock _mapGate = new();
+    private bool _isClosed;
     private LightningDatabase? _node;
     private LightningDatabase? _records;
 
@@ -76,7 +80,7 @@ internal sealed class LmdbFile : IDisposable
         try
         {
             file = new LmdbFile(path, options);
-            file._environment.Open(EnvironmentOpenFlags.NoSubDir);
+            file._environment.Open(EnvironmentOpenFlags.NoSubDir | EnvironmentOpenFlags.NoThreadLocalStorage);
             file.CheckOwner(identity, isKnown);
             if (!isKnown)
             {
@@ -137,6 +141,24 @@ internal sealed class LmdbFile : IDisposable
         }
     }
 
+    /// <summary>The record at a position, without what is damaged of its commands; null if it is gone, or more is damaged. Safe to call from any thread.</summary>
+    /// <exception cref="IOException">LMDB cannot look for it.</exception>
+    public LogRecord? Read(LogPosition position)
+    {
+        try
+        {
+            return Find(position) is { } bytes ? LogRecordCodec.Recover(bytes, position, _path) : null;
+        }
+        catch (LogDamagedException)
+        {
+            return null;
+        }
+        catch (LightningException error)
+        {
+            throw new IOException($"The LMDB file '{_path}' could not be read ({(MDBResultCode)error.StatusCode}).", error);
+        }
+    }
+
     /// <summary>Notes the position behind which this run appends.</summary>
     /// <exception cref="IOException">It could not be written.</exception>
     public void NoteStart(long position)
@@ -168,7 +190,24 @@ internal sealed class LmdbFile : IDisposable
         return result;
     });
 
-    public void Dispose() => _environment.Dispose();
+    public void Dispose()
+    {
+        lock (_mapGate)
+        {
+            _isClosed = true;
+            _environment.Dispose();
+        }
+    }
+
+    private byte[]? Find(LogPosition position)
+    {
+        lock (_mapGate)
+        {
+            // A failed write closes the file while others still read.
+            using LightningTransaction? transaction = _isClosed ? null : _environment.BeginTransaction(TransactionBeginFlags.ReadOnly);
+            return transaction is not null && transaction.TryGet(_records!, Key(position.Value), out byte[]? bytes) ? bytes : null;
+        }
+    }
 
     /// <summary>Loads LMDB before an environment is made: where that fails for want of the library, its finalizer ends the process.</summary>
     private static void RequireLibrary()
@@ -264,7 +303,10 @@ internal sealed class LmdbFile : IDisposable
             throw new IOException($"The LMDB file '{_path}' is full: {nameof(LmdbStorageOptions.MaxBytes)} allows {_maxBytes} bytes. Raise it and start the node again.");
         }
 
-        _environment.MapSize = Math.Min(2 * bytes / MapUnit * MapUnit, _maxBytes);
+        lock (_mapGate)
+        {
+            _environment.MapSize = Math.Min(2 * bytes / MapUnit * MapUnit, _maxBytes);
+        }
     }
 
     private LogDamagedException Damaged(string fault, bool isLoss = false) =>

@@ -1,3 +1,4 @@
+using Dike.Paxos;
 using Dike.Storage.Lmdb;
 
 namespace Dike.Storage;
@@ -15,6 +16,7 @@ public sealed class LmdbLogStore : ILogStore
     private readonly object _gate = new();
     private readonly LmdbFile _file;
     private readonly NeededRecords _needed = new();
+    private readonly EntryIndex<LogPosition> _index = new();
     private readonly List<LogPosition> _released = [];
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private List<LogRecord> _queued = [];
@@ -59,6 +61,7 @@ public sealed class LmdbLogStore : ILogStore
         _file.ReadAll((position, record) =>
         {
             _released.AddRange(_needed.Note(record, position));
+            _index.Note(record, position);
             _last = position.Value;
             visit(record);
         });
@@ -108,6 +111,9 @@ public sealed class LmdbLogStore : ILogStore
             return new LogPosition(_last);
         }
     }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _index.Read(group, first, last, _file.Read);
 
     /// <inheritdoc/>
     public void Abandon()
@@ -211,6 +217,11 @@ public sealed class LmdbLogStore : ILogStore
 
         _file.Write(first, records, _released);
         _released.Clear();
+        for (int i = 0; i < records.Count; i++)
+        {
+            _index.Note(records[i], new LogPosition(first + i));
+        }
+
         Interlocked.Exchange(ref _syncedUpTo, first + records.Count - 1);
     }
 }

@@ -1,3 +1,5 @@
+using Dike.Paxos;
+
 namespace Dike.Storage;
 
 /// <summary>
@@ -28,13 +30,24 @@ public interface ILogStore : IAsyncDisposable
     LogPosition Append(ReadOnlySpan<LogRecord> records);
 
     /// <summary>
+    /// Reads entries of a group's log back from synced records: the node keeps only the newest in memory. Of a slot that was written several times the last word counts. Safe to call from any
+    /// thread between <see cref="Start"/> and the store's end; <see cref="EntryIndex{TPlace}"/> finds the records.
+    /// </summary>
+    /// <param name="group">The group.</param>
+    /// <param name="first">The first slot of a batch.</param>
+    /// <param name="last">The last slot of that or a later one.</param>
+    /// <returns>The batches from <paramref name="first"/> on, without a gap. They end early before one that is damaged or not there; a snapshot or a checkpoint that is appended meanwhile may do that.</returns>
+    /// <exception cref="IOException">The disk fails. The store goes on.</exception>
+    IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last);
+
+    /// <summary>
     /// Why no more commands should be appended, or null: there is no space but for what groups cannot do without, such as promises, configurations and checkpoints. Null again once there
     /// is space. A store that says nothing of it fails when it is full. Safe to read from any thread.
     /// </summary>
     string? Shortage => null;
 
     /// <summary>
-    /// Takes the groups whose old records keep this store from giving back space. Each is to append a <see cref="Dike.Paxos.CheckpointWrite"/> behind its records, soon; one that cannot is
+    /// Takes the groups whose old records keep this store from giving back space. Each is to append a <see cref="CheckpointWrite"/> behind its records, soon; one that cannot is
     /// asked again. Call now and then, on the thread that appends. A store that has no use for checkpoints asks for none; all of them must keep those that they get.
     /// </summary>
     /// <returns>The groups; mostly none.</returns>

@@ -99,6 +99,9 @@ internal static partial class NodeLog
     [LoggerMessage(2405, LogLevel.Error, "Node {Node}: the snapshot of group {Group} cannot be read, and a new one is taken. Whoever asked for it goes to another member. {Damage}")]
     public static partial void SnapshotUnreadable(ILogger logger, string node, int group, string damage);
 
+    [LoggerMessage(2411, LogLevel.Error, "Node {Node}: entries of group {Group} cannot be read back for a replica that lacks them: {Fault}. A snapshot is taken, and sent in their place")]
+    public static partial void EntriesUnreadable(ILogger logger, string node, int group, string fault);
+
     [LoggerMessage(2406, LogLevel.Critical, "Node {Node} cannot open its replica of group {Group}: {Reason} The other groups go on")]
     public static partial void GroupNotOpened(ILogger logger, string node, int group, string reason);
 

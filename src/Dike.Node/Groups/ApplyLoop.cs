@@ -11,14 +11,16 @@ namespace Dike.Node.Groups;
 /// Brings decided batches to the <see cref="Applier"/>, as far as they may be applied: not while a mark is being written, not past a slot that kills the process, not
 /// under a version that this build lacks, and after an unclean start not before it is on disk. What may not be applied waits here; the replica goes on accepting and voting. Owned by the <see cref="GroupCore"/>.
 /// </summary>
-internal sealed class ApplyLoop(Replica replica, Applier applier, ApplyGuard guard, DivergenceWatch watch)
+internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier, ApplyGuard guard, DivergenceWatch watch)
 {
     private readonly Queue<EntryBatch> _waiting = new();
-    private readonly StateRebuild _rebuild = new(replica, applier);
+    private readonly StateRebuild _rebuild = new(replica, log, applier);
     private readonly List<ReplicaId> _silent = [];
     private Slot _taken = applier.Applied;
 
     public Applier Applier => applier;
+
+    public StoredLog Log => log;
 
     /// <summary>Takes snapshots at the ends of batches; set once, before anything is applied.</summary>
     public GroupSnapshots? Snapshots { get; set; }

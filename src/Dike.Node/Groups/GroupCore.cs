@@ -44,13 +44,14 @@ internal sealed class GroupCore
     /// <param name="state">What the recovered log starts behind, see <see cref="SnapshotRecovery.Load"/>; null if it starts at slot 1. Belongs to this replica from now on.</param>
     /// <param name="notes">Told of each handler that runs.</param>
     /// <param name="node">What it shares with the other groups of its node.</param>
+    /// <param name="read">Reads its entries from the store.</param>
     public GroupCore(
         GroupDescription description,
         MachineType machine,
         Holder holder,
         RecoveredState recovered,
         GroupOptions options,
-        GroupStart start = default, RestoredState? state = null, IHandlerNotes? notes = null, InFlightBudget? node = null)
+        GroupStart start = default, RestoredState? state = null, IHandlerNotes? notes = null, InFlightBudget? node = null, ReadEntries? read = null)
     {
         Description = description;
         _options = options;
@@ -61,7 +62,8 @@ internal sealed class GroupCore
         _applier = new Applier(description, machine, holder, options.CheckpointEverySlots, new SnapshotSchedule(options.SnapshotEverySlots, options.SnapshotEveryBytes), founding, notes);
         Invariant.Require(state?.Slot == recovered.Snapshot?.Slot, $"a state of slot {state?.Slot} for a log behind {recovered.Snapshot}");
         SnapshotRecovery.Restore(_applier, state);
-        _loop = new ApplyLoop(_replica, _applier, new ApplyGuard(start, recovered.Last), new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation));
+        Log = new StoredLog(_replica, options, read);
+        _loop = new ApplyLoop(_replica, Log, _applier, new ApplyGuard(start, recovered.Last), new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation));
         _snapshots = new GroupSnapshots(_replica, _loop, recovered.Snapshot, description.Group, machine, options);
         _loop.Snapshots = _snapshots;
         _commands = new PendingCommands(options, node ?? InFlightBudget.Unlimited);
@@ -80,6 +82,9 @@ internal sealed class GroupCore
 
     /// <summary>Who belongs to the group.</summary>
     public GroupMembers Members { get; }
+
+    /// <summary>What of its log is in the store alone.</summary>
+    public StoredLog Log { get; }
 
     public bool IsLeader => _leadership.IsLeader;
 
@@ -119,7 +124,7 @@ internal sealed class GroupCore
     /// <inheritdoc cref="GroupSnapshots.SpareLogBytes"/>
     public long SpareLogBytes => _snapshots.SpareLogBytes;
 
-    /// <summary>The decided batch that starts at a slot, or null if none does or the log does not reach back so far. For whoever looks on from outside.</summary>
+    /// <summary>The decided batch that starts at a slot, or null if none does or the log does not reach back so far; it may be released. For whoever looks on from outside.</summary>
     public EntryBatch? BatchAt(Slot first) => _replica.BatchAt(first);
 
     /// <inheritdoc cref="Replica.Checkpoint"/>

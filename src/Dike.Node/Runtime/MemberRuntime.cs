@@ -17,6 +17,9 @@ namespace Dike.Node.Runtime;
 /// </summary>
 internal sealed class MemberRuntime : IAsyncDisposable
 {
+    /// <summary>A follower that is less far behind is fed from memory.</summary>
+    private const long RecentLogBytes = 16 << 20;
+
     private static readonly TimeSpan ProbePatience = TimeSpan.FromSeconds(1);
 
     private readonly NodeStore _store;
@@ -26,17 +29,19 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private readonly CancellationTokenSource _replies;
     private readonly ApplyMarks _marks;
     private readonly SnapshotRunner _snapshots;
+    private readonly EntryReads _reads;
     private readonly DiskProbe _probe;
     private readonly ShardQueue _queue;
     private readonly HandlerPatrol _patrol;
     private Task _links = Task.CompletedTask;
 
-    private MemberRuntime(NodeStore store, ApplyMarks marks, SnapshotRunner snapshots, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, ImmutableArray<PeerDialer> dialers, CancellationTokenSource replies)
+    private MemberRuntime(NodeStore store, ApplyMarks marks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, ImmutableArray<PeerDialer> dialers, CancellationTokenSource replies)
     {
         _patrol = patrol;
         _store = store;
         _marks = marks;
         _snapshots = snapshots;
+        _reads = reads;
         _probe = probe;
         _queue = queue;
         Shard = shard;
@@ -128,7 +133,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         await _snapshots.EndAsync().ConfigureAwait(false);
 
         // A disk that hangs may be the reason for the end.
-        await Task.WhenAny(_probe.EndAsync(), Task.Delay(ProbePatience)).ConfigureAwait(false);
+        await Task.WhenAny(Task.WhenAll(_probe.EndAsync(), _reads.EndAsync()), Task.Delay(ProbePatience)).ConfigureAwait(false);
         _store.Abandon();
         await EndLinksAsync().ConfigureAwait(false);
     }
@@ -142,6 +147,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
         }
         finally
         {
+            await _reads.EndAsync().ConfigureAwait(false);
+
             // The journal first: a supervisor that kills a node which takes too long to end must not cost what was only in memory until now.
             await Task.WhenAll(_store.Log.DisposeAsync().AsTask(), _snapshots.EndAsync(), _probe.EndAsync()).ConfigureAwait(false);
         }
@@ -172,6 +179,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         var marks = new ApplyMarks(parts.Files.Directory, parts.Files.Identity, parts.Queue, file => NodeLog.DocumentIgnored(parts.Logger, name, file));
         var snapshots = new SnapshotRunner(name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException));
         var probe = new DiskProbe(name, parts.Files.Directory, parts.Queue, error => onFailed(error, error is IOException));
+        var reads = new EntryReads(parts.Queue, error => onFailed(error, false));
         files.Rest = snapshots.Rest;
         Roster roster = parts.Local.Roster!;
         var running = new RunningHandler();
@@ -186,6 +194,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
             ElectionTimeout = options.ElectionTimeout,
             TargetFrameBytes = ChunkBytes(options),
             MaxInFlightBytes = options.Limits.MaxNodeInFlightBytes,
+            RecentLogBytes = RecentLogBytes,
+            RunAside = reads.Run,
             BufferedInterval = options.BufferedInterval,
 
             // Alone, a node has nobody to vouch to.
@@ -209,7 +219,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         ImmutableArray<PeerDialer> dialers =
             [.. parts.Local.Seeds.Select(seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger))];
         var patrol = new HandlerPatrol(name, running, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);
-        return new MemberRuntime(store, marks, snapshots, probe, parts.Queue, shard, loop, patrol, dialers, replies);
+        return new MemberRuntime(store, marks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, dialers, replies);
     }
 
     private static GroupOptions GroupOptionsOf(DikeNodeOptions options) => new()

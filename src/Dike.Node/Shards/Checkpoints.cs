@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Node.Groups;
 using Dike.Paxos;
 using Dike.Storage;
@@ -113,13 +114,18 @@ internal sealed class Checkpoints(ShardSetup setup, GroupTable groups)
             return 0;
         }
 
-        records.Add(host.Records.Checkpoint(logBytes));
+        LogRecord all = host.Records.Checkpoint(logBytes);
+        var checkpoint = (CheckpointWrite)all.Write;
+
+        // What the store does not give back stays where it is, for the next start to judge.
+        bool isThere = host.Core.Log.TryRecall([.. checkpoint.State.Log], out ImmutableArray<EntryBatch> log, out _);
+        records.Add(all with { Write = checkpoint with { State = checkpoint.State with { Log = isThere ? [.. log] : [] } } });
         return LogRecordCodec.Measure(records[^1]);
     }
 
     /// <summary>
-    /// The log since the last snapshot is in memory. The journal asks for a snapshot before that is much, but not where the log is kept in memory alone, or in a store that has no use for checkpoints: then the
-    /// longest logs get one here.
+    /// Short logs stay in memory, and so do those of groups that keep their entries nowhere else. The journal asks for a snapshot before that is much, but not of the latter, nor does a store that has no use for
+    /// checkpoints: then the longest logs get one here.
     /// </summary>
     private void Shorten(in Moment now)
     {

@@ -5,7 +5,7 @@ using Dike.Wire;
 namespace Dike.Node.Shards;
 
 /// <summary>Brings what the steps of the groups came to on its way: messages to the members, answers to the callers, errands. Owned by the shard.</summary>
-internal sealed class Dispatch(PeerOutbox[] outboxes, Errands errands, Comparisons comparisons)
+internal sealed class Dispatch(PeerOutbox[] outboxes, RecentEntries recent, Errands errands, Comparisons comparisons)
 {
     public static void Answer(CallTicket ticket, CallResult result)
     {
@@ -22,8 +22,8 @@ internal sealed class Dispatch(PeerOutbox[] outboxes, Errands errands, Compariso
     {
         foreach (GroupHost host in groups)
         {
-            host.ReleaseSends(outboxes);
-            host.SendNow(outboxes);
+            host.ReleaseSends(outboxes, recent);
+            host.SendNow(outboxes, recent);
             foreach ((CallTicket ticket, CallResult result) in host.Outputs.Answers)
             {
                 Answer(ticket, result);

@@ -132,7 +132,7 @@ internal sealed class GroupHost
     /// The barrier of the whole node: a Promise or Accepted leaves here, and only once the write it speaks of is synced. A message that left
     /// earlier would let others count a vote that a crash can take back. Where the group does not wait for its entries, its next start says that it may have forgotten some.
     /// </summary>
-    public void ReleaseSends(PeerOutbox[] outboxes)
+    public void ReleaseSends(PeerOutbox[] outboxes, RecentEntries recent)
     {
         foreach (SendAfterSync send in Outputs.Paxos.SendsAfterSync)
         {
@@ -142,30 +142,30 @@ internal sealed class GroupHost
         while (_waitingSends.TryPeek(out SendAfterSync oldest) && oldest.After <= Records.Synced)
         {
             _waitingSends.Dequeue();
-            Send(outboxes, oldest.To, oldest.Message);
+            Send(outboxes, recent, oldest.To, oldest.Message);
         }
     }
 
     /// <summary>Sends what depends on nothing unsynced.</summary>
-    public void SendNow(PeerOutbox[] outboxes)
+    public void SendNow(PeerOutbox[] outboxes, RecentEntries recent)
     {
         foreach (Send send in Outputs.Paxos.SendsNow)
         {
-            Send(outboxes, send.To, send.Message);
+            Send(outboxes, recent, send.To, send.Message);
         }
 
         foreach ((ReplicaId to, GroupMessage message) in Outputs.GroupSends)
         {
-            Send(outboxes, to, null, message);
+            Send(outboxes, recent, to, null, message);
         }
     }
 
-    private void Send(PeerOutbox[] outboxes, ReplicaId to, PeerMessage? message, GroupMessage? own = null)
+    private void Send(PeerOutbox[] outboxes, RecentEntries recent, ReplicaId to, PeerMessage? message, GroupMessage? own = null)
     {
         Invariant.Require(to != Core.Members.Here.Id, $"{message?.Kind}{own?.Kind} to this replica itself");
         if (PlaceOf(to) is >= 0 and int place)
         {
-            outboxes[place].Add(new PeerEnvelope(Description.Group, Core.Members.Here.Id, to, message, own));
+            recent.Send(Core.Log, outboxes[place], new PeerEnvelope(Description.Group, Core.Members.Here.Id, to, message, own));
         }
     }
 

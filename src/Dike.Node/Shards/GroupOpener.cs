@@ -150,7 +150,11 @@ internal sealed class GroupOpener
         try
         {
             RestoredState? state = _setup.Snapshots.Load(description.Group, recovered.Snapshot, machine);
-            var core = new GroupCore(description, machine, _holder, recovered, _setup.GroupOptions, _setup.Marks.Read(description.Group), state, _setup.Running, InFlight);
+            var core = new GroupCore(
+                description, machine, _holder, recovered, _setup.GroupOptions, _setup.Marks.Read(description.Group), state, _setup.Running, InFlight, (first, last) => _setup.Store.Read(description.Group, first, last));
+
+            // Or the log that it started with would stay in memory for as long as the process lives.
+            _setup.Recovered.Remove(description.Group);
             Durability durability = description.Group == GroupId.Directory ? Durability.Synced : _setup.Machines.DurabilityOf(machine.Contract.Name);
             return new GroupHost(core, new GroupRecords(core, durability, recovered), _setup.Membership.IndexOf, _onHalted)
             {

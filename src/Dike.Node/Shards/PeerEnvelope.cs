@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Wire;
 using Dike.Paxos;
@@ -33,6 +34,26 @@ internal readonly record struct PeerEnvelope(GroupId Group, ReplicaId From, Repl
 
     /// <summary>Whether it carries a part of a log, which the receiver misses and asks for if it is lost.</summary>
     public bool CarriesLog => Message is Accept or AcceptSync or LogChunk;
+
+    /// <summary>The entries of an answer to who asks for a part of the log. No other message reaches back so far that its entries may be released, and each of these may be late or lost.</summary>
+    public ImmutableArray<EntryBatch> AskedEntries => Message switch
+    {
+        LogChunk chunk => chunk.Batches,
+        LearnChunk chunk => chunk.Batches,
+        Repair repair => [repair.Batch],
+        _ => [],
+    };
+
+    /// <summary>The same with other <see cref="AskedEntries"/>.</summary>
+    public PeerEnvelope With(ImmutableArray<EntryBatch> batches) => this with
+    {
+        Message = Message switch
+        {
+            LogChunk chunk => chunk with { Batches = batches },
+            LearnChunk chunk => chunk with { Batches = batches },
+            _ => (Repair)Message! with { Batch = batches[0] },
+        },
+    };
 
     public void Write(WireWriter writer)
     {

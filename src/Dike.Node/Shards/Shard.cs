@@ -19,6 +19,7 @@ internal sealed class Shard
     private readonly PeerOutbox[] _outboxes;
     private readonly NodeSide _node;
     private readonly TurnJournal _journal;
+    private readonly RecentEntries _recent;
     private readonly Comparisons _comparisons;
     private readonly SlotOrders _orders;
     private readonly Regrowth _regrowth;
@@ -39,12 +40,13 @@ internal sealed class Shard
         _outboxes = [.. setup.Membership.Members.Select(_ => new PeerOutbox(setup.TargetFrameBytes))];
         _node = new NodeSide(setup, self, _groups, _outboxes);
         _journal = new TurnJournal(setup.Store, (long)setup.BufferedInterval.TotalMilliseconds);
+        _recent = new RecentEntries(setup, _groups, _journal);
         _comparisons = new Comparisons(setup.Membership, self, _outboxes);
         _orders = new SlotOrders(setup.Identity.Name, _groups);
         _regrowth = new Regrowth(setup.Membership, _node);
         _opener = new GroupOpener(setup, OnHalted);
         _errands = new Errands(setup);
-        _dispatch = new Dispatch(_outboxes, _errands, _comparisons);
+        _dispatch = new Dispatch(_outboxes, _recent, _errands, _comparisons);
         _checkpoints = new Checkpoints(setup, _groups);
         _space = new SpaceWatch(setup, _node.Core, _groups);
         _leaders = new LeaderBoard(setup, self, _node.Core, _opener);
@@ -78,7 +80,7 @@ internal sealed class Shard
             Open(directory, shared);
         }
 
-        EndTurn(shared);
+        EndTurn(shared, isTick: false);
     }
 
     /// <summary>One turn.</summary>
@@ -99,7 +101,7 @@ internal sealed class Shard
             Tick(now, shared);
         }
 
-        EndTurn(shared);
+        EndTurn(shared, isTick);
     }
 
     /// <summary>The node ends as planned: hands the journal what it has not got yet. Call last. After a turn that broke it does nothing: what that left behind must not be called complete.</summary>
@@ -133,6 +135,9 @@ internal sealed class Shard
             case PositionSynced synced:
                 _node.Disk.Synced(now.MonotonicMs);
                 _journal.Synced(synced.Position, shared);
+                break;
+            case EntriesRead read:
+                _recent.Receive(read, shared);
                 break;
             case ProbeSynced:
                 _node.Disk.Probed(now.MonotonicMs);
@@ -289,7 +294,7 @@ internal sealed class Shard
         }
     }
 
-    private void EndTurn(in Moment now)
+    private void EndTurn(in Moment now, bool isTick)
     {
         long waiting = _groups.Touched.Sum(static host => host.IsHalted || host.Core.StalledReason is not null || host.Core.QuarantineReason is not null ? 0 : host.Core.Decided.Value - host.Core.Applied.Value);
         if (waiting > 0)
@@ -308,6 +313,7 @@ internal sealed class Shard
             Routes = _leaders.MakeRoutes(_groups);
         }
 
+        _recent.EndTurn(isTick);
         _groups.Release();
         EndHandOver();
         _isWhole = true;

@@ -43,6 +43,13 @@ internal sealed record OwnerGone(object Owner) : ShardInput;
 
 internal sealed record PositionSynced(LogPosition Position) : ShardInput;
 
+/// <summary>The store was asked for the entries of a message.</summary>
+/// <param name="Outbox">Where it was to leave.</param>
+/// <param name="Link">The link that it was meant for.</param>
+/// <param name="Envelope">The message, with what the store gave back.</param>
+/// <param name="Fault">Why that is not all, or null.</param>
+internal sealed record EntriesRead(PeerOutbox Outbox, IPeerLink Link, PeerEnvelope Envelope, string? Fault) : ShardInput;
+
 /// <summary>The block that was written to see whether the disk works is synced.</summary>
 internal sealed record ProbeSynced : ShardInput;
 

@@ -18,8 +18,8 @@ internal sealed record ShardSetup
     /// <summary>The recovered and started journal.</summary>
     public required ILogStore Store { get; init; }
 
-    /// <summary>What the journal gave back, by group.</summary>
-    public required IReadOnlyDictionary<GroupId, RecoveredState> Recovered { get; init; }
+    /// <summary>What the journal gave back, by group; each is taken out when it is opened.</summary>
+    public required Dictionary<GroupId, RecoveredState> Recovered { get; init; }
 
     public required StateMachineCollection Machines { get; init; }
 
@@ -35,6 +35,12 @@ internal sealed record ShardSetup
 
     /// <summary>The most bytes of payload that the logs of all groups should have in memory, besides those that are no longer than their group's snapshot.</summary>
     public long MaxLogBytes { get; init; } = 128 << 20;
+
+    /// <summary>How many bytes of the newest entries all long logs together keep in memory. Older ones are read from the <see cref="Store"/>, through <see cref="RunAside"/>.</summary>
+    public long RecentLogBytes { get; init; } = long.MaxValue;
+
+    /// <summary>Has work that waits for the disk done on another thread than the shard's, one after the other, and what it returns posted.</summary>
+    public Action<Func<ShardInput>> RunAside { get; init; } = static _ => { };
 
     /// <summary>How long records that nobody waits for may be kept before they are handed to the journal.</summary>
     public TimeSpan BufferedInterval { get; init; } = TimeSpan.FromMilliseconds(100);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
+using Dike.Paxos;
 using Dike.Storage;
 
 namespace Dike.Node.Shards;
@@ -19,6 +20,13 @@ internal sealed class TurnJournal(ILogStore store, long holdMs)
 
     // How many of the records that wait nobody waits for.
     private int _patient;
+
+    private LogPosition _appended;
+    private LogPosition _synced;
+
+    // Who waits until all records so far are synced, and the position of the last of them; none while that is held.
+    private Action? _onSynced;
+    private LogPosition? _awaited;
 
     /// <summary>What will be appended next.</summary>
     public List<LogRecord> Records { get; } = [];
@@ -83,11 +91,21 @@ internal sealed class TurnJournal(ILogStore store, long holdMs)
     public void Synced(LogPosition position, in Moment now)
     {
         NodeMetrics.Syncs.Add(1);
+        _synced = position;
+        TellIfSynced();
         while (_barrier.TryRelease(position, out GroupHost host, out long number))
         {
             host.Records.NoteSynced(number);
             host.Step(static (core, synced, moment, outputs) => core.Synced(synced, moment, outputs), number, now);
         }
+    }
+
+    /// <summary>Calls <paramref name="action"/> once all records so far are synced, also those that are held; at once if they are. One at a time.</summary>
+    public void WhenSynced(Action action)
+    {
+        Invariant.Require(_onSynced is null, $"somebody waits for position {_awaited} already");
+        (_onSynced, _awaited) = (action, Records.Count == 0 ? _appended : null);
+        TellIfSynced();
     }
 
     /// <summary>The node ends as planned, and no turn follows: hands over all that was kept, and that nothing is missing.</summary>
@@ -107,9 +125,19 @@ internal sealed class TurnJournal(ILogStore store, long holdMs)
         }
     }
 
+    private void TellIfSynced()
+    {
+        if (_onSynced is { } action && _awaited?.CompareTo(_synced) <= 0)
+        {
+            _onSynced = null;
+            action();
+        }
+    }
+
     private void Append(long nowMs)
     {
-        LogPosition position = store.Append(CollectionsMarshal.AsSpan(Records));
+        LogPosition position = _appended = store.Append(CollectionsMarshal.AsSpan(Records));
+        _awaited ??= position;
         NodeMetrics.Appends.Add(1);
         NodeMetrics.Records.Add(Records.Count);
         Records.Clear();

@@ -324,7 +324,7 @@ internal static class PaxosCodec
 
     private static WireWriter Write(WireWriter writer, EntryBatch batch)
     {
-        Invariant.Require(batch.Lost is null, $"{batch} is to be sent");
+        Invariant.Require(batch is { Lost: null, Released: null }, $"{batch} is to be sent");
         writer.Int64(batch.First.Value);
         writer.Int32(batch.Count);
         writer.Byte((byte)batch.Kind);

@@ -42,20 +42,29 @@ public sealed record EntryBatch(Slot First, int Count, EntryKind Kind, ReadOnlyM
     /// <summary>Set if the disk has lost the payload, which is empty then: the slots of this batch are faulty until another replica gives it back. Only commands can be.</summary>
     public LostPayload? Lost { get; init; }
 
+    /// <summary>Set if the payload has left the memory, and is empty here: the node's store has it. Such a batch is neither written nor sent before that was read.</summary>
+    internal LostPayload? Released { get; init; }
+
+    /// <summary>The length of the payload, here or released; 0 if it is lost.</summary>
+    internal int Bytes => Released?.Bytes ?? Payload.Length;
+
+    /// <summary>Length and checksum of the payload, wherever that is.</summary>
+    internal LostPayload Print => Lost ?? Released ?? LostPayload.Of(Payload.Span);
+
     /// <inheritdoc/>
     public bool Equals(EntryBatch? other) =>
-        other is not null && First == other.First && Count == other.Count && Kind == other.Kind && Lost == other.Lost && Payload.Span.SequenceEqual(other.Payload.Span);
+        other is not null && First == other.First && Count == other.Count && Kind == other.Kind && Lost == other.Lost && Released == other.Released && Payload.Span.SequenceEqual(other.Payload.Span);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(First, Count, Kind, Payload.Length);
 
     /// <summary>The batch as <c>kind[first..last] length</c>.</summary>
     /// <returns>The text.</returns>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Kind}[{First}..{Last}] {(Lost is null ? "" : "lost ")}{Lost?.Bytes ?? Payload.Length}B");
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Kind}[{First}..{Last}] {(Lost is null ? "" : "lost ")}{Lost?.Bytes ?? Bytes}B");
 
     /// <summary>Whether both are one batch: equal if both have their payloads, otherwise as far as length and checksum tell.</summary>
     internal bool IsSameAs(EntryBatch? other) =>
-        other is not null && (Lost is null && other.Lost is null
+        other is not null && ((Lost ?? Released ?? other.Lost ?? other.Released) is null
             ? this == other
-            : (First, Count, Kind) == (other.First, other.Count, other.Kind) && (Lost ?? LostPayload.Of(Payload.Span)) == (other.Lost ?? LostPayload.Of(other.Payload.Span)));
+            : (First, Count, Kind) == (other.First, other.Count, other.Kind) && Print == other.Print);
 }

@@ -17,6 +17,9 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
     /// <summary>How many blocks the batch takes.</summary>
     public int Blocks => BlockFormat.BlocksFor(_payload);
 
+    /// <summary>How many bytes its records take.</summary>
+    public long Bytes => _payload;
+
     public void Clear()
     {
         (_length, _at, _payload) = (0, 0, 0);

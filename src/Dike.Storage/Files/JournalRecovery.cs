@@ -16,6 +16,7 @@ internal sealed class JournalRecovery
     private readonly Action<Segment, int, BlockHeader>? _onBatch;
     private readonly BatchReader _batch = new();
     private readonly JournalUse _use = new();
+    private readonly JournalIndex _index;
     private bool _reading = true;
     private int _endSegment;
     private int _endBlock = 1;
@@ -37,9 +38,11 @@ internal sealed class JournalRecovery
     {
         _files = files;
         _expectedLsn = files.FirstLsn;
+        _index = new JournalIndex(files.Files);
         _visit = record =>
         {
             _use.Note(record);
+            _index.Note(record, (int)RecordFormat.Measure(record.Write));
             visit(record);
         };
         _onBatch = onBatch;
@@ -198,6 +201,7 @@ internal sealed class JournalRecovery
         }
 
         _use.Enter(segment, header.Lsn + 1 - header.Count);
+        _index.Enter(segment, _endBlock);
         _onBatch?.Invoke(segment, _endBlock, header);
         string? fault = _damaged is null ? _batch.Visit(_visit) : _batch.Visit(VisitDamaged, mayLack: true);
         if (fault is not null && _damaged is not null)
@@ -248,7 +252,7 @@ internal sealed class JournalRecovery
             throw LossFrom(_gap ?? EndOfJournal(), _highestSynced);
         }
 
-        return new RecoveredJournal(_endSegment, _endBlock, _expectedLsn, _highestRun, _position, _highestPosition, _records, _leftOver, _use);
+        return new RecoveredJournal(_endSegment, _endBlock, _expectedLsn, _highestRun, _position, _highestPosition, _records, _leftOver, _use, _index);
     }
 
     /// <summary>The journal was read to its very end, and its last blocks are those that an intact one says were synced.</summary>

@@ -20,6 +20,8 @@ internal sealed class JournalWriter : IDisposable
     private readonly SegmentSource _segments;
     private readonly BatchBuffer _buffer = new();
     private readonly JournalUse _use;
+    private readonly JournalIndex _index;
+    private readonly List<int> _lengths = [];
     private readonly long _targetBytes;
     private readonly long _run;
     private Segment _segment;
@@ -41,6 +43,7 @@ internal sealed class JournalWriter : IDisposable
         _run = recovered.LastRun + 1;
         _targetBytes = options.TargetBytes;
         _use = recovered.Use;
+        _index = recovered.Index;
         _use.Enter(_segment, _nextLsn);
 
         // What was read back may have been in a cache only, if the process ended between a write and its sync: it counts as synced from here on.
@@ -79,9 +82,12 @@ internal sealed class JournalWriter : IDisposable
     {
         Invariant.Require(records.IsEmpty == (kind != BatchKind.Records));
         _buffer.Clear();
+        _lengths.Clear();
         foreach (ref readonly LogRecord record in records)
         {
+            long before = _buffer.Bytes;
             RecordFormat.Write(record, _buffer);
+            _lengths.Add((int)(_buffer.Bytes - before));
         }
 
         if (_nextBlock + _buffer.Blocks > _segment.Blocks)
@@ -105,11 +111,13 @@ internal sealed class JournalWriter : IDisposable
         Invariant.Require(_nextBlock >= 1, $"block {_nextBlock} of '{_segment.Path}'");
         Invariant.Require(_nextBlock + _buffer.Blocks <= _segment.Blocks, $"block {_nextBlock}, {_buffer.Blocks} of {_segment.Blocks} blocks");
         _file.Write(blocks, (long)_nextBlock * BlockFormat.BlockBytes);
+        _index.Enter(_segment, _nextBlock);
         _nextBlock += _buffer.Blocks;
         _nextLsn += _buffer.Blocks;
-        foreach (ref readonly LogRecord record in records)
+        for (int i = 0; i < records.Length; i++)
         {
-            _use.Note(record);
+            _use.Note(records[i]);
+            _index.Note(records[i], _lengths[i]);
         }
 
         if (kind == BatchKind.Idle)

@@ -58,7 +58,7 @@ internal static class RecordFormat
         foreach (EntryBatch batch in batches)
         {
             // Written down as it is, it would look whole to the next start.
-            Invariant.Require(batch.Lost is null, $"{batch} of group {record.Group} is to be written");
+            Invariant.Require(batch is { Lost: null, Released: null }, $"{batch} of group {record.Group} is to be written");
             buffer.Append(batch.Payload.Span);
         }
 

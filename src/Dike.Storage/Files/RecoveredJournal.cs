@@ -10,5 +10,6 @@ namespace Dike.Storage.Files;
 /// <param name="Records">How many records were given back.</param>
 /// <param name="CutBlocks">How many blocks behind the end had been written and are left over from a write that no one was told of.</param>
 /// <param name="Use">Which groups need which segments.</param>
+/// <param name="Index">Where their entries are.</param>
 internal sealed record RecoveredJournal(
-    int Segment, int Block, long NextLsn, long LastRun, long LastPosition, long HighestPosition, long Records, long CutBlocks, JournalUse Use);
+    int Segment, int Block, long NextLsn, long LastRun, long LastPosition, long HighestPosition, long Records, long CutBlocks, JournalUse Use, JournalIndex Index);

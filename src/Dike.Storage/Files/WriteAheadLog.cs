@@ -97,6 +97,13 @@ public sealed class WriteAheadLog : ILogStore
         return new LogPosition(position);
     }
 
+    /// <inheritdoc/>
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last)
+    {
+        RequireCall(_queue is not null, "Call Recover and Start before the first read.");
+        return _recovered!.Index.Read(group, first, last);
+    }
+
     /// <summary>From now on whoever appends calls <see cref="Write"/> behind it, when it knows whether it has time to write itself.</summary>
     internal void WaitForWrite() => _waitsForWrite = true;
 

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Dike.Paxos;
 
 namespace Dike.Storage;
 
@@ -11,7 +12,9 @@ public sealed class MemoryLogStore : ILogStore
     private readonly Lock _gate = new();
     private readonly List<(LogRecord Record, LogPosition Position)> _records = [];
     private readonly Channel<Report> _reports = Channel.CreateUnbounded<Report>();
+    private readonly EntryIndex<LogRecord> _index = new();
     private readonly long _recoveredRecords;
+    private int _indexed;
     private long _last;
     private long _durable;
     private long _syncedUpTo;
@@ -34,6 +37,7 @@ public sealed class MemoryLogStore : ILogStore
         _recoveredRecords = _records.Count;
         _last = last;
         _durable = last;
+        Index();
     }
 
     /// <inheritdoc/>
@@ -108,6 +112,9 @@ public sealed class MemoryLogStore : ILogStore
             return new LogPosition(_last);
         }
     }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _index.Read(group, first, last, static record => record);
 
     /// <summary>From now on nothing that is appended gets synced, until <see cref="ReleaseSyncs"/>.</summary>
     public void HoldSyncs()
@@ -192,7 +199,17 @@ public sealed class MemoryLogStore : ILogStore
         if (_durable < _last)
         {
             _durable = _last;
+            Index();
             _reports.Writer.TryWrite(new Report(new LogPosition(_last), null));
+        }
+    }
+
+    /// <summary>All records are durable. In memory a record is its own place.</summary>
+    private void Index()
+    {
+        for (; _indexed < _records.Count; _indexed++)
+        {
+            _index.Note(_records[_indexed].Record, _records[_indexed].Record);
         }
     }
 

@@ -14,7 +14,24 @@ internal static class CheckpointCases
     private const int StepsPerStart = 120;
     private const int MostPayloadBytes = 3000;
 
-    public static async Task RunAsync(LogBench bench)
+    public static Task RunAsync(LogBench bench) => RunAsync(bench, static (_, _) => { });
+
+    /// <summary>Each log is read back whole, and from its second batch to the last but one: entries of this start and of earlier ones, moved by checkpoints or written over.</summary>
+    public static Task ReadAsync(LogBench bench) => RunAsync(bench, static (store, replicas) =>
+    {
+        foreach (WritingReplica replica in replicas)
+        {
+            EntryBatch[] log = [.. replica.State.Log];
+            foreach (EntryBatch[] part in new[] { log, [.. log.Skip(1).SkipLast(1)] }.Where(static part => part.Length > 0))
+            {
+                Finding.UnlessEqual(part.Select(LogWrites.Describe), store.Read(replica.Group, part[0].First, part[^1].Last).Select(LogWrites.Describe), $"batches of group {replica.Group}");
+            }
+
+            Finding.Unless(store.Read(replica.Group, replica.State.Last + 1, replica.State.Last + 2).Count == 0, $"group {replica.Group} has entries behind the end of its log");
+        }
+    });
+
+    private static async Task RunAsync(LogBench bench, Action<ILogStore, WritingReplica[]> afterSync)
     {
         WritingReplica[] replicas = [.. Enumerable.Range(0, Groups).Select(group => new WritingReplica(new GroupId(group)))];
         var random = new DeterministicRandom(seed: 17, stream: 0);
@@ -31,6 +48,7 @@ internal static class CheckpointCases
             }
 
             await watcher.SyncedAsync(last).ConfigureAwait(false);
+            afterSync(bench.Store, replicas);
             await EndAsync(bench, isPlanned: start % 2 == 0).ConfigureAwait(false);
             Compare(replicas, bench.Recover(), start);
         }

@@ -19,6 +19,7 @@ public static class LogStoreCompliance
         LogBench.Case("Append_EveryKindOfWrite_RecoversExactly", "every kind of record comes back as it was", LogStoreCases.EveryKindAsync),
         LogBench.Case("Append_Checkpoint_IsGivenBackWithWhatFollowsIt", "a store may forget what a checkpoint stands for, but never the checkpoint", LogStoreCases.CheckpointAsync),
         LogBench.Case("Append_CheckpointsForLong_GivesBackTheSameState", "what is given back says the same as all that was ever appended, whatever checkpoints made unnecessary", CheckpointCases.RunAsync),
+        LogBench.Case("Read_EntriesOfALog_GivesTheLastWordOnEachSlot", "entries are read back as the log has them, whatever was written over or moved", CheckpointCases.ReadAsync),
         LogBench.Case("Append_Positions_GrowAndAreReportedInOrder", "positions grow, and are reported in their order through the last", LogStoreCases.PositionsAsync),
         LogBench.Case("Append_AfterReopen_ContinuesBehindEverythingHandedOut", "no position is handed out twice, not even that of a record which a crash has lost", LogStoreCases.AfterReopenAsync),
         LogBench.Case("Append_NoRecords_ReturnsTheLastPosition", "an append without records returns the last position", LogStoreCases.NoRecordsAsync),

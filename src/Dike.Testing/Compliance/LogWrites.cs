@@ -63,6 +63,8 @@ internal static class LogWrites
         _ => $"{record.Group} {record.Write}",
     };
 
+    public static string Describe(EntryBatch batch) => $"{batch}={Convert.ToHexString(XxHash128.Hash(batch.Payload.Span))}";
+
     /// <exception cref="Finding">They differ.</exception>
     public static void AssertEqual(IEnumerable<LogRecord> expected, IEnumerable<LogRecord> actual) =>
         Finding.UnlessEqual(expected.Select(Describe), actual.Select(Describe), "records");
@@ -89,8 +91,7 @@ internal static class LogWrites
 
     private static string Describe(ImmutableArray<Member> members) => string.Join(' ', members);
 
-    private static string Describe(ImmutableArray<EntryBatch> batches) =>
-        string.Join(' ', batches.Select(batch => $"{batch}={Convert.ToHexString(XxHash128.Hash(batch.Payload.Span))}"));
+    private static string Describe(ImmutableArray<EntryBatch> batches) => string.Join(' ', batches.Select(Describe));
 
     private static ImmutableArray<EntryBatch> Batches(long first, byte[][] payloads) =>
         [.. payloads.Select((payload, i) => new EntryBatch(new Slot(first + (2 * i)), 2, EntryKind.Commands, payload))];

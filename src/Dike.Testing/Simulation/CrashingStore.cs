@@ -41,6 +41,9 @@ internal sealed class CrashingStore(SimulatedStore store, SimulatedNode node, Ru
     }
 
     /// <inheritdoc/>
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => store.Read(group, first, last);
+
+    /// <inheritdoc/>
     public IReadOnlyList<GroupId> TakeCheckpointRequests() => store.TakeCheckpointRequests();
 
     /// <inheritdoc/>

@@ -166,7 +166,7 @@ internal sealed class MemoryWatch
         Slot next = (core.Snapshot?.Slot ?? Slot.None) + 1;
         while (core.BatchAt(next) is { } batch && batch.Last <= core.Decided)
         {
-            bytes += batch.Payload.Length;
+            bytes += batch.Bytes;
             next = batch.Last + 1;
         }
 

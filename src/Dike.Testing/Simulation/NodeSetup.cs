@@ -22,6 +22,10 @@ internal static class NodeSetup
         Machines = world.MachinesOf(node.Build),
         GroupOptions = world.GroupOptions,
         MaxLogBytes = 4 * world.GroupOptions.MaxCheckpointLogBytes,
+
+        // As little as a group allows, so that short runs read from their stores.
+        RecentLogBytes = 0,
+        RunAside = Aside(node, world, node.StartId),
         ElectionTimeout = SimulatedWorld.ElectionTimeout,
         TargetFrameBytes = 256 << 10,
         DiskProbeInterval = SimulatedWorld.ElectionTimeout / 2,
@@ -34,4 +38,13 @@ internal static class NodeSetup
         AddressOf = static name => $"{name}:1",
         Logger = NullLogger.Instance,
     };
+
+    /// <summary>The work takes virtual time, and is not done if the process dies first.</summary>
+    private static Action<Func<ShardInput>> Aside(SimulatedNode node, SimulatedWorld world, ulong startId) => work => world.Time.In(300 + world.Random.Next(3_000), () =>
+    {
+        if (node.IsAlive && node.StartId == startId)
+        {
+            node.Post(work());
+        }
+    });
 }

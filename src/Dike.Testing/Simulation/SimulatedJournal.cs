@@ -155,6 +155,9 @@ internal sealed class SimulatedJournal
         _writer!.Write(records, _position, BatchKind.Records);
     }
 
+    /// <inheritdoc cref="ILogStore.Read"/>
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _recovered!.Index.Read(group, first, last);
+
     /// <summary>Nothing was to be written for a while: a mark says that all before it is synced.</summary>
     public void Mark() => _writer!.Write([], _position, BatchKind.Idle);
 

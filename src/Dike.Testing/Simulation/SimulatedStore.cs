@@ -144,6 +144,9 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
     }
 
     /// <inheritdoc/>
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => StoredEntries.Read(_records.Take((int)_syncedCount).Select(static entry => entry.Record), _journal, group, first, last);
+
+    /// <inheritdoc/>
     /// <remarks>For the groups with the oldest records, whenever a few were written besides checkpoints: the real journal would need a segment full of them.</remarks>
     public IReadOnlyList<GroupId> TakeCheckpointRequests()
     {

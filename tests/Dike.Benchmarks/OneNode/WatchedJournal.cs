@@ -60,6 +60,8 @@ internal sealed class WatchedJournal(ILogStore journal, bool isWhole) : ILogStor
         return journal.Append(isWhole ? WithoutSnapshots(records) : records);
     }
 
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => journal.Read(group, first, last);
+
     public IReadOnlyList<GroupId> TakeCheckpointRequests() => isWhole ? [] : journal.TakeCheckpointRequests();
 
     public void Abandon() => journal.Abandon();

@@ -1,4 +1,5 @@
 using Dike.Node.Runtime;
+using Dike.Paxos;
 using Dike.Storage;
 
 namespace Dike.Node.Tests.Running;
@@ -111,6 +112,8 @@ internal sealed class FaultyDisk
         }
 
         public void Start(Action<LogPosition> onSynced, Action<Exception> onFailed) => (OnSynced, OnFailed) = (onSynced, onFailed);
+
+        public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => throw new NotSupportedException("Its logs are short, and stay in memory.");
 
         public LogPosition Append(ReadOnlySpan<LogRecord> records)
         {

@@ -31,6 +31,24 @@ public sealed class SnapshotTests
         Assert.Equal(3, await cluster.Client.Shelf("k").PutAsync(9));
     }
 
+    /// <summary>More than a node keeps in memory, less than makes a snapshot due.</summary>
+    [Fact]
+    public async Task StartAsync_FarBehindTheOthers_IsFedFromTheirJournalsWithoutASnapshot()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
+        await cluster.StopNodeAsync(2);
+        for (int command = 0; command < 48; command++)
+        {
+            await cluster.Client.Tally("k", new DikeCallOptions { Timeout = TestCluster.Bound }).AddPaddedAsync(1, new byte[500_000]);
+        }
+
+        await cluster.StartNodeAsync(2);
+        await cluster.RequireEqualReplicasAsync("the return");
+
+        Assert.Equal(0, SnapshotsOf(cluster, group: 1));
+    }
+
     private static int SnapshotsOf(TestCluster cluster, int group) =>
         System.IO.Directory.GetFiles(Path.Combine(cluster.DirectoryOf(0), "snapshots"), $"{group}-*.snapshot").Length;
 }

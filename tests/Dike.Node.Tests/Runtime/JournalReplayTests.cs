@@ -57,6 +57,8 @@ public sealed class JournalReplayTests
 
         public void Start(Action<LogPosition> onSynced, Action<Exception> onFailed) => throw new NotSupportedException();
 
+        public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => throw new NotSupportedException("Its logs are short, and stay in memory.");
+
         public LogPosition Append(ReadOnlySpan<LogRecord> records) => throw new NotSupportedException();
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -98,6 +98,8 @@ public sealed class CheckpointsTests : IAsyncDisposable
         {
         }
 
+        public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => throw new NotSupportedException("Its logs are short, and stay in memory.");
+
         public LogPosition Append(ReadOnlySpan<LogRecord> records) => default;
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;

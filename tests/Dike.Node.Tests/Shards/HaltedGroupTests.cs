@@ -11,17 +11,20 @@ public sealed class HaltedGroupTests
 {
     private static readonly GroupId Group = new(1);
 
-    [Fact]
-    public void Tick_TheJournalWaitsForAHaltedGroup_AllItHasGoesIntoOneRecord()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Tick_TheJournalWaitsForAHaltedGroup_AllItHasGoesIntoOneRecord(bool isReleased)
     {
         var asked = new Queue<GroupId>();
-        ShardCluster cluster = Make(asked);
+        ShardCluster cluster = Make(asked, isReleased ? RecentEntriesTests.ShortChunks : null);
         var caller = new Caller(DateTime.UnixEpoch.Ticks, 7);
         for (int command = 0; command < 30; command++)
         {
             cluster.CallAt(0, caller.Command(Ledger.Add, 1) with { Group = Group.Value });
         }
 
+        Assert.Equal(isReleased, cluster.Find(0, Group)!.BatchAt(new Slot(2))!.Released is not null);
         cluster.Post(0, new GroupOrder(Group, (_, _, _) => throw new GroupHaltedException(new Slot(5), "for a test")));
         cluster.Run(1);
         asked.Enqueue(Group);
@@ -76,9 +79,9 @@ public sealed class HaltedGroupTests
     }
 
     /// <summary>A node with a group, whose journal asks for the checkpoints of the groups in <paramref name="asked"/>.</summary>
-    private static ShardCluster Make(Queue<GroupId> asked)
+    private static ShardCluster Make(Queue<GroupId> asked, GroupOptions? options = null)
     {
-        var cluster = new ShardCluster(1) { Equip = (_, setup) => setup with { Store = new AskingStore(setup.Store, asked) } };
+        var cluster = new ShardCluster(1, options) { Equip = (_, setup) => setup with { Store = new AskingStore(setup.Store, asked), RecentLogBytes = options is null ? long.MaxValue : 0 } };
         cluster.Crash(0);
         cluster.Start(0);
         cluster.CreateRing("r", partitions: 1);
@@ -105,6 +108,8 @@ public sealed class HaltedGroupTests
         public void Recover(Action<LogRecord> visit) => store.Recover(visit);
 
         public void Start(Action<LogPosition> onSynced, Action<Exception> onFailed) => store.Start(onSynced, onFailed);
+
+        public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => store.Read(group, first, last);
 
         public LogPosition Append(ReadOnlySpan<LogRecord> records) => store.Append(records);
 

@@ -312,6 +312,8 @@ public sealed class ShardTests : IAsyncDisposable
         {
         }
 
+        public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => throw new NotSupportedException("Its logs are short, and stay in memory.");
+
         public LogPosition Append(ReadOnlySpan<LogRecord> records)
         {
             foreach (LogRecord record in records)

@@ -1,3 +1,4 @@
+using Dike.Paxos;
 using Dike.Storage;
 
 namespace Dike.Node.Tests.Shards;
@@ -32,6 +33,13 @@ internal sealed class SyncingStore : ILogStore
     {
         _records.AddRange(records);
         return Position;
+    }
+
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last)
+    {
+        var index = new EntryIndex<LogRecord>();
+        _records.ForEach(record => index.Note(record, record));
+        return index.Read(group, first, last, static record => record);
     }
 
     /// <summary>Loses what was appended since then.</summary>

@@ -20,6 +20,7 @@ public enum StoreFault
     IsUsableAtOnce,
     GoesOnAfterAFailure,
     IsAlwaysShortOfSpace,
+    ReadsPastTheEnd,
 }
 
 /// <summary>The store in memory with one fault planted: the suite must name it. Outlives its restarts by <see cref="Reopen"/>.</summary>
@@ -62,6 +63,8 @@ internal sealed class BrokenLogStore(StoreFault fault, MemoryLogStore inner) : I
             inner.HoldSyncs();
         }
     }
+
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => inner.Read(group, first, fault == StoreFault.ReadsPastTheEnd ? last + 2 : last);
 
     public LogPosition Append(ReadOnlySpan<LogRecord> records)
     {

@@ -29,7 +29,11 @@ internal readonly record struct SlotView(bool IsSkipped, bool IsQuarantined, str
             };
         }
 
-        EntryBatch batch = BatchWith(replica, slot);
+        if (!loop.Log.TryRecall(BatchWith(replica, slot), out EntryBatch batch, out string? fault))
+        {
+            return view with { Obstacle = $"Slot {slot} cannot be read on this node: {fault}." };
+        }
+
         try
         {
             LogEntry? entry = SlotText.EntryAt(batch, slot);

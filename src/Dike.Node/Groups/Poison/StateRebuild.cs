@@ -8,7 +8,7 @@ namespace Dike.Node.Groups.Poison;
 /// rejected; from the first slot if the log reaches back so far, else from the last snapshot, which the store has to read first. Nothing of the replay leaves: it was
 /// answered, and its delegates were started, when it was applied for the first time. Owned by the <see cref="ApplyLoop"/>.
 /// </summary>
-internal sealed class StateRebuild(Replica replica, Applier applier)
+internal sealed class StateRebuild(Replica replica, StoredLog log, Applier applier)
 {
     private (Slot Slot, Slot By)? _wanted;
 
@@ -72,6 +72,11 @@ internal sealed class StateRebuild(Replica replica, Applier applier)
         {
             EntryBatch batch = replica.BatchAt(applier.Applied + 1)
                 ?? throw new GroupHaltedException(applier.Applied + 1, "the log has no batch that starts there.");
+            if (!log.TryRecall(batch, out batch, out string? fault))
+            {
+                throw new GroupHaltedException(batch.First, $"it must be applied again, and {fault}. Re-seed the replica from another member's snapshot.");
+            }
+
             applier.Apply(batch, applied, unseen);
             Invariant.Require(applier.Version.StalledReason is null, $"{applier.Version.StalledReason}");
             applied.Clear();

@@ -49,7 +49,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     public long BytesAside => _taker.BytesAside;
 
     /// <summary>How many payload bytes of log in memory a snapshot would free; 0 if none can be taken now, or if it would be larger than that.</summary>
-    public long SpareLogBytes => replica.LogBytes > Math.Max(replica.Snapshot?.Bytes ?? 0, 2 * _logBytesWhenFull) && Obstacle(isForced: false) is null ? replica.LogBytes : 0;
+    public long SpareLogBytes => replica.LogBytes > Math.Max(replica.Snapshot?.Bytes ?? 0, 2 * _logBytesWhenFull) && Obstacle(isForced: false) is null ? replica.Memory.BytesInMemory : 0;
 
     /// <summary>Whether a snapshot is being written or saved, or the log is not cut behind it yet.</summary>
     public bool IsUnderWay => _taker.IsBusy || _saving is not null || _standsAt > 0;

@@ -1,0 +1,94 @@
+using Dike.Paxos;
+
+namespace Dike.Storage.Files;
+
+/// <summary>
+/// Where the journal has the entries of each group, and the way to read them back. Of a batch it reads only the blocks that the record touches, and believes nothing but the record's own checksums:
+/// its neighbours may be damaged, and its file may be in use as another segment by now. Filled by recovery, then by the journal thread; read on any thread.
+/// </summary>
+internal sealed class JournalIndex(IFileSystem files)
+{
+    private readonly EntryIndex<Place> _entries = new();
+    private Segment? _segment;
+    private long _next;
+
+    /// <summary>The records that are noted from now on are those of the batch that starts with this block.</summary>
+    public void Enter(Segment segment, int block) => (_segment, _next) = (segment, (long)block * BlockFormat.PayloadBytes);
+
+    /// <summary>The next record of the batch is synced, and takes so many bytes.</summary>
+    public void Note(in LogRecord record, int bytes)
+    {
+        Invariant.Require(_segment is not null && bytes >= RecordHeader.Bytes, $"a record of {bytes} bytes in {_segment}");
+        _entries.Note(record, new Place(_segment, _next, bytes));
+        _next += bytes;
+    }
+
+    /// <inheritdoc cref="ILogStore.Read"/>
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last)
+    {
+        using var reader = new Reader(files);
+        return _entries.Read(group, first, last, reader.Read);
+    }
+
+    /// <param name="Segment">The record's segment.</param>
+    /// <param name="At">Where it starts, if the payloads of all blocks of the segment stood behind each other.</param>
+    /// <param name="Bytes">How many it takes.</param>
+    private readonly record struct Place(Segment Segment, long At, int Bytes);
+
+    /// <summary>Reads records one after the other, most of them from the same file.</summary>
+    private sealed class Reader(IFileSystem files) : IDisposable
+    {
+        private readonly byte[] _piece = new byte[16 * BlockFormat.BlockBytes];
+        private Segment? _segment;
+        private IStorageFile? _file;
+
+        public LogRecord? Read(Place place)
+        {
+            if (Open(place.Segment) is not { } file)
+            {
+                return null;
+            }
+
+            byte[] record = new byte[place.Bytes];
+            for (int done = 0; done < record.Length;)
+            {
+                (long block, long skipped) = Math.DivRem(place.At + done, BlockFormat.PayloadBytes);
+                int length = Math.Min(_piece.Length, BlockFormat.BlocksFor(skipped + record.Length - done) * BlockFormat.BlockBytes);
+                if (file.Read(_piece.AsSpan(0, length), block * BlockFormat.BlockBytes) != length)
+                {
+                    return null;
+                }
+
+                for (int at = 0; at < length; at += BlockFormat.BlockBytes, skipped = 0)
+                {
+                    int taken = Math.Min(record.Length - done, BlockFormat.PayloadBytes - (int)skipped);
+                    _piece.AsSpan(at + BlockFormat.HeaderBytes + (int)skipped, taken).CopyTo(record.AsSpan(done));
+                    done += taken;
+                }
+            }
+
+            return RecordFormat.TryRead(record, 0, out LogRecord read, out _, mayLack: true) is null ? read : null;
+        }
+
+        public void Dispose() => _file?.Dispose();
+
+        private IStorageFile? Open(Segment segment)
+        {
+            if (!ReferenceEquals(segment, _segment))
+            {
+                Dispose();
+                (_segment, _file) = (segment, null);
+                try
+                {
+                    _file = files.Open(segment.Path, writable: false);
+                }
+                catch (FileNotFoundException)
+                {
+                    // Given up since the index was asked.
+                }
+            }
+
+            return _file;
+        }
+    }
+}
