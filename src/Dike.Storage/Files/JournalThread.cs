@@ -40,12 +40,15 @@ internal sealed class JournalThread
         _fail = fail;
         _synced = queue.Start;
         (_writeAll, _mark) = (WriteAll, Mark);
+
+        // At rest nothing else would wake the thread, and the node would go on with a disk that has failed.
+        _ = writer.PreparationFailed.ContinueWith(_ => queue.Wake(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         _thread = new Thread(Run) { IsBackground = true, Name = "Dike journal" };
         _thread.Start();
     }
 
     /// <summary>Waits for the end; the queue must be closed.</summary>
-    /// <returns>Why a segment could not be prepared, or null.</returns>
+    /// <returns>Why a segment could not be prepared, unless a failure was reported; or null.</returns>
     public Task<Exception?> EndAsync()
     {
         if (Thread.CurrentThread == _thread)
@@ -111,8 +114,8 @@ internal sealed class JournalThread
 
             Exception? preparation = _writer.CompleteAsync().GetAwaiter().GetResult();
             _writer.Dispose();
+            _ended.SetResult(_isOver ? null : preparation);
             _isOver = true;
-            _ended.SetResult(preparation);
         }
     }
 
@@ -180,6 +183,11 @@ internal sealed class JournalThread
 
     private void WriteAll()
     {
+        if (_writer.PreparationFailed.IsCompleted)
+        {
+            throw _writer.PreparationFailed.Result;
+        }
+
         ReadOnlySpan<LogRecord> queued = _queue.Take(out long last, out long bytes);
         while (!queued.IsEmpty && !_queue.IsDropping)
         {

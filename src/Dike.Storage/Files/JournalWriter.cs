@@ -132,6 +132,9 @@ internal sealed class JournalWriter : IDisposable
     /// <inheritdoc cref="SegmentSource.IsReady"/>
     public bool HasNext => _segments.IsReady;
 
+    /// <inheritdoc cref="SegmentSource.Failed"/>
+    public Task<IOException> PreparationFailed => _segments.Failed;
+
     /// <summary>Goes on preparing segments if some are missing, also if a full disk was in the way.</summary>
     public void RetryPreparation()
     {

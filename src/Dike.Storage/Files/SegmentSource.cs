@@ -17,6 +17,7 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
     // Held for a moment by the journal thread and by the task that prepares, and with it all that follows.
     private readonly object _gate = new();
     private readonly Queue<Segment> _prepared = new(prepared);
+    private readonly TaskCompletionSource<IOException> _failed = new();
     private (long Segment, long Lsn) _start = (1, 1);
     private bool _isPreparing;
     private bool _isStopping;
@@ -47,6 +48,9 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
             }
         }
     }
+
+    /// <summary>Ends, with the reason, when a preparation has failed for anything but a full disk: nothing is prepared any more.</summary>
+    public Task<IOException> Failed => _failed.Task;
 
     /// <summary>Whether a segment is missing, or one can go. For the task, and for the journal thread while there is none.</summary>
     private bool HasWork => _prepared.Count < Reserve || _start.Lsn > files.FirstLsn;
@@ -187,7 +191,7 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
                     Monitor.Pulse(_gate);
                 }
             }
-#pragma warning disable CA1031 // Whatever it was is thrown on the journal thread, when it needs the segment.
+#pragma warning disable CA1031 // Whatever it was is thrown on the journal thread.
             catch (Exception error)
 #pragma warning restore CA1031
             {
@@ -195,10 +199,17 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
             }
         }
 
-        if (failure is not null)
+        if (failure is null)
         {
-            End(failure);
+            return;
         }
+
+        if (!IsForSpace(failure))
+        {
+            _failed.SetResult(new IOException($"The next file of the journal '{files.Location}' could not be prepared: {failure.Message}", failure));
+        }
+
+        End(failure);
     }
 
     /// <summary>Whether there is more to do; otherwise this is over.</summary>

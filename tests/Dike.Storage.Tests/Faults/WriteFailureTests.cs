@@ -77,32 +77,26 @@ public sealed class WriteFailureTests
         LogWrites.AssertEqual(Records.Take(1), JournalOnFaultyDisk.Recover(disk));
     }
 
-    [Fact]
-    public async Task Append_SegmentCannotBePrepared_FailsWhenItIsNeeded()
+    /// <summary>Nothing is appended: a node at rest must not go on with a disk that has failed.</summary>
+    /// <param name="call">What fails, once the third segment is begun.</param>
+    [Theory]
+    [InlineData("write 0000000003.segment.new")]
+    [InlineData("rename 0000000003.segment")]
+    [InlineData("sync-directory journal")]
+    [InlineData("write journal.dike.new")]
+    [InlineData("sync-directory data")]
+    public async Task Start_SegmentCannotBePrepared_FailsAtOnceAndOnce(string call)
     {
         FaultyFileSystem disk = new();
-        disk.Plan(operation => operation.StartsWith("write 0000000003.segment.new", StringComparison.Ordinal), FaultKind.Error);
+        disk.Plan(operation => operation.StartsWith(call, StringComparison.Ordinal) && disk.HasDone("create 0000000003.segment.new"), FaultKind.Error);
         JournalOnFaultyDisk journal = JournalOnFaultyDisk.Start(disk);
-        int appended = 0;
-        try
-        {
-            while (appended < 20)
-            {
-                journal.Log.Append([LogWrites.Promise(1, appended)]);
-                appended++;
-                Task synced = journal.Watcher.SyncedAsync(new LogPosition(appended));
-                await Task.WhenAny(synced, journal.Watcher.FailedAsync());
-            }
-        }
-        catch (IOException)
-        {
-            Assert.Equal(6, appended);
-        }
 
-        await journal.Watcher.FailedAsync();
+        Assert.Contains($"Planned fault at '{call}", (await journal.Watcher.FailedAsync()).Message, StringComparison.Ordinal);
+
+        Assert.Throws<IOException>(() => journal.Log.Append([Records[0]]));
         await journal.DisposeAsync();
         Assert.Equal(1, journal.Watcher.Failures);
-        Assert.Equal(5, JournalOnFaultyDisk.Recover(disk).Count);
+        Assert.Empty(JournalOnFaultyDisk.Recover(disk));
     }
 
     [Fact]
