@@ -304,7 +304,16 @@ internal sealed class JournalFiles
             throw new DiskFullException($"There is no space for the journal's next file '{path}' of {bytes} bytes: {error.Message}", error);
         }
 
-        Files.SyncDirectory(_path);
+        try
+        {
+            Files.SyncDirectory(_path);
+        }
+        catch (IOException error) when (DiskFullException.IsCauseOf(error))
+        {
+            // Not a full disk that can be waited for: the file has its name, and nobody knows whether a second sync would make that durable.
+            throw new IOException($"The name of the journal's file '{path}' could not be synced: {error.Message}", error);
+        }
+
         return new Segment(path, header);
     }
 

@@ -19,17 +19,19 @@ public sealed class FailedCallTests
     };
 
     /// <param name="isDone">Whether the call that fails has its effect all the same.</param>
+    /// <param name="isForSpace">Whether it fails as on a full disk, after which the node goes on where it can.</param>
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Run_AnyOneCallFails_GoesOnOrEndsWithThatReasonAndKeepsWhatWasReported(bool isDone)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Run_AnyOneCallFails_GoesOnOrEndsWithThatReasonAndKeepsWhatWasReported(bool isDone, bool isForSpace)
     {
         int calls = 0;
         int ended = 0;
         for (bool isHit = true; isHit;)
         {
             FaultyFileSystem disk = new();
-            disk.FailCall(++calls, isDone);
+            disk.FailCall(++calls, isDone, isForSpace);
             var node = new Node();
 
             // Started twice, so that what a start reads fails, too.
@@ -45,7 +47,9 @@ public sealed class FailedCallTests
 
         Tried.FailedCalls(calls - 1);
         Assert.InRange(calls, 200, 3000);
-        Assert.InRange(ended, 50, calls - 20);
+
+        // A full disk ends it only at its start, or where a batch or a sync is hit. Any other failure does, but for one at the very end or in tidying up.
+        Assert.InRange(ended, isForSpace ? 50 : calls * 9 / 10, isForSpace ? calls - 50 : calls);
     }
 
     /// <summary>A node's files: a journal, a document and snapshots, and what was said to be in them.</summary>
@@ -131,7 +135,7 @@ public sealed class FailedCallTests
             }
         }
 
-        /// <summary>Does what may fail alone: the node can try it again.</summary>
+        /// <summary>Does what a node tries again if there is no space for it. Any other failure ends the node.</summary>
         private static bool Try(Action write)
         {
             try
@@ -139,7 +143,7 @@ public sealed class FailedCallTests
                 write();
                 return true;
             }
-            catch (IOException error)
+            catch (DiskFullException error)
             {
                 Assert.Contains("Planned fault", error.Message, StringComparison.Ordinal);
                 return false;

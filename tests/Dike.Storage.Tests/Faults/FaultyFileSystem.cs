@@ -19,6 +19,7 @@ internal enum FaultKind
 /// </summary>
 internal sealed class FaultyFileSystem : IFileSystem
 {
+    private const int NoSpaceLeft = 28;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, FaultyFile> _names = [];
     private readonly Dictionary<string, FaultyFile> _durableNames = [];
@@ -32,6 +33,7 @@ internal sealed class FaultyFileSystem : IFileSystem
     private Func<bool> _keepsName = () => false;
     private int _failingCall;
     private bool _isFailedCallDone;
+    private bool _failsForSpace;
     private bool _dead;
     private volatile TaskCompletionSource? _heldWrites;
     private int _batchWrites;
@@ -48,7 +50,7 @@ internal sealed class FaultyFileSystem : IFileSystem
     /// <summary>Every operation that changes something, in order: <c>write 0000000001.segment 4096+8192</c>.</summary>
     public List<string> Operations { get; } = [];
 
-    /// <summary>How many calls there were that a disk can fail: the operations, and every opening, reading and listing.</summary>
+    /// <summary>How many calls there were that a disk can fail: the operations, and every opening, reading, listing, locking and asking for space.</summary>
     public int Calls { get; private set; }
 
     /// <summary>Ends when a batch has come to the held disk.</summary>
@@ -96,7 +98,8 @@ internal sealed class FaultyFileSystem : IFileSystem
     /// <summary>Fails one of the <see cref="Calls"/>, whatever it is.</summary>
     /// <param name="number">Which, counted from 1.</param>
     /// <param name="isDone">Whether it has its effect all the same.</param>
-    public void FailCall(int number, bool isDone) => (_failingCall, _isFailedCallDone) = (number, isDone);
+    /// <param name="isForSpace">Whether it fails as on a full disk. Then only calls count that change something.</param>
+    public void FailCall(int number, bool isDone, bool isForSpace = false) => (_failingCall, _isFailedCallDone, _failsForSpace) = (number, isDone, isForSpace);
 
     /// <summary>Lets writes of batches block, before anything of them is on disk; segments are prepared meanwhile.</summary>
     public void HoldWrites()
@@ -159,9 +162,7 @@ internal sealed class FaultyFileSystem : IFileSystem
     public IReadOnlyDictionary<string, string> Fingerprint() =>
         _names.ToDictionary(entry => entry.Key, entry => Convert.ToHexString(System.IO.Hashing.XxHash128.Hash(entry.Value.Content)));
 
-    public void CreateDirectory(string path)
-    {
-    }
+    public void CreateDirectory(string path) => Call($"create-directory {Path.GetFileName(path)}", changes: true);
 
     public IReadOnlyList<string> FileNames(string directory)
     {
@@ -246,12 +247,17 @@ internal sealed class FaultyFileSystem : IFileSystem
         return true;
     });
 
-    public long FreeBytes(string directory) => Free;
+    public long FreeBytes(string directory)
+    {
+        Call($"free-bytes {Path.GetFileName(directory)}", changes: false);
+        return Free;
+    }
 
     public IDisposable? TryLock(string path)
     {
         lock (_gate)
         {
+            Call("lock", changes: true);
             return _locks.Add(path) ? new HeldLock(() => _locks.Remove(path)) : null;
         }
     }
@@ -268,7 +274,6 @@ internal sealed class FaultyFileSystem : IFileSystem
         byte[] before = file.Content;
         if (IsFull && offset + blocks.Length > before.Length)
         {
-            const int NoSpaceLeft = 28;
             throw new IOException("No space left on device.", NoSpaceLeft);
         }
 
@@ -298,7 +303,19 @@ internal sealed class FaultyFileSystem : IFileSystem
     }
 
     /// <returns>What this call fails with, or null.</returns>
-    private IOException? Count(string call) => ++Calls == _failingCall ? new IOException($"Planned fault at '{call}'.", ReadFault.InputOutputError) : null;
+    private IOException? Count(string call, bool changes = false) =>
+        (changes || !_failsForSpace) && ++Calls == _failingCall ? new IOException($"Planned fault at '{call}'.", _failsForSpace ? NoSpaceLeft : ReadFault.InputOutputError) : null;
+
+    private void Call(string call, bool changes)
+    {
+        lock (_gate)
+        {
+            if (Count(call, changes) is { } error)
+            {
+                throw error;
+            }
+        }
+    }
 
     private T Do<T>(string operation, Func<T> apply, Action? applyPartly = null)
     {
@@ -315,7 +332,7 @@ internal sealed class FaultyFileSystem : IFileSystem
                 _batchesWritten.TrySetResult();
             }
 
-            if (Count(operation) is { } error)
+            if (Count(operation, changes: true) is { } error)
             {
                 _ = _isFailedCallDone ? apply() : default;
                 throw error;
