@@ -13,7 +13,7 @@ internal static class LogText
         output.WriteLine(survey.Directory);
         output.WriteLine($"  node         {survey.Node ?? "unknown"}, incarnation {survey.Incarnation ?? "unknown"}");
         output.WriteLine($"  cluster      {survey.Cluster ?? "unknown"}, {survey.ClusterId?.ToString() ?? "id unknown"}");
-        output.WriteLine($"  journal      {survey.JournalId ?? "none"}");
+        output.WriteLine(survey.KeptBy is null ? $"  journal      {survey.JournalId ?? "none"}" : $"  log          kept by '{survey.KeptBy}', not examined");
         output.WriteLine(Text($"  formats      journal {survey.JournalFormat}, documents {survey.DocumentFormat}, snapshots {survey.SnapshotFormat}"));
         if (!options.IsVerdict)
         {
@@ -60,7 +60,7 @@ internal static class LogText
             "snapshots",
             survey.Snapshots,
             ["group", "slot", "bytes", "members", "use"],
-            one => [Number(one.Group), Number(one.Slot), Number(one.Bytes) ?? "damaged", string.Join(", ", one.Members.Select(member => Text($"{member.Node} ({member.Replica})"))), one.IsNeeded ? "the log starts here" : "spare"]);
+            one => [Number(one.Group), Number(one.Slot), Number(one.Bytes) ?? "damaged", string.Join(", ", one.Members.Select(member => Text($"{member.Node} ({member.Replica})"))), UseOf(one, survey)]);
         if (options.Group is { } group)
         {
             tables.Write(
@@ -81,6 +81,8 @@ internal static class LogText
                 survey.BatchesFound);
         }
     }
+
+    private static string UseOf(SnapshotSurvey snapshot, DirectorySurvey survey) => survey.KeptBy is not null ? "not known" : snapshot.IsNeeded ? "the log starts here" : "spare";
 
     private static void WriteDamage(TextWriter output, Damage damage)
     {
@@ -113,6 +115,9 @@ internal static class LogText
 
     private static string Verdict(LogOptions options, DirectorySurvey survey) => survey switch
     {
+        { IsClean: false, KeptBy: not null } =>
+            Text($"Damages found: {survey.Damages.Length}. The log was not examined, and with it which snapshots a start needs. What to do: docs/storage.md, runbook."),
+        { KeptBy: not null } => options.IsVerdict ? "No damage in documents and snapshots. The log was not examined." : "No damage found; log verify reads the snapshots, too. The log was not examined.",
         { IsClean: false } when survey.Damages.Any(damage => damage.StopsStart) =>
             Text($"Damages found: {survey.Damages.Length}. The node, or a group of it, does not start like this. What to do: docs/storage.md, runbook."),
         { IsClean: false } when survey.Damages.All(damage => damage.IsRepairable) =>

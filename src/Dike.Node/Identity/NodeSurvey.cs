@@ -42,7 +42,7 @@ internal static class NodeSurvey
     /// <summary>Documents and journal are made in this order: identity, membership, journal. One that is there without those before it has lost them.</summary>
     private static Damage? Contradiction(DataDirectory directory, bool isMember, bool hasOwner, DirectorySurvey survey)
     {
-        bool hasJournal = survey.JournalId is not null;
+        bool hasJournal = survey.JournalId is not null || survey.KeptBy is not null;
         if (hasJournal && !hasOwner)
         {
             return DamageOf(

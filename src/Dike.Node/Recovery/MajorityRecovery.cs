@@ -152,9 +152,28 @@ internal static class MajorityRecovery
                 $"'{directory.Location}' {(self is null ? "is no data directory of a node" : $"belongs to node '{self.Name}', which has never been a member of a cluster")}: there is nothing to recover.");
         }
 
+        if (OtherStoreOf(directory) is { } store)
+        {
+            throw Refusal.Configuration(
+                $"The log in '{directory.Location}' is kept by the store '{store}', and only one that the journal keeps can be recovered. Nothing was changed. Bring back a majority of the nodes.");
+        }
+
         return membership.Members.Length > 1
             ? (self, membership)
             : throw Refusal.Configuration($"'{directory.Location}' belongs to a cluster of one node, which has no majority to lose: start it. If it refuses to start, its message says what to do.");
+    }
+
+    private static string? OtherStoreOf(DataDirectory directory)
+    {
+        try
+        {
+            return StoreMark.HolderOf(directory) is { } holder and not StoreMark.Journal ? holder : null;
+        }
+        catch (LogDamagedException damage) when (damage.IsLoss)
+        {
+            // A journal does without the document; where there is none, opening it reports this damage.
+            return null;
+        }
     }
 
     private static WriteAheadLog OpenJournal(DataDirectory directory, NodeIdentity self, ClusterMembership membership, WriteAheadLogOptions options) =>

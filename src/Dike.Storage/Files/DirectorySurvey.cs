@@ -27,6 +27,9 @@ internal sealed record DirectorySurvey
     /// <summary>The journal's id; null if there is none yet, or if it cannot be opened.</summary>
     public string? JournalId { get; init; }
 
+    /// <summary>The store that keeps the log, if it is not the journal. Then the log was not examined, and it is not known which snapshots are needed.</summary>
+    public string? KeptBy { get; init; }
+
     /// <summary>The format of segments, documents and snapshots. Files of another one are damages that name theirs.</summary>
     public uint JournalFormat { get; init; } = SegmentHeader.FormatVersion;
 

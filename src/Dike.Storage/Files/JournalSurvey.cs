@@ -20,6 +20,7 @@ internal sealed class JournalSurvey
     private readonly SortedDictionary<int, SurveyedGroup> _groups = [];
     private readonly Queue<ListedRecord> _records = [];
     private readonly Queue<ListedBatch> _batches = [];
+    private string? _keptBy;
     private long _recordsFound;
     private long _batchesFound;
     private Segment? _segment;
@@ -42,7 +43,9 @@ internal sealed class JournalSurvey
         var survey = new JournalSurvey(directory, options);
         ImmutableArray<DocumentSurvey> documents = [.. directory.DocumentNames().Select(survey.ReadDocument)];
         StoreIdentity? named = owner ?? survey.Try(directory.Location, () => JournalFiles.OwnerOf(directory));
-        JournalFiles? files = survey.Open(named ?? Nobody);
+        string? holder = survey.Try(directory.Location, () => StoreMark.HolderOf(directory));
+        survey._keptBy = holder == StoreMark.Journal ? null : holder;
+        JournalFiles? files = survey._keptBy is null ? survey.Open(named ?? Nobody) : null;
         options.OnTotal(survey.BytesToRead(files));
         JournalEnd? end = files is null ? null : survey.Recover(files);
         survey._damages.AddRange(survey._groups.Values.Select(group => group.Damage).OfType<Damage>());
@@ -56,6 +59,7 @@ internal sealed class JournalSurvey
             ClusterId = named?.ClusterId,
             Incarnation = named is null ? null : Hex(named.Incarnation),
             JournalId = files is null ? null : Hex(files.JournalId),
+            KeptBy = survey._keptBy,
             Documents = documents,
             Segments = [.. survey._segments.Values],
             Groups = groups,
@@ -197,12 +201,13 @@ internal sealed class JournalSurvey
 
     private IEnumerable<SnapshotSurvey> ReadSnapshots()
     {
-        // Whether a start needs one shows in the snapshots that are missing.
-        _damages.AddRange(_snapshots.DamagedPacks.Select(damage => DamageOf(damage, stopsStart: false)));
+        // Whether a start needs one shows in the snapshots that are missing. Without the log nobody knows: then any may be needed.
+        bool mayBeNeeded = _keptBy is not null;
+        _damages.AddRange(_snapshots.DamagedPacks.Select(damage => DamageOf(damage, mayBeNeeded)));
         foreach ((GroupId group, Slot slot) in _snapshots.ListAll())
         {
             bool isNeeded = _groups.TryGetValue(group.Value, out SurveyedGroup? known) && known.Snapshot?.Slot == slot;
-            SnapshotInfo? info = Try(_snapshots.PathOf(group, slot), () => ReadSnapshot(group, slot), isNeeded);
+            SnapshotInfo? info = Try(_snapshots.PathOf(group, slot), () => ReadSnapshot(group, slot), isNeeded || mayBeNeeded);
             IEnumerable<MemberSurvey> members = info?.Members.Select(member => new MemberSurvey(member.Id.Value, member.Priority, member.Node, Hex(member.Incarnation))) ?? [];
             yield return new SnapshotSurvey(group.Value, slot.Value, info?.Bytes, [.. members], isNeeded);
             if (isNeeded && info is not null && info != known!.Snapshot)
