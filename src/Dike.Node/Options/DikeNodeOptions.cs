@@ -73,7 +73,7 @@ public sealed class DikeNodeOptions
 
     /// <summary>
     /// Keeps the node's log in another store than the journal in files: what an adapter's own extension calls. Only for a node with an empty data directory, and from then on for good: the node's
-    /// votes are in its log.
+    /// votes are in its log. A store that has synced records and gives back none at a later start counts as a lost log, and an empty one where another has kept the log is refused.
     /// </summary>
     /// <param name="open">Opens the store in the node's data directory, for this node; called once per start, on the thread that starts it.</param>
     /// <returns>These options.</returns>
@@ -82,8 +82,9 @@ public sealed class DikeNodeOptions
         ArgumentNullException.ThrowIfNull(open);
         OpenStore = (directory, identity, logger) =>
         {
+            var witness = new StoreWitness(directory);
             ILogStore log = open(directory, identity, logger);
-            return new NodeStore(log, log.Abandon);
+            return new NodeStore(log, log.Abandon) { Witness = witness };
         };
         return this;
     }

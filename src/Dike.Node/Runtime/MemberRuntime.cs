@@ -78,7 +78,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
                 SnapshotCheck.Run(snapshots, recovered);
             }
 
-            store.Log.Start(position => parts.Queue.Post(new PositionSynced(position)), error => onFailed(error, true));
+            store.Start(records, position => parts.Queue.Post(new PositionSynced(position)), error => onFailed(error, true));
             return Make(parts, membership, store, snapshots, recovered, onFailed);
         }
         catch (Exception error) when (error is IOException or LogReplayException or InvalidFrameException)

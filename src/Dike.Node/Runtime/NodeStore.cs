@@ -11,6 +11,23 @@ internal sealed record NodeStore(ILogStore Log, Action Abandon)
     /// <summary>Has what was appended written, on the calling thread if its argument says so and that is possible; true if it was. A store that begins to write with the append has nothing to do here.</summary>
     public Func<bool, bool> Write { get; init; } = static _ => false;
 
+    /// <summary>Sees to it that an application's store does not make the node forget its votes; null for the journal, which does that itself.</summary>
+    public StoreWitness? Witness { get; init; }
+
+    /// <summary>Starts the log, which has given back so many records.</summary>
+    /// <exception cref="IOException">It cannot be written, or is not the one that has this node's votes.</exception>
+    public void Start(long records, Action<LogPosition> onSynced, Action<Exception> onFailed)
+    {
+        if (Witness is null)
+        {
+            Log.Start(onSynced, onFailed);
+            return;
+        }
+
+        Witness.Recovered(Log.GetType().Name, records);
+        Witness.Start(Log, onSynced, onFailed);
+    }
+
     /// <summary>The journal in files.</summary>
     public static NodeStore OpenJournal(DataDirectory directory, StoreIdentity identity, ILogger logger)
     {
