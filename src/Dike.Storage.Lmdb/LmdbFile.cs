@@ -30,6 +30,7 @@ internal sealed class LmdbFile : IDisposable
     private bool _isClosed;
     private LightningDatabase? _node;
     private LightningDatabase? _records;
+    private long _usedBytes;
 
     private LmdbFile(string path, LmdbStorageOptions options)
     {
@@ -42,8 +43,16 @@ internal sealed class LmdbFile : IDisposable
     /// <summary>The position behind which the last run began to append; null if there was none.</summary>
     public long? LastStart { get; private set; }
 
-    /// <summary>Why the disk has no space for more commands, or null. Asked of the disk each time: the first write that it refuses ends the node. Safe to read from any thread.</summary>
-    public string? Shortage
+    /// <summary>Whether the records have come within the reserve of what the file may hold. Safe to read from any thread.</summary>
+    public bool IsNearLimit => Interlocked.Read(ref _usedBytes) > _maxBytes - Math.Min(_reserveBytes, _maxBytes / 4);
+
+    /// <summary>Why there is no space for more commands, or null. Safe to read from any thread.</summary>
+    public string? Shortage => IsNearLimit
+        ? $"There is no space for more in '{_path}': its records take {Interlocked.Read(ref _usedBytes)} bytes, {nameof(LmdbStorageOptions.MaxBytes)} allows {_maxBytes}. Raise it unless snapshots make room."
+        : DiskShortage;
+
+    /// <summary>Asked of the disk each time: the first write that it refuses ends the node.</summary>
+    private string? DiskShortage
     {
         get
         {
@@ -258,7 +267,15 @@ internal sealed class LmdbFile : IDisposable
         }
 
         LastStart = transaction.TryGet(_node, StartKey, out byte[]? start) ? BinaryPrimitives.ReadInt64BigEndian(start) : null;
+        _usedBytes = UsedBytes(transaction);
         transaction.Commit().ThrowOnError();
+    }
+
+    /// <summary>What the pages of the records take. The file's length says nothing: it does not shrink, and its free pages are used again.</summary>
+    private long UsedBytes(LightningTransaction transaction)
+    {
+        Stats stats = transaction.GetStats(_records!);
+        return (stats.BranchPages + stats.LeafPages + stats.OverflowPages) * stats.PageSize;
     }
 
     /// <summary>Carries out a change. A full map is no failure of the disk: nothing of the change was written, so it is made larger and the change done again.</summary>
@@ -287,7 +304,13 @@ internal sealed class LmdbFile : IDisposable
         {
             using LightningTransaction transaction = _environment.BeginTransaction();
             MDBResultCode result = change(transaction);
-            return result == MDBResultCode.Success ? transaction.Commit() : result;
+            if (result != MDBResultCode.Success)
+            {
+                return result;
+            }
+
+            Interlocked.Exchange(ref _usedBytes, UsedBytes(transaction));
+            return transaction.Commit();
         }
         catch (LightningException error)
         {

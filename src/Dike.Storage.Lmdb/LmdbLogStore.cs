@@ -5,7 +5,7 @@ namespace Dike.Storage;
 
 /// <summary>
 /// The durable log of a node in LMDB. A thread of its own takes everything that is queued, writes it in one transaction with one sync, and reports. Records that a checkpoint makes unnecessary go
-/// in the same transaction, and their space is used again; so this store asks no group for checkpoints. Chosen by <c>UseLmdbStorage</c>.
+/// in the same transaction, and their space is used again; so this store asks for checkpoints only when its file is nearly full. Chosen by <c>UseLmdbStorage</c>.
 /// </summary>
 /// <remarks>Payloads must not change until they are synced. Nothing bounds the queue: the node bounds what it has in flight.</remarks>
 public sealed class LmdbLogStore : ILogStore
@@ -13,10 +13,15 @@ public sealed class LmdbLogStore : ILogStore
     /// <summary>Positions of the last run that never reached the disk are not known any more, and must not be handed out again.</summary>
     private const long RunGap = 1L << 32;
     private const long MaxRecordBytes = 1L << 30;
+
+    /// <summary>While the file is nearly full, groups are asked again after so many looks: what they could not do before may be possible by now.</summary>
+    private const int LooksPerRequest = 100;
+
     private readonly object _gate = new();
     private readonly LmdbFile _file;
     private readonly NeededRecords _needed = new();
     private readonly EntryIndex<LogPosition> _index = new();
+    private readonly HashSet<GroupId> _groups = [];
     private readonly List<LogPosition> _released = [];
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private List<LogRecord> _queued = [];
@@ -25,6 +30,7 @@ public sealed class LmdbLogStore : ILogStore
     private bool _isRecovered;
     private bool _isClosed;
     private bool _isDropping;
+    private int _looksWhileFull;
     private long _last;
     private long _syncedUpTo;
 
@@ -62,6 +68,7 @@ public sealed class LmdbLogStore : ILogStore
         {
             _released.AddRange(_needed.Note(record, position));
             _index.Note(record, position);
+            _groups.Add(record.Group);
             _last = position.Value;
             visit(record);
         });
@@ -105,6 +112,11 @@ public sealed class LmdbLogStore : ILogStore
                 throw new IOException($"The log takes nothing more since a write failed: {_failure.Message}", _failure);
             }
 
+            foreach (ref readonly LogRecord record in records)
+            {
+                _groups.Add(record.Group);
+            }
+
             _queued.AddRange(records);
             _last += records.Length;
             Monitor.Pulse(_gate);
@@ -114,6 +126,17 @@ public sealed class LmdbLogStore : ILogStore
 
     /// <inheritdoc/>
     public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _index.Read(group, first, last, _file.Read);
+
+    /// <inheritdoc/>
+    /// <remarks>All groups, once the file is nearly full: they take no commands then, so none would come to a snapshot by itself.</remarks>
+    public IReadOnlyList<GroupId> TakeCheckpointRequests()
+    {
+        lock (_gate)
+        {
+            _looksWhileFull = _file.IsNearLimit ? (_looksWhileFull % LooksPerRequest) + 1 : 0;
+            return _looksWhileFull == 1 ? [.. _groups.OrderBy(group => group.Value)] : [];
+        }
+    }
 
     /// <inheritdoc/>
     public void Abandon()

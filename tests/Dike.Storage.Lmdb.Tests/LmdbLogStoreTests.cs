@@ -66,6 +66,32 @@ public sealed class LmdbLogStoreTests : IDisposable
         await AppendAsync(store, [Accept(1, [1])]);
     }
 
+    /// <summary>Without commands no snapshot is due, so the store has to ask for what makes room.</summary>
+    [Fact]
+    public async Task Shortage_FileIsNearItsLimit_IsSaidAlsoAfterARestartUntilACheckpointHasMadeRoom()
+    {
+        var options = new LmdbStorageOptions { MaxBytes = 8 << 20 };
+        await using (LmdbLogStore store = _place.Open(options))
+        {
+            await AppendAsync(store, [.. Enumerable.Range(1, 20).Select(slot => Accept(slot, new byte[1 << 18]))]);
+            Assert.Null(store.Shortage);
+            Assert.Empty(store.TakeCheckpointRequests());
+        }
+
+        await using (LmdbLogStore store = _place.Open(options))
+        {
+            await AppendAsync(store, [.. Enumerable.Range(21, 5).Select(slot => Accept(slot, new byte[1 << 18]))]);
+            Assert.Contains("MaxBytes allows 8388608", store.Shortage, StringComparison.Ordinal);
+            Assert.Equal([new GroupId(1)], store.TakeCheckpointRequests());
+            Assert.Empty(store.TakeCheckpointRequests());
+        }
+
+        await using LmdbLogStore reopened = _place.Open(options);
+        Assert.NotNull(reopened.Shortage);
+        await AppendAsync(reopened, [Checkpoint(25)]);
+        Assert.Null(reopened.Shortage);
+    }
+
     /// <summary>Four times as much as the file may hold goes through it.</summary>
     [Fact]
     public async Task Append_CheckpointsForLong_SpaceIsUsedAgain()

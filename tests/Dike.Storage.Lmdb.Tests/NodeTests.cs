@@ -9,6 +9,7 @@ public sealed class NodeTests : IDisposable
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
     private readonly string _root = Directory.CreateTempSubdirectory("dike-lmdb-node-").FullName;
+    private LmdbStorageOptions? _storage;
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
@@ -84,6 +85,33 @@ public sealed class NodeTests : IDisposable
         Assert.Single(Directory.GetDirectories(Path.Combine(_root, "node-1"), "damaged-*"));
     }
 
+    /// <summary>More than the file may hold goes through it, long before a snapshot is due.</summary>
+    [Fact]
+    public async Task Command_FileIsNearItsLimit_GoesOnOnceASnapshotHasMadeRoom()
+    {
+        _storage = new LmdbStorageOptions { MaxBytes = 8 << 20 };
+        (string[] _, DikeNode[] running) = await FoundAsync(nodes: 1, partitions: 1);
+        using var bound = new CancellationTokenSource(Bound);
+
+        // The node looks at its store once per heartbeat: what comes in between must fit into the reserve.
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+        long sum = 0;
+        while (sum < 12 << 20 && await pace.WaitForNextTickAsync(bound.Token))
+        {
+            try
+            {
+                Assert.Equal(sum + (64 << 10), await running[0].Client.Sum("key").AddLengthAsync(new byte[64 << 10]));
+                sum += 64 << 10;
+            }
+            catch (DikeOverloadedException refusal)
+            {
+                Assert.Equal(Outcome.NotApplied, refusal.Outcome);
+            }
+        }
+
+        await StopAsync(running);
+    }
+
     private static Task StopAsync(DikeNode[] running) => Task.WhenAll(running.Select(node => node.DisposeAsync().AsTask())).WaitAsync(Bound);
 
     /// <summary>Starts the nodes of a new cluster, with a ring that has a replica on each.</summary>
@@ -110,7 +138,7 @@ public sealed class NodeTests : IDisposable
             }
 
             options.StateMachines.Add<Sum>();
-            nodes[i] = await DikeNode.StartAsync(options.UseLmdbStorage());
+            nodes[i] = await DikeNode.StartAsync(options.UseLmdbStorage(_storage));
         }
 
         await Task.WhenAll(nodes.Select(node => node.Ready)).WaitAsync(Bound);
@@ -126,6 +154,9 @@ public sealed partial class Sum
 
     [Command]
     public Reply<long> Add(long n) => Reply.With(_sum += n);
+
+    [Command]
+    public Reply<long> AddLength(byte[] bytes) => Reply.With(_sum += bytes.Length);
 
     [Query]
     public long Read() => _sum;
