@@ -22,9 +22,13 @@ internal sealed class ContentReader(SnapshotContent content)
 
     public void Begin()
     {
-        if (!Take(SnapshotWriter.Magic.Length).SequenceEqual(SnapshotWriter.Magic))
+        ReadOnlySpan<byte> magic = Take(SnapshotWriter.Magic.Length);
+        if (!magic.SequenceEqual(SnapshotWriter.Magic))
         {
-            throw new InvalidFrameException("it does not begin as a snapshot of the format that this build reads");
+            throw new InvalidFrameException(
+                magic.StartsWith(SnapshotWriter.Magic[..^1])
+                    ? $"its content has format version {magic[^1]}, this build reads {SnapshotWriter.Magic[^1]}"
+                    : "it does not begin as a snapshot");
         }
     }
 

@@ -141,7 +141,7 @@ public sealed class RestoreEquivalenceTests
 
         Assert.Contains("group 1, expected 2", Refusal(() => SnapshotLoader.Load(content, 2, Machine(false))), StringComparison.Ordinal);
         Assert.Contains("section 99 (which this build does not know)", Refusal(() => Load(Rehashed(content.Info, unknown), unknown)), StringComparison.Ordinal);
-        Assert.Contains("format that this build reads", Refusal(() => Load(Rehashed(content.Info, newer), newer)), StringComparison.Ordinal);
+        Assert.Contains("has format version 4, this build reads 3", Refusal(() => Load(Rehashed(content.Info, newer), newer)), StringComparison.Ordinal);
         Assert.Contains("hash", Refusal(() => Load(content.Info, bytes[..^1])), StringComparison.Ordinal);
         Assert.Contains("it is of slot", Refusal(() => Load(content.Info with { Slot = new Slot(1) }, bytes)), StringComparison.Ordinal);
         Assert.Contains("bytes remain behind", Refusal(() => Load(Rehashed(content.Info, [.. bytes, 1]), [.. bytes, 1])), StringComparison.Ordinal);
