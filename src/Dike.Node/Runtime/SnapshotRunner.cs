@@ -18,7 +18,13 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
     private readonly TaskCompletionSource _isEnding = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _last = Task.CompletedTask;
     private Task _lastLong = Task.CompletedTask;
-    private int _waiting;
+    private int _hurried;
+
+    /// <summary>
+    /// Whether nothing waits but blocks of other large snapshots, which are in no hurry either. A read must not wait for a rest, nor a small snapshot, which is saved with one request: thousands of
+    /// them would take twice as long.
+    /// </summary>
+    public bool MayRest => Volatile.Read(ref _hurried) == 0;
 
     /// <inheritdoc/>
     public RestoredState? Load(GroupId group, SnapshotInfo? snapshot, MachineType machine)
@@ -38,10 +44,11 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
                 return;
             }
 
-            Interlocked.Increment(ref _waiting);
+            int hurried = request is WriteSnapshotBlocks ? 0 : 1;
+            Interlocked.Add(ref _hurried, hurried);
             _last = Behind(_last, () =>
             {
-                Interlocked.Decrement(ref _waiting);
+                Interlocked.Add(ref _hurried, -hurried);
                 Do(group, request);
             });
         }
@@ -57,10 +64,10 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
         }
     }
 
-    /// <summary>Leaves the disk to commands for so long while a snapshot is written, unless somebody waits for its end.</summary>
+    /// <summary>Leaves the disk to commands for so long while a snapshot is written, if it <see cref="MayRest"/>.</summary>
     public void Rest(TimeSpan time)
     {
-        if (Volatile.Read(ref _waiting) == 0)
+        if (MayRest)
         {
             _isEnding.Task.Wait(time);
         }

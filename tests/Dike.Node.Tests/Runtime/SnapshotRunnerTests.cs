@@ -69,6 +69,34 @@ public sealed class SnapshotRunnerTests
         await runner.EndAsync();
     }
 
+    /// <summary>Where several groups write large snapshots at once, one of them always waits.</summary>
+    [Theory]
+    [InlineData(nameof(WriteSnapshotBlocks), true)]
+    [InlineData(nameof(SaveSnapshot), false)]
+    [InlineData(nameof(ReadSnapshotBlocks), false)]
+    public async Task MayRest_AnotherRequestWaits_OnlyIfThatIsInNoHurry(string waiting, bool expected)
+    {
+        SnapshotRunner runner = Runner(new MemorySnapshotStore());
+        var held = new TaskCompletionSource();
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        runner.Run(Group, new HeldRequest(held.Task, begun, TakesLong: false));
+        await begun.Task;
+        Assert.True(runner.MayRest);
+
+        runner.Run(new GroupId(4), waiting switch
+        {
+            nameof(WriteSnapshotBlocks) => new WriteSnapshotBlocks(new DraftHandle(10), [new DraftBlock(0, new byte[10])]),
+            nameof(SaveSnapshot) => new SaveSnapshot(new DraftHandle(10), Info(5), [new DraftBlock(0, new byte[10])]),
+            _ => new ReadSnapshotBlocks(new ReplicaId(2), new Slot(5), 5, 0, 1),
+        });
+
+        Assert.Equal(expected, runner.MayRest);
+        Task ended = runner.EndAsync();
+        held.SetResult();
+        await ended;
+        Assert.True(runner.MayRest);
+    }
+
     /// <summary>To load what waits could take longer than a supervisor lets a node end.</summary>
     [Fact]
     public async Task EndAsync_RequestsWait_OnlyTheOneThatHasBegunIsWaitedFor()
@@ -108,9 +136,9 @@ public sealed class SnapshotRunnerTests
     private static SnapshotRunner Runner(MemorySnapshotStore store) =>
         new("n0", store, new ShardQueue(16), NullLogger.Instance, error => Assert.Fail(error.Message));
 
-    private sealed record HeldRequest(Task Until, TaskCompletionSource? Begun = null) : SnapshotRequest
+    private sealed record HeldRequest(Task Until, TaskCompletionSource? Begun = null, bool TakesLong = true) : SnapshotRequest
     {
-        public override bool IsLong => true;
+        public override bool IsLong => TakesLong;
 
         public override SnapshotAnswer? Run(GroupId group, ISnapshotStore store)
         {
