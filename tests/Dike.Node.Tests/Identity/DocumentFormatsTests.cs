@@ -1,11 +1,14 @@
 using System.Collections.Immutable;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Identity;
+using Dike.Node.Recovery;
+using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Running;
 using Dike.Node.Tests.Wire;
 using Dike.Paxos;
 using Dike.Storage;
+using Dike.Storage.Files;
 
 namespace Dike.Node.Tests.Identity;
 
@@ -29,6 +32,10 @@ public sealed class DocumentFormatsTests : IDisposable
     [InlineData("applying-7")]
     [InlineData("diverged-7")]
     [InlineData("stopped")]
+    [InlineData("recovering")]
+    [InlineData("log-store")]
+    [InlineData("store")]
+    [InlineData("set-aside")]
     public void Write_EachDocument_GivesTheGoldenBytes(string name)
     {
         WriteAll();
@@ -54,6 +61,9 @@ public sealed class DocumentFormatsTests : IDisposable
         marks.Save(Group, new ApplyMark(new Slot(5), new Slot(9), 2));
         marks.SaveRefutation(Group, "slots 5 to 8");
         marks.Stopped();
+        new RecoveryMark(new Guid("11121314-1516-4718-991a-1b1c1d1e1f20"), BeginsLostAnew: true).Write(_directory);
+        new StoreWitness(_directory).Recovered("MyStore", records: 1);
+        SettingAside.Begin(_directory, "damaged-11");
         var output = new System.Buffers.ArrayBufferWriter<byte>();
         Cluster.Write(new Dike.Wire.WireWriter(output));
         _directory.WriteDocument("membership", output.WrittenSpan);

@@ -183,6 +183,22 @@ public sealed class FormatTests
         Assert.Equal(manifest, JournalManifest.Read(directory));
     }
 
+    [Fact]
+    public void StoreMark_OfAKnownJournal_HasTheGoldenBytes()
+    {
+        FaultyFileSystem disk = new();
+        using DataDirectory directory = DataDirectory.Open(JournalOnFaultyDisk.Place, disk);
+
+        // A first segment without a block is taken over with its id, which is drawn otherwise.
+        byte[] segment = new byte[JournalOnFaultyDisk.SegmentBytes];
+        new SegmentHeader(JournalOnFaultyDisk.Identity, 0x1122334455667788, 1, 1, segment.Length).Write(segment.AsSpan(0, BlockFormat.BlockBytes));
+        disk.Damage(JournalOnFaultyDisk.SegmentPath(1), segment);
+        JournalFiles.Open(directory, JournalOnFaultyDisk.Identity, segment.Length);
+
+        AssertGolden("store", disk.BytesOf($"{JournalOnFaultyDisk.Place}/store.dike"));
+        Assert.Equal(StoreMark.Journal, StoreMark.HolderOf(directory));
+    }
+
     private static LogWrite Make(int kind, long number, ConfigurationId configuration, Ballot ballot, Slot slot, ImmutableArray<EntryBatch> batches, ImmutableArray<Member> members) => kind switch
     {
         0 => new PromiseWrite(number, configuration, ballot),
