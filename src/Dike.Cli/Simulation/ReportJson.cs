@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Dike.Cli.Contracts;
 using Dike.Cli.Slots;
+using Dike.Cli.Status;
 using Dike.Node.Recovery;
 using Dike.Storage.Files;
 using Dike.Testing.Measures;
@@ -14,6 +15,7 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(Measured))]
 [JsonSerializable(typeof(DirectorySurvey))]
 [JsonSerializable(typeof(SlotDocument))]
+[JsonSerializable(typeof(StatusDocument))]
 [JsonSerializable(typeof(RecoveryReport))]
 [JsonSerializable(typeof(ContractDocument[]))]
 [JsonSerializable(typeof(ChangeDocument[]))]
@@ -23,6 +25,7 @@ internal sealed partial class ReportJson : JsonSerializerContext
     public static ReportJson Readable { get; } = new(new JsonSerializerOptions
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        Converters = { new JsonStringEnumConverter<GroupRole>() },
         WriteIndented = true,
         NewLine = "\n",
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,

@@ -6,7 +6,7 @@ using Dike.Wire;
 
 namespace Dike.Node.Network;
 
-/// <summary>Takes the frames of clients to where they are answered: calls, comparisons and orders to the shard, routes at once, rings to the directory's group.</summary>
+/// <summary>Takes the frames of clients to where they are answered: calls, comparisons, orders and questions for the status to the shard, routes at once, rings to the directory's group.</summary>
 internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingTable> routes)
 {
     /// <exception cref="InvalidFrameException">Clients do not send this frame.</exception>
@@ -28,6 +28,9 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
                 break;
             case OrderSlot order:
                 queue.Post(new SlotOrderAsked(sink, order));
+                break;
+            case GetStatus status:
+                queue.Post(new StatusAsked(sink, status));
                 break;
             default:
                 throw new InvalidFrameException($"a {frame.Kind} frame does not belong on a client's connection");

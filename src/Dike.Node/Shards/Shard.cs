@@ -160,6 +160,9 @@ internal sealed class Shard
             case SlotOrderAsked asked:
                 _orders.Begin(asked.Sink, asked.Order, shared);
                 break;
+            case StatusAsked asked:
+                asked.Sink.Answer(StatusPages.Make(asked.Question, _setup, _groups, _opener.NotOpened, _space.Reason));
+                break;
             case ComparisonAsked asked:
                 _comparisons.Begin(asked.Sink, asked.Request, _groups.Find(asked.Request.Group), shared);
                 break;

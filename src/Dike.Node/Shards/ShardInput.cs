@@ -38,6 +38,9 @@ internal sealed record ComparisonAsked(IAnswerSink Sink, CompareReplicas Request
 /// <summary>An operator wants something of a slot.</summary>
 internal sealed record SlotOrderAsked(IAnswerSink Sink, OrderSlot Order) : ShardInput;
 
+/// <summary>Somebody wants to know how the node and its groups are.</summary>
+internal sealed record StatusAsked(IAnswerSink Sink, GetStatus Question) : ShardInput;
+
 /// <summary>Whoever waited for answers is gone.</summary>
 internal sealed record OwnerGone(object Owner) : ShardInput;
 

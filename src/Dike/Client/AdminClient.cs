@@ -35,6 +35,12 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
         return ((Routes)answer).Table;
     }
 
+    public async Task<IReadOnlyList<NodeStatus>> GetStatusAsync(CancellationToken cancellationToken = default)
+    {
+        RoutingTable table = await GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
+        return await Task.WhenAll(table.Nodes.Select(node => StatusOfAsync(node, cancellationToken))).ConfigureAwait(false);
+    }
+
     public async Task<IReadOnlyList<ReplicaCheck>> CompareReplicasAsync(string ring, int partition, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(ring);
@@ -52,6 +58,35 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
     public Task<string> AssessLossAsync(int group, CancellationToken cancellationToken = default) => OrderAsync(group, 0, SlotAction.Assess, cancellationToken);
 
     public Task<string> GoOnAsync(int group, long last, CancellationToken cancellationToken = default) => OrderAsync(group, last, SlotAction.GoOn, cancellationToken);
+
+    private async Task<NodeStatus> StatusOfAsync(NodeRoute node, CancellationToken cancellationToken)
+    {
+        var status = new NodeStatus(node.Name, node.Address);
+        List<GroupStatus> groups = [];
+        try
+        {
+            while (true)
+            {
+                var request = new StatusRequest(node.Name, groups.Count == 0 ? 0 : groups[^1].Group + 1) { Timeout = shell.Settings.Timeout };
+                var page = (StatusPage)await shell.CallAsync(request, cancellationToken).ConfigureAwait(false);
+                if (page.Groups is [var first, ..] && first.Group < request.FirstGroup)
+                {
+                    // Asking on would never end.
+                    return status with { Error = $"Asked for the groups from {request.FirstGroup} on, it has answered with group {first.Group}." };
+                }
+
+                groups.AddRange(page.Groups);
+                if (!page.HasMore)
+                {
+                    return status with { Boot = page.Boot, Shortage = page.Shortage, Groups = [.. groups] };
+                }
+            }
+        }
+        catch (DikeException error)
+        {
+            return status with { Error = error.Message };
+        }
+    }
 
     private async Task<string> OrderAsync(int group, long slot, SlotAction action, CancellationToken cancellationToken)
     {

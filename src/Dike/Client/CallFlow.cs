@@ -320,6 +320,7 @@ internal sealed class CallFlow(
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),
         CompareRequest => new CompareReplicas(correlation, group, timeoutMs),
         SlotRequest slot => new OrderSlot(correlation, slot.Group, slot.Slot, slot.Action, timeoutMs),
+        StatusRequest status => new GetStatus(correlation, status.FirstGroup),
         _ => new GetRoutes(correlation),
     };
 

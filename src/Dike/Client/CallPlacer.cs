@@ -44,6 +44,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         {
             KeyedRequest keyed => PlaceKeyed(call, keyed, now),
             CompareRequest compare => PlaceCompare(call, compare, now),
+            StatusRequest status => PlaceAtMember(call, -1, [status.Node], now),
             RingRequest ring when routes.Ring(ring.Ring) is null => Missing(call, ring.Ring, ring.Machine),
             _ => PlaceAnywhere(call, now),
         };

@@ -63,3 +63,9 @@ internal sealed record SlotRequest(int Group, long Slot, SlotAction Action) : Ca
 {
     public override FrameKind AnswerKind => FrameKind.SlotOrdered;
 }
+
+/// <summary>What one node says of itself, and of its replicas from a group on. No other node can answer it.</summary>
+internal sealed record StatusRequest(string Node, int FirstGroup) : CallRequest
+{
+    public override FrameKind AnswerKind => FrameKind.StatusPage;
+}

@@ -105,6 +105,9 @@ internal sealed class ClientCore
             case SlotOrdered ordered when link.State == LinkState.Ready:
                 OnAnswer(link, ordered.Correlation, ordered, now);
                 break;
+            case StatusPage page when link.State == LinkState.Ready:
+                OnAnswer(link, page.Correlation, page, now);
+                break;
             default:
                 Cut(link, now, $"the node sent a {frame.Kind} frame out of turn");
                 break;

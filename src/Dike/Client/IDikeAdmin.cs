@@ -18,6 +18,14 @@ public interface IDikeAdmin
     /// <returns>The table.</returns>
     Task<RoutingTable> GetRoutingTableAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Asks every node of the cluster about itself and its replicas. Needs no quorum: one node that answers is enough, and those that do not within the client's timeout are named with the reason.
+    /// </summary>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>One row per node, in the order of their names.</returns>
+    /// <exception cref="DikeException">No node has answered, so it is not known which there are.</exception>
+    Task<IReadOnlyList<NodeStatus>> GetStatusAsync(CancellationToken cancellationToken = default);
+
     /// <summary>Compares the replicas of one partition at one slot of its log. A replica that did not answer counts as not compared, never as equal.</summary>
     /// <param name="ring">The ring's name.</param>
     /// <param name="partition">The partition, from 0.</param>

@@ -147,6 +147,11 @@ internal static class Fail
     /// <summary>Every attempt was certainly not applied: names each member, or each endpoint while no member is known, and what is known of it.</summary>
     public static DikeException Unavailable(PendingCall call, ClientSettings settings, IReadOnlyList<string> members, LinkTable links, RouteCache routes)
     {
+        if (call.Request is StatusRequest status)
+        {
+            return new DikeUnavailableException($"No answer within {Seconds(call)} from {DescribeMember(status.Node).TrimEnd('.')}. See whether that node runs.", call.CommandId);
+        }
+
         NodeLink[] endpoints = [.. settings.Endpoints.Select(links.At)];
         if (members.Count == 0 && endpoints.All(link => link.IsRefused))
         {
@@ -218,6 +223,7 @@ internal static class Fail
         CreateRingRequest ring => $"Creating ring '{ring.Name}'",
         CompareRequest compare => $"Comparing the replicas of ring '{compare.Ring}', partition {compare.Partition},",
         SlotRequest slot => string.Create(CultureInfo.InvariantCulture, $"The order '{slot.Action}' for slot {slot.Slot} of group {slot.Group}"),
+        StatusRequest status => $"Reading the status of node '{status.Node}'",
         _ => "Reading the routing table",
     };
 

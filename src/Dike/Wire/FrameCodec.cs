@@ -45,10 +45,12 @@ internal static class FrameCodec
         FrameKind.ReplicasCompared => ReplicasCompared.Read(ref reader),
         FrameKind.OrderSlot => OrderSlot.Read(ref reader),
         FrameKind.SlotOrdered => SlotOrdered.Read(ref reader),
+        FrameKind.GetStatus => GetStatus.Read(ref reader),
+        FrameKind.StatusPage => StatusPage.Read(ref reader),
         FrameKind.PeerMessages or FrameKind.Heartbeat or FrameKind.FoundingProbe or FrameKind.FoundingAnswer
             or FrameKind.ReadStateCheck or FrameKind.StateCheck or FrameKind.BulkMessages =>
             throw new InvalidFrameException("this kind travels between nodes only"),
-        (FrameKind)0 or > FrameKind.BulkMessages or (> FrameKind.SlotOrdered and < FrameKind.PeerMessages) =>
+        (FrameKind)0 or > FrameKind.BulkMessages or (> FrameKind.StatusPage and < FrameKind.PeerMessages) =>
             throw new InvalidFrameException("this kind is unknown"),
     };
 }

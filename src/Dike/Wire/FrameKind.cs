@@ -16,6 +16,8 @@ internal enum FrameKind : ushort
     ReplicasCompared = 11,
     OrderSlot = 12,
     SlotOrdered = 13,
+    GetStatus = 14,
+    StatusPage = 15,
     PeerMessages = 64,
     Heartbeat = 65,
     FoundingProbe = 66,

@@ -29,6 +29,10 @@ internal static class FrameAssert
                 Assert.Equal(x with { Checks = [] }, y with { Checks = [] });
                 Assert.Equal(x.Checks, y.Checks);
                 break;
+            case (StatusPage x, StatusPage y):
+                Assert.Equal(x with { Groups = [] }, y with { Groups = [] });
+                Assert.Equal(x.Groups, y.Groups);
+                break;
             case (Routes x, Routes y):
                 Assert.Equal((x.Correlation, x.Table.Version), (y.Correlation, y.Table.Version));
                 Assert.Equal(x.Table.Nodes, y.Table.Nodes);

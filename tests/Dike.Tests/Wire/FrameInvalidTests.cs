@@ -65,6 +65,11 @@ public sealed class FrameInvalidTests
         (new OrderSlot(1, 1, 1, (SlotAction)6, 1), "action 6 is unknown"),
         (new OrderSlot(1, 1, 1, SlotAction.Skip, 0), "timeout 0 ms"),
         (new SlotOrdered(1, CallStatus.Rejected, "", ""), "no code"),
+        (new GetStatus(1, -1), "group -1 is negative"),
+        (new StatusPage(1, 1, null, [], HasMore: true), "not where they begin"),
+        (new StatusPage(1, 1, null, [new GroupStatus(-1, "r", 0, "Synced", GroupRole.Leader, null, 0, 0, 0, null)], HasMore: false), "group -1 comes behind"),
+        (new StatusPage(1, 1, null, [new GroupStatus(1, "r", 0, "Synced", (GroupRole)5, null, 0, 0, 0, null)], HasMore: false), "role 5 is unknown"),
+        (new StatusPage(1, 1, null, [new GroupStatus(1, "r", 0, "Synced", GroupRole.Leader, null, -1, 0, 0, null)], HasMore: false), "a number of group 1 is negative"),
     ];
 
     [Theory]
@@ -116,7 +121,7 @@ public sealed class FrameInvalidTests
     [Theory]
     [InlineData(FrameKind.PeerMessages, "between nodes only")]
     [InlineData(FrameKind.BulkMessages, "between nodes only")]
-    [InlineData((FrameKind)14, "unknown")]
+    [InlineData((FrameKind)16, "unknown")]
     [InlineData((FrameKind)99, "unknown")]
     [InlineData((FrameKind)0, "unknown")]
     public void Read_KindOfOthers_IsRefused(object kind, string reason) =>

@@ -1,0 +1,35 @@
+using System.CommandLine;
+using Dike.Cli.Status;
+
+namespace Dike.Cli.Commands;
+
+/// <summary><c>status</c>: how the nodes of a cluster and their replicas are.</summary>
+/// <param name="terminal">The streams.</param>
+internal sealed class StatusCommand(Terminal terminal) : ICliVerb
+{
+    private const int DefaultSeconds = 5;
+    private const int MaxSeconds = 3600;
+    private const int DefaultRows = 50;
+    private const int MaxRows = 1_000_000;
+
+    public Command Command { get; } = Make(terminal);
+
+    private static Command Make(Terminal terminal)
+    {
+        var nodes = new Option<string[]>("--node") { HelpName = "HOST:PORT", Description = "A node of the cluster; it knows the others. Name several where some may be down.", Required = true };
+        var timeout = new Option<int>("--timeout") { HelpName = "SECONDS", Description = "How long each answer may take.", DefaultValueFactory = _ => DefaultSeconds };
+        var rows = new Option<int>("--rows") { HelpName = "COUNT", Description = "How many replicas and findings are shown at most.", DefaultValueFactory = _ => DefaultRows };
+        var json = new Option<bool>("--json") { Description = "Writes all of it as a JSON document." };
+        OptionNumbers.Require(timeout, 1, MaxSeconds);
+        OptionNumbers.Require(rows, 1, MaxRows);
+        var command = new Command(
+            "status",
+            "Asks every node about itself and its replicas; needs no quorum. Exit code 0: all is well; 1: a node does not answer or has no space, a group has no leader, or a replica has a problem; 2: wrong usage.")
+        {
+            nodes, timeout, rows, json,
+        };
+        command.SetAction((parsed, cancellationToken) => new StatusJob(terminal, parsed.GetValue(rows), parsed.GetValue(json))
+            .RunAsync(parsed.GetRequiredValue(nodes), TimeSpan.FromSeconds(parsed.GetValue(timeout)), cancellationToken));
+        return command;
+    }
+}

@@ -1,0 +1,83 @@
+using System.Globalization;
+using System.Text.Json;
+using Dike.Cli.Log;
+using Dike.Cli.Simulation;
+
+namespace Dike.Cli.Status;
+
+/// <summary>Does what <c>status</c> was asked for, as a client of the cluster.</summary>
+/// <param name="terminal">The streams.</param>
+/// <param name="rows">How many replicas and findings the text has at most.</param>
+/// <param name="json">Whether all is written as JSON instead.</param>
+internal sealed class StatusJob(Terminal terminal, int rows, bool json)
+{
+    /// <summary>Asks and reports.</summary>
+    /// <returns>An <see cref="ExitCode"/>.</returns>
+    /// <exception cref="UsageException">An address is none.</exception>
+    public async Task<int> RunAsync(IReadOnlyList<string> addresses, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        StatusDocument status = await AskAsync(addresses, timeout, cancellationToken);
+        if (json)
+        {
+            await terminal.Output.WriteLineAsync(JsonSerializer.Serialize(status, ReportJson.Readable.StatusDocument));
+        }
+        else
+        {
+            Write(status);
+        }
+
+        return status.IsHealthy ? ExitCode.Done : ExitCode.Failed;
+    }
+
+    private static async Task<StatusDocument> AskAsync(IReadOnlyList<string> addresses, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            DikeClient client = await DikeClient.ConnectAsync(addresses, new DikeClientOptions { Timeout = timeout }, cancellationToken);
+            await using (client)
+            {
+                return StatusDocument.Of(await client.Admin.GetStatusAsync(cancellationToken));
+            }
+        }
+        catch (DikeConfigurationException error)
+        {
+            throw new UsageException(error.Message, error);
+        }
+        catch (DikeException error)
+        {
+            return new StatusDocument([$"No node answered: {error.Message}"], []);
+        }
+        catch (DikeCanceledException)
+        {
+            return new StatusDocument(["Interrupted: not all nodes were heard."], []);
+        }
+    }
+
+    private static string? Number(decimal? value) => value?.ToString(CultureInfo.InvariantCulture);
+
+    private void Write(StatusDocument status)
+    {
+        new RowTables(terminal, int.MaxValue).Write(
+            "nodes",
+            status.Nodes,
+            ["node", "address", "boot", "replicas", "leads", "state"],
+            node => node.Error is not null
+                ? [node.Name, node.Address, null, null, null, "no answer"]
+                : [node.Name, node.Address, Number(node.Boot), Number(node.Groups.Length), Number(node.Groups.Count(one => one.Role == GroupRole.Leader)), node.Shortage is null ? "up" : "no space"]);
+        new RowTables(terminal, rows).Write(
+            "replicas",
+            status.Nodes.SelectMany(node => node.Groups.Select(replica => (Node: node.Name, Replica: replica))).OrderBy(row => row.Replica.Group).ToList(),
+            ["group", "ring", "partition", "durability", "node", "role", "leader", "decided", "applied", "snapshot"],
+            row =>
+            [
+                Number(row.Replica.Group), row.Replica.Ring, Number(row.Replica.Partition), row.Replica.Durability, row.Node, row.Replica.Role.ToString(), row.Replica.Leader,
+                Number(row.Replica.Decided), Number(row.Replica.Applied), Number(row.Replica.Snapshot),
+            ]);
+        foreach (string finding in status.Findings.Take(rows))
+        {
+            terminal.Output.WriteLine(finding);
+        }
+
+        terminal.Output.WriteLine(status.IsHealthy ? "All nodes answer and have space, every group has a leader, no replica has a problem." : $"Findings: {Number(status.Findings.Count)}.");
+    }
+}

@@ -1,0 +1,70 @@
+using Dike.Node.Directory;
+using Dike.Node.Groups;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Shards;
+
+/// <summary>What a node says of itself and its replicas when it is asked, a page at a time: thousands of groups must neither hold up a turn nor fill a frame. Only reads. Called by the shard.</summary>
+internal static class StatusPages
+{
+    /// <param name="question">From which group on.</param>
+    /// <param name="setup">The node.</param>
+    /// <param name="groups">Its groups.</param>
+    /// <param name="notOpened">Those that it should run and cannot.</param>
+    /// <param name="shortage">Why it takes no entries, or null.</param>
+    public static StatusPage Make(GetStatus question, ShardSetup setup, GroupTable groups, IReadOnlyCollection<int> notOpened, string? shortage)
+    {
+        IEnumerable<int> numbers = groups.All.Select(static host => host.Description.Group.Value).Union(notOpened).Where(number => number >= question.FirstGroup);
+        List<GroupStatus> page = [];
+        int bytes = 0;
+        foreach (int number in numbers.Order().Take(StatusPage.MaxGroups + 1))
+        {
+            if (page.Count == StatusPage.MaxGroups || bytes >= setup.TargetFrameBytes)
+            {
+                return new StatusPage(question.Correlation, setup.Identity.Boot, shortage, [.. page], HasMore: true);
+            }
+
+            page.Add(groups.Find(number) is { } host ? Of(host) : OfClosed(number, setup, groups));
+            bytes += StatusPage.BytesOf(page[^1]);
+        }
+
+        return new StatusPage(question.Correlation, setup.Identity.Boot, shortage, [.. page], HasMore: false);
+    }
+
+    private static GroupStatus Of(GroupHost host)
+    {
+        GroupCore core = host.Core;
+        return new GroupStatus(
+            host.Description.Group.Value,
+            host.Description.Ring,
+            host.Description.Partition,
+            host.Records.Durability.ToString(),
+            RoleOf(host),
+            host.IsHalted ? null : core.LeaderNode,
+            core.Decided.Value,
+            core.Applied.Value,
+            core.Snapshot?.Slot.Value ?? 0,
+            host.HaltedBy?.Message ?? core.QuarantineReason ?? core.StalledReason);
+    }
+
+    private static GroupRole RoleOf(GroupHost host) => host switch
+    {
+        { IsHalted: true } => GroupRole.Halted,
+        { Core.IsLeader: true } => GroupRole.Leader,
+        { Core.Members.Role: ReplicaRole.Learner } => GroupRole.Learner,
+        { Core.Members.Role: ReplicaRole.Retired } => GroupRole.Retired,
+        _ => GroupRole.Follower,
+    };
+
+    /// <summary>Of a group that is not open only the directory knows anything.</summary>
+    private static GroupStatus OfClosed(int number, ShardSetup setup, GroupTable groups)
+    {
+        (DirectoryRing Ring, int Partition)? place = groups.Directory?.Core.Peek("") is DirectoryMachine directory ? DirectoryAgent.Find(directory, new GroupId(number)) : null;
+        string ring = place?.Ring.Name ?? (number == GroupId.Directory.Value ? DirectoryMachine.WireName : "unknown");
+        Durability durability = place is { Ring.Machine: var machine } ? setup.Machines.DurabilityOf(machine) : Durability.Synced;
+        return new GroupStatus(
+            number, ring, place?.Partition ?? 0, durability.ToString(), GroupRole.Halted, null, 0, 0, 0, "It could not be opened; event 2401 or 2406 in the node's log says why.");
+    }
+}

@@ -1,0 +1,14 @@
+namespace Dike;
+
+/// <summary>One node's replica of a group, by its own account.</summary>
+/// <param name="Group">The group's number; 0 is the directory.</param>
+/// <param name="Ring">The ring that it belongs to.</param>
+/// <param name="Partition">The partition that it holds, from 0.</param>
+/// <param name="Durability">What its commands have survived when they are answered: <c>Synced</c>, <c>Buffered</c> or <c>Memory</c>, as configured on this node.</param>
+/// <param name="Role">What the replica is in the group.</param>
+/// <param name="Leader">The node that it takes for the leader, or null.</param>
+/// <param name="Decided">The last slot that it knows to be decided; 0 if none.</param>
+/// <param name="Applied">The last slot that it has applied; 0 if none.</param>
+/// <param name="Snapshot">The slot of the snapshot that its log starts behind; 0 if there is none.</param>
+/// <param name="Problem">Why it has halted, or does not apply what is decided; null if nothing is in the way.</param>
+public sealed record GroupStatus(int Group, string Ring, int Partition, string Durability, GroupRole Role, string? Leader, long Decided, long Applied, long Snapshot, string? Problem);

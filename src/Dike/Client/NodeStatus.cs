@@ -1,0 +1,21 @@
+using System.Collections.Immutable;
+
+namespace Dike;
+
+/// <summary>What a node says of itself and of its replicas, or why it has said nothing.</summary>
+/// <param name="Name">The node's name.</param>
+/// <param name="Address">Where it listens, as <c>host:port</c>; empty while unknown.</param>
+public sealed record NodeStatus(string Name, string Address)
+{
+    /// <summary>Why it did not answer; null if it did. Nothing else is known of it then.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>How often it has been started on its data directory; null if it did not answer.</summary>
+    public ulong? Boot { get; init; }
+
+    /// <summary>Why it takes no commands for want of space, or null.</summary>
+    public string? Shortage { get; init; }
+
+    /// <summary>Its replicas, in the order of their groups' numbers. Many are read in several steps, so not at one moment.</summary>
+    public ImmutableArray<GroupStatus> Groups { get; init; } = [];
+}

@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+
+namespace Dike.Wire;
+
+/// <summary>Asks a node about itself, and about its replicas of the groups from <paramref name="FirstGroup"/> on.</summary>
+internal sealed record GetStatus(long Correlation, int FirstGroup) : Frame
+{
+    public override FrameKind Kind => FrameKind.GetStatus;
+
+    public static GetStatus Read(ref WireReader reader) => new(reader.Int64(), reader.Int32());
+
+    public override void Write(WireWriter writer)
+    {
+        writer.Int64(Correlation);
+        writer.Int32(FirstGroup);
+    }
+
+    public override string? Invalid() => FirstGroup < 0 ? $"the group {FirstGroup} is negative" : null;
+}
+
+/// <summary>The answer: the next groups in the order of their numbers, and whether there are more behind them. A text that is not there is empty on the wire.</summary>
+internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage, ImmutableArray<GroupStatus> Groups, bool HasMore) : Frame
+{
+    /// <summary>How many groups a page has at most: the node makes it between two commands.</summary>
+    public const int MaxGroups = 256;
+
+    /// <summary>Longer reasons are cut; the node's log has them whole.</summary>
+    public const int MaxReasonBytes = 1024;
+
+    private const int MinGroupBytes = (2 * sizeof(int)) + (4 * sizeof(uint)) + sizeof(byte) + (3 * sizeof(long));
+
+    public override FrameKind Kind => FrameKind.StatusPage;
+
+    /// <summary>How many bytes a group takes in a page, at most.</summary>
+    public static int BytesOf(GroupStatus group) =>
+        MinGroupBytes + (3 * (group.Ring.Length + group.Durability.Length + (group.Leader?.Length ?? 0))) + (group.Problem is null ? 0 : MaxReasonBytes);
+
+    public static StatusPage Read(ref WireReader reader)
+    {
+        (long correlation, ulong boot, string? shortage) = (reader.Int64(), reader.UInt64(), OrNull(reader.String(MaxReasonBytes)));
+        ImmutableArray<GroupStatus>.Builder groups = ImmutableArray.CreateBuilder<GroupStatus>(reader.Count(MinGroupBytes, MaxGroups));
+        for (int left = groups.Capacity; left > 0; left--)
+        {
+            groups.Add(new GroupStatus(
+                reader.Int32(),
+                reader.String(FrameLimits.MaxNameBytes),
+                reader.Int32(),
+                reader.String(FrameLimits.MaxNameBytes),
+                (GroupRole)reader.Byte(),
+                OrNull(reader.String(FrameLimits.MaxNameBytes)),
+                reader.Int64(),
+                reader.Int64(),
+                reader.Int64(),
+                OrNull(reader.String(MaxReasonBytes))));
+        }
+
+        return new StatusPage(correlation, boot, shortage, groups.MoveToImmutable(), reader.Bool());
+    }
+
+    public override void Write(WireWriter writer)
+    {
+        writer.Int64(Correlation);
+        writer.UInt64(Boot);
+        writer.String(FrameLimits.Shorten(Shortage ?? "", MaxReasonBytes));
+        writer.UInt32((uint)Groups.Length);
+        foreach (GroupStatus group in Groups)
+        {
+            writer.Int32(group.Group);
+            writer.String(group.Ring);
+            writer.Int32(group.Partition);
+            writer.String(group.Durability);
+            writer.Byte((byte)group.Role);
+            writer.String(group.Leader ?? "");
+            writer.Int64(group.Decided);
+            writer.Int64(group.Applied);
+            writer.Int64(group.Snapshot);
+            writer.String(FrameLimits.Shorten(group.Problem ?? "", MaxReasonBytes));
+        }
+
+        writer.Bool(HasMore);
+    }
+
+    public override string? Invalid()
+    {
+        int last = -1;
+        foreach (GroupStatus group in Groups)
+        {
+            string? wrong = group.Group <= last ? $"the group {group.Group} comes behind {last}" : InvalidGroup(group);
+            if (wrong is not null)
+            {
+                return wrong;
+            }
+
+            last = group.Group;
+        }
+
+        return HasMore && last is (-1 or int.MaxValue) ? "more groups are announced, but not where they begin" : null;
+    }
+
+    private static string? OrNull(string text) => text.Length == 0 ? null : text;
+
+    private static string? InvalidGroup(GroupStatus group) =>
+        group.Role > GroupRole.Halted ? $"the role {(int)group.Role} is unknown"
+        : group is { Partition: < 0 } or { Decided: < 0 } or { Applied: < 0 } or { Snapshot: < 0 } ? $"a number of group {group.Group} is negative"
+        : FrameLimits.InvalidName(group.Ring, "ring name") ?? FrameLimits.InvalidName(group.Durability, "durability") ?? FrameLimits.InvalidName(group.Leader ?? "", "leader's name", mayBeEmpty: true);
+}

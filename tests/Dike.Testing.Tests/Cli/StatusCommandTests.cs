@@ -1,0 +1,59 @@
+using System.Text.Json;
+using Dike.Cli;
+using Dike.Cli.Status;
+using Dike.Node;
+using Dike.Testing.Simulation;
+
+namespace Dike.Testing.Tests.Cli;
+
+public sealed class StatusCommandTests
+{
+    [Fact]
+    public async Task Status_RunningNodeThenNone_ShowsItsReplicasThenThatNobodyAnswers()
+    {
+        using var cli = new RecordedCommandLine(_ => null);
+        using var json = new RecordedCommandLine(_ => null);
+        var options = new DikeNodeOptions { Node = { Name = "a", Listen = "127.0.0.1:0", DataDirectory = cli.PathOf("node") } };
+        options.StateMachines.Add<SimulatedMachine>(machine => machine.Durability = Durability.Buffered);
+        string address;
+        await using (DikeNode node = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken))
+        {
+            address = node.Address;
+            await node.Client.Admin.CreateRingAsync("simulated", 2, 1, cancellationToken: TestContext.Current.CancellationToken);
+            Assert.Equal(ExitCode.Done, await cli.RunAsync("status", "--node", address, "--rows", "1"));
+            Assert.Equal(ExitCode.Done, await json.RunAsync("status", "--node", address, "--json"));
+        }
+
+        Assert.Contains("3 replicas, the last 1 of them", cli.Output, StringComparison.Ordinal);
+        Assert.Contains("Buffered", cli.Output, StringComparison.Ordinal);
+        using JsonDocument document = JsonDocument.Parse(json.Output);
+        Assert.True(document.RootElement.GetProperty("isHealthy").GetBoolean());
+        JsonElement replica = document.RootElement.GetProperty("nodes")[0].GetProperty("groups")[2];
+        Assert.Equal(("Buffered", "Leader", 1), (replica.GetProperty("durability").GetString(), replica.GetProperty("role").GetString(), replica.GetProperty("partition").GetInt32()));
+
+        Assert.Equal(ExitCode.Failed, await cli.RunAsync("status", "--node", address, "--timeout", "1"));
+        Assert.Contains("No node answered", cli.Output, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync("status", "--node", "nowhere"));
+    }
+
+    [Fact]
+    public void Findings_BrokenCluster_NameEachTrouble()
+    {
+        var led = new GroupStatus(1, "r", 0, "Synced", GroupRole.Leader, "a", 5, 5, 0, null);
+
+        StatusDocument status = StatusDocument.Of(
+        [
+            new NodeStatus("a", "a:1") { Shortage = "full", Groups = [led, led with { Group = 2, Partition = 1, Role = GroupRole.Follower }] },
+            new NodeStatus("b", "b:1") { Groups = [led with { Role = GroupRole.Halted, Problem = "differs" }] },
+            new NodeStatus("c", "c:1") { Error = "refused" },
+        ]);
+
+        Assert.Equal(
+            [
+                "Node 'a' takes no commands: full", "Node 'c' did not answer: refused", "Group 1 (ring 'r', partition 0) on node 'b': differs",
+                "Group 2 (ring 'r', partition 1) has no leader among the nodes that answered.",
+            ],
+            status.Findings);
+        Assert.False(status.IsHealthy);
+    }
+}
