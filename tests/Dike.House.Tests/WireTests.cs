@@ -9,9 +9,6 @@ public sealed class WireTests
 {
     private const int FirstPeerFrame = 64;
 
-    /// <summary>Frames that are a header and nothing else.</summary>
-    private static readonly string[] WithoutBody = ["FoundingProbe"];
-
     [Fact]
     public void MessageKinds_EveryKind_HasARecordThatChecksItself() =>
         Verdict.NoViolations(
@@ -40,7 +37,6 @@ public sealed class WireTests
     public void FrameKinds_EveryKind_HasGoldenBytes() =>
         Verdict.NoViolations(
             from kind in Members("FrameKind")
-            where !WithoutBody.Contains(kind.Name, StringComparer.Ordinal)
             let folder = kind.Ordinal < FirstPeerFrame ? "tests/Dike.Tests/Wire" : "tests/Dike.Node.Tests/Network/Golden"
             from violation in MissingBytes($"{folder}/{kind.Name}.hex")
             select violation);

@@ -33,7 +33,7 @@ internal static partial class NodeLog
     [LoggerMessage(2107, LogLevel.Information, "Node {Node} takes commands again: its disk has space")]
     public static partial void DiskHasSpace(ILogger logger, string node);
 
-    [LoggerMessage(2108, LogLevel.Error, "Node {Node} takes no part, because its data are damaged; it comes back by itself as a new member, once the others can do without what was on its disk. {Damage}")]
+    [LoggerMessage(2108, LogLevel.Error, "Node {Node} takes no part, because its data are damaged; it comes back by itself, once the others can do without what it has lost. {Damage}")]
     public static partial void JournalDamaged(ILogger logger, string node, string damage);
 
     [LoggerMessage(2109, LogLevel.Warning, "Node {Node} has damaged data that the others cannot do without yet: {Reason}. Bring up the nodes that are missing, or stop this one and put its files back as they were")]
@@ -47,6 +47,10 @@ internal static partial class NodeLog
 
     [LoggerMessage(2112, LogLevel.Warning, "Node {Node} has lost entries of group {Group}, from slot {Slot} on, to damage at offset {Offset} of {File}. It keeps its vote and fetches them from the other members. Check the disk")]
     public static partial void EntriesLost(ILogger logger, string node, int group, long slot, long offset, string file);
+
+    [LoggerMessage(2114, LogLevel.Warning, "Node {Node} goes on with what is left of its journal. {WholeGroups} groups have lost nothing; {Learners} fetch their logs from the others and vote again when they have them: [{Groups}]. "
+        + "Delete {Place} when it is not needed any more")]
+    public static partial void Salvaged(ILogger logger, string node, int wholeGroups, int learners, string groups, string place);
 
     [LoggerMessage(2113, LogLevel.Information, "Node {Node} has got back slots {First} to {Last} of group {Group}, which its disk had lost")]
     public static partial void EntriesRepaired(ILogger logger, string node, long first, long last, int group);

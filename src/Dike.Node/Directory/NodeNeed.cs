@@ -9,8 +9,9 @@ internal static class NodeNeed
     /// <param name="node">The node.</param>
     /// <param name="routes">The routing table of another node.</param>
     /// <param name="directoryLeader">The node that leads the directory's own group, as far as that one knows, or null.</param>
+    /// <param name="groups">The only groups whose data it has lost, or null for all.</param>
     /// <returns>Why it is needed, or null.</returns>
-    public static string? Of(string node, RoutingTable routes, string? directoryLeader)
+    public static string? Of(string node, RoutingTable routes, string? directoryLeader, IReadOnlySet<int>? groups = null)
     {
         if (routes.Version == RoutingTable.Empty.Version)
         {
@@ -27,7 +28,7 @@ internal static class NodeNeed
             for (int partition = 0; partition < ring.Partitions.Length; partition++)
             {
                 PartitionRoute route = ring.Partitions[partition];
-                if (route.Members.Contains(node) && (route.Leader is null || route.Leader == node))
+                if (groups?.Contains(route.Group) != false && route.Members.Contains(node) && (route.Leader is null || route.Leader == node))
                 {
                     return route.Members.Length == 1
                         ? $"partition {partition} of ring '{ring.Name}' is nowhere else"

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Dike.Node.Founding;
 
 /// <summary>
-/// A member whose journal is damaged. What it has voted may be in the part that is lost, so it must never vote again as who it was; but it may come back with nothing, as a new incarnation, once
-/// the others can do without what is on its disk. Asks them until they can: were two of three damaged, each would otherwise give up the votes that the other needs.
+/// A member whose journal is damaged. What it has voted may be in the part that is lost, so it must not go on voting as who it was; but it may come back as a learner of the groups concerned, or with nothing as a new
+/// incarnation, once the others can do without what it gives up. Asks them until they can: were two of three damaged, each would otherwise give up the votes that the other needs.
 /// </summary>
 internal sealed class DamagedMember(NodeIdentity self, ClusterMembership membership, SeedPoll seeds, ILogger logger)
 {

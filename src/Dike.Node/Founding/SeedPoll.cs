@@ -7,7 +7,7 @@ using Dike.Wire;
 namespace Dike.Node.Founding;
 
 /// <summary>Asks the configured seeds who is there, over connections of their own: for a node that does not take part in a cluster, or not yet.</summary>
-internal sealed class SeedPoll(LocalNode local, TransportLimits limits)
+internal sealed class SeedPoll(LocalNode local, TransportLimits limits, FoundingProbe probe = default)
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
 
@@ -43,7 +43,7 @@ internal sealed class SeedPoll(LocalNode local, TransportLimits limits)
                     throw Refusal.Configuration($"Seed {seed} refuses this node: {refused.Reason}. Correct Dike:Cluster:Name or Dike:Cluster:Seeds.");
                 }
 
-                connection.Send(FrameKind.FoundingProbe, static _ => { });
+                connection.Send(FrameKind.FoundingProbe, probe.Write);
                 byte[] body = await receiver.FoundingAnswer.WaitAsync(AskTimeout, cancellationToken).ConfigureAwait(false);
                 return FoundingAnswer.Read(body);
             }

@@ -1,3 +1,4 @@
+using Dike.Node.Founding;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
@@ -52,8 +53,8 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
             case ConnectionRole.Peer when _link != 0:
                 acceptor.Queue.PostQuietly(ReadPeerFrame(kind, body));
                 break;
-            case ConnectionRole.Founding when kind == FrameKind.FoundingProbe && body.IsEmpty:
-                connection.Send(FrameKind.FoundingAnswer, acceptor.Local.MakeFoundingAnswer(_asking).Write);
+            case ConnectionRole.Founding when kind == FrameKind.FoundingProbe:
+                connection.Send(FrameKind.FoundingAnswer, acceptor.Local.MakeFoundingAnswer(_asking, FoundingProbe.Read(body)).Write);
                 break;
             default:
                 string expected = _role is { } role ? $"the connection is of role {role}" : "a Hello comes first";

@@ -37,8 +37,8 @@ internal sealed class LocalNode(
     /// <summary>Which incarnation of each member counts; there before anybody is told of a membership.</summary>
     public Roster? Roster { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Why the cluster needs what another node has on its disk, as far as this one knows, or null. Set when this node takes part.</summary>
-    public Func<string, string?> NeedOf { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = static _ => "it does not take part itself yet";
+    /// <summary>Why the cluster needs what another node has on its disk, of some groups or of all, as far as this one knows, or null. Set when this node takes part.</summary>
+    public Func<string, IReadOnlySet<int>?, string?> NeedOf { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = static (_, _) => "it does not take part itself yet";
 
     public Hello MakeHello(ConnectionRole role) => new(
         Hello.CurrentProtocol, role, clusterName, Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId)
@@ -61,5 +61,6 @@ internal sealed class LocalNode(
     /// it recovers its journal would let a wiped node found a second cluster under the old names, and forget everything.
     /// </summary>
     /// <param name="asking">The node that asks.</param>
-    public FoundingAnswer MakeFoundingAnswer(string asking) => new(identity.Name, identity.Incarnation, clusterName, seeds, durableMembership(), Roster?.State, NeedOf(asking));
+    /// <param name="probe">What it asks.</param>
+    public FoundingAnswer MakeFoundingAnswer(string asking, FoundingProbe probe) => new(identity.Name, identity.Incarnation, clusterName, seeds, durableMembership(), Roster?.State, NeedOf(asking, probe.Groups));
 }

@@ -16,9 +16,6 @@ internal sealed class NodeRuntime : IAsyncDisposable
     /// <summary>How many election timeouts a planned stop waits for the hand-over of what this node leads.</summary>
     private const int HandOverTimeouts = 2;
 
-    /// <summary>For how many election timeouts the others must have been able to do without a damaged node's data: a leader that is gone is believed in for less.</summary>
-    private const int SparedTimeouts = 4;
-
     private readonly DikeNodeOptions _options;
     private readonly NodeFiles _files;
     private readonly FrameListener _listener;
@@ -121,14 +118,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
     {
         if (_files.Membership is { } known)
         {
-            try
+            if (TryJoin(known) is { } damage)
             {
-                Join(known);
-            }
-            catch (DikeStorageException damage) when (known.Members.Length > 1 && damage.InnerException is LogDamagedException { IsLoss: true })
-            {
-                NodeLog.JournalDamaged(_parts.Logger, _files.Identity.Name, damage.Message);
-                _joining = JoinLaterAsync(() => ComeBackAnewAsync(known));
+                _joining = JoinLaterAsync(() => RepairAsync(known, damage));
             }
         }
         else if (_options.Cluster.Seeds.Count == 0)
@@ -151,11 +143,31 @@ internal sealed class NodeRuntime : IAsyncDisposable
         Join(await founder.RunAsync(_founding.Token).ConfigureAwait(false));
     }
 
-    /// <summary>What the damaged journal has voted counts no more: the node joins as one that lost its directory, but keeps what was in it for whoever wants to look.</summary>
-    private async Task ComeBackAnewAsync(ClusterMembership known)
+    /// <returns>The loss that keeps the node from joining, and that the other members can make good; null if it has joined.</returns>
+    private LogDamagedException? TryJoin(ClusterMembership known)
     {
-        var damaged = new DamagedMember(_files.Identity, known, new SeedPoll(_parts.Local, _parts.Limits), _parts.Logger);
-        await damaged.WaitUntilSparedAsync(SparedTimeouts * _options.ElectionTimeout, _founding.Token).ConfigureAwait(false);
+        try
+        {
+            Join(known);
+            return null;
+        }
+        catch (DikeStorageException refusal) when (known.Members.Length > 1 && refusal.InnerException is LogDamagedException { IsLoss: true } damage)
+        {
+            NodeLog.JournalDamaged(_parts.Logger, _files.Identity.Name, refusal.Message);
+            return damage;
+        }
+    }
+
+    /// <summary>Unless the damage is that of some groups alone, nothing that the node has voted counts any more: it joins as one that lost its directory, but keeps what was in it for whoever wants to look.</summary>
+    private async Task RepairAsync(ClusterMembership known, LogDamagedException damage)
+    {
+        var repair = new JournalRepair(_parts, known);
+        if (await repair.TrySalvageAsync(damage, _founding.Token).ConfigureAwait(false) && TryJoin(known) is null)
+        {
+            return;
+        }
+
+        await repair.WaitUntilSparedAsync(default, _founding.Token).ConfigureAwait(false);
         string place = _files.BeginAnew();
         NodeParts before = _parts;
         Volatile.Write(ref _parts, MakeParts());

@@ -55,8 +55,8 @@ internal sealed class Shard
     /// <summary>The routing table after the last turn. Safe to read from any thread.</summary>
     public RoutingTable Routes { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = RoutingTable.Empty;
 
-    /// <summary>Why the cluster needs what a node has on its disk, as far as this one knows, or null. Safe to call from any thread.</summary>
-    public string? NeedOf(string node) => NodeNeed.Of(node, Routes, _leaders.DirectoryLeader);
+    /// <summary>Why the cluster needs what a node has on its disk, of some groups or of all, as far as this one knows, or null. Safe to call from any thread.</summary>
+    public string? NeedOf(string node, IReadOnlySet<int>? groups) => NodeNeed.Of(node, Routes, _leaders.DirectoryLeader, groups);
 
     /// <summary>Told within a turn that records and messages are on their way, and how many slots are about to be applied.</summary>
     public Action<long>? BeforeApply { get; set; }

@@ -15,6 +15,8 @@ internal sealed class JournalFiles
     public const string DirectoryName = "journal";
     private const string Suffix = ".segment";
     private const string NewSuffix = ".new";
+    private const string DamagedSuffix = ".damaged";
+
     /// <summary>How much of a new segment is filled with one write. A command's own write may have to wait for it.</summary>
     private const int FillBytes = 256 * 1024;
 
@@ -45,7 +47,11 @@ internal sealed class JournalFiles
         _path = Path.Combine(directory.Location, DirectoryName);
         _manifest = manifest;
         Segments = segments;
+        Groups = manifest.Groups;
     }
+
+    /// <summary>Whose records are where. Set by the journal thread; the manifest says it from its next write on.</summary>
+    public GroupIndex Groups { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The segments that were there, or made, when the journal was opened; in order.</summary>
     public IReadOnlyList<Segment> Segments { get; }
@@ -157,34 +163,51 @@ internal sealed class JournalFiles
     public Segment AddSegment(long bytes, Action<TimeSpan>? rest = null)
     {
         _unnoted ??= MakeSegment(_manifest.Last + 1, bytes, rest);
-        JournalManifest manifest = _manifest with { Last = _unnoted.Header.Number };
-        manifest.Write(_directory);
-        _manifest = manifest;
+        Note(_manifest with { Last = _unnoted.Header.Number });
         Segment segment = _unnoted;
         _unnoted = null;
         return segment;
     }
 
     /// <summary>Gives up the segments before <paramref name="first"/>, whose first block is <paramref name="firstLsn"/>. A few files are kept to be used again, the others deleted with a <paramref name="rest"/> now and then.</summary>
-    public void GiveUp(long first, long firstLsn, Action<TimeSpan>? rest = null)
+    /// <remarks>One that is <paramref name="damaged"/> is kept under another name, for whoever wants to look.</remarks>
+    public void GiveUp(long first, long firstLsn, Action<TimeSpan>? rest = null, string? damaged = null)
     {
         Invariant.Require(first > _manifest.First && first <= _manifest.Last && firstLsn > _manifest.FirstLsn, $"the journal is to start with segment {first}, block {firstLsn}, after {_manifest}");
         long from = _manifest.First;
 
         // Noted first: a segment that is missing although it is named here is damage.
-        JournalManifest manifest = _manifest with { First = first, FirstLsn = firstLsn };
-        manifest.Write(_directory);
-        _manifest = manifest;
+        Note(_manifest with { First = first, FirstLsn = firstLsn });
         for (long number = from; number < first; number++)
         {
-            _spares.Enqueue(number);
+            if (SegmentPath(_path, number) == damaged)
+            {
+                Files.Rename(damaged, KeptAs(damaged));
+            }
+            else
+            {
+                _spares.Enqueue(number);
+            }
         }
 
-        long mostSpares = Files.FreeBytes(_path) - _directory.SnapshotReserve < AmpleBytes ? 1 : Math.Max(1, MostFiles - (manifest.Last - first + 1));
+        long mostSpares = Files.FreeBytes(_path) - _directory.SnapshotReserve < AmpleBytes ? 1 : Math.Max(1, MostFiles - (_manifest.Last - first + 1));
         while (_spares.Count > mostSpares)
         {
             Files.DeleteSlowly(SegmentPath(_path, _spares.Dequeue()), rest ?? (static _ => { }));
         }
+    }
+
+    /// <summary>Has the manifest say <see cref="Groups"/> now.</summary>
+    public void NoteGroups() => Note(_manifest);
+
+    /// <summary>The name under which a damaged segment is kept.</summary>
+    public static string KeptAs(string segment) => segment + DamagedSuffix;
+
+    private void Note(JournalManifest manifest)
+    {
+        manifest = manifest with { Groups = Groups };
+        manifest.Write(_directory);
+        _manifest = manifest;
     }
 
     private static string SegmentPath(string path, long number) =>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 
 namespace Dike.Storage.Files;
@@ -9,11 +10,13 @@ namespace Dike.Storage.Files;
 internal sealed class JournalIndex(IFileSystem files)
 {
     private readonly EntryIndex<Place> _entries = new();
+    private readonly Dictionary<GroupId, GroupSpan> _spans = [];
     private Segment? _segment;
     private long _next;
+    private long _lsn;
 
     /// <summary>The records that are noted from now on are those of the batch that starts with this block.</summary>
-    public void Enter(Segment segment, int block) => (_segment, _next) = (segment, (long)block * BlockFormat.PayloadBytes);
+    public void Enter(Segment segment, int block, long lsn) => (_segment, _next, _lsn) = (segment, (long)block * BlockFormat.PayloadBytes, lsn);
 
     /// <summary>The next record of the batch is synced, and takes so many bytes.</summary>
     public void Note(in LogRecord record, int bytes)
@@ -21,6 +24,16 @@ internal sealed class JournalIndex(IFileSystem files)
         Invariant.Require(_segment is not null && bytes >= RecordHeader.Bytes, $"a record of {bytes} bytes in {_segment}");
         _entries.Note(record, new Place(_segment, _next, bytes));
         _next += bytes;
+        ref GroupSpan span = ref CollectionsMarshal.GetValueRefOrAddDefault(_spans, record.Group, out bool isKnown);
+        ConfigurationId configuration = record.Write.Configuration;
+        span = new GroupSpan(record.Group, configuration.CompareTo(span.Configuration) > 0 ? configuration : span.Configuration, isKnown ? span.FirstLsn : _lsn, _lsn);
+    }
+
+    /// <summary>Whose records are where, when all blocks through <paramref name="lsn"/> were noted.</summary>
+    public GroupIndex GroupsThrough(long lsn)
+    {
+        Invariant.Require(_spans.Values.All(span => span.LastLsn <= lsn), $"records behind block {lsn}, through the batch of block {_lsn}");
+        return new GroupIndex(lsn, [.. _spans.Values.OrderBy(static span => span.Group.Value)]);
     }
 
     /// <inheritdoc cref="ILogStore.Read"/>

@@ -38,6 +38,7 @@ internal sealed class JournalRecovery
     {
         _files = files;
         _expectedLsn = files.FirstLsn;
+        _highestSynced = files.Groups.Through;
         _index = new JournalIndex(files.Files);
         _visit = record =>
         {
@@ -201,7 +202,7 @@ internal sealed class JournalRecovery
         }
 
         _use.Enter(segment, header.Lsn + 1 - header.Count);
-        _index.Enter(segment, _endBlock);
+        _index.Enter(segment, _endBlock, header.Lsn + 1 - header.Count);
         _onBatch?.Invoke(segment, _endBlock, header);
         string? fault = _damaged is null ? _batch.Visit(_visit) : _batch.Visit(VisitDamaged, mayLack: true);
         if (fault is not null && _damaged is not null)

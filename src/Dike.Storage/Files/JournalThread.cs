@@ -113,6 +113,11 @@ internal sealed class JournalThread
             }
 
             Exception? preparation = _writer.CompleteAsync().GetAwaiter().GetResult();
+            if (!_queue.IsDropping && preparation is null)
+            {
+                Guard(_writer.NoteGroups);
+            }
+
             _writer.Dispose();
             _ended.SetResult(_isOver ? null : preparation);
             _isOver = true;

@@ -111,7 +111,7 @@ internal sealed class JournalWriter : IDisposable
         Invariant.Require(_nextBlock >= 1, $"block {_nextBlock} of '{_segment.Path}'");
         Invariant.Require(_nextBlock + _buffer.Blocks <= _segment.Blocks, $"block {_nextBlock}, {_buffer.Blocks} of {_segment.Blocks} blocks");
         _file.Write(blocks, (long)_nextBlock * BlockFormat.BlockBytes);
-        _index.Enter(_segment, _nextBlock);
+        _index.Enter(_segment, _nextBlock, _nextLsn);
         _nextBlock += _buffer.Blocks;
         _nextLsn += _buffer.Blocks;
         for (int i = 0; i < records.Length; i++)
@@ -163,6 +163,22 @@ internal sealed class JournalWriter : IDisposable
     /// <returns>Why the last segment could not be made, or null.</returns>
     public Task<Exception?> CompleteAsync() => _segments.CompleteAsync();
 
+    /// <summary>The last that a planned stop writes, behind its mark and when nothing is prepared any more: whose records are in the last segment.</summary>
+    /// <exception cref="IOException">It failed.</exception>
+    public void NoteGroups()
+    {
+        // Not the mark: nothing is lost with it.
+        _files.Groups = _index.GroupsThrough(_nextLsn - 2);
+        try
+        {
+            _files.NoteGroups();
+        }
+        catch (DiskFullException)
+        {
+            // As after a crash: damage to that segment would cost all groups.
+        }
+    }
+
     public void Dispose()
     {
         _file.Dispose();
@@ -188,6 +204,7 @@ internal sealed class JournalWriter : IDisposable
     private void NextSegment(int blocks)
     {
         _file.Dispose();
+        _files.Groups = _index.GroupsThrough(_nextLsn - 1);
         _use.Shrink();
         _segment = _segments.Next(blocks, _use.Start);
         _file = _files.Files.Open(_segment.Path, writable: true);

@@ -8,8 +8,6 @@ internal sealed class LossSearch
 {
     private readonly JournalFiles _files;
     private readonly long _synced;
-    private readonly BatchReader _batch = new();
-    private readonly List<(BlockHeader Last, List<LogRecord> Records)> _left = [];
     private readonly SortedDictionary<int, LogTrace> _logs = [];
     private IReadOnlyList<LostSlots> _found;
     private bool _isCut;
@@ -29,49 +27,20 @@ internal sealed class LossSearch
     public static (IReadOnlyList<LostSlots> Certain, IReadOnlyList<LostSlots> Possible) Run(JournalFiles files, long synced, IReadOnlyList<LostSlots> found)
     {
         var search = new LossSearch(files, synced, found);
-        JournalBlocks.Visit(files, search.Read);
-        search.Follow();
+        search.Follow(new JournalRemains(files, synced, static record => record with { Write = SurveyedGroup.WithoutCommands(record.Write) }));
         return ([.. search._logs.Values.SelectMany(static log => log.Lost)], [.. search._logs.Values.Select(static log => log.Open).OfType<LostSlots>()]);
     }
 
-    private void Read(Segment segment, ReadOnlySpan<byte> block)
-    {
-        // A damaged block that was not synced is torn: nobody was told of what is in it.
-        bool isLeft = BlockFormat.TryReadHeader(block, out BlockHeader header) || (BlockFormat.TryReadHeaderAlone(block, out header) && header.Lsn <= _synced);
-        isLeft &= header.JournalId == segment.Header.JournalId && header.Generation == segment.Header.Generation;
-        if (_batch.IsOpen && !(isLeft && _batch.IsContinuedBy(header)))
-        {
-            _batch.Clear();
-        }
-
-        if (!isLeft || (!_batch.IsOpen && header.Index != 0))
-        {
-            return;
-        }
-
-        _batch.Add(header, block.Slice(BlockFormat.HeaderBytes, header.Used));
-        List<LogRecord> records = [];
-        if (_batch.IsComplete && _batch.Visit(record => records.Add(record with { Write = SurveyedGroup.WithoutCommands(record.Write) }), mayLack: true) is null)
-        {
-            _left.Add((header, records));
-        }
-    }
-
-    /// <summary>Goes through the batches in the order in which they were written, wherever they lie.</summary>
-    private void Follow()
+    private void Follow(JournalRemains remains)
     {
         long next = _files.FirstLsn;
-        long run = 0;
         long position = 0;
-        foreach ((BlockHeader last, List<LogRecord> records) in _left.OrderBy(static batch => FirstOf(batch.Last)).ThenByDescending(static batch => batch.Last.Run))
+        foreach (JournalRemains.Batch batch in remains.Batches)
         {
-            if (FirstOf(last) < next || last.Run < run)
-            {
-                continue; // A second copy in a wrong place, or left over from a write that was cut.
-            }
+            (BlockHeader last, List<LogRecord> records) = batch;
 
             // Each start begins with a round number of positions more: what is left of the difference are records, or the lost blocks had none.
-            if (FirstOf(last) > next && (last.Position - last.Records - position) % JournalWriter.RunGap != 0)
+            if (batch.FirstLsn > next && (last.Position - last.Records - position) % JournalWriter.RunGap != 0)
             {
                 Cut();
             }
@@ -81,7 +50,7 @@ internal sealed class LossSearch
                 LogOf(record.Group).Add(record.Write);
             }
 
-            (next, run, position) = (last.Lsn + 1, last.Run, last.Position);
+            (next, position) = (last.Lsn + 1, last.Position);
         }
 
         if (next <= _synced || _found.Count > 0)
@@ -89,8 +58,6 @@ internal sealed class LossSearch
             Cut();
         }
     }
-
-    private static long FirstOf(in BlockHeader last) => last.Lsn + 1 - last.Count;
 
     private void Cut()
     {

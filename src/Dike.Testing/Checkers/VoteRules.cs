@@ -71,6 +71,8 @@ internal sealed class VoteRules
         return failure;
     }
 
+    public void OnLostVote(ReplicaId replica) => _disks.Remove(replica);
+
     public string? OnLed(ReplicaId replica, Epoch epoch)
     {
         if (!_disks.TryGetValue(replica, out (DurableVote Vote, long Boot) disk))

@@ -11,6 +11,13 @@ internal sealed class DiskView
     /// <summary>The slots at which a batch of the log ends: a log that goes on behind a snapshot without a batch ending there is another one.</summary>
     private readonly SortedSet<long> _ends = [];
 
+    // The last configuration in which it has given up its vote.
+    private ConfigurationId _lostIn;
+    private bool _isLossUntold;
+
+    /// <summary>Whether it has promised where it may have promised something else before.</summary>
+    public bool VotesTwice => Promised != Ballot.None && Configuration.CompareTo(_lostIn) <= 0;
+
     public ConfigurationId Configuration { get; private set; } = ConfigurationId.First;
 
     public Ballot Promised { get; private set; }
@@ -61,6 +68,26 @@ internal sealed class DiskView
                 Last = _ends.Contains(Decided.Value) ? Last : Decided;
                 break;
         }
+    }
+
+    /// <summary>A damaged journal was started anew with this state. Whatever votes in it must be all that the records said; the configuration must be theirs in any case.</summary>
+    public void Salvage(RecoveredState state)
+    {
+        if (!state.IsVoter)
+        {
+            (_lostIn, _isLossUntold) = (Configuration, true);
+            (Promised, Accepted, Voted, Decided) = (Ballot.None, Ballot.None, Slot.None, state.Decided);
+            _ends.Clear();
+            Write(state.Snapshot?.Slot ?? Slot.None, [.. state.Log]);
+        }
+    }
+
+    /// <summary>Whether it has given up its vote since this was asked last.</summary>
+    public bool TakeLoss()
+    {
+        bool isUntold = _isLossUntold;
+        _isLossUntold = false;
+        return isUntold;
     }
 
     /// <summary>What a start has found otherwise than these records say, or null.</summary>

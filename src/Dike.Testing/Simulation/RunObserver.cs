@@ -84,6 +84,8 @@ internal sealed class RunObserver
     public void Starting(SimulatedNode node, Dictionary<GroupId, RecoveredState> recovered)
     {
         node.Store.Durable = record => OnDurable(node, record);
+        node.Store.KeepsSnapshot = (group, slot) => node.Snapshots.List(group).Contains(slot);
+        node.Store.Salvaged = record => DiskOf(record.Group.Value, node).Salvage(((CheckpointWrite)record.Write).State);
         foreach (KeyValuePair<GroupId, RecoveredState> pair in recovered.Where(_ => !node.RunsOldCopy).OrderBy(pair => pair.Key.Value))
         {
             int group = pair.Key.Value;
@@ -204,6 +206,11 @@ internal sealed class RunObserver
         {
             var replica = new ObservedReplica(group, node.Index, id);
             _seen[(group, node.Index)] = seen = new ReplicaWatch(_world, _agreement, _log, replica, seen, core);
+            if (DiskOf(group, node).TakeLoss())
+            {
+                _agreement.LostVote(replica);
+            }
+
             _agreement.Started(replica, ++_starts, DiskOf(group, node).ToVote(), seen.Applied);
         }
 
@@ -285,6 +292,11 @@ internal sealed class RunObserver
 
         DiskView disk = DiskOf(record.Group.Value, node);
         disk.Apply(record.Write);
+        if (disk.VotesTwice)
+        {
+            Fail($"group {record.Group}, {node.Name}: it votes in a configuration in which it has lost its vote: {disk}.");
+        }
+
         if (_seen.TryGetValue((record.Group.Value, node.Index), out ReplicaWatch? seen))
         {
             _agreement.Synced(seen.Replica, disk.ToVote());

@@ -22,6 +22,7 @@ internal sealed class SimulatedJournal
     private JournalWriter? _writer;
     private long _position;
     private long? _rottenLsn;
+    private JournalSalvage? _salvage;
 
     public SimulatedJournal(string node, DeterministicRandom random)
     {
@@ -93,10 +94,12 @@ internal sealed class SimulatedJournal
     }
 
     /// <summary>A process reads what the last one left.</summary>
+    /// <param name="isKept">Whether the node has a group's snapshot of a slot.</param>
+    /// <param name="isSalvaged">Whether the journal was started anew since it was read last: the records are not those that were written then.</param>
     /// <returns>The records. What damage has taken of their entries they say themselves; the caller knows what must be there.</returns>
-    /// <exception cref="LogDamagedException">Synced records cannot be read back, because somebody has damaged them.</exception>
+    /// <exception cref="LogDamagedException">Synced records cannot be read back, because somebody has damaged them, and nobody can tell whose they were.</exception>
     /// <exception cref="IOException">The disk fails.</exception>
-    public List<LogRecord> Recover()
+    public List<LogRecord> Recover(Func<GroupId, Slot, bool> isKept, out bool isSalvaged)
     {
         Drop();
         _files.Revive();
@@ -109,11 +112,22 @@ internal sealed class SimulatedJournal
         {
             throw new InvalidOperationException($"The journal refuses files that nobody has damaged: {error.Message}", error);
         }
-        catch (LogDamagedException)
+        catch (LogDamagedException damage)
         {
             Disk.Hit(DamagedBy!.Value);
-            throw;
+            _salvage = damage.Lsn == 0 ? null : JournalSalvage.Examine(_journal!, damage.Path, isKept);
+            if (_salvage is null)
+            {
+                throw;
+            }
+
+            _salvage.Apply();
+            records = Read();
         }
+
+        // An earlier process may have done that, and died before it read the result.
+        isSalvaged = _journal!.FirstLsn == _salvage?.FirstLsn;
+        _salvage = null;
 
         // Damage in a file that was given up before anybody read it, or to the zeros that fill up a record, is none. That nothing else goes unnoticed the caller sees: it knows what was written.
         bool isNoticed = records.Exists(static record => record.Damage is not null);
@@ -217,6 +231,7 @@ internal sealed class SimulatedJournal
     public void Stop()
     {
         _writer!.Write([], _position, BatchKind.Stopped);
+        _writer.NoteGroups();
         Drop();
     }
 
@@ -263,7 +278,7 @@ internal sealed class SimulatedJournal
     {
         Drop();
         _files = copy?.Copy() ?? new SimulatedFiles(Disk, _random);
-        (_journal, _recovered, _rottenLsn) = (null, null, null);
+        (_journal, _recovered, _rottenLsn, _salvage) = (null, null, null, null);
         Disk.Misdirects = false;
     }
 

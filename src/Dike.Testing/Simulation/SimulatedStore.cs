@@ -11,8 +11,6 @@ namespace Dike.Testing.Simulation;
 /// </summary>
 internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom random, SimulatedJournal? journal = null) : ILogStore
 {
-    private const int FewRecords = 40;
-
     /// <summary>When the journal's thread says that all is synced, if nothing was to be written since, in microseconds.</summary>
     private const long IdleUs = 100_000;
 
@@ -22,8 +20,8 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
     private readonly List<(long Position, LogRecord Record)> _records = [];
     private readonly RecordLoss _loss = new(random);
     private readonly FaultyGroups _faulty = new();
+    private readonly CheckpointRequests _requests = new(random);
     private long _lastPosition;
-    private int _sinceAsked;
     private long _syncedCount;
     private int _writing;
     private int _givenUp;
@@ -74,6 +72,12 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
 
     /// <summary>Told of every record, in order, once it is durable.</summary>
     public Action<LogRecord> Durable { get; set; } = static _ => { };
+
+    /// <summary>Whether the node has a group's snapshot of a slot.</summary>
+    public Func<GroupId, Slot, bool> KeepsSnapshot { get; set; } = static (_, _) => false;
+
+    /// <summary>Told of each record with which a damaged journal was started anew.</summary>
+    public Action<LogRecord> Salvaged { get; set; } = static _ => { };
 
     /// <summary>Damages synced data: a bit rots, or the next write lands on others.</summary>
     /// <returns>False if there is nothing yet whose damage a start could notice, or something is damaged already.</returns>
@@ -132,7 +136,7 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
         {
             _records.Add((_lastPosition, record));
             _faulty.Note(record);
-            _sinceAsked += record.Write is CheckpointWrite ? 0 : 1;
+            _requests.Note(record);
         }
 
         if (!_isSyncing)
@@ -147,22 +151,7 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
     public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => StoredEntries.Read(_records.Take((int)_syncedCount).Select(static entry => entry.Record), _journal, group, first, last);
 
     /// <inheritdoc/>
-    /// <remarks>For the groups with the oldest records, whenever a few were written besides checkpoints: the real journal would need a segment full of them.</remarks>
-    public IReadOnlyList<GroupId> TakeCheckpointRequests()
-    {
-        if (_journal is not null)
-        {
-            return _journal.TakeOverdue();
-        }
-
-        if (_sinceAsked < FewRecords)
-        {
-            return [];
-        }
-
-        _sinceAsked = random.Next(FewRecords);
-        return [.. _records.Take(FewRecords).Select(entry => entry.Record.Group).Distinct()];
-    }
+    public IReadOnlyList<GroupId> TakeCheckpointRequests() => _journal?.TakeOverdue() ?? _requests.Take(_records.Select(static entry => entry.Record));
 
     /// <summary>The node is gone, and with it some of what was not reported as synced.</summary>
     /// <param name="losesAll">Whether all of it is lost; otherwise a drawn part survives.</param>
@@ -270,7 +259,15 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
     /// <summary>The production journal gives back all that is durable, but for records that nobody needs, and nothing else.</summary>
     private void ReadBack(SimulatedJournal journal)
     {
-        List<LogRecord> found = journal.Recover();
+        List<LogRecord> found = journal.Recover(KeepsSnapshot, out bool isSalvaged);
+        if (isSalvaged)
+        {
+            _records.Clear();
+            _records.AddRange(found.Select(record => (_lastPosition, record)));
+            _syncedCount = _writing = found.Count;
+            found.ForEach(Salvaged);
+        }
+
         int givenUp = SimulatedJournal.CountGivenUp([.. _records.Select(entry => entry.Record)], found);
         _records.RemoveRange(0, givenUp);
         _syncedCount = Math.Max(0, _syncedCount - givenUp);

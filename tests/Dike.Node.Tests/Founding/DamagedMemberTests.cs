@@ -41,6 +41,12 @@ public sealed class DamagedMemberTests
     public void Of_OnlyReplica_SaysThatItIsNowhereElse() =>
         Assert.Equal("partition 1 of ring 'r' is nowhere else", NodeNeed.Of("a", Routes(1, new PartitionRoute(2, ["a"], null)), "b"));
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void Of_OnlySomeGroupsAreLost_OnlyThoseMatter(int lost, bool isNeeded) =>
+        Assert.Equal(isNeeded, NodeNeed.Of("a", Routes(1, new PartitionRoute(2, ["a"], null)), "b", new HashSet<int> { lost }) is not null);
+
     [Fact]
     public void Of_GroupOfOthersHasNoLeader_DoesNotMatter() =>
         Assert.Null(NodeNeed.Of("a", Routes(1, new PartitionRoute(2, ["b"], null)), "b"));

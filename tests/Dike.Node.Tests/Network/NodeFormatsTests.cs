@@ -42,7 +42,7 @@ public sealed class NodeFormatsTests
 
     private static readonly PeerEnvelope Bulk = new(new GroupId(7), new ReplicaId(1), new ReplicaId(2), null, new SnapshotBlocks(new Slot(9), 0x0102, 3, [new SnapshotBlock(5, new byte[] { 6, 7 })]));
 
-    public static TheoryData<string> Names => ["Heartbeat", "HeartbeatIdle", "FoundingAnswer", "FoundingAnswerRoster", "PeerMessages", "BulkMessages", "ReadStateCheck", "StateCheck", "Identity"];
+    public static TheoryData<string> Names => ["Heartbeat", "HeartbeatIdle", "FoundingProbe", "FoundingAnswer", "FoundingAnswerRoster", "PeerMessages", "BulkMessages", "ReadStateCheck", "StateCheck", "Identity"];
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -94,6 +94,7 @@ public sealed class NodeFormatsTests
     {
         "Heartbeat" => Bytes(Lists.Write),
         "HeartbeatIdle" => Bytes((Lists with { Groups = null, Build = null, IsStalled = false }).Write),
+        "FoundingProbe" => Bytes(new FoundingProbe([0, 7]).Write),
         "FoundingAnswer" => Bytes(Answer.Write),
         "FoundingAnswerRoster" => Bytes((Answer with { Roster = Roster }).Write),
         "PeerMessages" or "BulkMessages" => Bytes(writer =>
@@ -110,6 +111,7 @@ public sealed class NodeFormatsTests
     private static byte[] Again(string name, byte[] bytes) => name switch
     {
         "Heartbeat" or "HeartbeatIdle" => Bytes(Heartbeat.Read(bytes).Write),
+        "FoundingProbe" => Bytes(FoundingProbe.Read(bytes).Write),
         "FoundingAnswer" or "FoundingAnswerRoster" => Bytes(FoundingAnswer.Read(bytes).Write),
         "PeerMessages" or "BulkMessages" => Bytes(writer =>
         {

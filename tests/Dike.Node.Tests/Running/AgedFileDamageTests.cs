@@ -97,7 +97,7 @@ public sealed class AgedFileDamageTests
             }
 
             await cluster.StartAllAsync();
-            Assert.Equal(1, cluster.Logs[node].Count(DamagedCluster.IsSetAside));
+            Assert.Equal(1, cluster.Logs[node].Count(DamagedCluster.IsSetAside) + cluster.Logs[node].Count(DamagedCluster.IsSalvaged));
             await DamagedCluster.AddAsync(cluster, sum);
             sum += DamagedCluster.Adds;
             await Eventually.GetAsync(

@@ -36,6 +36,35 @@ public sealed class DamageTests
         Assert.Equal(whole.Length, new FileInfo(Path.Combine(aside, "journal", Path.GetFileName(file))).Length);
     }
 
+    /// <summary>The node holds the only replica of a partition, so it could never be spared as a whole. In the end the group needs its vote.</summary>
+    [Fact]
+    public async Task Start_HeaderOfARecordLost_OnlyItsGroupLearnsAnew()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.OpenStore = OpenSmall);
+        await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
+        await cluster.Client.Admin.CreateRingAsync("Tally", 3, 1, "alone");
+        ITally[] alone = [.. Enumerable.Range(0, 20).Select(key => cluster.Client.Tally($"k{key}", Patient with { Ring = "alone" }))];
+        await Task.WhenAll(alone.Select(static tally => tally.AddAsync(7)));
+
+        // Each of those writes down what is decided with its next tick, and nothing after that.
+        await Eventually.TrueAsync(() => JournalBytes.FindRecords(File.ReadAllBytes(Newest(cluster, 1, "journal/0000000001.segment")!))
+            .LastOrDefault(static found => found.Header.Group.Value > 1).Header.Kind == RecordKind.Decided, "the last record of the partition");
+        await AddAsync(cluster, after: 0);
+        await cluster.RequireEqualReplicasAsync("the beginning");
+        await cluster.StopNodeAsync(1);
+        string file = await LoseEntryAsync(cluster, 1, ^2, isInHeader: true);
+
+        await cluster.StartAllAsync();
+
+        Assert.Matches(@"\[(0, )?1\]", cluster.Logs[1].Single(IsSalvaged).Text);
+        Assert.True(File.Exists(JournalFiles.KeptAs(file)));
+        await Eventually.TrueAsync(() => cluster.Logs[1].Lines.Any(static line => line.Text.Contains("group 1 is in configuration 2", StringComparison.Ordinal)), "the vote");
+        Assert.All(await Task.WhenAll(alone.Select(static tally => tally.ReadAsync())), static sum => Assert.Equal(7, sum));
+        await cluster.StopNodeAsync(2);
+        await AddAsync(cluster, after: Adds);
+        Assert.Equal(0, cluster.Logs[1].Count(IsSetAside));
+    }
+
     /// <summary>Only the payload of an entry is gone: the node keeps everything else, its vote above all, and gets back just that.</summary>
     [Fact]
     public async Task Start_PayloadOfAnEntryLost_IsRepairedWithoutSettingAnythingAside()
@@ -119,13 +148,13 @@ public sealed class DamageTests
         await cluster.StartAllAsync();
     }
 
-    /// <summary>Changes a bit in the payload of commands of the first partition: of one of the records that hold any, in their order. Returns the file.</summary>
-    private static async Task<string> LoseEntryAsync(TestCluster cluster, int node, Index record)
+    /// <summary>Changes a bit in the payload of commands of the first partition, or in the header before it: of one of the records that hold any, in their order. Returns the file.</summary>
+    private static async Task<string> LoseEntryAsync(TestCluster cluster, int node, Index record, bool isInHeader = false)
     {
         string file = Newest(cluster, node, "journal/0000000001.segment")!;
         byte[] bytes = await File.ReadAllBytesAsync(file, TestContext.Current.CancellationToken);
         (int at, RecordHeader header) = JournalBytes.FindRecords(bytes).Where(found => found.Header is { Kind: RecordKind.Accept, Group.Value: 1 }).ToArray()[record];
-        bytes[at + RecordHeader.Bytes + header.OutlineBytes] ^= 1;
+        bytes[isInHeader ? at : at + RecordHeader.Bytes + header.OutlineBytes] ^= 1;
         await File.WriteAllBytesAsync(file, bytes, TestContext.Current.CancellationToken);
         return file;
     }

@@ -11,6 +11,7 @@ namespace Dike.Node.Tests.Running;
 internal static class DamagedCluster
 {
     public const int IsSetAside = 2110;
+    public const int IsSalvaged = 2114;
 
     /// <summary>How often <see cref="AddAsync"/> adds: enough for a snapshot.</summary>
     public const int Adds = 2 * SnapshotEverySlots;
@@ -78,7 +79,7 @@ internal static class DamagedCluster
         // Three never change while a node runs. What becomes of one with an older identity is another test.
         Assert.Equal(FileDamages.Of(file).Length - (leastRepairs == 0 ? 1 : 0), tried);
         Tried.Damages(tried);
-        int repairs = cluster.Logs.Sum(log => log.Count(IsSetAside));
+        int repairs = cluster.Logs.Sum(log => log.Count(IsSetAside) + log.Count(IsSalvaged));
         Assert.True(repairs >= leastRepairs, $"{repairs} of {tried} damages were repaired");
     }
 
@@ -91,13 +92,15 @@ internal static class DamagedCluster
         }
     }
 
-    /// <summary>Loses a block of the journal of a node, which is stopped as planned, so that all of it counts as synced. Returns what was there.</summary>
+    /// <summary>Loses a block of the journal of a node, which is stopped as planned, so that all of it counts as synced. As after a crash, no index says whose records it held. Returns what was there.</summary>
     public static async Task<(string File, byte[] Whole)> DamageJournalAsync(TestCluster cluster, int node)
     {
         await cluster.StopNodeAsync(node);
         string file = Newest(cluster, node, "journal/0000000001.segment")!;
         byte[] whole = await File.ReadAllBytesAsync(file, TestContext.Current.CancellationToken);
         Break(file, FileDamages.LoseBlock(whole));
+        using DataDirectory directory = DataDirectory.Open(cluster.DirectoryOf(node));
+        (JournalManifest.Read(directory)! with { Groups = GroupIndex.None }).Write(directory);
         return (file, whole);
     }
 

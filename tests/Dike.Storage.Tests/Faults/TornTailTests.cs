@@ -30,10 +30,11 @@ public sealed class TornTailTests
     [Fact]
     public async Task Recover_LastBatchWithoutAnyOneBlock_CutsItWholeAndGoesOnThere()
     {
-        (FaultyFileSystem disk, byte[] without, byte[] with) = await WriteAsync();
+        (FaultyFileSystem crashed, byte[] without, byte[] with) = await WriteAsync();
         int from = without.AsSpan().CommonPrefixLength(with) / BlockFormat.BlockBytes * BlockFormat.BlockBytes;
         for (int lost = 0; lost < 3; lost++)
         {
+            FaultyFileSystem disk = crashed.AfterCrash();
             byte[] torn = [.. with];
             Array.Clear(torn, from + (lost * BlockFormat.BlockBytes), BlockFormat.BlockBytes);
             disk.Damage(JournalOnFaultyDisk.SegmentPath(1), torn);

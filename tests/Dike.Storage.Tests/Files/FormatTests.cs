@@ -181,6 +181,13 @@ public sealed class FormatTests
         manifest.Write(directory);
         AssertGolden("journal-manifest", disk.BytesOf($"{JournalOnFaultyDisk.Place}/journal.dike"));
         Assert.Equal(manifest, JournalManifest.Read(directory));
+
+        var groups = new GroupIndex(77, [new GroupSpan(new GroupId(0), ConfigurationId.First, 40, 41), new GroupSpan(new GroupId(7), new ConfigurationId(3), 42, 0x0102030405060708)]);
+        (manifest with { Groups = groups }).Write(directory);
+        AssertGolden("journal-manifest-groups", disk.BytesOf($"{JournalOnFaultyDisk.Place}/journal.dike"));
+        GroupIndex read = JournalManifest.Read(directory)!.Groups;
+        Assert.Equal(groups.Through, read.Through);
+        Assert.Equal<GroupSpan>(groups.Spans, read.Spans);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class JournalSurveyTests
 
         Assert.True(survey.IsClean, string.Join('\n', survey.Damages));
         Assert.Equal(("node-1", "00000000000000ab", false), (survey.Node, survey.Incarnation, survey.IsInUse));
-        Assert.Equal([new DocumentSurvey("journal", 32), new DocumentSurvey("notes", 10), new DocumentSurvey("store", 8)], survey.Documents);
+        Assert.Equal([new DocumentSurvey("journal", 64), new DocumentSurvey("notes", 10), new DocumentSurvey("store", 8)], survey.Documents);
         GroupSurvey group = Assert.Single(survey.Groups);
         Assert.Equal(["accept 2", "decided 1", "promise 1", "snapshot 1", "sync 1"], group.Records.Select(kind => $"{kind.Key} {kind.Value}"));
         Assert.Equal((4L, 6L, 3L, 3L), (group.FirstSlot, group.LastSlot, group.Decided, group.SnapshotSlot));
