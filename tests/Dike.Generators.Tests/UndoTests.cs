@@ -1,5 +1,7 @@
 using Dike.Generators.Tests.Consumers;
 using Dike.Node.Groups;
+using Dike.Node.Groups.Timers;
+using Dike.Paxos;
 
 namespace Dike.Generators.Tests;
 
@@ -38,6 +40,12 @@ public sealed class UndoTests
     [InlineData("public R? A; public sealed record R(int X) { [Transient] public int Y; }", "Export")]
     [InlineData("public readonly List<int> A = [], B = [];", "Replay")]
     [InlineData("public List<int> A = [], B = [];", "Export")]
+    [InlineData("public List<int> A = []; public List<long> B = []; public readonly HashSet<int> C; public byte[]? D; public M() => C = [];", "Replay")]
+    [InlineData("public List<(int X, int Y)> A = []; public List<(int, int)> B = [];", "Export")]
+    [InlineData("public byte[]? A; public Memory<byte> B;", "Export")]
+    [InlineData("public List<int> A = []; public IReadOnlyList<int> B = [];", "Export")]
+    [InlineData("private R? a; private record R(int X);", "Fields")]
+    [InlineData("private R? a; private record R(int X); private class Deep { private record More() : R(1); }", "Export")]
     [InlineData("public readonly List<int> A, B; public M() => A = B = [];", "Export")]
     [InlineData("public R? A; public sealed class R { public string X { get => field ?? throw new Exception(); set; } = \"\"; }", "Export")]
     [InlineData("public Dictionary<string, int> A = [];", "Export")]
@@ -108,19 +116,80 @@ public sealed class UndoTests
     [Theory]
     [InlineData(0, 1_000, UndoPoints.LeastCommandsPerPoint)]
     [InlineData(UndoPoints.MostCommandBytes / 10, 60, 10)]
-    public void Apply_RejectionOfASmallState_RunsFewCommandsAgain(int timerBytes, int commands, int most)
+    public void Apply_RejectionOfASmallState_RunsFewCommandsAgain(int argumentBytes, int commands, int most)
     {
-        LoneReplica replica = ReplicaOf($$"""
+        LoneReplica replica = ReplicaOf("""
             public static int Runs;
             private readonly List<int> items = [];
-            [Command] public void Do(CommandContext context) { Runs++; context.After(this, TimeSpan.FromDays(1)).Fire(new byte[{{timerBytes}}]); }
-            [Command] public void Fire(byte[] bytes) { }
+            [Command] public void Do(byte[] bytes) => Runs++;
             [Command] public Reply Fail() => Reply.Reject("no");
             [Command] public int Tell() => Runs;
             """);
-        Enumerable.Repeat("Do", commands - 1).Append("Fail").ToList().ForEach(command => replica.Apply(command, []));
+        byte[] arguments = [.. BitConverter.GetBytes(argumentBytes), .. new byte[argumentBytes]];
+        Enumerable.Repeat("Do", commands - 1).ToList().ForEach(command => replica.Apply(command, arguments));
+        replica.Apply("Fail", []);
 
         Assert.InRange(BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span), commands, commands + most);
+    }
+
+    [Fact]
+    public void Apply_CommandWithAContext_KeepsNothingOfIt()
+    {
+        MachineProbe probe = MachineProbe.Of(
+            Consumer.Of("""
+                [StateMachine]
+                public partial class M
+                {
+                    public static readonly List<WeakReference> Contexts = [];
+                    private readonly List<long> items = [];
+                    [Command] public void Do(CommandContext context) => Contexts.Add(new(context));
+                }
+                """).Load(),
+            "M");
+        var replica = new LoneReplica(probe);
+        Enumerable.Repeat("Do", 10).ToList().ForEach(command => replica.Apply(command, []));
+        GC.Collect();
+
+        // The last one is the scratch's until the next call.
+        Assert.DoesNotContain(((List<WeakReference>)probe.Create().GetType().GetField("Contexts")!.GetValue(null)!).SkipLast(1), context => context.IsAlive);
+        GC.KeepAlive(replica);
+    }
+
+    /// <summary>The version changes inside a batch, the clock of a proposer is behind, the timers run out, and one of them fires.</summary>
+    [Fact]
+    public void Apply_RejectionBehindContextsThatDiffer_EachCommandSeesItsOwnAgain()
+    {
+        var replica = new LoneReplica(MachineProbe.Of(
+            Consumer.Of("""
+                [StateMachine(Version = 2)]
+                public partial class M
+                {
+                    private readonly List<(int, DateTimeOffset, Guid, long, ulong, int)> seen = [];
+
+                    [Command]
+                    public void Do(CommandContext context)
+                    {
+                        try { context.After(this, TimeSpan.Zero).Do(); context.After(this, TimeSpan.Zero).Do(); } catch (InvalidOperationException) { }
+                        seen.Add((context.Version, context.Time, context.NewGuid(), context.Index, context.CommandId.Sequence, context.Scheduled.Count));
+                    }
+
+                    [Command] public Reply Fail() { seen.Clear(); return Reply.Reject("no"); }
+                    [Query] public string Seen() => string.Join(' ', seen.Select(one => $"{one.Item1}:{one.Item2.Ticks}:{one.Item6}"));
+                }
+                """).Load(),
+            "M"));
+        replica.Apply(new BatchHeader(1, 500, Seed: 1, long.MaxValue, MaxTimers: 5), Do(1), Do(2), LogEntry.RaiseVersion(0, 2), Do(3));
+        replica.Apply(new BatchHeader(2, 400, Seed: 2, long.MaxValue, MaxTimers: 5), Do(4));
+        replica.Apply(new BatchHeader(2, 600, Seed: 3, long.MaxValue, MaxTimers: 9), LogEntry.FireTimer(new TimerId(500, Slot.First, 0), default), Do(5));
+        string before = replica.State();
+
+        replica.Apply("Fail", []);
+
+        object machine = replica.Applier.States.Find("key")!;
+        Assert.Equal("1:500:2 1:500:2 2:500:1 2:500:0 2:600:2 2:600:2", machine.GetType().GetMethod("Seen")!.Invoke(machine, null));
+        Assert.Equal(before, replica.State());
+
+        static LogEntry Do(ulong sequence) => LoneReplica.Command(sequence, "Do", []);
     }
 
     [Fact]

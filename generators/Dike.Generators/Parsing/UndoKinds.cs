@@ -23,11 +23,13 @@ internal sealed class UndoKinds(TypeClassifier types)
 
         var kinds = new UndoKinds(machine.Types);
         IFieldSymbol[] changing = [.. machine.State.Select(member => member.Field).Where(field => kinds.Of(field) != UndoKind.Fields)];
-        return changing.Length > 1 && MayShare(machine.Type, changing) ? UndoKind.Export : changing.Select(kinds.Of).Append(UndoKind.Fields).Min();
+        return changing.Length > 1 && kinds.ByWhatTheyHold(changing).Any(alike => alike.Count() > 1 && MayShare(machine.Type, alike))
+            ? UndoKind.Export
+            : changing.Select(kinds.Of).Append(UndoKind.Fields).Min();
     }
 
     /// <summary>An initializer cannot name another field; a constructor or a handler can.</summary>
-    private static bool MayShare(INamedTypeSymbol machine, IFieldSymbol[] fields) =>
+    private static bool MayShare(INamedTypeSymbol machine, IEnumerable<IFieldSymbol> fields) =>
         fields.Any(field => !field.IsReadOnly) || MachineLevels.Of(machine).Any(level => level.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared));
 
     /// <summary>An accessor that was written by hand may throw, or give another value than it got.</summary>
@@ -49,10 +51,25 @@ internal sealed class UndoKinds(TypeClassifier types)
     private static UndoKind OfObject(INamedTypeSymbol type, ObjectShape shape)
     {
         IFieldSymbol[] fields = [.. MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic)];
-        bool isAllSeen = type.IsSealed && fields.Length == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty);
+        bool isAllSeen = HasNoHeirs(type) && fields.Length == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty);
         return !isAllSeen || shape.Members.Any(member => RunsCode(member.Symbol)) ? UndoKind.Export
             : type.IsValueType || fields.All(field => field.IsReadOnly) ? UndoKind.Fields
             : UndoKind.Replay;
+    }
+
+    /// <summary>What derives from a private class stands in the type around it.</summary>
+    private static bool HasNoHeirs(INamedTypeSymbol type) => type.IsSealed || (type.DeclaredAccessibility == Accessibility.Private && !HasHeirIn(type.ContainingType, type.OriginalDefinition));
+
+    private static bool HasHeirIn(INamedTypeSymbol container, INamedTypeSymbol type) =>
+        container.GetTypeMembers().Any(nested => SymbolEqualityComparer.Default.Equals(nested.BaseType?.OriginalDefinition, type) || HasHeirIn(nested, type));
+
+    /// <summary>
+    /// Fields of different classes never hold one object, for none of these classes derives from another. But arrays can be cast and lie under a memory, and behind an interface may be anything.
+    /// </summary>
+    private IEnumerable<IGrouping<string, IFieldSymbol>> ByWhatTheyHold(IFieldSymbol[] fields)
+    {
+        bool hasInterface = fields.Any(field => field.Type.TypeKind == TypeKind.Interface);
+        return fields.GroupBy(field => hasInterface || types.Classify(field.Type).Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory ? "" : TypeNames.ForCodec(field.Type));
     }
 
     /// <summary>A collection that only the constructor assigns has the right comparer.</summary>

@@ -257,9 +257,9 @@ internal sealed class CommandRunner
     }
 
     /// <summary>Only what it does to the machine counts: its reply, timers and answers to tickets were taken the first time.</summary>
-    private void RunAgain(object machine, in PastCommand command)
+    private void RunAgain(object machine, PastCommand command)
     {
-        _scratch.Prepare(command.Context is { } context ? context.Again : null);
+        _scratch.Prepare(() => MakeContextAgain(command));
         var call = new MachineCall(command.Entry.Method, command.Entry.Arguments.Span, _scratch);
         DeferralScope.Enter(command.Slot.Value, command.Entry.CommandId);
         _type.Invoke(machine, ref call);
@@ -267,6 +267,22 @@ internal sealed class CommandRunner
         {
             throw new InvalidOperationException($"The command of slot {command.Slot} is rejected when it runs again: its handler is not deterministic.");
         }
+    }
+
+    private CommandContext MakeContextAgain(PastCommand command)
+    {
+        BatchSetting setting = _undo.SettingAt(command.Slot);
+        return new CommandContext(
+            _type.Contract.Name,
+            _description.Partition,
+            command.Entry.Key,
+            command.Slot.Value,
+            setting.Version,
+            setting.Time,
+            setting.Seed,
+            command.Entry.CommandId,
+            new PastTickets(command.Findings, _desk),
+            command.Findings?.TimersLeft ?? int.MaxValue);
     }
 
     private bool IsForgotten() => _scratch.ContextIfUsed is { IsForgotten: true };

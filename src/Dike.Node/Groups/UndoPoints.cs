@@ -93,6 +93,9 @@ internal sealed class UndoPoints(MachineType type)
 
     public PastCommand At(CommandPlace place) => _commands.At(place);
 
+    /// <inheritdoc cref="PastCommands.SettingAt"/>
+    public BatchSetting SettingAt(Slot slot) => _commands.SettingAt(slot);
+
     /// <summary>A machine was made again from a point, and takes the place of its old one.</summary>
     public void Undone(UndoPoint point, object machine)
     {

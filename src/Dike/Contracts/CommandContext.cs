@@ -9,17 +9,12 @@ namespace Dike;
 /// <remarks>A context captured by a reply delegate stays readable but is frozen: its <see cref="Random"/> and <see cref="NewGuid"/> throw there.</remarks>
 public sealed class CommandContext
 {
-    private readonly ulong _seed;
     private readonly TicketDesk? _desk;
     private readonly int _timersLeft;
     private List<Completion>? _completions;
-    private List<(long Slot, CommandId CommandId)>? _found;
     private List<TimerRequest>? _timers;
     private DeterministicRandom? _random;
     private bool _frozen;
-
-    // The context of the first run, if this is that of a second one.
-    private CommandContext? _first;
 
     internal CommandContext(
         string kind, int partition, string key, long index, int version, DateTimeOffset time, ulong seed, CommandId commandId, TicketDesk? desk = null, int timersLeft = int.MaxValue)
@@ -31,7 +26,7 @@ public sealed class CommandContext
         Version = version;
         Time = time;
         CommandId = commandId;
-        _seed = seed;
+        Seed = seed;
         _desk = desk;
         _timersLeft = timersLeft;
     }
@@ -67,6 +62,11 @@ public sealed class CommandContext
     public IReadOnlyList<ScheduledCall> Scheduled => [.. Timers.Select(timer => timer.Call)];
 
     internal bool IsForgotten { get; private set; }
+
+    internal ulong Seed { get; }
+
+    /// <summary>Null for most commands.</summary>
+    internal CommandFindings? Findings { get; private set; }
 
     /// <summary>The timers that this command sets, in its order.</summary>
     internal IReadOnlyList<TimerRequest> Timers => _timers ?? (IReadOnlyList<TimerRequest>)[];
@@ -216,6 +216,7 @@ public sealed class CommandContext
 
         if (Timers.Count >= _timersLeft)
         {
+            (Findings ??= new()).TimersLeft = _timersLeft;
             throw new InvalidOperationException($"'{method.Name}' cannot be scheduled: the group has as many timers as Dike:Limits:MaxTimers allows. Wait until some have run, or raise the limit on all nodes.");
         }
 
@@ -236,9 +237,6 @@ public sealed class CommandContext
         _random?.Freeze();
     }
 
-    /// <summary>A context in which the command does the same once more, although the tickets that it found open are answered by now.</summary>
-    internal CommandContext Again() => new(Kind, Partition, Key, Index, Version, Time, _seed, CommandId, _desk, _timersLeft) { _first = this };
-
     private Completion? FindCompletion<T>(Deferred<T> ticket) =>
         _completions?.Find(completion => completion.Slot == ticket.Slot && completion.CommandId == ticket.CommandId);
 
@@ -249,7 +247,7 @@ public sealed class CommandContext
             throw new InvalidOperationException("The command has been applied: a ticket is answered by the handler, not by its reply delegate.");
         }
 
-        return ticket.Slot > 0 && FindCompletion(ticket) is null && (_first is not null ? _first._found?.Contains((ticket.Slot, ticket.CommandId)) == true : IsOpenAtDesk(ticket.Slot, ticket.CommandId));
+        return ticket.Slot > 0 && FindCompletion(ticket) is null && IsOpenAtDesk(ticket.Slot, ticket.CommandId);
     }
 
     private bool IsOpenAtDesk(long slot, CommandId commandId)
@@ -257,7 +255,7 @@ public sealed class CommandContext
         bool isOpen = _desk is null || _desk.IsOpen(slot, commandId);
         if (isOpen)
         {
-            (_found ??= []).Add((slot, commandId));
+            (Findings ??= new()).OpenTickets.Add((slot, commandId));
         }
 
         return isOpen;
@@ -265,7 +263,7 @@ public sealed class CommandContext
 
     private DeterministicRandom CreateRandom()
     {
-        var random = new DeterministicRandom(_seed, (ulong)Index);
+        var random = new DeterministicRandom(Seed, (ulong)Index);
         if (_frozen)
         {
             random.Freeze();

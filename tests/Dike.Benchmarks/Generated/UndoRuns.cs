@@ -27,35 +27,53 @@ internal sealed partial class ListSum
 
     [Command]
     public long Add(long n) => _sum += n;
+
+    [Command]
+    public long AddWithContext(long n, CommandContext context) => _sum += n + context.Index;
 }
 
 /// <summary>What a command that succeeds pays for each <see cref="UndoKind"/>: dispatch of a batch with the steps that a group adds to it, against dispatch alone.</summary>
 internal static class UndoRuns
 {
     private const int BatchSlots = 64;
+    private const string Plain = nameof(ListSum.Add);
+    private const string WithContext = nameof(ListSum.AddWithContext);
 
     public static IEnumerable<Figure> Measure(GeneratedOptions options) =>
     [
-        .. Compare(options, "undo_fields", 0, new Load(new MachineType<FlatSum>(), new FlatSum()).Dispatch),
+        .. Compare(options, "undo_fields", 0, new Load(new MachineType<FlatSum>(), new FlatSum(), Plain, isInLog: true).Dispatch),
         .. Compare(options, "undo_replay", 100, LoadOf(100).WithReplay),
         .. Compare(options, "undo_replay_large", 10_000, LoadOf(10_000).WithReplay),
+        .. Compare(options, "undo_replay_context", 100, LoadOf(100, WithContext).WithReplay, WithContext),
+        .. Compare(options, "undo_replay_timer", 100, LoadOf(100, isInLog: false).WithReplay),
         .. Compare(options, "undo_export", 100, LoadOf(100).WithExport),
     ];
 
-    private static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int items, Action own) => Loops.Compare(options, metric, items, own, "dispatch", LoadOf(items).Dispatch, BatchSlots);
+    private static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int items, Action own, string command = Plain) =>
+        Loops.Compare(options, metric, items, own, "dispatch", LoadOf(items, command).Dispatch, BatchSlots);
 
-    private static Load LoadOf(int items)
+    private static Load LoadOf(int items, string command = Plain, bool isInLog = true)
     {
         var machine = new ListSum();
         machine.Ballast.AddRange(new long[items]);
-        return new Load(new MachineType<ListSum>(), machine);
+        return new Load(new MachineType<ListSum>(), machine, command, isInLog);
     }
 
-    private sealed class Load(MachineType type, object machine)
+    /// <param name="type">The machine's class.</param>
+    /// <param name="machine">The machine.</param>
+    /// <param name="command">What runs on it.</param>
+    /// <param name="isInLog">False for the command of a timer, which has to be kept whole.</param>
+    private sealed class Load(MachineType type, object machine, string command, bool isInLog)
     {
         private readonly UndoPoints _points = new(type);
-        private readonly MachineCallScratch _scratch = new(hasPackables: false);
-        private readonly LogEntry _entry = new() { Number = BatchCodec.HeaderBytes + 1, Method = type.Contract.Methods[0].Tag, Arguments = BitConverter.GetBytes(1L) };
+        private readonly MachineCallScratch _scratch = NewScratch();
+        private readonly LogEntry _entry = new()
+        {
+            Number = isInLog ? BatchCodec.HeaderBytes + 1 : 0ul,
+            Method = type.Contract.Methods.Single(method => method.Name == command).Tag,
+            Key = "key",
+            Arguments = BitConverter.GetBytes(1L),
+        };
 
         // The same ones again and again, so that what is allocated is the undo's own.
         private readonly EntryBatch[] _batches =
@@ -92,6 +110,13 @@ internal static class UndoRuns
                 Run();
                 _points.Restart(ref _kept);
             }
+        }
+
+        private static MachineCallScratch NewScratch()
+        {
+            var scratch = new MachineCallScratch(hasPackables: false);
+            scratch.Prepare(static () => CommandContext.ForTest());
+            return scratch;
         }
 
         // As in Loops: one body serves both sides, and must favour neither.

@@ -11,13 +11,20 @@ internal sealed class LoneReplica(MachineProbe probe)
     public Applier Applier { get; } = new(
         new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node")], new ReplicaId(1)), probe.Type, new Holder(1, 1));
 
+    public static LogEntry Command(ulong sequence, string command, byte[] arguments, string key = "key") =>
+        new(LogEntryKind.Command, 0, new CommandId(1, 1, sequence), 0, default, WireNames.TagOf(command), key, arguments);
+
     public StoredResult Apply(string command, byte[] arguments, string key = "key")
     {
         Slot slot = Applier.Applied + 1;
-        var entry = new LogEntry(LogEntryKind.Command, 0, new CommandId(1, 1, (ulong)slot.Value), 0, default, WireNames.TagOf(command), key, arguments);
+        return Apply(new BatchHeader(1, slot.Value, 42, long.MaxValue, 1 << 20), Command((ulong)slot.Value, command, arguments, key))[0].Result!;
+    }
+
+    public List<AppliedCommand> Apply(BatchHeader header, params LogEntry[] entries)
+    {
         var applied = new List<AppliedCommand>();
-        Applier.Apply(new EntryBatch(slot, 1, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, slot.Value, 42, long.MaxValue, 1 << 20), [entry])), applied, new GroupOutputs());
-        return applied[0].Result!;
+        Applier.Apply(new EntryBatch(Applier.Applied + 1, entries.Length, EntryKind.Commands, BatchCodec.Encode(header, entries)), applied, new GroupOutputs());
+        return applied;
     }
 
     public string State(string key = "key") => Applier.States.Find(key) is { } machine ? Convert.ToHexString(probe.Export(machine)) : "";
