@@ -43,7 +43,8 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         ContractSet recorded = RecordedIds.Read(files.Select(file => (file.Path, file.Text.ToString())));
         if (types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Any())
         {
-            start.RegisterSymbolAction(symbol => OnType(symbol, types, recorded), SymbolKind.NamedType);
+            var names = new Lazy<MachineNames>(() => new(types, start.Compilation));
+            start.RegisterSymbolAction(symbol => OnType(symbol, types, recorded, names), SymbolKind.NamedType);
         }
 
         if (files.Length > 0)
@@ -59,14 +60,15 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    private static void OnType(SymbolAnalysisContext context, KnownTypes types, ContractSet files)
+    private static void OnType(SymbolAnalysisContext context, KnownTypes types, ContractSet files, Lazy<MachineNames> names)
     {
         var type = (INamedTypeSymbol)context.Symbol;
 
-        // What is faulty has its one diagnostic, and would only seem to be removed.
+        // What is faulty has its one diagnostic, and would only seem to be removed. Of two machines with one name nobody knows whose lines they are.
         if (types.MachineAttribute(type) is not { } attribute
             || MachineShape.Of(type, attribute, context.Compilation) is not { Problem: MachineProblem.None } machine
-            || machine.Handlers.Any(handler => handler.Problem != HandlerProblem.None))
+            || machine.Handlers.Any(handler => handler.Problem != HandlerProblem.None)
+            || names.Value.NamesakeOf(machine) is not null)
         {
             return;
         }

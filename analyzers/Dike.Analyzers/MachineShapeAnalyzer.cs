@@ -22,6 +22,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
     [
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
+        DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -33,7 +34,8 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         {
             if (KnownTypes.IfMachinesIn(start.Compilation) is { } types)
             {
-                start.RegisterSymbolAction(symbol => OnType(symbol, types), SymbolKind.NamedType);
+                var names = new Lazy<MachineNames>(() => new(types, start.Compilation));
+                start.RegisterSymbolAction(symbol => OnType(symbol, types, names), SymbolKind.NamedType);
                 var machines = new Lazy<IReadOnlyList<StateParts>>(() =>
                     [.. types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Select(type => new StateParts(MachineShape.Of(type, types.MachineAttribute(type)!, start.Compilation)))]);
                 var states = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() =>
@@ -57,7 +59,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    private static void OnType(SymbolAnalysisContext context, KnownTypes types)
+    private static void OnType(SymbolAnalysisContext context, KnownTypes types, Lazy<MachineNames> names)
     {
         var type = (INamedTypeSymbol)context.Symbol;
         if (types.MachineAttribute(type) is not { } attribute)
@@ -66,15 +68,16 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         }
 
         var machine = MachineShape.Of(type, attribute, context.Compilation);
-        foreach (Diagnostic fault in Check(machine))
+        foreach (Diagnostic fault in Check(machine, names.Value))
         {
             context.ReportDiagnostic(fault);
         }
     }
 
-    private static IEnumerable<Diagnostic> Check(MachineShape machine)
+    private static IEnumerable<Diagnostic> Check(MachineShape machine, MachineNames names)
     {
-        IEnumerable<Diagnostic> ofClass = DIKE0014_MachineClass.Check(machine);
+        IEnumerable<Diagnostic> ofClass = DIKE0014_MachineClass.Check(machine, names);
+        List<TypePart> parts = TypePart.AllOf(machine);
 
         // Handlers of a static class or a struct are faulty only because the class is.
         return machine.Type.IsStatic || machine.Type.TypeKind != TypeKind.Class
@@ -84,6 +87,9 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0011_AsyncHandler.Check(machine))
                 .Concat(DIKE0012_TypeNotSerializable.Check(machine))
                 .Concat(DIKE0013_HandlerSignature.Check(machine))
-                .Concat(DIKE0016_StaticState.Check(machine));
+                .Concat(DIKE0016_StaticState.Check(machine))
+                .Concat(DIKE0019_PrivateStateUnseen.Check(parts))
+                .Concat(DIKE0025_WireNameShared.Check(machine, names))
+                .Concat(DIKE0026_PackableNotCanonical.Check(parts));
     }
 }

@@ -39,7 +39,13 @@ public sealed class DikeGenerator : IIncrementalGenerator
             .Collect()
             .Select(static (files, _) => RecordedIds.Read(files))
             .WithTrackingName(ContractsStep);
-        IncrementalValuesProvider<MachineModel> recorded = machines.Combine(contracts).Select(static (both, _) => RecordedIds.Apply(both.Left, both.Right)).WithTrackingName(RecordedStep);
+        IncrementalValueProvider<EquatableArray<string>> displaced = machines
+            .Select(static (machine, _) => new ClientClaim(machine.Type, machine.Client.Namespace, machine.ClientName))
+            .Collect()
+            .Select(static (claims, _) => new EquatableArray<string>(ClientNames.Clashes(claims).Select(clash => clash.Machine)));
+        IncrementalValuesProvider<MachineModel> recorded = machines.Combine(contracts.Combine(displaced))
+            .Select(static (all, _) => RecordedIds.Apply(all.Right.Right.Contains(all.Left.Type) ? MachineParser.StepAside(all.Left) : all.Left, all.Right.Left))
+            .WithTrackingName(RecordedStep);
         context.RegisterSourceOutput(recorded, static (output, machine) => output.AddSource(machine.HintName, MachineEmitter.Emit(machine)));
     }
 }

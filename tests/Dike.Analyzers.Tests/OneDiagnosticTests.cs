@@ -8,6 +8,7 @@ namespace Dike.Analyzers.Tests;
 public sealed class OneDiagnosticTests
 {
     private const string Caller = " static class Caller { static Task Call(IDikeClient dike) => dike.M(\"key\").AAsync(default!); }";
+    private const string Plain = "[StateMachine] public partial class M { [Command] public int A(int n) => n; } ";
 
     [Theory]
     [InlineData("DIKE0010", "[StateMachine] public class M { [Command] public int A(int n) => n; }", "partial class M")]
@@ -17,6 +18,13 @@ public sealed class OneDiagnosticTests
     [InlineData("DIKE0014", "[StateMachine] public abstract partial class M { [Command] public int A(int n) => n; }", "public partial class M")]
     [InlineData("DIKE0014", "[StateMachine] public partial struct M { [Command] public int A(int n) => n; }", "partial class M")]
     [InlineData("DIKE0014", "[StateMachine] public partial class M { public M(int n) { } [Command] public int A(int n) => n; }", "public M()")]
+    [InlineData("DIKE0014", Plain + "public partial class Outer { [StateMachine(\"Other\")] public partial class M { [Command] public void B() { } } }", null)]
+    [InlineData("DIKE0014", Plain + "[StateMachine(ClientName = \"M\")] public partial class Other { [Command] public void B() { } }", null)]
+    [InlineData("DIKE0014", Plain + "[StateMachine] public partial class MReplicas { [Command] public void B() { } }", null)]
+    [InlineData("DIKE0014", Plain + "public class NClientExtensions; [StateMachine] public partial class N { [Command] public void B() { } }", null)]
+    [InlineData("DIKE0014", Plain + "public class NScheduleExtensions; [StateMachine] public partial class N { [Command] public void B() { } }", null)]
+    [InlineData("DIKE0013", "[StateMachine] public partial class M { [Command, Query] public int A(int n) => n; }", null)]
+    [InlineData("DIKE0012", "[StateMachine] public partial class M { [Command] public void A(ReadOnlySpan<byte> n) { } }", null)]
     [InlineData("DIKE0011", "[StateMachine] public partial class M { [Command] public async Task<int> A(int n) => n; }", "public int A")]
     [InlineData("DIKE0011", "[StateMachine] public partial class M { [Command] public async Task A(int n) => await Task.CompletedTask; }", null)]
     [InlineData("DIKE0013", "[StateMachine] public partial class M { [Command] public int A(ref int n) => n; }", "A(int n)")]

@@ -25,6 +25,14 @@ public sealed class CleanCompilationTests
     [InlineData("public record Text(string Value); public record Bytes(byte[] Value); public record Number(int Value); public record Raw(long[] Value); public enum Flag { Up } public record Sorted(HashSet<bool> Value); "
         + "[StateMachine] public partial class M { private Text? t; [Command] public Text? F(Text t, Bytes b, Number n, Raw r, Flag f, Sorted s) => b.Value.Length + n.Value + r.Value.Length + (int)f + s.Value.Count > 0 ? this.t = t : null; }")]
     [InlineData("internal sealed record Hidden(int X); [StateMachine] public partial class M { private Hidden? h; [Command] internal Hidden? Put(Hidden? x) => h = x; }")]
+    [InlineData("public record MContract(int X); public record MCodec(int X); public record MProxy(int X); [StateMachine] public partial class M { [Command] public MCodec? F(MContract a, MProxy b) => null; }")]
+    [InlineData("[StateMachine] public partial class M { [Obsolete(\"No.\", true)] public readonly List<int> Old = []; [Command] public void F(CommandContext c) => c.After(this, default).F(); }")]
+    [InlineData("public class Item { [Obsolete(\"No.\", true)] public int Old { get; set; } } [StateMachine] public partial class M { [Command] public Item F(Item item) => item; }")]
+    [InlineData("[StateMachine] public partial class M { private Item? item; private class Item { [Obsolete(\"No.\", true)] public Item() { } } [Query] public bool F() => (item ??= null) is null; }")]
+    [InlineData("public class Item { public int Old { get; [Obsolete(\"No.\", true)] set; } } [StateMachine] public partial class M { public Item? Held; }")]
+    [InlineData("[Obsolete(\"No.\", true)] public enum Old { One } [StateMachine] public partial class M { [Command, Obsolete] public Old F(Old a, Old b) => a; }")]
+    [InlineData("[StateMachine] public partial class M { [Obsolete(\"For Dike.\", true)] public M() { } }")]
+    [InlineData("[StateMachine, Obsolete(\"No.\", true)] public partial class M { private readonly List<int> all = []; [Command] public void F(int n) => all.Add(n); }")]
     public void Generate_EachMachine_NoWarning(string source)
     {
         var consumer = Consumer.Of(source);
@@ -95,6 +103,44 @@ public sealed class CleanCompilationTests
         Assert.Contains("[global::System.ObsoleteAttribute(\"Use F.\")]", file, StringComparison.Ordinal);
         Assert.Contains("[global::System.ObsoleteAttribute(\"Gone.\", true, DiagnosticId = \"X1\")]", file, StringComparison.Ordinal);
         Assert.Contains("/// <summary>Query <c>Broken</c>.</summary>", file, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Generate_SummaryAndObsoleteOfTheClass_ReachInterfacesAndAccessors()
+    {
+        var consumer = Consumer.Of("""
+            /// <summary>Counts
+            /// <see cref="int"/>s.</summary>
+            [StateMachine, Obsolete("Use N.")] public partial class M { [Query] public int F() => 1; }
+
+            public static class Usage { public static object Use(IDikeClient dike, IMReplicas other) => dike.M("k"); }
+            """);
+
+        Assert.Equal(["'IMReplicas' is obsolete: 'Use N.'", "'MClientExtensions.M(IDikeClient, string, DikeCallOptions?)' is obsolete: 'Use N.'"], consumer.Problems.Select(problem => problem.GetMessage(null)));
+        Assert.Equal(8, consumer.SingleFile().Split("/// <see cref=\"T:System.Int32\" />s.\n").Length - 1);
+    }
+
+    [Theory]
+    [InlineData("<inheritdoc/>", "override int A", "<inheritdoc cref=\"M:Base.A(System.Int32)\" />")]
+    [InlineData("<inheritdoc/>", "int B", "<inheritdoc cref=\"M:IHas.B(System.Int32)\" />")]
+    [InlineData("<summary>More: <inheritdoc/></summary>", "int B", "<summary>More: <inheritdoc cref=\"M:IHas.B(System.Int32)\" /></summary>")]
+    [InlineData("<inheritdoc cref=\"Base.A\"/>", "int C", "<inheritdoc cref=\"M:Base.A(System.Int32)\" />")]
+    [InlineData("<inheritdoc/>", "int C", "<summary>Command <c>C</c>.</summary>")]
+    public void Generate_InheritedDocumentation_NamesItsSource(string written, string method, string expected)
+    {
+        var consumer = Consumer.Of($$"""
+            public interface IHas { int B(int n) => n; }
+            public abstract class Base { public virtual int A(int n) => n; }
+
+            [StateMachine]
+            public partial class M : Base, IHas
+            {
+                /// {{written}}
+                [Command] public {{method}}(int n) => n;
+            }
+            """);
+        consumer.AssertClean();
+        Assert.Contains($"/// {expected}\n", consumer.SingleFile(), StringComparison.Ordinal);
     }
 
     [Fact]

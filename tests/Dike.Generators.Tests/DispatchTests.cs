@@ -1,6 +1,7 @@
 using System.Reflection;
 using Dike.Generators.Shapes;
 using Dike.Generators.Tests.Consumers;
+using Dike.Node.Groups;
 using MemoryPack;
 
 namespace Dike.Generators.Tests;
@@ -52,6 +53,45 @@ public sealed class DispatchTests
         InvocationOutcome outcome = invoke();
         Assert.False(outcome.IsUnknown);
         Assert.Equal(expected, Convert.ToHexString(outcome.Value));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("private readonly List<int> undoneByReplay = [];")]
+    public void Invoke_HandlersThatAllocateNothing_NothingIsAllocated(string more)
+    {
+        MachineProbe probe = MachineProbe.Of(
+            Consumer.Of($$"""
+                [StateMachine]
+                public sealed partial class M
+                {
+                    private long sum; {{more}}
+                    public readonly record struct Pair(DayOfWeek Day, int Count);
+
+                    [Command] public void Plain(long n) => sum += n;
+                    [Command] public Reply Done(int a, int b) => Reply.Done;
+                    [Command] public Reply<Pair?> Typed(Pair pair) => Reply.With<Pair?>(pair);
+                    [Query] public (long, Guid) Read(long n) => (sum, Guid.Empty);
+                }
+                """).Load(),
+            "M");
+        (MachineType type, object machine, byte[] arguments) = (probe.Type, probe.Create(), new byte[8]);
+        using var scratch = new MachineCallScratch(probe.Contract.HasPackables);
+        long[] allocated = new long[2];
+        foreach (ref long bytes in allocated.AsSpan())
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            foreach (MethodContract method in probe.Contract.Methods)
+            {
+                var call = new MachineCall(method.Tag, arguments, scratch);
+                type.Invoke(machine, ref call);
+            }
+
+            bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+
+        // The first round makes the static delegates.
+        Assert.Equal((true, 0L), (scratch.IsCompleted, allocated[1]));
     }
 
     [Fact]

@@ -18,9 +18,9 @@ internal static class DIKE0014_MachineClass
         description: "A machine is a concrete, non-generic class, made by a constructor without parameters: that is its initial state, equal on every replica. What it derives from is abstract and stands in the same project.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
-    public static IEnumerable<Diagnostic> Check(MachineShape machine)
+    public static IEnumerable<Diagnostic> Check(MachineShape machine, MachineNames names)
     {
-        if (Describe(machine) is { } fault)
+        if ((machine.Problem == MachineProblem.None ? names.ClientClashOf(machine) : Describe(machine)) is { } fault)
         {
             yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine), ShapeFix.Of(EditOf(machine)), machine.Type.Name, fault);
         }

@@ -9,6 +9,7 @@ internal sealed class StateParts
     private readonly HashSet<ITypeSymbol> _levels;
     private readonly HashSet<ITypeSymbol> _members;
     private readonly HashSet<ITypeSymbol> _nested = new(SymbolEqualityComparer.Default);
+    private readonly HashSet<ISymbol> _keepingComparer = new(SymbolEqualityComparer.Default);
 
     public StateParts(MachineShape machine)
     {
@@ -18,9 +19,15 @@ internal sealed class StateParts
         var open = new Stack<ITypeSymbol>(_members);
         while (open.Count > 0)
         {
-            foreach (ITypeSymbol part in machine.Types.Classify(open.Pop()).Arguments.Where(_nested.Add))
+            TypeShape shape = machine.Types.Classify(open.Pop());
+            foreach (ITypeSymbol part in shape.Arguments.Where(_nested.Add))
             {
                 open.Push(part);
+            }
+
+            if (shape.Object is { } own)
+            {
+                _keepingComparer.UnionWith(own.FieldMembers.Where(index => MemberComparers.Of(own, index, machine.Types) != ComparerSource.Default).Select(index => own.Members[index].Symbol));
             }
         }
     }
@@ -33,8 +40,9 @@ internal sealed class StateParts
     /// <summary>Whether it is the machine, or a type of its state.</summary>
     public bool Has(ITypeSymbol type) => _levels.Contains(type) || IsOfState(type);
 
-    /// <summary>Whether what is given to this member stands inside a value of the state.</summary>
-    public bool Keeps(ISymbol member) => !member.IsStatic && IsOfState(member.ContainingType) && !SymbolNames.HasAttribute(member, KnownNames.TransientAttribute);
+    /// <summary>Whether what is given to this member stands inside a value of the state, and gets the default comparer from a restore.</summary>
+    public bool Keeps(ISymbol member) =>
+        !member.IsStatic && IsOfState(member.ContainingType) && !_keepingComparer.Contains(member) && !SymbolNames.HasAttribute(member, KnownNames.TransientAttribute);
 
     private bool IsOfState(ITypeSymbol type) => _members.Contains(type) || _nested.Contains(type);
 }

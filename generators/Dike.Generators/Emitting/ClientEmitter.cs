@@ -10,8 +10,8 @@ internal static class ClientEmitter
     {
         foreach (ClientKind kind in ClientKind.Of(machine))
         {
-            writer.Line($"/// <summary>{kind.Summary} of the state machine <c>{machine.WireName}</c>.</summary>");
-            writer.Line(GeneratedCode).Open($"{machine.Accessibility} interface I{machine.ClientName}{kind.Suffix}{(kind.ListsKeys ? " : global::Dike.IKeyListing" : "")}");
+            EmitSummary(writer, machine, kind, "");
+            EmitObsolete(writer.Line(GeneratedCode), machine.Obsolete).Open($"{machine.Accessibility} interface I{machine.ClientName}{kind.Suffix}{(kind.ListsKeys ? " : global::Dike.IKeyListing" : "")}");
             if (kind.Suffix.Length == 0)
             {
                 ContractEmitter.EmitConstants(writer, machine);
@@ -32,7 +32,7 @@ internal static class ClientEmitter
         writer.Line(GeneratedCode).Open($"{machine.Accessibility} static class {machine.ClientName}ClientExtensions");
         foreach (ClientKind kind in ClientKind.Of(machine))
         {
-            writer.Line($"/// <summary>{kind.Summary} of the state machine <c>{machine.WireName}</c>. Cheap; sends nothing.</summary>");
+            EmitSummary(writer, machine, kind, " Cheap; sends nothing.");
             writer.Line("/// <param name=\"dike\">The client of the cluster.</param>");
             if (kind.HasKey)
             {
@@ -40,7 +40,7 @@ internal static class ClientEmitter
             }
 
             writer.Line("/// <param name=\"options\">What to choose for calls through the result.</param>");
-            writer.Line("/// <returns>The typed client.</returns>");
+            EmitObsolete(writer.Line("/// <returns>The typed client.</returns>"), machine.Obsolete);
             writer.Line($"public static {machine.Interface}{kind.Suffix} {Escape(machine.ClientName + kind.Suffix)}(");
             writer.Line($"    this global::Dike.IDikeClient dike, {(kind.HasKey ? "string key, " : "")}global::Dike.DikeCallOptions? options = null) =>");
             writer.Line($"    dike.Get<{machine.Interface}{kind.Suffix}>({machine.ContractClass}.{kind.Suffix}Client, {(kind.HasKey ? "key" : Text("*"))}, options);").Line();
@@ -53,23 +53,23 @@ internal static class ClientEmitter
     {
         Dictionary<string, CodecModel> codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
         ClientKind[] kinds = ClientKind.Of(machine);
-        writer.Line(GeneratedCode).Open($"file sealed class {machine.ClientName}Proxy : {string.Join(", ", kinds.Select(kind => machine.Interface + kind.Suffix))}");
+        writer.Line(MarksOf(machine)).Open($"file sealed class {machine.Client.LocalName}Proxy : {string.Join(", ", kinds.Select(kind => machine.Interface + kind.Suffix))}");
         writer.Line("private readonly global::Dike.ICallChannel _channel;");
-        writer.Line($"internal {machine.ClientName}Proxy(global::Dike.ICallChannel channel) => this._channel = channel;").Line();
+        writer.Line($"internal {machine.Client.LocalName}Proxy(global::Dike.ICallChannel channel) => this._channel = channel;").Line();
         if (machine.Handlers.Any(handler => handler.IsValid && handler.WireParameters.Count == 0))
         {
             writer.Line("internal static readonly global::Dike.Encode<global::System.ValueTuple> EncodeNothing =");
             writer.Line($"    static (ref {Writer} writer, global::System.ValueTuple arguments) => {{ }};").Line();
         }
 
-        foreach (HandlerModel handler in machine.Handlers)
+        foreach (HandlerModel handler in machine.Handlers.Where(handler => handler.IsValid))
         {
             foreach (ClientKind kind in kinds.Where(kind => kind.Has(handler)))
             {
                 EmitCall(writer, machine, kind, handler, codecs);
             }
 
-            if (handler.IsValid && HasOwnEncoder(handler.WireParameters))
+            if (HasOwnEncoder(handler.WireParameters))
             {
                 EmitArgumentsEncoder(writer, machine, handler, codecs);
             }
@@ -109,6 +109,20 @@ internal static class ClientEmitter
         return name;
     }
 
+    public static CodeWriter EmitObsolete(CodeWriter writer, string attribute) => attribute.Length == 0 ? writer : writer.Line(attribute);
+
+    private static void EmitSummary(CodeWriter writer, MachineModel machine, ClientKind kind, string more)
+    {
+        if (machine.Summary.Count == 0)
+        {
+            writer.Line($"/// <summary>{kind.Summary} of the state machine <c>{machine.WireName}</c>.{more}</summary>");
+            return;
+        }
+
+        writer.Line("/// <summary>").Line(string.Join("\n", machine.Summary.Select(line => "/// " + line)));
+        writer.Line($"/// <para>{kind.Summary} of the state machine <c>{machine.WireName}</c>.{more}</para>").Line("/// </summary>");
+    }
+
     private static bool HasOwnEncoder(IReadOnlyList<ParameterModel> parameters) => parameters.Count > 1 || parameters.Any(parameter => parameter.IsAppended);
 
     private static void EmitDeclaration(CodeWriter writer, ClientKind kind, HandlerModel handler)
@@ -123,12 +137,9 @@ internal static class ClientEmitter
             writer.Line($"/// <param name=\"{TokenOf(handler)}\">Stops the waiting, not the command.</param>");
         }
 
-        if (handler.Obsolete.Length > 0)
-        {
-            writer.Line(handler.Obsolete);
-        }
-
-        EmitSignature(writer, kind, handler, owner: "", ";").Line();
+        // A stub has its body here, so that the client need not repeat a signature which may be generic.
+        EmitObsolete(writer, handler.Obsolete);
+        EmitSignature(writer, kind, handler, owner: "", handler.IsValid ? ";" : $"{handler.Generics.Constraints} => {PartEmitter.StubBody(handler.Name)}").Line();
     }
 
     /// <summary>With an owner it is that of an explicit implementation, which has no defaults.</summary>
@@ -136,8 +147,8 @@ internal static class ClientEmitter
     {
         IEnumerable<string> parameters = handler.WireParameters.Select(parameter => Declare(parameter.Type, parameter.Name, parameter.Default));
         return kind.Returns is null
-            ? writer.Line($"void {owner}{handler.Name}({string.Join(", ", parameters)}){end}")
-            : writer.Line($"{kind.Returns(handler.ResultType)} {owner}{handler.ClientMethod}({string.Join(", ", parameters.Append(Declare(TokenType, TokenOf(handler), "default")))}){end}");
+            ? writer.Line($"void {owner}{handler.Name}{handler.Generics.Parameters}({string.Join(", ", parameters)}){end}")
+            : writer.Line($"{kind.Returns(handler.ResultType)} {owner}{handler.ClientMethod}{handler.Generics.Parameters}({string.Join(", ", parameters.Append(Declare(TokenType, TokenOf(handler), "default")))}){end}");
 
         string Declare(string type, string name, string? value) => value is null || owner.Length > 0 ? $"{type} {name}" : $"{type} {name} = {value}";
     }
@@ -145,12 +156,6 @@ internal static class ClientEmitter
     private static void EmitCall(CodeWriter writer, MachineModel machine, ClientKind kind, HandlerModel handler, Dictionary<string, CodecModel> codecs)
     {
         EmitSignature(writer, kind, handler, $"{machine.Interface}{kind.Suffix}.", " =>");
-        if (!handler.IsValid)
-        {
-            writer.Line($"    throw new global::System.NotSupportedException({Text(PartEmitter.StubMessage(handler.Name))});").Line();
-            return;
-        }
-
         (string type, string arguments, string encode) = ArgumentsOf(machine, handler, codecs);
         bool hasValue = kind.Returns is not null && handler.ResultCodec.Length > 0;
         string rest = (hasValue ? $", {machine.CodecClass}.Decode{handler.ResultCodec}" : "") + (kind.Returns is null ? "" : ", " + TokenOf(handler));

@@ -26,7 +26,7 @@ internal sealed class CodecEmitter
     {
         var body = new CodeWriter();
         new CodecEmitter(body, machine).EmitAll(machine.Codecs.Where(codec => !codec.IsPrivate));
-        writer.Line(GeneratedCode).Open($"file static class {machine.ClientName}Codec");
+        writer.Line(MarksOf(machine)).Open($"file static class {machine.Client.LocalName}Codec");
         writer.Line(body.ToBody()).Line();
         SupportEmitter.Emit(writer, callersAt);
         writer.Close();
@@ -97,23 +97,28 @@ internal sealed class CodecEmitter
 
     public void EmitMethod(string signature, string body) => _writer.Open("internal static " + signature).Line(body).Close().Line();
 
+    /// <summary>Emits a class whose method <c>In</c> gives a reference to a field that generated code may not assign.</summary>
+    public void EmitAccessor(string name, FieldModel field, bool isOfClass) => _writer
+        .Open($"private static class {name}{field.Generics.Parameters}{field.Generics.Constraints}")
+        .Line(FieldAccessor(field.Name)).Line($"internal static extern ref {field.Type} In({(isOfClass ? "" : "ref ")}{field.Owner} owner);")
+        .Close().Line();
+
     public CodecModel Find(string name) => _codecs[name];
 
     public CodecModel Part(CodecModel codec, int index) => Find(codec.Parts[index].Codec);
 
     /// <summary>A call that writes <paramref name="value"/> with the codec of one part.</summary>
-    public string WritePart(CodecModel codec, int index, string value, string writer = "writer")
+    public string WritePart(CodecModel codec, int index, string value, string writer = "writer", string verb = "Write")
     {
         CodecModel part = Part(codec, index);
-        return $"{ClassOf(codec, part)}Write{part.Name}(ref {writer}, {value}{DepthArgument(codec, part)});";
+        return $"{MethodOfPart(codec, index, verb)}(ref {writer}, {value}{DepthArgument(codec, part)});";
     }
 
     /// <summary>An expression that reads a value with the codec of one part.</summary>
-    public string ReadPart(CodecModel codec, int index)
-    {
-        CodecModel part = Part(codec, index);
-        return $"{ClassOf(codec, part)}Read{part.Name}(ref reader{DepthArgument(codec, part)})";
-    }
+    public string ReadPart(CodecModel codec, int index, string verb = "Read") => $"{MethodOfPart(codec, index, verb)}(ref reader{DepthArgument(codec, Part(codec, index))})";
+
+    /// <summary>The name of a method of the codec of one part.</summary>
+    public string MethodOfPart(CodecModel codec, int index, string verb) => ClassOf(codec, Part(codec, index)) + verb + codec.Parts[index].Codec;
 
     /// <summary>A call that writes a length or another number, the same on every processor.</summary>
     public string WriteNumber(CodecModel codec, string value) => Shared(codec, $"WriteNumber(ref writer, {value});");

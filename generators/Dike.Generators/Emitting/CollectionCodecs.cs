@@ -18,7 +18,12 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
         else if (CollectionForms.IsSet(codec.Form) || CollectionForms.IsDictionary(codec.Form))
         {
             new KeyedWriter(codec, emitter).Emit();
-            EmitRead(codec, new KeyedReader(codec, emitter));
+            var reader = new KeyedReader(codec, emitter);
+            EmitRead(codec, reader);
+            if (codec.IsFilledLater)
+            {
+                reader.EmitInTwoSteps(HasLength(codec));
+            }
         }
         else
         {
@@ -78,10 +83,9 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
     private void EmitRead(CodecModel codec, ICollectionReader reader)
     {
         string depth = codec.IsRecursive ? ", depth" : "";
-        string minimum = Number(Math.Max(1, codec.Parts.Sum(part => emitter.Find(part.Codec).MinimumSize)));
         var read = new CodeWriter();
         string absent = codec.Form == TypeForm.ImmutableArray ? $"default({codec.Type})" : "null";
-        read.Open($"if (!{emitter.Shared(codec, $"TryReadLength(ref reader, {minimum}, out int length)")})").Line($"return {absent};").Close().Line();
+        read.Open($"if (!{HasLength(codec)})").Line($"return {absent};").Close().Line();
         reader.Emit(read);
         if (CollectionForms.IsRestorable(codec.Form))
         {
@@ -94,6 +98,9 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
             EmitReadMethod(codec, read.ToBody());
         }
     }
+
+    private string HasLength(CodecModel codec) =>
+        emitter.Shared(codec, $"TryReadLength(ref reader, {Number(Math.Max(1, codec.Parts.Sum(part => emitter.Find(part.Codec).MinimumSize)))}, out int length)");
 
     private void EmitReadMethod(CodecModel codec, string body) =>
         emitter.EmitMethod($"{codec.Type} Read{codec.Name}(ref {Reader} reader{CodecEmitter.DepthParameter(codec)})", body);

@@ -11,7 +11,7 @@ internal static class ContractEmitter
     public static void Emit(CodeWriter writer, MachineModel machine)
     {
         HandlerModel[] handlers = [.. machine.Handlers.Where(handler => handler.IsValid)];
-        writer.Line(GeneratedCode).Open($"file static class {machine.ClientName}Contract");
+        writer.Line(MarksOf(machine)).Open($"file static class {machine.Client.LocalName}Contract");
         foreach (HandlerModel handler in handlers)
         {
             writer.Line($"internal static readonly global::Dike.MethodContract Method_{Suffix(handler.Tag)} = new(");

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Generators.Models;
 using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Emitting;
@@ -17,6 +18,12 @@ internal static class GeneratedNames
 
     /// <summary>The class inside the machine for what may touch its private members and types.</summary>
     public const string PrivateClass = "DikeState";
+
+    /// <summary>The attributes of generated code that users do not call. What is obsolete as an error may be named only by code that is obsolete itself.</summary>
+    public static string MarksOf(MachineModel machine) => machine.NamesObsoleteError ? GeneratedCode + "\n[global::System.ObsoleteAttribute]" : GeneratedCode;
+
+    public static string FieldAccessor(string field) =>
+        $"[global::System.Runtime.CompilerServices.UnsafeAccessorAttribute(global::System.Runtime.CompilerServices.UnsafeAccessorKind.Field, Name = {Text(field)})]";
 
     public static string Number(uint tag) => "0x" + tag.ToString("x8", CultureInfo.InvariantCulture) + "u";
 

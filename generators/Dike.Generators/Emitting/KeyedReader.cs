@@ -9,7 +9,32 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
 {
     private const string Frozen = "global::System.Collections.Frozen";
 
-    public void Emit(CodeWriter read)
+    public void Emit(CodeWriter read) => EmitFilling(read, index => emitter.ReadPart(codec, index));
+
+    /// <summary>Emits the same in two steps, for a collection whose comparer is known only later: the entries as they come, and a new collection of them with the comparer of another.</summary>
+    public void EmitInTwoSteps(string hasLength)
+    {
+        bool isSet = CollectionForms.IsSet(codec.Form);
+        string entry = isSet ? emitter.Part(codec, 0).Type : $"({emitter.Part(codec, 0).Type}, {emitter.Part(codec, 1).Type})";
+        string entries = $"global::System.Collections.Generic.List<{entry}>";
+        var read = new CodeWriter();
+        read.Open($"if (!{hasLength})").Line("return null;").Close().Line();
+        read.Line($"var entries = new {entries}(length);").Open("for (int index = 0; index < length; index++)");
+        read.Line($"entries.Add({(isSet ? emitter.ReadPart(codec, 0) : $"({emitter.ReadPart(codec, 0)}, {emitter.ReadPart(codec, 1)})")});").Close().Line().Line("return entries;");
+        emitter.EmitMethod($"{entries} ReadEntriesOf{codec.Name}(ref {Reader} reader{CodecEmitter.DepthParameter(codec)})", read.ToBody());
+
+        var fill = new CodeWriter();
+        fill.Open("if (entries is null)").Line("return null;").Close().Line().Line("int length = entries.Count;");
+        if (CollectionForms.IsRefilled(codec.Form))
+        {
+            fill.Line($"existing = existing is null ? null : new {codec.Type}(existing.Comparer);");
+        }
+
+        EmitFilling(fill, index => isSet ? "entries[index]" : "entries[index].Item" + Number(index + 1));
+        emitter.EmitMethod($"{codec.Type} Fill{codec.Name}({entries} entries, {codec.Type} existing)", fill.ToBody());
+    }
+
+    private void EmitFilling(CodeWriter read, Func<int, string> partOfEntry)
     {
         CodecModel key = emitter.Part(codec, 0);
         read.Line($"var items = {Make(key)};");
@@ -21,12 +46,12 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
         bool isSet = CollectionForms.IsSet(codec.Form);
         string malformed = $"throw {emitter.Shared(codec, $"Malformed({Text(codec.ContractType)})")};";
         read.Open("for (int index = 0; index < length; index++)");
-        read.Line($"{key.Type} key = {emitter.ReadPart(codec, 0)};");
+        read.Line($"{key.Type} key = {partOfEntry(0)};");
         string isNull = key.IsReference && !isSet ? "key is null || " : "";
         read.Open($"if ({isNull}{(isSet ? "!items.Add(key)" : "items.ContainsKey(key)")})").Line(malformed).Close();
         if (!isSet)
         {
-            read.Line().Line($"items.Add(key, {emitter.ReadPart(codec, 1)});");
+            read.Line().Line($"items.Add(key, {partOfEntry(1)});");
         }
 
         read.Close().Line();

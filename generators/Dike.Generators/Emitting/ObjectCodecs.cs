@@ -39,7 +39,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     {
         var write = new CodeWriter();
         var read = new CodeWriter();
-        EmitMembers(codec, members, write, read);
+        EmitMembers(codec, [.. members.Select(member => "value." + member)], write, read);
         read.Line($"return {construct(LocalsOf(codec))};");
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
     }
@@ -71,26 +71,73 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             read.Line(check);
         }
 
-        EmitMembers(codec, [.. codec.Parts.Select(part => part.Member)], write, read);
-        read.Line($"return {Construct(codec)};");
+        if (codec.Parts.Any(part => part.Field?.Comparer == ComparerSource.Constructor))
+        {
+            write.Line($"{codec.Type} initial = new {codec.Type}();");
+        }
+
+        EmitMembers(codec, [.. codec.Parts.Select(part => MemberOf(codec, part, "value"))], write, read);
+        EmitConstruction(codec, read);
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
     }
 
-    private void EmitMembers(CodecModel codec, string[] members, CodeWriter write, CodeWriter read)
+    /// <summary>A collection in a field is replaced, not refilled: the one that the constructor gave may be a static one, or another member's.</summary>
+    private void EmitConstruction(CodecModel codec, CodeWriter read)
+    {
+        if (codec.Parts.All(part => part.Field is null))
+        {
+            read.Line($"return {Construct(codec)};");
+            return;
+        }
+
+        read.Line($"{codec.Type} value = {Construct(codec)};");
+        string[] locals = LocalsOf(codec);
+        foreach (int index in Enumerable.Range(0, locals.Length).Where(index => codec.Parts[index].Field is not null))
+        {
+            CodecPart part = codec.Parts[index];
+            string field = MemberOf(codec, part, "value");
+            emitter.EmitAccessor(AccessorOf(codec, part), part.Field!, codec.IsReference);
+            read.Line($"{field} = {(IsFilledLater(part) ? $"{IfAbsent(codec, index)}{emitter.MethodOfPart(codec, index, "Fill")}({locals[index]}, {field})" : locals[index])};");
+        }
+
+        read.Line("return value;");
+    }
+
+    private void EmitMembers(CodecModel codec, string[] values, CodeWriter write, CodeWriter read)
     {
         string[] locals = LocalsOf(codec);
         var parts = new List<WrittenPart>();
-        foreach (int index in Enumerable.Range(0, members.Length))
+        foreach (int index in Enumerable.Range(0, values.Length))
         {
             CodecPart part = codec.Parts[index];
-            string? absent = !part.IsAppended ? null : part.Absent == CodecPart.Initial ? $"new {codec.Type}().{part.Member}" : part.Absent;
-            parts.Add(new WrittenPart(emitter.Part(codec, index), "value." + members[index], absent, value => emitter.WritePart(codec, index, value)));
-            string type = emitter.Part(codec, index).Type;
-            read.Line($"{type} {locals[index]} = {(absent is null ? "" : $"count <= {Number(index)} ? ({type})({absent}) : ")}{emitter.ReadPart(codec, index)};");
+            parts.Add(new WrittenPart(emitter.Part(codec, index), values[index], AbsentOf(codec, part), value => Write(codec, index, value)));
+            read.Line(IsFilledLater(part)
+                ? $"var {locals[index]} = {(part.IsAppended ? $"count <= {Number(index)} ? null : " : "")}{emitter.ReadPart(codec, index, "ReadEntriesOf")};"
+                : $"{emitter.Part(codec, index).Type} {locals[index]} = {IfAbsent(codec, index)}{emitter.ReadPart(codec, index)};");
         }
 
         AppendedParts.EmitWrite(write, parts, hasHeader: codec.IsReference);
     }
+
+    private string Write(CodecModel codec, int index, string value) => (codec.Parts[index].Field?.Comparer ?? ComparerSource.Default) switch
+    {
+        ComparerSource.Default => emitter.WritePart(codec, index, value),
+        ComparerSource.Initializer => emitter.WritePart(codec, index, value, verb: "WriteEntriesOf"),
+        ComparerSource.Constructor => emitter.WritePart(codec, index, $"{value}, {MemberOf(codec, codec.Parts[index], "initial")}", verb: "Export"),
+    };
+
+    /// <summary>The first half of a conditional expression for a member that data may lack; empty for others.</summary>
+    private string IfAbsent(CodecModel codec, int index) =>
+        AbsentOf(codec, codec.Parts[index]) is { } absent ? $"count <= {Number(index)} ? ({emitter.Part(codec, index).Type})({absent}) : " : "";
+
+    private static string? AbsentOf(CodecModel codec, CodecPart part) => !part.IsAppended ? null : part.Absent == CodecPart.Initial ? MemberOf(codec, part, $"new {codec.Type}()") : part.Absent;
+
+    private static bool IsFilledLater(CodecPart part) => part.Field is { Comparer: not ComparerSource.Default };
+
+    private static string MemberOf(CodecModel codec, CodecPart part, string owner) =>
+        part.Field is null ? $"{owner}.{part.Member}" : $"{AccessorOf(codec, part)}{part.Field.TypeArguments}.In({(codec.IsReference ? "" : "ref ")}{owner})";
+
+    private static string AccessorOf(CodecModel codec, CodecPart part) => $"FieldOf{codec.Name}_{part.Member.TrimStart('@')}";
 
     private static string Construct(CodecModel codec)
     {

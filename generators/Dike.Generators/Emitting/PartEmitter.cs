@@ -10,7 +10,8 @@ namespace Dike.Generators.Emitting;
 /// </summary>
 internal static class PartEmitter
 {
-    public static string StubMessage(string name) => $"'{name}' is not valid in a state machine; the analyzers say why.";
+    /// <summary>The body of what stands for a faulty member.</summary>
+    public static string StubBody(string name) => $"throw new global::System.NotSupportedException({Text($"'{name}' is not valid in a state machine; the analyzers say why.")});";
 
     public static void Emit(CodeWriter writer, MachineModel machine)
     {
@@ -21,11 +22,11 @@ internal static class PartEmitter
 
         string self = $"global::Dike.IStateMachine<{machine.Type}>";
         writer.Open($"{machine.Header} : {self}");
-        EmitMember(writer, $"static global::Dike.MachineContract {self}.Contract => {machine.ContractClass}.Machine;");
+        EmitMember(writer, machine, $"static global::Dike.MachineContract {self}.Contract => {machine.ContractClass}.Machine;");
         writer.Line();
         if (machine.IsValid)
         {
-            EmitMember(writer, $"static {machine.Type} {self}.Create() => new {machine.Type}();");
+            EmitMember(writer, machine, $"static {machine.Type} {self}.Create() => new {machine.Type}();");
             writer.Line();
             EmitInvoke(writer, machine, self);
             StateEmitter.Emit(writer, machine, self);
@@ -44,27 +45,21 @@ internal static class PartEmitter
         writer.Line();
     }
 
-    private static void EmitMember(CodeWriter writer, string text) => writer.Line(GeneratedCode).Line(HiddenFromEditor).Line(text);
+    private static void EmitMember(CodeWriter writer, MachineModel machine, string text) => writer.Line(MarksOf(machine)).Line(HiddenFromEditor).Line(text);
 
     private static void EmitStubs(CodeWriter writer, MachineModel machine, string self)
     {
-        string stub = $"throw new global::System.NotSupportedException({Text(StubMessage(machine.ClientName))});";
-        EmitMember(writer, $"static {machine.Type} {self}.Create() => {stub}");
-        EmitMember(writer, $"static void {self}.Invoke({machine.Type} machine, ref global::Dike.MachineCall call) => {stub}");
-        EmitMember(writer, $"static void {self}.Export({machine.Type} machine, ref {Writer} writer) => {stub}");
-        EmitMember(writer, $"static void {self}.Import({machine.Type} machine, ref {Reader} reader) => {stub}");
+        string stub = StubBody(machine.ClientName);
+        EmitMember(writer, machine, $"static {machine.Type} {self}.Create() => {stub}");
+        EmitMember(writer, machine, $"static void {self}.Invoke({machine.Type} machine, ref global::Dike.MachineCall call) => {stub}");
+        EmitMember(writer, machine, $"static void {self}.Export({machine.Type} machine, ref {Writer} writer) => {stub}");
+        EmitMember(writer, machine, $"static void {self}.Import({machine.Type} machine, ref {Reader} reader) => {stub}");
         writer.Line("partial void OnRestored();");
     }
 
     private static void EmitInvoke(CodeWriter writer, MachineModel machine, string self)
     {
-        writer.Line(GeneratedCode).Line(HiddenFromEditor);
-        if (machine.Handlers.Any(handler => handler.IsObsoleteError))
-        {
-            // Calls to members whose use is an error compile only where the caller is obsolete itself.
-            writer.Line("[global::System.ObsoleteAttribute]");
-        }
-
+        writer.Line(MarksOf(machine)).Line(HiddenFromEditor);
         Dictionary<string, CodecModel> codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
         writer.Open($"static void {self}.Invoke({machine.Type} machine, ref global::Dike.MachineCall call)");
         string[] undone = machine.Undo == UndoKind.Fields ? [.. machine.State.Where(member => !member.IsReadOnly).Select(member => StateEmitter.Reference(member, "machine"))] : [];
@@ -99,6 +94,11 @@ internal static class PartEmitter
 
     private static void EmitCase(CodeWriter writer, MachineModel machine, HandlerModel handler, Dictionary<string, CodecModel> codecs)
     {
+        if (handler.WireParameters.Any(parameter => codecs[parameter.Codec].HoldsReferences))
+        {
+            writer.Line($"{machine.CodecClass}.FenceLengths(ref call.Arguments);");
+        }
+
         var arguments = new List<string>();
         foreach (ParameterModel parameter in handler.Parameters)
         {

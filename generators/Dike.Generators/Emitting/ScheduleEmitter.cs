@@ -16,7 +16,7 @@ internal static class ScheduleEmitter
 
         Dictionary<string, CodecModel> codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
         writer.Line($"/// <summary>The commands of the state machine <c>{machine.WireName}</c>, to be run later: see <see cref=\"global::Dike.CommandContext.After{{T}}\"/>.</summary>");
-        writer.Line(GeneratedCode).Open($"{machine.Accessibility} static class {machine.ClientName}ScheduleExtensions");
+        ClientEmitter.EmitObsolete(writer.Line(GeneratedCode), machine.Obsolete).Open($"{machine.Accessibility} static class {machine.ClientName}ScheduleExtensions");
         foreach (HandlerModel command in commands)
         {
             EmitMethod(writer, machine, command, codecs);
@@ -34,14 +34,10 @@ internal static class ScheduleEmitter
         }
 
         writer.Line($"/// <param name=\"{schedule}\">When it runs.</param>");
-        if (command.Obsolete.Length > 0)
-        {
-            writer.Line(command.Obsolete);
-        }
-
+        ClientEmitter.EmitObsolete(writer, command.Obsolete);
         IEnumerable<string> parameters = command.WireParameters
             .Select(parameter => $"{parameter.Type} {parameter.Name}{(parameter.Default is null ? "" : " = " + parameter.Default)}");
-        writer.Line($"public static void {command.Name}({string.Join(", ", parameters.Prepend($"this global::Dike.Schedule<{machine.Type}> {schedule}"))}) =>");
+        writer.Line($"public static void {command.Name}{command.Generics.Parameters}({string.Join(", ", parameters.Prepend($"this global::Dike.Schedule<{machine.Type}> {schedule}"))}){command.Generics.Constraints} =>");
         if (command.IsValid)
         {
             (_, string arguments, string encode) = ClientEmitter.ArgumentsOf(machine, command, codecs);
@@ -49,7 +45,7 @@ internal static class ScheduleEmitter
         }
         else
         {
-            writer.Line($"    throw new global::System.NotSupportedException({Text(PartEmitter.StubMessage(command.Name))});").Line();
+            writer.Line("    " + PartEmitter.StubBody(command.Name)).Line();
         }
     }
 

@@ -30,7 +30,7 @@ internal static class StateEmitter
 
     private static void EmitExport(CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs)
     {
-        writer.Line(GeneratedCode).Line(HiddenFromEditor);
+        writer.Line(MarksOf(machine)).Line(HiddenFromEditor);
         writer.Open($"static void {self}.Export({machine.Type} machine, ref {Writer} writer)");
         writer.Line($"writer.WriteUnmanaged((byte){Number(FormatOf(machine))});");
         if (machine.Snapshot is { } snapshot)
@@ -58,7 +58,7 @@ internal static class StateEmitter
 
     private static void EmitImport(CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs)
     {
-        writer.Line(GeneratedCode).Line(HiddenFromEditor);
+        writer.Line(MarksOf(machine)).Line(HiddenFromEditor);
         writer.Open($"static void {self}.Import({machine.Type} machine, ref {Reader} reader)");
         string format = Number(FormatOf(machine));
         writer.Open($"if (reader.ReadUnmanaged<byte>() != {format})");
@@ -109,7 +109,7 @@ internal static class StateEmitter
             return;
         }
 
-        writer.Line().Line(GeneratedCode).Open($"private static class {PrivateClass}");
+        writer.Line().Line(MarksOf(machine)).Open($"private static class {PrivateClass}");
         if (isCompared)
         {
             writer.Line("/// <summary>Shows what the constructor makes: comparers, collections that all machines have in common, members that need not be written. Never changed.</summary>");
@@ -123,7 +123,7 @@ internal static class StateEmitter
 
         foreach (StateMemberModel member in hidden)
         {
-            writer.Line($"[global::System.Runtime.CompilerServices.UnsafeAccessorAttribute(global::System.Runtime.CompilerServices.UnsafeAccessorKind.Field, Name = {Text(member.FieldName)})]");
+            writer.Line(FieldAccessor(member.FieldName));
             writer.Line($"internal static extern ref {codecs[member.Codec].Type} {AccessorOf(member)}({member.Class} machine);").Line();
         }
 

@@ -2,6 +2,15 @@ using Dike.Generators.Shapes;
 
 namespace Dike.Generators.Models;
 
+/// <summary>The field through which a member of a user type is read and written. The runtime finds a field of a generic type only by that type's own parameters.</summary>
+/// <param name="Name">Its name in metadata.</param>
+/// <param name="Type">Its type, as it is declared.</param>
+/// <param name="Owner">The type that declares it, likewise.</param>
+/// <param name="Generics">The type parameters of that and of the types around it.</param>
+/// <param name="TypeArguments">What they are here, with angle brackets; empty if there are none.</param>
+/// <param name="Comparer">Which comparer a set or dictionary in it gets.</param>
+internal sealed record FieldModel(string Name, string Type, string Owner, GenericsModel Generics, string TypeArguments, ComparerSource Comparer);
+
 /// <summary>One part of a codec's value: which codec writes it and, for members, its name.</summary>
 /// <param name="Codec">The name of the codec.</param>
 /// <param name="Member">The member's name, or the tag of a class of a union; empty for elements, keys and values.</param>
@@ -12,6 +21,9 @@ internal sealed record CodecPart(string Codec, string Member, decimal Id, string
 {
     /// <summary>Stands for the expression where that is the member of a newly made object.</summary>
     public const string Initial = "initial";
+
+    /// <summary>Null unless it is a member that neither constructor nor initializer can set.</summary>
+    public FieldModel? Field { get; init; }
 }
 
 /// <summary>How one type is written and read. Everything the emitter needs, as values.</summary>
@@ -30,7 +42,8 @@ internal sealed record CodecPart(string Codec, string Member, decimal Id, string
 /// <param name="IsPrivate">Whether the type can be named only inside the machine, so that its codec must stand there.</param>
 /// <param name="NeedsDelegates">Whether arguments or results use it, through cached delegates.</param>
 /// <param name="HoldsReferences">Whether a value can hold objects that MemoryPack numbers in the order in which they are written.</param>
-/// <param name="IsReplaceable">Whether a state member uses it that commands can assign, and with it a collection with another comparer.</param>
+/// <param name="IsReplaceable">Whether a member uses it that commands can assign, and with it a collection with another comparer.</param>
+/// <param name="IsFilledLater">Whether a member uses it whose comparer is known only when its object is made, behind the reading.</param>
 /// <param name="Names">The names of an enum.</param>
 internal sealed record CodecModel(
     string Name,
@@ -49,4 +62,5 @@ internal sealed record CodecModel(
     bool NeedsDelegates,
     bool HoldsReferences,
     bool IsReplaceable,
+    bool IsFilledLater,
     EquatableArray<CodecPart> Names);

@@ -35,7 +35,7 @@ internal sealed record ParameterModel(string Name, string Type, string Codec, bo
 /// <param name="Parameters">In the order of the method.</param>
 /// <param name="Documentation">The lines of its XML documentation, without slashes.</param>
 /// <param name="Obsolete">The attribute's text; empty if it has none.</param>
-/// <param name="IsObsoleteError">Whether the attribute makes calls an error.</param>
+/// <param name="Generics">The type parameters of a faulty one.</param>
 /// <param name="IsValid">False for a stub: in the interface so that callers compile, in neither contract nor dispatch.</param>
 internal sealed record HandlerModel(
     string Name,
@@ -52,7 +52,7 @@ internal sealed record HandlerModel(
     EquatableArray<ParameterModel> Parameters,
     EquatableArray<string> Documentation,
     string Obsolete,
-    bool IsObsoleteError,
+    GenericsModel Generics,
     bool IsValid)
 {
     /// <summary>The parameters that travel: all but the context.</summary>

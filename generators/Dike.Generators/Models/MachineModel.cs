@@ -41,17 +41,36 @@ internal enum UndoKind
 /// <param name="RefusesNull">Whether the declared type excludes null.</param>
 internal sealed record SnapshotModel(string Codec, bool RefusesNull);
 
+/// <summary>The names of what is generated beside a machine.</summary>
+/// <param name="Namespace">The namespace, escaped; empty for the global one.</param>
+/// <param name="Name">The name of accessor and interface, the latter with a leading <c>I</c>.</param>
+/// <param name="LocalName">What the names of the file-local classes begin with.</param>
+internal sealed record ClientModel(string Namespace, string Name, string LocalName)
+{
+    public string Interface { get; } = Qualify(Namespace, "I" + Name);
+
+    public string ProxyClass { get; } = Qualify(Namespace, LocalName + "Proxy");
+
+    public string CodecClass { get; } = Qualify(Namespace, LocalName + "Codec");
+
+    public string ContractClass { get; } = Qualify(Namespace, LocalName + "Contract");
+
+    private static string Qualify(string space, string name) => space.Length == 0 ? "global::" + name : "global::" + space + "." + name;
+}
+
 /// <summary>
 /// Everything that is generated for one machine, as values: two models are equal exactly when their output is. Nothing of the compiler
 /// (symbol, node, location, compilation) may ever be reached from here, or every edit generates everything again and keeps old compilations alive.
 /// </summary>
 /// <param name="HintName">The name of the generated file, unique in the compilation.</param>
-/// <param name="Namespace">The namespace, escaped; empty for the global one.</param>
+/// <param name="Client">The names of what is generated beside the class.</param>
 /// <param name="Containers">The headers of the containing types, outermost first, as <c>partial class Outer</c>.</param>
 /// <param name="Header">The header of the part, as <c>partial class Arithmetic</c>.</param>
 /// <param name="Type">The class as generated code spells it.</param>
 /// <param name="Accessibility">Of interface and accessor: <c>public</c> or <c>internal</c>.</param>
-/// <param name="ClientName">The name of accessor and interface, the latter with a leading <c>I</c>.</param>
+/// <param name="Summary">The lines inside the summary of the class, without slashes.</param>
+/// <param name="Obsolete">The text of its attribute; empty if it has none.</param>
+/// <param name="NamesObsoleteError">Whether generated code names something whose use is an error.</param>
 /// <param name="WireName">The name on the wire.</param>
 /// <param name="Scope">The scope as the number of the enum.</param>
 /// <param name="Version">The version of the handlers.</param>
@@ -68,12 +87,14 @@ internal sealed record SnapshotModel(string Codec, bool RefusesNull);
 /// <param name="IsValid">False for a stub.</param>
 internal sealed record MachineModel(
     string HintName,
-    string Namespace,
+    ClientModel Client,
     EquatableArray<string> Containers,
     string Header,
     string Type,
     string Accessibility,
-    string ClientName,
+    EquatableArray<string> Summary,
+    string Obsolete,
+    bool NamesObsoleteError,
     string WireName,
     int Scope,
     int Version,
@@ -89,17 +110,18 @@ internal sealed record MachineModel(
     bool CanBeNamed,
     bool IsValid)
 {
+    /// <inheritdoc cref="ClientModel.Name"/>
+    public string ClientName => Client.Name;
+
     /// <summary>The interface, as generated code spells it.</summary>
-    public string Interface { get; } = Qualify(Namespace, "I" + ClientName);
+    public string Interface => Client.Interface;
 
     /// <summary>The file-local client, as generated code spells it.</summary>
-    public string ProxyClass { get; } = Qualify(Namespace, ClientName + "Proxy");
+    public string ProxyClass => Client.ProxyClass;
 
     /// <summary>The file-local class of the codecs, as other generated code spells it.</summary>
-    public string CodecClass { get; } = Qualify(Namespace, ClientName + "Codec");
+    public string CodecClass => Client.CodecClass;
 
     /// <summary>The file-local class of the contract, as other generated code spells it.</summary>
-    public string ContractClass { get; } = Qualify(Namespace, ClientName + "Contract");
-
-    private static string Qualify(string space, string name) => space.Length == 0 ? "global::" + name : "global::" + space + "." + name;
+    public string ContractClass => Client.ContractClass;
 }

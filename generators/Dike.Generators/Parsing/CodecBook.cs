@@ -29,6 +29,9 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     /// <summary>The codecs of what is deferred anywhere in the machine, in the order of their names. Valid after <see cref="Complete"/>.</summary>
     public IEnumerable<string> Deferred => _deferred.Select(entry => entry.Name).OrderBy(name => name, StringComparer.Ordinal);
 
+    /// <summary>All types so far.</summary>
+    public IEnumerable<TypeShape> Shapes => _entries.Values.Select(entry => entry.Shape);
+
     public string NameOf(ITypeSymbol type) => AddEntry(type).Name;
 
     public string ContractTypeOf(ITypeSymbol type) => AddEntry(type).ContractType;
@@ -62,6 +65,13 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             entry = new Entry(key, types.Classify(type));
             _entries.Add(key, entry);
             entry.Parts = [.. entry.Shape.Arguments.Select(AddEntry)];
+            foreach (int index in entry.Shape.Object?.FieldMembers ?? [])
+            {
+                ComparerSource comparer = MemberComparers.Of(entry.Shape.Object!, index, types);
+                entry.Parts[index].IsFilledLater |= comparer != ComparerSource.Default;
+                entry.Parts[index].IsReplaceable |= comparer == ComparerSource.Constructor;
+            }
+
             if (TypeClassifier.DeferredValueOf(type) is { } value)
             {
                 Entry deferred = AddEntry(value);
@@ -94,15 +104,36 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             entry.NeedsDelegates,
             HoldsReferences(entry, new HashSet<Entry>()),
             entry.IsReplaceable,
+            entry.IsFilledLater,
             new(shape.Form == TypeForm.Enum ? NamesOf(shape.Type) : []));
     }
 
-    private static CodecPart PartOf(TypeShape shape, int index, string codec) => shape switch
+    private CodecPart PartOf(TypeShape shape, int index, string codec) => shape switch
     {
-        { Object: { } members } => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? DefaultValues.OfMember(members, index) : null),
+        { Object: { } members } => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? DefaultValues.OfMember(members, index) : null)
+        {
+            Field = members.FieldMembers.Contains(index) ? ToModel(members.Members[index].Field!, MemberComparers.Of(members, index, types)) : null,
+        },
         { Form: TypeForm.Union } => new(codec, shape.Tags[index].ToString(CultureInfo.InvariantCulture), shape.Tags[index]),
         _ => new(codec, "", index + 1),
     };
+
+    private static FieldModel ToModel(IFieldSymbol field, ComparerSource comparer)
+    {
+        var levels = new Stack<INamedTypeSymbol>();
+        for (INamedTypeSymbol? level = field.ContainingType; level is not null; level = level.ContainingType)
+        {
+            levels.Push(level);
+        }
+
+        return new FieldModel(
+            field.Name,
+            TypeNames.ForCodec(field.OriginalDefinition.Type),
+            TypeNames.ForCodec(field.OriginalDefinition.ContainingType),
+            TypeNames.Declare([.. levels.SelectMany(level => level.OriginalDefinition.TypeParameters)]),
+            TypeNames.InBrackets([.. levels.SelectMany(level => level.TypeArguments)]),
+            comparer);
+    }
 
     private static IEnumerable<CodecPart> NamesOf(ITypeSymbol enumeration) => enumeration.GetMembers().OfType<IFieldSymbol>().Where(field => field.HasConstantValue)
         .Select(field => new CodecPart("", field.Name, Convert.ToDecimal(field.ConstantValue, CultureInfo.InvariantCulture)));
@@ -142,5 +173,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         public bool NeedsDelegates { get; set; }
 
         public bool IsReplaceable { get; set; }
+
+        public bool IsFilledLater { get; set; }
     }
 }

@@ -3,7 +3,6 @@ using Dike.Generators.Models;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Parsing;
 
@@ -38,14 +37,12 @@ internal static class DefaultValues
             return Of(shape.Constructor.Parameters[parameter]);
         }
 
-        if (shape.Constructor.Parameters.IsEmpty && !shape.Members.Any(one => one.IsRequired))
+        if (shape.IsMadeOfNothing)
         {
             return CodecPart.Initial;
         }
 
-        bool hasInitializer = member.Symbol.DeclaringSyntaxReferences.Any(
-            reference => reference.GetSyntax() is PropertyDeclarationSyntax { Initializer: not null } or VariableDeclaratorSyntax { Initializer: not null });
-        return hasInitializer || member.IsRequired || TypeNames.ExcludesNull(member.Type) ? null : "default";
+        return member.Initializer is not null || member.IsRequired || TypeNames.ExcludesNull(member.Type) ? null : "default";
     }
 
     private static string Literal(object value) => value switch

@@ -1,7 +1,6 @@
 using Dike.Generators.Models;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Parsing;
 
@@ -31,21 +30,27 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers) => WithoutTwins([.. handlers.Where(CanBeSpelled)]).Select(ToModel);
 
     /// <summary>A stub has neither context nor <c>ref</c>, and may so come to look like another handler, which then stands for both.</summary>
-    private static IEnumerable<HandlerShape> WithoutTwins(HandlerShape[] handlers) =>
-        handlers.Where((handler, index) => handler.Problem == HandlerProblem.None || !handlers.Where((other, at) => at < index || other.Problem == HandlerProblem.None).Any(other =>
-            other.ClientMethod == handler.ClientMethod && other.WireParameters.Select(one => one.Type).SequenceEqual(handler.WireParameters.Select(one => one.Type), SymbolEqualityComparer.Default)));
+    private static IEnumerable<HandlerShape> WithoutTwins(HandlerShape[] handlers) => handlers.Where((handler, index) =>
+        handler.Problem == HandlerProblem.None || !handlers.Where((other, at) => at < index || other.Problem == HandlerProblem.None).Any(other => MayBeTwins(handler, other)));
 
+    /// <summary>The type parameters of two methods are never equal, so of generic ones only the numbers are compared.</summary>
+    private static bool MayBeTwins(HandlerShape one, HandlerShape other) =>
+        (one.ClientMethod, one.Method.Arity, one.WireParameters.Length) == (other.ClientMethod, other.Method.Arity, other.WireParameters.Length)
+        && (one.Method.Arity > 0 || one.WireParameters.Select(parameter => parameter.Type).SequenceEqual(other.WireParameters.Select(parameter => parameter.Type), SymbolEqualityComparer.Default));
+
+    /// <summary>A result stands in a task, where no <c>ref struct</c> can.</summary>
     private bool CanBeSpelled(HandlerShape handler) => handler.Problem switch
     {
         HandlerProblem.None => true,
-        HandlerProblem.DuplicateClientMethod or HandlerProblem.CommandAndQuery or HandlerProblem.Generic => false,
-        _ => handler.WireParameters.Select(parameter => parameter.Type).Concat(handler.Result is null ? [] : [handler.Result]).All(IsSpellable),
+        HandlerProblem.DuplicateClientMethod => false,
+        _ => handler.Result is not { IsRefLikeType: true } && handler.ClientTypes.All(IsSpellable),
     };
 
     private bool IsSpellable(ITypeSymbol type) => type switch
     {
         IArrayTypeSymbol array => IsSpellable(array.ElementType),
-        INamedTypeSymbol { IsRefLikeType: false, IsFileLocal: false, TypeKind: not TypeKind.Error } named =>
+        IDynamicTypeSymbol or ITypeParameterSymbol { TypeParameterKind: TypeParameterKind.Method } => true,
+        INamedTypeSymbol { IsFileLocal: false, TypeKind: not TypeKind.Error } named =>
             SymbolNames.IsVisibleIn(compilation, type)
             && named.TypeArguments.All(IsSpellable)
             && (named.ContainingType is null || IsSpellable(named.ContainingType)),
@@ -56,7 +61,6 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     {
         bool valid = handler.Problem == HandlerProblem.None;
         IMethodSymbol method = handler.Method;
-        AttributeData? obsolete = handler.Obsolete;
         string[] omitted = [.. method.Parameters.Where(HandlerShape.IsContext).Select(parameter => parameter.Name)];
         string kind = handler.IsQuery ? "Query" : "Command";
         string wireName = WireNames.IsLegal(handler.WireName) ? handler.WireName : method.Name;
@@ -74,8 +78,8 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             valid ? SignatureOf(handler) : "",
             new(method.Parameters.Select(parameter => ToModel(parameter, valid))),
             new(Documentation.Of(method, $"{kind} <c>{wireName}</c>.", omitted)),
-            obsolete is null ? "" : ObsoleteText(obsolete),
-            obsolete is not null && obsolete.ConstructorArguments.Any(argument => argument.Value is true),
+            Obsolescence.TextOf(handler.Obsolete),
+            method.Arity == 0 ? GenericsModel.None : TypeNames.Declare(method.TypeParameters),
             valid);
     }
 
@@ -96,16 +100,4 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
         string parameters = string.Join(", ", handler.WireParameters.Select(parameter => codecs.ContractTypeOf(parameter.Type)));
         return $"({parameters}) -> {(handler.Result is null ? "void" : codecs.ContractTypeOf(handler.Result))}";
     }
-
-    private static string ObsoleteText(AttributeData attribute)
-    {
-        IEnumerable<string> positional = attribute.ConstructorArguments.Select(argument => Literal(argument.Value));
-        IEnumerable<string> named = attribute.NamedArguments
-            .OrderBy(argument => argument.Key, StringComparer.Ordinal)
-            .Select(argument => $"{argument.Key} = {Literal(argument.Value.Value)}");
-        return $"[global::System.ObsoleteAttribute({string.Join(", ", positional.Concat(named))})]";
-    }
-
-    private static string Literal(object? value) =>
-        value is null ? "null" : SymbolDisplay.FormatPrimitive(value, quoteStrings: true, useHexadecimalNumbers: false)!;
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Dike.Generators.Models;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Parsing;
 
@@ -36,12 +37,14 @@ internal static class MachineParser
             : $"ISnapshotState<{book.ContractTypeOf(snapshot.Type)}>";
         return new MachineModel(
             HintNameOf(type),
-            NamespaceOf(type),
+            ClientOf(machine),
             new(ContainersOf(type)),
             HeaderOf(type),
             TypeNames.ForCodec(type),
             IsPublic(machine) ? "public" : "internal",
-            ClientNameOf(machine),
+            new(Documentation.SummaryOf(type)),
+            Obsolescence.TextOf(Obsolescence.Of(type)),
+            Obsolescence.HasError(machine, book.Shapes),
             WireNames.IsLegal(machine.WireName) ? machine.WireName : machine.Type.Name,
             machine.Scope,
             machine.Version,
@@ -58,6 +61,13 @@ internal static class MachineParser
             valid);
     }
 
+    /// <summary>For a machine whose client would have the names of another one's: it gets names that nobody else has, so that the rest compiles.</summary>
+    public static MachineModel StepAside(MachineModel machine)
+    {
+        string name = $"{machine.ClientName}Stub{WireNames.TagOf(machine.Type):x8}";
+        return machine with { Client = new ClientModel(machine.Client.Namespace, name, name) };
+    }
+
     private static StateMemberModel ToModel(StateMember member, INamedTypeSymbol machine, CodecBook book) => new(
         TypeNames.Identifier(member.Name),
         member.Field.Name,
@@ -69,8 +79,11 @@ internal static class MachineParser
         member.Field.IsReadOnly);
 
     /// <summary>A stub must compile, so a client name that is no identifier or is taken gives way to one that surely works.</summary>
-    private static string ClientNameOf(MachineShape machine) =>
-        machine.Problem is MachineProblem.ClientName or MachineProblem.ClientNameTaken ? machine.Type.Name + "Stub" : machine.ClientName;
+    private static ClientModel ClientOf(MachineShape machine)
+    {
+        string name = machine.TakenName is null && SyntaxFacts.IsValidIdentifier(machine.ClientName) ? machine.ClientName : machine.Type.Name + "Stub";
+        return new ClientModel(NamespaceOf(machine.Type), name, ClientNames.LocalTypesOf(name).Any(machine.IsTaken) ? name + "_" : name);
+    }
 
     /// <summary>The full metadata name; letters outside it are escaped so that no two machines share a file, also where file names ignore case.</summary>
     private static string HintNameOf(INamedTypeSymbol type)
@@ -125,9 +138,7 @@ internal static class MachineParser
         type is { IsStatic: false, IsValueType: false, IsGenericType: false, IsFileLocal: false } && SymbolNames.IsVisibleIn(compilation, type);
 
     /// <summary>The client is public where the machine and all types in its signatures are.</summary>
-    private static bool IsPublic(MachineShape machine) =>
-        IsPublic(machine.Type)
-        && machine.Handlers.All(handler => handler.WireParameters.All(parameter => IsPublic(parameter.Type)) && (handler.Result is null || IsPublic(handler.Result)));
+    private static bool IsPublic(MachineShape machine) => IsPublic(machine.Type) && machine.Handlers.All(handler => handler.ClientTypes.All(IsPublic));
 
     private static bool IsPublic(ITypeSymbol type) => type switch
     {

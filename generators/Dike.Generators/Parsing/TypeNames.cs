@@ -1,3 +1,4 @@
+using Dike.Generators.Models;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -33,4 +34,25 @@ internal static class TypeNames
         INamedTypeSymbol { TypeArguments.Length: > 0 } named => named.Name + "Of" + string.Join("And", named.TypeArguments.Select(ForMethod)),
         _ => type.Name,
     };
+
+    /// <summary>Declares type parameters once more.</summary>
+    public static GenericsModel Declare(IReadOnlyCollection<ITypeParameterSymbol> parameters) =>
+        parameters.Count == 0 ? GenericsModel.None : new(InBrackets(parameters), string.Concat(parameters.Select(ConstraintsOf)));
+
+    /// <summary>A list of type arguments; empty for none.</summary>
+    public static string InBrackets(IReadOnlyCollection<ITypeSymbol> types) => types.Count == 0 ? "" : $"<{string.Join(", ", types.Select(ForCodec))}>";
+
+    private static string ConstraintsOf(ITypeParameterSymbol parameter)
+    {
+        string[] kind = parameter switch
+        {
+            { HasUnmanagedTypeConstraint: true } => ["unmanaged"],
+            { HasValueTypeConstraint: true } => ["struct"],
+            { HasReferenceTypeConstraint: true } => [parameter.ReferenceTypeConstraintNullableAnnotation == NullableAnnotation.Annotated ? "class?" : "class"],
+            { HasNotNullConstraint: true } => ["notnull"],
+            _ => [],
+        };
+        string[] all = [.. kind, .. parameter.ConstraintTypes.Select(ForClient), .. parameter.HasConstructorConstraint ? ["new()"] : Array.Empty<string>()];
+        return all.Length == 0 ? "" : $" where {ForCodec(parameter)} : {string.Join(", ", all)}";
+    }
 }

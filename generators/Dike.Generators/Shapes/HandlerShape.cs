@@ -52,6 +52,10 @@ internal sealed record HandlerShape(
     /// <summary>The parameters that travel: all but the context.</summary>
     public ImmutableArray<IParameterSymbol> WireParameters { get; } = Method.Parameters.RemoveAll(IsContext);
 
+    /// <summary>The types that the client's method names.</summary>
+    public IEnumerable<ITypeSymbol> ClientTypes =>
+        [.. WireParameters.Select(parameter => parameter.Type), .. Method.TypeParameters.SelectMany(parameter => parameter.ConstraintTypes), .. Result is null ? [] : new[] { Result }];
+
     public AttributeData? Obsolete { get; init; }
 
     /// <summary>The number on the wire.</summary>

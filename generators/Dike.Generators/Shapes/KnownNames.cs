@@ -17,6 +17,10 @@ internal static class KnownNames
     public const string MemoryPackable = "MemoryPack.MemoryPackableAttribute";
     public const string MemoryPackUnion = "MemoryPack.MemoryPackUnionAttribute";
     public const string Obsolete = "System.ObsoleteAttribute";
+    public const string CompilerGenerated = "System.Runtime.CompilerServices.CompilerGeneratedAttribute";
+
+    /// <summary>The property that the compiler gives every record: automatic by its looks, but without a field.</summary>
+    public const string EqualityContract = "EqualityContract";
     public const string GeneratedCode = "System.CodeDom.Compiler.GeneratedCodeAttribute";
 
     /// <summary>What the generator calls itself in that attribute.</summary>

@@ -39,14 +39,13 @@ internal sealed record StateMember(string Name, IFieldSymbol Field, bool IsPrope
 /// </summary>
 internal sealed class MachineShape
 {
-    private static readonly string[] InterfaceSuffixes = ["", "OneWay", "Replicas", "Partitions"];
-
     private MachineShape(INamedTypeSymbol type, AttributeData attribute, TypeClassifier types)
     {
         Type = type;
         Types = types;
         WireName = SymbolNames.WireNameOf(type, attribute);
-        ClientName = SymbolNames.NamedArgument<string?>(attribute, "ClientName", null) ?? type.Name;
+        ClientName = SymbolNames.ClientNameOf(type, attribute);
+        TakenName = ClientNames.TypesOf(ClientName).FirstOrDefault(IsTaken);
         Scope = SymbolNames.NamedArgument(attribute, "Scope", 0);
         Version = SymbolNames.NamedArgument(attribute, "Version", 1);
         MinVersion = SymbolNames.NamedArgument(attribute, "MinVersion", 1);
@@ -88,7 +87,7 @@ internal sealed class MachineShape
     public bool CanBeExtended => Problem is not (MachineProblem.NotPartial or MachineProblem.Generic or MachineProblem.Static or MachineProblem.Struct);
 
     /// <summary>A type that would be generated and that the user has already, or null.</summary>
-    public string? TakenName => InterfaceSuffixes.Select(suffix => "I" + ClientName + suffix).FirstOrDefault(name => Type.ContainingNamespace.GetTypeMembers(name).Any(TakesTheName));
+    public string? TakenName { get; }
 
     /// <summary>Whether it has fields that are no members of the state.</summary>
     public bool HasOtherFields => MachineLevels.Of(Type).SelectMany(level => level.GetMembers()).Count(member => member is IFieldSymbol { IsStatic: false }) > State.Length;
@@ -99,6 +98,9 @@ internal sealed class MachineShape
         (shape.Problem, shape.Detail) = shape.Check();
         return shape;
     }
+
+    /// <summary>Whether the user has a type of this name beside the machine.</summary>
+    public bool IsTaken(string name) => Type.ContainingNamespace.GetTypeMembers(name).Any(TakesTheName);
 
     private (MachineProblem Problem, string Detail) Check()
     {

@@ -6,7 +6,7 @@ namespace Dike.Generators.Shapes;
 
 /// <summary>
 /// Finds out whether a user type can be written member by member and read back without loss: every instance field, or the property it backs,
-/// must be readable, and settable or matched by a constructor parameter. A type that hides content is refused rather than written in part.
+/// must be readable, and settable, matched by a constructor parameter or declared in the machine's own project. A type that hides content is refused rather than written in part.
 /// </summary>
 internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol machine)
 {
@@ -60,17 +60,31 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
                 return $"its part {level.Name} belongs to the base library and hides its content";
             }
 
-            foreach (ISymbol member in level.GetMembers())
+            var own = new List<ObjectMember>();
+            if (level.GetMembers().Select(member => FindMember(member, own)).FirstOrDefault(found => found is not null) is { } problem)
             {
-                if (FindMember(member, members) is { } problem)
-                {
-                    return problem;
-                }
+                return problem;
             }
+
+            if (HiddenFields.Find(level, own, compilation) is { } hidden)
+            {
+                return $"what it keeps in {hidden} cannot be read from outside";
+            }
+
+            if (own.Find(member => IsHidden(member.Symbol, type)) is { } covered)
+            {
+                return $"its member {covered.Name} hides the one of its base class {level.Name}, and members are known by name; rename one of them";
+            }
+
+            // What is there already overrides the one here.
+            members.AddRange([.. own.Where(member => !members.Exists(other => other.Name == member.Name))]);
         }
 
         return null;
     }
+
+    private static bool IsHidden(ISymbol member, INamedTypeSymbol level) =>
+        !SymbolEqualityComparer.Default.Equals(level, member.ContainingType) && (level.GetMembers(member.Name).Any(other => !other.IsOverride) || IsHidden(member, level.BaseType!));
 
     private string? FindMember(ISymbol member, List<ObjectMember> members)
     {
@@ -81,19 +95,19 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
         return member switch
         {
-            IFieldSymbol { AssociatedSymbol: IPropertySymbol property } => AddProperty(property, members),
+            IFieldSymbol { AssociatedSymbol: IPropertySymbol property } field => AddProperty(property, field, members),
             IFieldSymbol { AssociatedSymbol: not null } => $"its event {member.Name} is not content",
             // The compiler shows the private fields of a struct of another assembly too; one that backs a property counts with the property.
             IFieldSymbol { DeclaringSyntaxReferences.IsEmpty: true, CanBeReferencedByName: false } => null,
             IFieldSymbol { IsImplicitlyDeclared: false } field => AddField(field, members),
-            IPropertySymbol property when IsAutomaticInMetadata(property) => AddProperty(property, members),
+            IPropertySymbol property when IsAutomaticInMetadata(property) => AddProperty(property, null, members),
             _ => null,
         };
     }
 
-    private string? AddProperty(IPropertySymbol property, List<ObjectMember> members)
+    private string? AddProperty(IPropertySymbol property, IFieldSymbol? field, List<ObjectMember> members)
     {
-        if (SymbolNames.HasAttribute(property, KnownNames.TransientAttribute) || members.Any(member => member.Name == property.Name))
+        if (SymbolNames.HasAttribute(property, KnownNames.TransientAttribute))
         {
             return null;
         }
@@ -104,7 +118,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         }
 
         bool settable = property.SetMethod is { } setter && IsAccessible(setter);
-        members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired));
+        members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired, IfOwn(field)));
         return null;
     }
 
@@ -120,13 +134,11 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return $"its field {field.Name} is a buffer or a reference";
         }
 
-        if (members.All(member => member.Name != field.Name))
-        {
-            members.Add(new ObjectMember(field, field.Type, !field.IsReadOnly, field.IsRequired));
-        }
-
+        members.Add(new ObjectMember(field, field.Type, !field.IsReadOnly, field.IsRequired, IfOwn(field)));
         return null;
     }
+
+    private IFieldSymbol? IfOwn(IFieldSymbol? field) => SymbolEqualityComparer.Default.Equals(field?.ContainingAssembly, machine.ContainingAssembly) ? field : null;
 
     private ObjectShape? FindConstruction(INamedTypeSymbol type, List<ObjectMember> members)
     {
@@ -144,13 +156,12 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         IMethodSymbol? empty = constructors.FirstOrDefault(constructor => constructor.Parameters.IsEmpty);
         if (empty is not null && IsAccessible(empty) && members.All(member => member.IsSettable))
         {
-            return new ObjectShape(empty, [.. members], [], [.. Enumerable.Range(0, members.Count)]);
+            return new ObjectShape(empty, [.. members], [], [.. Enumerable.Range(0, members.Count)], []);
         }
 
-        return constructors
-            .Where(constructor => !constructor.Parameters.IsEmpty && IsAccessible(constructor))
-            .Select(constructor => Match(constructor, members))
-            .FirstOrDefault(shape => shape is not null);
+        // To write fields goes round the type's own code, so it is the last resort.
+        ObjectShape[] ways = [.. constructors.Where(IsAccessible).Select(constructor => Match(constructor, members)).OfType<ObjectShape>()];
+        return Array.Find(ways, way => way.FieldMembers.IsEmpty) ?? ways.FirstOrDefault();
     }
 
     private static ObjectShape? Match(IMethodSymbol constructor, List<ObjectMember> members)
@@ -169,22 +180,11 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             indices.Add(index);
         }
 
-        var rest = new List<int>();
-        for (int index = 0; index < members.Count; index++)
-        {
-            // A required member must stand in the initializer even if the constructor has set it.
-            if (!indices.Contains(index) || members[index].IsRequired)
-            {
-                if (!members[index].IsSettable)
-                {
-                    return null;
-                }
-
-                rest.Add(index);
-            }
-        }
-
-        return new ObjectShape(constructor, [.. members], [.. indices], [.. rest]);
+        // A required member must stand in the initializer even if the constructor has set it.
+        ILookup<bool, int> bySetter = Enumerable.Range(0, members.Count).Where(index => !indices.Contains(index) || members[index].IsRequired).ToLookup(index => members[index].IsSettable);
+        return bySetter[false].All(index => members[index] is { Field: not null, IsRequired: false })
+            ? new ObjectShape(constructor, [.. members], [.. indices], [.. bySetter[true]], [.. bySetter[false]])
+            : null;
     }
 
     /// <summary>A primary constructor's parameter that is no member may be captured: content that nobody can read from outside.</summary>
@@ -197,10 +197,10 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
     private static bool IsAutomaticInMetadata(IPropertySymbol property) =>
         property.DeclaringSyntaxReferences.IsEmpty
         && !property.IsImplicitlyDeclared
-        && property.GetMethod is { DeclaredAccessibility: Accessibility.Public } getter
-        && SymbolNames.HasAttribute(getter, "System.Runtime.CompilerServices.CompilerGeneratedAttribute");
+        && property is { Name: not KnownNames.EqualityContract, GetMethod: { } getter }
+        && SymbolNames.HasAttribute(getter, KnownNames.CompilerGenerated);
 
-    private static bool IsOfBaseLibrary(INamedTypeSymbol type)
+    public static bool IsOfBaseLibrary(INamedTypeSymbol type)
     {
         string space = SymbolNames.NameOf(type.ContainingNamespace);
         return type.DeclaringSyntaxReferences.IsEmpty && (space == "System" || space.StartsWith("System.", StringComparison.Ordinal));

@@ -61,6 +61,8 @@ internal static class SymbolNames
     public static string WireNameOf(ISymbol symbol, AttributeData attribute) =>
         attribute.ConstructorArguments.FirstOrDefault().Value is string name ? name : symbol.Name;
 
+    public static string ClientNameOf(INamedTypeSymbol machine, AttributeData attribute) => NamedArgument(attribute, "ClientName", machine.Name);
+
     private static bool IsPublic(ISymbol symbol) => symbol.DeclaredAccessibility == Accessibility.Public
         && (symbol.ContainingType is not { } outer || IsPublic(outer))
         && (symbol is not INamedTypeSymbol { Arity: > 0 } type || type.TypeArguments.All(IsPublic));

@@ -46,7 +46,7 @@ public sealed class LibraryTests
     [InlineData("[Command] public string A(Money m) => $\"{m}\";", "DIKE0032 A → Money as text")]
     [InlineData("[Query] public int A() { Rules.Move(numbers, []); return 0; }", "")]
     [InlineData("[Query] public int A() { Rules.Move([], numbers); return 0; }", "DIKE0052 A → Rules.Move → List.AddRange")]
-    [InlineData("private readonly Cart cart = new(); [Query] public int A() { cart.Grow(); return 0; }", "DIKE0052 A → Cart.Grow → Cart.Size")]
+    [InlineData("#pragma warning disable DIKE0019\nprivate readonly Cart cart = new(); [Query] public int A() { cart.Grow(); return 0; }", "DIKE0052 A → Cart.Grow → Cart.Size")]
     public async Task Project_SaysTheSameInTheEditorAndByItsFacts(string members, string expected)
     {
         await ExpectAsync(expected, members, Library(Helpers).ToMetadataReference());

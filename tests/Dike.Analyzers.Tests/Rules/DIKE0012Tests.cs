@@ -20,6 +20,11 @@ public sealed class DIKE0012Tests
     [InlineData("public System.Threading.CancellationTokenSource? {|DIKE0012:Source|} { get; set; }")]
     [InlineData("public event Action {|DIKE0012:Changed|} = null!;")]
     [InlineData("public sealed class Grow<T> { public Grow<List<T>>? Next { get; set; } } [Command] public void Do(Grow<int> {|DIKE0012:work|}) { }")]
+    [InlineData("public class B { public int X { get; set; } } public class D : B { public new int X { get; set; } } private D? {|DIKE0012:held|};")]
+    [InlineData("public class B { public int X; } public class D : B { public new int X; } private D? {|DIKE0012:held|};")]
+    [InlineData("public class B { public int X; } public class D : B { public new int X => 1; } private D? {|DIKE0012:held|};")]
+    [InlineData("public class B { private int X { get; set; } } public class D : B { public int X { get; set; } } private D? {|DIKE0012:held|};")]
+    [InlineData("public class B(int n) { public int Next() => n++; } public class D() : B(1) { public int X { get; set; } } private D? {|DIKE0012:held|};")]
     public Task Type_WithoutContent_IsFlaggedOnce(string members) => Verify.MachineAsync(members);
 
     [Theory]
@@ -29,6 +34,7 @@ public sealed class DIKE0012Tests
     [InlineData("private static readonly Func<int, int> Twice = x => 2 * x; private const int Limit = 3;")]
     [InlineData("public enum Colour { Red } [Command] public void Paint(Colour colour, Colour? other, byte[] raw, int[][] jagged, Int128 big) { }")]
     [InlineData("[Query] public IReadOnlyList<KeyValuePair<string, Uri>> All() => [];")]
+    [InlineData("public class B { public virtual int X { get; set; } } public class D : B { public override int X { get; set; } } private D? held;")]
     public Task Data_IsQuiet(string members) => Verify.MachineAsync(members);
 
     [Fact]

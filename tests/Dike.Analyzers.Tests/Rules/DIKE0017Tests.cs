@@ -12,6 +12,7 @@ public sealed class DIKE0017Tests
     [InlineData("[Command] public void A() { var names = {|DIKE0017:new HashSet<string>(StringComparer.OrdinalIgnoreCase)|}; rooms.Add(1, names); }")]
     [InlineData("[Command] public void A() { if (!rooms.TryGetValue(1, out var names)) rooms[1] = names = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
     [InlineData("private Hall hall = new(); public sealed class Hall { public HashSet<string> Names { get; set; } = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
+    [InlineData("private Hall hall = new(1); public sealed record Hall(int Id) { public HashSet<string> Names { get; private set; } = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
     public Task StoredWithAnotherComparer_IsReported(string members) => Verify.MachineAsync(State + members);
 
     [Theory]
@@ -20,5 +21,6 @@ public sealed class DIKE0017Tests
     [InlineData("[Command] public int A(string[] names) { var seen = new HashSet<string>(names, StringComparer.OrdinalIgnoreCase); return seen.Count; }")]
     [InlineData("[Command] public void A(string[] names) => rooms[1] = new HashSet<string>(new HashSet<string>(names, StringComparer.OrdinalIgnoreCase));")]
     [InlineData("[Command] public void A() => rooms[1] = new(rooms[2].Comparer);")]
+    [InlineData("private Hall hall = new(); public sealed class Hall { public HashSet<string> Names { get; } = new(StringComparer.OrdinalIgnoreCase); }")]
     public Task KnownComparerOrNotStored_IsQuiet(string members) => Verify.MachineAsync(State + members);
 }

@@ -1,0 +1,42 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Dike.Generators.Shapes;
+
+/// <summary>
+/// Finds the fields of a class that its members do not stand for. Of another assembly the compiler imports only what a caller may use, so that is opened once more, with everything.
+/// A reference assembly has no private fields of classes left: there none is found.
+/// </summary>
+internal static class HiddenFields
+{
+    private const string Backing = ">k__BackingField";
+
+    private static readonly CSharpCompilationOptions Everything = new(OutputKind.DynamicallyLinkedLibrary, metadataImportOptions: MetadataImportOptions.All);
+
+    /// <summary>What the first such field is called in the source; null if there is none.</summary>
+    /// <param name="level">A type, or one of its base classes.</param>
+    /// <param name="members">Those that it declares itself.</param>
+    /// <param name="compilation">The machine's.</param>
+    public static string? Find(INamedTypeSymbol level, List<ObjectMember> members, Compilation compilation)
+    {
+        INamedTypeSymbol whole = Opened(level, compilation) ?? level;
+        return whole.GetMembers().OfType<IFieldSymbol>()
+            .Where(field => !field.IsStatic && !members.Exists(member => IsOf(field, member.Name)))
+            .Select(field => (Field: field, Name: SourceNameOf(field)))
+            .FirstOrDefault(hidden => !whole.GetMembers(hidden.Name).Append(hidden.Field).Any(IsNoContent)).Name;
+    }
+
+    private static INamedTypeSymbol? Opened(INamedTypeSymbol level, Compilation compilation) =>
+        level.DeclaringSyntaxReferences.IsEmpty && compilation.GetMetadataReference(level.ContainingAssembly) is PortableExecutableReference reference
+            ? (CSharpCompilation.Create(null, references: [reference], options: Everything).GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol)
+                ?.GetTypeByMetadataName(SymbolNames.MetadataNameOf(level.OriginalDefinition))
+            : null;
+
+    /// <summary>The member itself, or the field behind it as C#, Visual Basic and F# name it.</summary>
+    private static bool IsOf(IFieldSymbol field, string member) => field.Name == member || field.Name == "<" + member + Backing || field.Name == "_" + member || field.Name == member + "@";
+
+    /// <summary>The compiler puts the name of a property, or of a captured parameter, between angle brackets.</summary>
+    private static string SourceNameOf(IFieldSymbol field) => field.Name.LastIndexOf('>') is > 0 and int end ? field.Name.Substring(1, end - 1) : field.Name;
+
+    private static bool IsNoContent(ISymbol member) => member is IEventSymbol || SymbolNames.HasAttribute(member, KnownNames.TransientAttribute);
+}

@@ -1,0 +1,84 @@
+using Dike.Generators.Tests.Consumers;
+using MemoryPack;
+
+namespace Dike.Generators.Tests.Codecs;
+
+/// <summary>Members of a user type that neither a constructor nor an accessible setter takes are restored through their fields.</summary>
+public sealed class GetOnlyMemberTests
+{
+    private const string IgnoreCase = "StringComparer.OrdinalIgnoreCase";
+
+    [Theory]
+    [InlineData("class T { public List<int> A { get; } = [7]; }", "new()", "t.A.Add(1);", "t.A is [7, 1]")]
+    [InlineData("class T { public readonly List<int> A = []; public int B { get; private set; } public void Up() => B++; }", "new()", "t.A.Add(1); t.Up();", "t is { A: [1], B: 1 }")]
+    [InlineData("record T(int Id) { public Queue<int> A { get; } = []; public required int B { get; init; } }", "new(1) { B = 2 }", "t.A.Enqueue(3);", "(t.Id, t.B, t.A.Peek()) == (1, 2, 3)")]
+    [InlineData("struct T { public int A { get; private set; } public readonly string? B; public T(bool other) => B = \"b\"; public void Up() => A++; }", "new(true)", "t.Up();", "t is { A: 1, B: \"b\" }")]
+    [InlineData("class T { public int A { get => 2 * field; private set; } public void Up() => A = 3; }", "new()", "t.Up();", "t.A == 6")]
+    [InlineData("class T : Page<int>.Part<string>; class Page<X> where X : struct, IComparable<X> { public class Part<Y> where Y : class { public Dictionary<X, Y> A { get; } = []; } }", "new()", "t.A[1] = \"a\";", "t.A[1] == \"a\"")]
+    [InlineData("class T { public List<T> A { get; } = []; }", "new()", "t.A.Add(new()); t.A[0].A.Add(new());", "t.A is [{ A: [_] }]")]
+    [InlineData("class T { public static readonly List<int> None = []; public List<int> A { get; private set; } = None; public void Up() => A = [1]; }", "new()", "t.Up();", "t.A is [1] && T.None is []")]
+    [InlineData($"record T(int Z) {{ public Dictionary<string, int> A {{ get; }} = new({IgnoreCase}); }}", "new(1)", "t.A[\"a\"] = 2;", "t.A[\"A\"] == 2 && t.Z == 1")]
+    [InlineData($"class T {{ public T() => A = new({IgnoreCase}); public HashSet<string> A {{ get; }} }}", "new()", "t.A.Add(\"a\");", "t.A.Contains(\"A\")")]
+    [InlineData($"class T {{ public ImmutableHashSet<string> A {{ get; private set; }} = ImmutableHashSet.Create<string>({IgnoreCase}); public void Up() => A = A.Add(\"a\"); }}", "new()", "t.Up();", "t.A.Contains(\"A\")")]
+    [InlineData("record T(int Z) { public SortedSet<K> A { get; } = new(Comparer<K>.Create((x, y) => y.N - x.N)); } record K(int N);", "new(1)", "t.A.Add(new(1)); t.A.Add(new(2));", "t.A.Min!.N == 2")]
+    public void Import_MemberWithoutASetter_HasItsValueAndItsComparer(string types, string value, string change, string holds)
+    {
+        MachineProbe probe = ProbeOf(types, value, change, holds);
+        byte[] bytes = probe.Export(Changed(probe));
+
+        object restored = probe.Import(bytes);
+
+        Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
+        Assert.Equal(bytes, probe.Export(restored));
+    }
+
+    [Theory]
+    [InlineData($"class T {{ public HashSet<string> A {{ get; private set; }} = new({IgnoreCase}); public void Up() => A = []; }}", "new()", "t.Up();")]
+    [InlineData("class T { public T() { } public T(StringComparer other) => A = new(other); public HashSet<string> A { get; } = []; }", $"new({IgnoreCase})", "")]
+    [InlineData($"record T(bool Z) {{ public HashSet<string> A {{ get; }} = new(Z ? {IgnoreCase} : null); }}", "new(true)", "t = t with { Z = false };")]
+    public void Export_ComparerThatARestoreWouldNotGive_Refused(string types, string value, string change)
+    {
+        MachineProbe probe = ProbeOf(types, value, change, "true");
+        Assert.Contains("but a restored one would have", Assert.Throws<MemoryPackSerializationException>(() => probe.Export(Changed(probe))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Import_DataFromBeforeTheMemberWasAppended_LeavesWhatTheConstructorGave()
+    {
+        const string Before = "public class T { public int Z { get; private set; } /**/ } [StateMachine] public partial class M { public T Held = new(); public bool Holds() => true; }";
+        MachineProbe old = MachineProbe.Of(Consumer.Of(Before).Load(), "M");
+        string after = Before.Replace("/**/", $"public HashSet<string> A {{ get; }} = new([\"a\"], {IgnoreCase});", StringComparison.Ordinal).Replace("true", "Held.A.Contains(\"A\")", StringComparison.Ordinal);
+        MachineProbe probe = MachineProbe.Of(Consumer.Recorded(old.Contract.Text, after).Load(), "M");
+        byte[] bytes = old.Export(old.Create());
+
+        object restored = probe.Import(bytes);
+
+        Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
+        Assert.Equal(bytes, probe.Export(restored));
+    }
+
+    [Fact]
+    public void Generate_MembersWithoutSetters_ExactText() => Verified.Matches(
+        Consumer.Of("public sealed record Order<T>(int Id) { public HashSet<T> Tags { get; } = []; } [StateMachine] public partial class M { public Order<int>? Held; }").SingleFile(), "GetOnly");
+
+    private static MachineProbe ProbeOf(string types, string value, string change, string holds) => MachineProbe.Of(
+        Consumer.Of($$"""
+            {{types}}
+
+            [StateMachine]
+            internal partial class M
+            {
+                private readonly List<T> held = [];
+                public void Change() { T t = {{value}}; {{change}} held.Add(t); }
+                public bool Holds() => held is [var t] && {{holds}};
+            }
+            """).Load(),
+        "M");
+
+    private static object Changed(MachineProbe probe)
+    {
+        object machine = probe.Create();
+        machine.GetType().GetMethod("Change")!.Invoke(machine, null);
+        return machine;
+    }
+}
