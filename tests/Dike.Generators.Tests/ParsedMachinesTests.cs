@@ -57,6 +57,10 @@ public sealed class ParsedMachinesTests
     [InlineData("", "global using Guid = string;", false)]
     [InlineData("", "class IMOneWay;", false)]
     [InlineData("class IM;", "", false)]
+    [InlineData("", "class MClientExtensions;", false)]
+    [InlineData("", "class MCodec;", false)]
+    [InlineData("", "class IMore;", true)]
+    [InlineData("public partial class Escaped { public int A; }", "public partial class Escaped { public long A; }", false)]
     public void Get_DeclarationElsewhereEdited_ModelIsKeptUnlessANameLeadsThere(string before, string after, bool isKept)
     {
         string[] files =
@@ -64,9 +68,10 @@ public sealed class ParsedMachinesTests
             "[StateMachine] public partial class M {\n/// <summary><see cref=\"Documented\"/></summary>\n[Command] public void Put(Item item, Alias alias, Guid id, int n = Usual) => new InBody(); }",
             "global using Alias = Named; global using static Limits;",
             "public sealed record Item(Deep Deep);",
-            "public sealed partial class Deep { public byte B; }",
+            "public sealed partial class Deep { public byte B; public Esc\\u0061ped? E; }",
             "public sealed partial class Named { public byte B; }",
             "partial class Limits { public const int Usual = Base; }",
+            "public partial class Escaped;",
         ];
         CSharpCompilation compilation = Consumer.Compile([.. files, before]);
         CSharpCompilation fresh = Consumer.Compile([.. files, after]);

@@ -1,22 +1,21 @@
 using System.Collections.Immutable;
 using Dike.Generators.Models;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Generators.Edits;
 
 /// <summary>
-/// What has changed between two states of a project's files, and whether a machine can have noticed. Names are followed from the machine's file to every file that declares a type of such a name, and
-/// on from there; nothing is bound, so in doubt it has. All machines share one search: once that has come to a changed type, those that ask later count as concerned, too.
+/// What has changed between two states of a project's files, and whether a machine can have noticed. The search goes from the changed types to every file that has one of their names, and
+/// on from the types of those files; nothing is bound, so in doubt it has. All machines share one search.
 /// </summary>
 internal sealed class Edit
 {
     private readonly ImmutableArray<SyntaxTree> _files;
     private readonly HashSet<string> _changedTypes;
     private readonly bool _isGlobal;
-
-    // Locked while the search goes on.
-    private readonly HashSet<string> _reached = [];
-    private ILookup<string, FileOutline>? _declaring;
+    private readonly HashSet<string> _clients;
+    private readonly Lazy<HashSet<SyntaxTree>?> _concerned;
 
     public Edit(ImmutableArray<SyntaxTree> before, ImmutableArray<SyntaxTree> now)
     {
@@ -29,6 +28,8 @@ internal sealed class Edit
         FileOutline[] changed = [.. gone.Concat(come).Select(FileOutline.Of)];
         _files = now;
         _changedTypes = [.. changed.SelectMany(file => file.Types)];
+        _clients = [.. _changedTypes.SelectMany(ClientNames.ClientsOf).Select(FileOutline.NameOf)];
+        _concerned = new(FindConcerned);
 
         // A namespace can hide a type.
         _isGlobal = changed.Any(file => file.IsGlobal) || !NamespacesOf(gone).SequenceEqual(NamespacesOf(come));
@@ -36,29 +37,29 @@ internal sealed class Edit
 
     /// <param name="machine">Its model before the edit.</param>
     /// <param name="file">The file with its attribute.</param>
-    public bool Concerns(MachineModel machine, SyntaxTree file) => _isGlobal || (_changedTypes.Count > 0 && (MayClash(machine) || Reaches(file)));
+    public bool Concerns(MachineModel machine, SyntaxTree file) => _isGlobal || (_changedTypes.Count > 0 && (MayClash(machine) || _concerned.Value?.Contains(file) != false));
 
     private static IEnumerable<string> NamespacesOf(SyntaxTree[] files) => files.SelectMany(file => FileOutline.Of(file).Namespaces);
 
     /// <summary>Whether a changed type may have, or have had, the name of one that is generated.</summary>
-    private bool MayClash(MachineModel machine) => !machine.IsValid || _changedTypes.Any(type => type.StartsWith(FileOutline.NameOf("I" + machine.ClientName), StringComparison.Ordinal));
+    private bool MayClash(MachineModel machine) => !machine.IsValid || _clients.Contains(FileOutline.NameOf(machine.ClientName));
 
-    private bool Reaches(SyntaxTree start)
+    /// <summary>Null for all: a name leads to a file that counts for every other.</summary>
+    private HashSet<SyntaxTree>? FindConcerned()
     {
-        lock (_reached)
+        var concerned = new HashSet<SyntaxTree>();
+        var followed = new HashSet<string>(_changedTypes);
+        for (HashSet<string> names = _changedTypes; names.Count > 0;)
         {
-            var open = new Stack<FileOutline>(_declaring is null ? _files.Select(FileOutline.Of).Where(file => file.IsGlobal) : []);
-            _declaring ??= _files.Select(FileOutline.Of).SelectMany(file => file.Types, (file, type) => (file, type)).ToLookup(pair => pair.type, pair => pair.file);
-            open.Push(FileOutline.Of(start));
-            while (open.Count > 0 && !_reached.Overlaps(_changedTypes))
+            FileOutline[] found = [.. _files.Where(file => !concerned.Contains(file) && FileOutline.Of(file).MentionsAny(names) && concerned.Add(file)).Select(FileOutline.Of)];
+            if (found.Any(file => file.IsGlobal))
             {
-                foreach (FileOutline next in open.Pop().Mentions.Where(_reached.Add).SelectMany(name => _declaring[name]))
-                {
-                    open.Push(next);
-                }
+                return null;
             }
 
-            return _reached.Overlaps(_changedTypes);
+            names = [.. found.SelectMany(file => file.Types).Where(followed.Add)];
         }
+
+        return concerned;
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -11,9 +12,14 @@ internal sealed class FileOutline
 {
     private const string Suffix = "Attribute";
 
+    /// <summary>To search the text for so many names is faster than to go through its tokens once.</summary>
+    private const int MostSearched = 16;
+
+    private static readonly string[] Escapes = ["\\u", "\\U", "&#"];
     private static readonly ConditionalWeakTable<SyntaxTree, FileOutline> Known = new();
 
     private readonly CompilationUnitSyntax _root;
+    private HashSet<string>? _mentions;
 
     private FileOutline(SyntaxTree tree)
     {
@@ -31,11 +37,20 @@ internal sealed class FileOutline
         || _root.Usings.Any(directive => directive.GlobalKeyword.IsKind(SyntaxKind.GlobalKeyword))
         || Namespaces.Exists(name => name.StartsWith("System.", StringComparison.Ordinal));
 
-    /// <summary>All names outside the bodies of methods, also in documentation.</summary>
-    public HashSet<string> Mentions => field ??=
-    [
-        .. _root.DescendantTokens(node => !IsPlainBody(node), descendIntoTrivia: true).Where(token => token.IsKind(SyntaxKind.IdentifierToken)).Select(token => NameOf(token.ValueText)),
-    ];
+    /// <summary>Whether it has one of the names outside the bodies of methods, also in documentation.</summary>
+    public bool MentionsAny(HashSet<string> names)
+    {
+        if (_mentions is null && names.Count <= MostSearched && !MayHave(names))
+        {
+            return false;
+        }
+
+        _mentions ??=
+        [
+            .. _root.DescendantTokens(node => !IsPlainBody(node), descendIntoTrivia: true).Where(token => token.IsKind(SyntaxKind.IdentifierToken)).Select(token => NameOf(token.ValueText)),
+        ];
+        return names.Count < _mentions.Count ? _mentions.Overlaps(names) : names.Overlaps(_mentions);
+    }
 
     public static FileOutline Of(SyntaxTree tree) => Known.GetValue(tree, static key => new FileOutline(key));
 
@@ -60,6 +75,13 @@ internal sealed class FileOutline
     /// <summary>A directive holds beyond the body that it stands in, and a method that uses a parameter of a primary constructor makes a field of it.</summary>
     private static bool IsPlainBody(SyntaxNode node) =>
         node is BlockSyntax or ArrowExpressionClauseSyntax && node is { ContainsDirectives: false, Parent: MethodDeclarationSyntax { Parent: TypeDeclarationSyntax { ParameterList: null } } };
+
+    /// <summary>A name may also be written with escapes, in documentation with entities, and with characters beyond ASCII that do not count.</summary>
+    private bool MayHave(HashSet<string> names)
+    {
+        string text = _root.SyntaxTree.GetText().ToString();
+        return names.Concat(Escapes).Any(text.Contains) || Encoding.UTF8.GetByteCount(text) != text.Length;
+    }
 
     private void AddDeclared(SyntaxList<MemberDeclarationSyntax> members, string outer)
     {

@@ -11,7 +11,7 @@ namespace Dike.Benchmarks.Generated;
 
 /// <summary>
 /// Runs a generator as an editor does: on a new project, then after a keystroke in the body of an unrelated method, in an unrelated declaration, and in the signature of one command.
-/// MemoryPack's gets the same data: a record for the arguments of each command, and one for each state.
+/// MemoryPack's gets the same data: a record for the arguments of each command, and one for each state. The <see cref="FloorGenerator"/> gets the machines themselves.
 /// </summary>
 internal static class GeneratorRuns
 {
@@ -34,14 +34,15 @@ internal static class GeneratorRuns
 
     private static Figure[] RunBoth(int machines, int runs)
     {
-        (RunSet dike, RunSet peer) = (new("dike", machines), new("memorypack", machines));
+        (RunSet dike, RunSet floor, RunSet peer) = (new("dike", machines), new("floor", machines), new("memorypack", machines));
         for (int run = 0; run < runs; run++)
         {
             dike.Add(Run(new DikeGenerator(), machines, Machine));
+            floor.Add(Run(new FloorGenerator(), machines, Machine));
             peer.Add(Run(new Peer::MemoryPack.Generator.MemoryPackGenerator(), machines, Records));
         }
 
-        return [.. dike.Figures(), .. peer.Figures(), dike.RatioTo(peer, "cold_ms"), dike.RatioTo(peer, "body_ms")];
+        return [.. dike.Figures(), .. floor.Figures(), .. peer.Figures(), dike.RatioTo(peer, "cold_ms"), dike.RatioTo(peer, "body_ms")];
     }
 
     private static string Machine(int number) => $$"""
@@ -77,7 +78,8 @@ internal static class GeneratorRuns
         Type("declaration", file: 0, "F", "Fo");
         Type("command", file: 1, "n0", "n0x");
         GeneratorRunResult result = driver.GetRunResult().Results[0];
-        return result.GeneratedSources.Length >= machines && result.Diagnostics.IsEmpty ? measures : throw new BenchmarkException($"{generator} has failed: {result.Diagnostics.FirstOrDefault()}");
+        int served = (generator as FloorGenerator)?.Found ?? result.GeneratedSources.Length;
+        return served >= machines && result.Diagnostics.IsEmpty ? measures : throw new BenchmarkException($"{generator} has failed: {result.Diagnostics.FirstOrDefault()}");
 
         void Type(string name, int file, string before, string after)
         {
