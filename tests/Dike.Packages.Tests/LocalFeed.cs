@@ -51,11 +51,32 @@ public sealed class LocalFeed : IAsyncLifetime
         return directory;
     }
 
-    /// <summary>Runs <c>dotnet</c>, which must end with this code.</summary>
-    /// <returns>Its standard output.</returns>
-    public async Task<string> DotnetAsync(string directory, int exitCode, params string[] arguments)
+    /// <summary>A repository of its own with these files of this one, and with this remote.</summary>
+    /// <returns>Its directory.</returns>
+    public async Task<string> MakeCloneAsync(string remote, params string[] files)
     {
-        var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
+        string clone = Path.Combine(_root, "clone");
+        foreach (string file in files)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(clone, file))!);
+            File.Copy(Path.Combine(ThisBuild.Root, file), Path.Combine(clone, file));
+        }
+
+        await RunAsync("git", clone, 0, "init");
+        await RunAsync("git", clone, 0, "remote", "add", "origin", remote);
+        await RunAsync("git", clone, 0, "add", ".");
+        await RunAsync("git", clone, 0, "-c", "user.name=Test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false", "commit", "-m", "All");
+        return clone;
+    }
+
+    /// <inheritdoc cref="RunAsync"/>
+    public Task<string> DotnetAsync(string directory, int exitCode, params string[] arguments) => RunAsync("dotnet", directory, exitCode, arguments);
+
+    /// <summary>Runs a program, which must end with this code.</summary>
+    /// <returns>Its standard output.</returns>
+    public async Task<string> RunAsync(string program, string directory, int exitCode, params string[] arguments)
+    {
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
         if (directory != ThisBuild.Root)
@@ -69,7 +90,7 @@ public sealed class LocalFeed : IAsyncLifetime
         {
             string[] said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(deadline.Token), process.StandardError.ReadToEndAsync(deadline.Token));
             await process.WaitForExitAsync(deadline.Token);
-            Assert.True(process.ExitCode == exitCode, $"dotnet {string.Join(' ', arguments)} ended with {process.ExitCode}:\n{said[0]}{said[1]}");
+            Assert.True(process.ExitCode == exitCode, $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}:\n{said[0]}{said[1]}");
             return said[0];
         }
         finally

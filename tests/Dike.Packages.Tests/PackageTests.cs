@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text;
 
 namespace Dike.Packages.Tests;
 
@@ -18,6 +19,28 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
             Assert.NotNull(content.GetEntry("README.md"));
             string[] compilerParts = [.. content.Entries.Where(entry => entry.FullName.StartsWith("analyzers/dotnet/cs/", StringComparison.Ordinal)).Select(entry => entry.Name).Order()];
             Assert.Equal(File.Exists(Path.ChangeExtension(package, "snupkg")) ? [] : ["Dike.Analyzers.dll", "Dike.CodeFixes.dll", "Dike.Generators.dll"], compilerParts);
+        }
+    }
+
+    /// <summary>This clone may have any remote or none, so the settings that all packages share are packed in another, around one file.</summary>
+    [Fact]
+    public async Task Pack_InACloneWithARemote_PackageAndSymbolsLeadToTheCommit()
+    {
+        string clone = await feed.MakeCloneAsync(
+            "https://github.com/example/dike.git",
+            ["Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json", "README.md", "NOTICE", "src/Directory.Build.props", "src/Dike.Paxos/Dike.Paxos.csproj", "src/Dike.Paxos/Values/Slot.cs"]);
+        string commit = (await feed.RunAsync("git", clone, 0, "rev-parse", "HEAD")).Trim();
+
+        await feed.DotnetAsync(clone, 0, "pack", "src/Dike.Paxos", "--disable-build-servers", "-p:RunAnalyzers=false", "-o", "out");
+
+        Assert.Matches($"<repository type=\"git\" url=\"https://github.com/example/dike.git\"[^>]* commit=\"{commit}\"", ContentOf("*.nupkg", "Dike.Paxos.nuspec"));
+        Assert.Contains($"*\":\"https://raw.githubusercontent.com/example/dike/{commit}/*\"}}}}", ContentOf("*.snupkg", "lib/net10.0/Dike.Paxos.pdb"), StringComparison.Ordinal);
+
+        string ContentOf(string package, string entry)
+        {
+            using ZipArchive content = ZipFile.OpenRead(Directory.GetFiles(Path.Combine(clone, "out"), package).Single());
+            using var text = new StreamReader(content.GetEntry(entry)!.Open(), Encoding.Latin1);
+            return text.ReadToEnd();
         }
     }
 
@@ -61,6 +84,20 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
 
         Assert.Contains("error DIKE0001: 'Bid' reads a clock, which differs on every replica: Bid → Stamps.Now → Environment.TickCount", said, StringComparison.Ordinal);
         Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task PrivateState_InAnotherProject_IsSuspectedAndFoundAsTheWarningSays()
+    {
+        string types = feed.MakeProject("Types", "Dike", "");
+        string till = feed.MakeProject("Till", "Dike", """<ItemGroup><ProjectReference Include="../Types/Types.csproj" /></ItemGroup>""");
+        await File.WriteAllTextAsync(
+            Path.Combine(types, "Money.cs"), "namespace Types; public class Money { private long _cents; public int Currency { get; set; } public long Add(long n) => _cents += n; }", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(till, "Drawer.cs"), "namespace Till; [Dike.StateMachine] internal sealed partial class Drawer { public Types.Money Held { get; } = new(); }", TestContext.Current.CancellationToken);
+
+        Assert.Contains("error DIKE0019", await feed.DotnetAsync(till, 1, Build), StringComparison.Ordinal);
+        Assert.Contains("what it keeps in _cents", await feed.DotnetAsync(till, 1, [.. Build, "-p:CompileUsingReferenceAssemblies=false"]), StringComparison.Ordinal);
     }
 
     [Fact]
