@@ -28,7 +28,7 @@ internal sealed class JournalRecovery
     private long _highestRun;
     private long _highestPosition;
     private long _highestSynced;
-    private long? _watermark;
+    private Watermark? _watermark;
     private Gap? _gap;
 
     /// <summary>The first damaged block of the batch that is being read.</summary>
@@ -164,7 +164,7 @@ internal sealed class JournalRecovery
         BlockFormat.TryReadHeaderAlone(bytes, out header)
         && header.JournalId == segment.Header.JournalId && header.Generation == segment.Header.Generation && Enum.IsDefined(header.Kind)
         && MayContinue(block) && IsNext(header)
-        && (_watermark ??= Watermark.HighestIn(_files)) >= header.Lsn;
+        && (_watermark ??= new Watermark(_files)).Covers(header);
 
     private bool IsNext(in BlockHeader header) =>
         _batch.IsOpen
@@ -207,7 +207,7 @@ internal sealed class JournalRecovery
         string? fault = _damaged is null ? _batch.Visit(_visit) : _batch.Visit(VisitDamaged, mayLack: true);
         if (fault is not null && _damaged is not null)
         {
-            throw LossFrom(_damaged with { Found = _batch.LostWith([]) }, _watermark!.Value);
+            throw LossFrom(_damaged with { Found = _batch.LostWith([]) }, _watermark!.Highest);
         }
 
         if (fault is not null)
@@ -270,7 +270,7 @@ internal sealed class JournalRecovery
         EntryBatch? lost = RecordFormat.FaultyIn(record.Write);
         _visit(lost is null
             ? record
-            : record with { Damage = LossAt(_damaged, _watermark!.Value, [new LostSlots(record.Group, lost.First, lost.Last)], []) });
+            : record with { Damage = LossAt(_damaged, _watermark!.Highest, [new LostSlots(record.Group, lost.First, lost.Last)], []) });
     }
 
     /// <summary>Reading cannot go on here. Whoever is alone must learn which entries that costs, also where nothing of their records is left.</summary>

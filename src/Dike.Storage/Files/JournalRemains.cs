@@ -3,17 +3,16 @@ namespace Dike.Storage.Files;
 /// <summary>The whole batches of a damaged journal, before the damage and behind it, wherever they lie. Reads the whole journal once more: for <see cref="LossSearch"/> and <see cref="JournalSalvage"/>.</summary>
 internal sealed class JournalRemains
 {
-    private readonly long _synced;
+    private readonly Watermark _watermark;
     private readonly Func<LogRecord, LogRecord> _keep;
     private readonly BatchReader _batch = new();
     private readonly List<Batch> _found = [];
 
     /// <param name="files">The journal.</param>
-    /// <param name="synced">The last block that was synced.</param>
     /// <param name="keep">What is kept of a record.</param>
-    public JournalRemains(JournalFiles files, long synced, Func<LogRecord, LogRecord> keep)
+    public JournalRemains(JournalFiles files, Func<LogRecord, LogRecord> keep)
     {
-        _synced = synced;
+        _watermark = new Watermark(files);
         _keep = keep;
         JournalBlocks.Visit(files, Read);
         Batch? before = null;
@@ -30,6 +29,9 @@ internal sealed class JournalRemains
     /// <summary>In the order in which they were written.</summary>
     public List<Batch> Batches { get; } = [];
 
+    /// <inheritdoc cref="Watermark.Highest"/>
+    public long Synced => _watermark.Highest;
+
     /// <summary>The highest run that any block names.</summary>
     public long HighestRun { get; private set; }
 
@@ -39,7 +41,7 @@ internal sealed class JournalRemains
     private void Read(Segment segment, ReadOnlySpan<byte> block)
     {
         // A damaged block that was not synced is torn: nobody was told of what is in it.
-        bool isLeft = BlockFormat.TryReadHeader(block, out BlockHeader header) || (BlockFormat.TryReadHeaderAlone(block, out header) && header.Lsn <= _synced);
+        bool isLeft = BlockFormat.TryReadHeader(block, out BlockHeader header) || (BlockFormat.TryReadHeaderAlone(block, out header) && _watermark.Covers(header));
         isLeft &= header.JournalId == segment.Header.JournalId && header.Generation == segment.Header.Generation;
         if (isLeft)
         {

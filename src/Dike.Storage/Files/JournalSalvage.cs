@@ -38,9 +38,8 @@ internal sealed class JournalSalvage
     /// <exception cref="IOException">It cannot be read.</exception>
     public static JournalSalvage? Examine(JournalFiles files, string damaged, Func<GroupId, Slot, bool> isKept)
     {
-        long synced = Watermark.HighestIn(files);
-        var remains = new JournalRemains(files, synced, static record => record);
-        if (Follow(files, remains, synced, out long end) is not { } groups)
+        var remains = new JournalRemains(files, static record => record);
+        if (Follow(files, remains, out long end) is not { } groups)
         {
             return null;
         }
@@ -98,7 +97,7 @@ internal sealed class JournalSalvage
 
     /// <summary>Gives each group its records that are left, and tells it where others may be missing.</summary>
     /// <returns>Null if blocks are lost of which the index knows nothing.</returns>
-    private static Dictionary<GroupId, SalvagedGroup>? Follow(JournalFiles files, JournalRemains remains, long synced, out long end)
+    private static Dictionary<GroupId, SalvagedGroup>? Follow(JournalFiles files, JournalRemains remains, out long end)
     {
         GroupIndex index = files.Groups;
         Dictionary<GroupId, SalvagedGroup> groups = index.Spans.ToDictionary(static span => span.Group, static span => new SalvagedGroup(span.Configuration));
@@ -107,7 +106,7 @@ internal sealed class JournalSalvage
         // Behind the last batch of all, blocks that were synced may be missing as well.
         foreach (JournalRemains.Batch? batch in remains.Batches.Append(null))
         {
-            (long firstLost, long lastLost) = (end, batch is null ? synced : batch.FirstLsn - 1);
+            (long firstLost, long lastLost) = (end, batch is null ? remains.Synced : batch.FirstLsn - 1);
             if (firstLost <= lastLost)
             {
                 if (lastLost > index.Through)
@@ -127,7 +126,7 @@ internal sealed class JournalSalvage
                 groups[record.Group].Add(record.Write);
             }
 
-            end = batch is null ? Math.Max(end, synced + 1) : batch.Last.Lsn + 1;
+            end = batch is null ? Math.Max(end, remains.Synced + 1) : batch.Last.Lsn + 1;
         }
 
         return groups;

@@ -27,7 +27,7 @@ internal sealed class LossSearch
     public static (IReadOnlyList<LostSlots> Certain, IReadOnlyList<LostSlots> Possible) Run(JournalFiles files, long synced, IReadOnlyList<LostSlots> found)
     {
         var search = new LossSearch(files, synced, found);
-        search.Follow(new JournalRemains(files, synced, static record => record with { Write = SurveyedGroup.WithoutCommands(record.Write) }));
+        search.Follow(new JournalRemains(files, static record => record with { Write = SurveyedGroup.WithoutCommands(record.Write) }));
         return ([.. search._logs.Values.SelectMany(static log => log.Lost)], [.. search._logs.Values.Select(static log => log.Open).OfType<LostSlots>()]);
     }
 

@@ -83,6 +83,26 @@ public sealed class JournalSalvageTests
         Assert.Equal<GroupId>([script[^1].Group], Salvage(disk)!.Learners);
     }
 
+    /// <summary>The torn batch did not fit in the first segment, where the next run goes on; then the block is lost that has its number now.</summary>
+    [Fact]
+    public async Task Recover_ABatchThatWasCutHasTheNumberOfALostBlock_DoesNotStandInForTheNextRun()
+    {
+        FaultyFileSystem disk = await WriteAsync([LogWrites.Promise(2, 1), LogWrites.Accept(1, 1, new byte[6 * BlockFormat.PayloadBytes])], isKilled: true);
+        byte[] torn = [.. disk.BytesOf(JournalOnFaultyDisk.SegmentPath(2))];
+        torn[(2 * BlockFormat.BlockBytes) - 1] ^= 1;
+        disk.Damage(JournalOnFaultyDisk.SegmentPath(2), torn);
+        await using (JournalOnFaultyDisk journal = JournalOnFaultyDisk.Start(disk, Options))
+        {
+            await journal.AppendAsync(new LogRecord(Late, new PromiseWrite(1, ConfigurationId.First, LogWrites.Ballot)));
+        }
+
+        disk = Lose(disk, 1);
+
+        Assert.NotNull(Salvage(disk));
+        Assert.DoesNotContain(JournalOnFaultyDisk.Recover(disk), static record => record.Group == Early);
+        Assert.False(StatesOf(disk)[Late] is { IsVoter: true, Promised.Number: 1 });
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
