@@ -17,7 +17,7 @@ internal static class LossText
         string text = log switch
         {
             { HasLeft: true } => "Everything that was decided since this replica left the group.",
-            { IsVoter: false } when members.Any(member => member.Id == self) => "What was decided while this replica had given up its vote, because its disk was an older copy.",
+            { IsVoter: false } when members.Any(member => member.Id == self) => "Everything behind its last slot: this replica had given up its vote, because its disk was damaged or an older copy.",
             { IsVoter: false } => "Everything behind its last slot: this replica was still being brought up to date and had never voted.",
             _ when members.Length == 1 => "Nothing: this replica was the only member.",
             _ when log.Accepted.Owner == self => "Only what was decided behind its last slot; it led the group then.",

@@ -39,7 +39,7 @@ internal sealed class RecoveryPlan
         GroupDescription founded = agent.DescribeDirectory();
         (Member Self, RecoveredState After) directory = plan.Survive(founded)
             ?? throw Refusal.Configuration(
-                $"Node '{node.Identity.Name}' was never admitted to {node.Membership}: it had just come back with an empty directory and has nothing that could go on. Use the directory of another node.");
+                $"Node '{node.Identity.Name}' was never admitted to {node.Membership}: it had just come back with an empty directory, or lost the directory's log to damage, and has nothing that could go on. Use the directory of another node.");
         plan.DirectoryConfiguration = directory.After.Configuration;
         var alone = new GroupDescription(GroupId.Directory, founded.Ring, 0, [GroupMember.Of(directory.Self)], directory.Self.Id);
         foreach (DirectoryRing ring in node.ReadDirectory(alone, directory.After)?.Rings ?? [])
@@ -73,7 +73,7 @@ internal sealed class RecoveryPlan
 
         StopSign latest = SoleMember.LatestOf(log, founded.CoreMembers);
         bool hasVoted = log.IsVoter || log.HasLeft || latest.Members.Any(member => member.Id == id);
-        if (!hasVoted && (log.Last == Slot.None || founded.Group == GroupId.Directory))
+        if ((!log.IsVoter && log.Last == Slot.None) || (!hasVoted && founded.Group == GroupId.Directory))
         {
             return null;
         }

@@ -52,6 +52,16 @@ public sealed class RecoveryPlanTests
         Assert.DoesNotContain(plan.Records, record => record.Group.Value == plan.Groups[^1].Group);
     }
 
+    /// <summary>It is still named, but an empty state in its place needs the operator's word.</summary>
+    [Fact]
+    public void Make_DamageHasLeftALearnerWithNothing_ItsGroupIsLost()
+    {
+        CreateRing("r", partitions: 1, replicas: 3);
+        _logs[new GroupId(1)] = RecoveredState.Empty with { IsVoter = false };
+
+        Assert.Equal(1, Assert.Single(Make().Lost).Group);
+    }
+
     [Fact]
     public void Make_AlreadyAlone_NothingToWrite()
     {
