@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
+using Dike.Paxos;
 using LightningDB;
 
 namespace Dike.Storage.Lmdb;
@@ -150,17 +151,18 @@ internal sealed class LmdbFile : IDisposable
         }
     }
 
-    /// <summary>The record at a position, without what is damaged of its commands; null if it is gone, or more is damaged. Safe to call from any thread.</summary>
+    /// <summary>Some entries of the record at a position, see <see cref="LogRecordCodec.ReadEntries"/>; none if it is gone. Safe to call from any thread.</summary>
     /// <exception cref="IOException">LMDB cannot look for it.</exception>
-    public LogRecord? Read(LogPosition position)
+    public IReadOnlyList<EntryBatch> Read(LogPosition position, GroupId group, Slot first, Slot last)
     {
         try
         {
-            return Find(position) is { } bytes ? LogRecordCodec.Recover(bytes, position, _path) : null;
-        }
-        catch (LogDamagedException)
-        {
-            return null;
+            lock (_mapGate)
+            {
+                // A failed write closes the file while others still read.
+                using LightningTransaction? transaction = _isClosed ? null : _environment.BeginTransaction(TransactionBeginFlags.ReadOnly);
+                return transaction?.Get(_records!, Key(position.Value)) is (MDBResultCode.Success, _, MDBValue value) ? LogRecordCodec.ReadEntries(value.AsSpan(), group, first, last) : [];
+            }
         }
         catch (LightningException error)
         {
@@ -205,16 +207,6 @@ internal sealed class LmdbFile : IDisposable
         {
             _isClosed = true;
             _environment.Dispose();
-        }
-    }
-
-    private byte[]? Find(LogPosition position)
-    {
-        lock (_mapGate)
-        {
-            // A failed write closes the file while others still read.
-            using LightningTransaction? transaction = _isClosed ? null : _environment.BeginTransaction(TransactionBeginFlags.ReadOnly);
-            return transaction is not null && transaction.TryGet(_records!, Key(position.Value), out byte[]? bytes) ? bytes : null;
         }
     }
 

@@ -125,7 +125,7 @@ public sealed class LmdbLogStore : ILogStore
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _index.Read(group, first, last, _file.Read);
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _index.Read(group, first, last, (position, from, through) => _file.Read(position, group, from, through));
 
     /// <inheritdoc/>
     /// <remarks>All groups, once the file is nearly full: they take no commands then, so none would come to a snapshot by itself.</remarks>

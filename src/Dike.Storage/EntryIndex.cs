@@ -60,9 +60,9 @@ public sealed class EntryIndex<TPlace>
     /// <param name="group">The group.</param>
     /// <param name="first">The first slot of a batch.</param>
     /// <param name="last">The last slot of that or a later one.</param>
-    /// <param name="read">Gives the record at a place, null if it is damaged or gone. Called in the order of the slots, and under no lock.</param>
+    /// <param name="read">Gives the group's batches from one slot through another of the record at a place, as <see cref="LogRecordCodec.ReadEntries"/> does; none if it is gone. Called in the order of the slots, and under no lock.</param>
     /// <returns>The batches, as far as they follow each other.</returns>
-    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last, Func<TPlace, LogRecord?> read)
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last, Func<TPlace, Slot, Slot, IReadOnlyList<EntryBatch>> read)
     {
         ArgumentNullException.ThrowIfNull(read);
         List<EntryBatch> found = [];
@@ -70,7 +70,7 @@ public sealed class EntryIndex<TPlace>
         foreach (Run run in Find(group, first, last))
         {
             Slot end = run.Last < last ? run.Last : last;
-            foreach (EntryBatch batch in read(run.Place) is { } record && record.Group == group ? RecordFormat.BatchesOf(record.Write) : [])
+            foreach (EntryBatch batch in read(run.Place, next, end))
             {
                 if (batch.First == next && batch.Last <= end && batch.Lost is null)
                 {

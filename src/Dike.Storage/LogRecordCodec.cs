@@ -1,4 +1,5 @@
 using System.Buffers;
+using Dike.Paxos;
 using Dike.Storage.Files;
 
 namespace Dike.Storage;
@@ -24,7 +25,7 @@ public static class LogRecordCodec
     }
 
     /// <summary>Reads a record.</summary>
-    /// <param name="bytes">Exactly its bytes. Its payloads stay slices of them.</param>
+    /// <param name="bytes">Exactly its bytes. Its payloads may stay slices of them.</param>
     /// <returns>The record.</returns>
     /// <exception cref="InvalidDataException">The bytes are damaged or of a later release; the message says which group and slots are affected, if that can still be read.</exception>
     public static LogRecord Read(ReadOnlyMemory<byte> bytes)
@@ -37,7 +38,7 @@ public static class LogRecordCodec
     /// Reads a record for <see cref="ILogStore.Recover"/>, by the rules of the journal: where the disk has damaged nothing but the payload of commands, it comes without that, and its
     /// <see cref="LogRecord.Damage"/> is set. The other members of the group may still have what is missing.
     /// </summary>
-    /// <param name="bytes">Exactly its bytes, which must have been synced: what a crash has torn is no damage, and nobody's entry. Its payloads stay slices of them.</param>
+    /// <param name="bytes">Exactly its bytes, which must have been synced: what a crash has torn is no damage, and nobody's entry. Its payloads may stay slices of them.</param>
     /// <param name="position">Its position, for the message.</param>
     /// <param name="path">The file that has it.</param>
     /// <returns>The record.</returns>
@@ -58,6 +59,15 @@ public static class LogRecordCodec
         var affected = new LostSlots(record.Group, lost.First, lost.Last);
         return record with { Damage = Unusable(position, path, $"the payload of {affected.Describe()} is damaged", isLoss: true, affected) };
     }
+
+    /// <summary>Reads some entries of a record for <see cref="ILogStore.Read"/>. Copies their payloads, and touches no others.</summary>
+    /// <param name="bytes">Exactly the record's bytes.</param>
+    /// <param name="group">The group whose record it should be.</param>
+    /// <param name="first">The first slot that is wanted.</param>
+    /// <param name="last">The last.</param>
+    /// <returns>The batches that begin at those slots, up to one that is damaged; none if the record is, or is another group's.</returns>
+    public static IReadOnlyList<EntryBatch> ReadEntries(ReadOnlySpan<byte> bytes, GroupId group, Slot first, Slot last) =>
+        RecordEntries.Read(bytes, bytes.Length, static (record, offset, into) => record.Slice(offset, into.Length).TryCopyTo(into), group, first, last);
 
     private static string? TryRead(ReadOnlyMemory<byte> bytes, bool mayLack, out LogRecord record, out bool isLoss)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Dike.Paxos;
 using Dike.Testing.Compliance;
 
@@ -11,13 +12,12 @@ public sealed class EntryIndexTests
     private readonly EntryIndex<int> _index = new();
 
     [Fact]
-    public void Read_ABatchInTheMiddleIsLost_EndsBeforeItUntilItIsRepaired()
+    public void Read_ABatchInTheMiddleWasRepaired_ComesFromTheRepairAndTheOthersFromWhereTheyWere()
     {
         EntryBatch[] log = [Batch(1), Batch(2), Batch(3)];
-        Note(Accept(log[0], log[1] with { Payload = default, Lost = log[1].Print }, log[2]));
-        Assert.Equal(log[..1], Read(1, 3));
-
+        Note(Accept(log[0], log[1] with { Payload = new byte[1] }, log[2]));
         Note(new RepairWrite(2, ConfigurationId.First, log[1]));
+
         Assert.Equal(log, Read(1, 3));
     }
 
@@ -64,5 +64,14 @@ public sealed class EntryIndexTests
         _index.Note(_records[^1]!.Value, _records.Count - 1);
     }
 
-    private IReadOnlyList<EntryBatch> Read(long first, long last) => _index.Read(Group, new Slot(first), new Slot(last), place => _records[place]);
+    private IReadOnlyList<EntryBatch> Read(long first, long last) => _index.Read(Group, new Slot(first), new Slot(last), (place, from, through) =>
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        if (_records[place] is { } record)
+        {
+            LogRecordCodec.Write(record, bytes);
+        }
+
+        return LogRecordCodec.ReadEntries(bytes.WrittenSpan, Group, from, through);
+    });
 }

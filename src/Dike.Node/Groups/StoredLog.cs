@@ -56,7 +56,7 @@ internal sealed class StoredLog(Replica replica, GroupOptions options, ReadEntri
         return fault is null;
     }
 
-    /// <summary>The same for one batch, for what is rare enough to keep the shard waiting: an operator's look at a slot, and its skip.</summary>
+    /// <summary>The same for one batch, for what is rare enough to keep the shard waiting: an operator's look at a slot.</summary>
     public bool TryRecall(EntryBatch batch, out EntryBatch whole, [NotNullWhen(false)] out string? fault)
     {
         bool isThere = TryRecall([batch], out ImmutableArray<EntryBatch> batches, out fault);

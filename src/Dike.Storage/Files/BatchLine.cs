@@ -26,6 +26,9 @@ internal static class BatchLine
         BinaryPrimitives.WriteUInt64LittleEndian(into[ChecksumAt..], batch.Lost?.Checksum ?? XxHash3.HashToUInt64(batch.Payload.Span));
     }
 
+    /// <summary>The first slot of a batch, and the length of its payload.</summary>
+    public static (Slot First, int Bytes) Peek(ReadOnlySpan<byte> line) => (new Slot(BinaryPrimitives.ReadInt64LittleEndian(line)), BinaryPrimitives.ReadInt32LittleEndian(line[LengthAt..]));
+
     /// <summary>Reads a batch, and takes its payload from the front of <paramref name="payloads"/>. Where that is damaged, the batch comes without it.</summary>
     /// <param name="line">Its line.</param>
     /// <param name="payloads">The payloads from its own on.</param>
@@ -34,7 +37,7 @@ internal static class BatchLine
     public static string? TryRead(ReadOnlySpan<byte> line, ref ReadOnlyMemory<byte> payloads, out EntryBatch? batch)
     {
         batch = null;
-        int length = BinaryPrimitives.ReadInt32LittleEndian(line[LengthAt..]);
+        (Slot first, int length) = Peek(line);
         if (length < 0 || length > payloads.Length)
         {
             return "is longer than its record";
@@ -48,7 +51,6 @@ internal static class BatchLine
 
         ReadOnlyMemory<byte> payload = payloads[..length];
         payloads = payloads[length..];
-        Slot first = new(BinaryPrimitives.ReadInt64LittleEndian(line));
         int count = BinaryPrimitives.ReadInt32LittleEndian(line[CountAt..]);
         ulong checksum = BinaryPrimitives.ReadUInt64LittleEndian(line[ChecksumAt..]);
         if (XxHash3.HashToUInt64(payload.Span) == checksum)

@@ -4,7 +4,7 @@ using Dike.Paxos;
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// Where the journal has the entries of each group, and the way to read them back. Of a batch it reads only the blocks that the record touches, and believes nothing but the record's own checksums:
+/// Where the journal has the entries of each group, and the way to read them back. It reads only what is asked for, and believes nothing but the record's own checksums:
 /// its neighbours may be damaged, and its file may be in use as another segment by now. Filled by recovery, then by the journal thread; read on any thread.
 /// </summary>
 internal sealed class JournalIndex(IFileSystem files)
@@ -39,7 +39,7 @@ internal sealed class JournalIndex(IFileSystem files)
     /// <inheritdoc cref="ILogStore.Read"/>
     public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last)
     {
-        using var reader = new Reader(files);
+        using var reader = new Reader(files, group);
         return _entries.Read(group, first, last, reader.Read);
     }
 
@@ -48,49 +48,49 @@ internal sealed class JournalIndex(IFileSystem files)
     /// <param name="Bytes">How many it takes.</param>
     private readonly record struct Place(Segment Segment, long At, int Bytes);
 
-    /// <summary>Reads records one after the other, most of them from the same file.</summary>
-    private sealed class Reader(IFileSystem files) : IDisposable
+    /// <summary>Reads parts of records one after the other. Most follow each other in one file, so it keeps the blocks that it read last.</summary>
+    private sealed class Reader(IFileSystem files, GroupId group) : IDisposable
     {
-        private readonly byte[] _piece = new byte[16 * BlockFormat.BlockBytes];
+        private readonly byte[] _blocks = new byte[16 * BlockFormat.BlockBytes];
         private Segment? _segment;
         private IStorageFile? _file;
+        private long _firstBlock;
+        private int _count;
 
-        public LogRecord? Read(Place place)
-        {
-            if (Open(place.Segment) is not { } file)
-            {
-                return null;
-            }
-
-            byte[] record = new byte[place.Bytes];
-            for (int done = 0; done < record.Length;)
-            {
-                (long block, long skipped) = Math.DivRem(place.At + done, BlockFormat.PayloadBytes);
-                int length = Math.Min(_piece.Length, BlockFormat.BlocksFor(skipped + record.Length - done) * BlockFormat.BlockBytes);
-                if (file.Read(_piece.AsSpan(0, length), block * BlockFormat.BlockBytes) != length)
-                {
-                    return null;
-                }
-
-                for (int at = 0; at < length; at += BlockFormat.BlockBytes, skipped = 0)
-                {
-                    int taken = Math.Min(record.Length - done, BlockFormat.PayloadBytes - (int)skipped);
-                    _piece.AsSpan(at + BlockFormat.HeaderBytes + (int)skipped, taken).CopyTo(record.AsSpan(done));
-                    done += taken;
-                }
-            }
-
-            return RecordFormat.TryRead(record, 0, out LogRecord read, out _, mayLack: true) is null ? read : null;
-        }
+        public List<EntryBatch> Read(Place place, Slot first, Slot last) => Open(place.Segment) ? RecordEntries.Read(place, place.Bytes, Fill, group, first, last) : [];
 
         public void Dispose() => _file?.Dispose();
 
-        private IStorageFile? Open(Segment segment)
+        private bool Fill(Place place, int offset, Span<byte> into)
+        {
+            for (long at = place.At + offset; !into.IsEmpty;)
+            {
+                (long block, long skipped) = Math.DivRem(at, BlockFormat.PayloadBytes);
+                if (block < _firstBlock || block >= _firstBlock + _count)
+                {
+                    (_firstBlock, _count) = (block, _file!.Read(_blocks, block * BlockFormat.BlockBytes) / BlockFormat.BlockBytes);
+                }
+
+                if (_count == 0)
+                {
+                    return false;
+                }
+
+                int taken = Math.Min(into.Length, BlockFormat.PayloadBytes - (int)skipped);
+                _blocks.AsSpan((int)(((block - _firstBlock) * BlockFormat.BlockBytes) + BlockFormat.HeaderBytes + skipped), taken).CopyTo(into);
+                into = into[taken..];
+                at += taken;
+            }
+
+            return true;
+        }
+
+        private bool Open(Segment segment)
         {
             if (!ReferenceEquals(segment, _segment))
             {
                 Dispose();
-                (_segment, _file) = (segment, null);
+                (_segment, _file, _count) = (segment, null, 0);
                 try
                 {
                     _file = files.Open(segment.Path, writable: false);
@@ -101,7 +101,7 @@ internal sealed class JournalIndex(IFileSystem files)
                 }
             }
 
-            return _file;
+            return _file is not null;
         }
     }
 }

@@ -13,6 +13,9 @@ internal static class RecordFormat
 {
     private const int Alignment = 8;
 
+    /// <summary>The payloads of a longer record are copied when it is read.</summary>
+    private const int MostSharedBytes = 2 << 20;
+
     /// <summary>A header and the lines of a few batches.</summary>
     private const int ShortFront = RecordHeader.Bytes + (4 * BatchLine.Bytes);
 
@@ -65,7 +68,7 @@ internal static class RecordFormat
         buffer.Append(Padding[..(int)(RoundUp(header.PayloadBytes) - header.PayloadBytes)]);
     }
 
-    /// <summary>Reads the record at <paramref name="offset"/>; its payloads are slices of <paramref name="bytes"/>.</summary>
+    /// <summary>Reads the record at <paramref name="offset"/>; its payloads may be slices of <paramref name="bytes"/>.</summary>
     /// <param name="bytes">The bytes of some records.</param>
     /// <param name="offset">Where in them.</param>
     /// <param name="record">The record.</param>
@@ -165,7 +168,8 @@ internal static class RecordFormat
                 return $"batch {batches.Count + 1} of {header.Batches} in the record of {header.Describe()} {fault ?? "has a payload whose checksum does not fit"}";
             }
 
-            batches.Add(batch);
+            // The last entries of a long log must not keep all of it in memory.
+            batches.Add(header.PayloadBytes > MostSharedBytes && header.Batches > 1 ? batch with { Payload = batch.Payload.ToArray() } : batch);
         }
 
         if (!payloads.IsEmpty)

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Dike.Paxos;
+using Dike.Storage.Files;
 
 namespace Dike.Storage;
 
@@ -114,7 +115,7 @@ public sealed class MemoryLogStore : ILogStore
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _index.Read(group, first, last, static record => record);
+    public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _index.Read(group, first, last, static (record, _, _) => RecordFormat.BatchesOf(record.Write));
 
     /// <summary>From now on nothing that is appended gets synced, until <see cref="ReleaseSyncs"/>.</summary>
     public void HoldSyncs()

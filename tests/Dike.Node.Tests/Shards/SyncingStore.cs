@@ -1,5 +1,6 @@
 using Dike.Paxos;
 using Dike.Storage;
+using Dike.Storage.Files;
 
 namespace Dike.Node.Tests.Shards;
 
@@ -39,7 +40,7 @@ internal sealed class SyncingStore : ILogStore
     {
         var index = new EntryIndex<LogRecord>();
         _records.ForEach(record => index.Note(record, record));
-        return index.Read(group, first, last, static record => record);
+        return index.Read(group, first, last, static (record, _, _) => RecordFormat.BatchesOf(record.Write));
     }
 
     /// <summary>Loses what was appended since then.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 using Dike.Storage.Files;
 using Dike.Testing.Compliance;
@@ -30,6 +31,27 @@ public sealed class JournalReadTests
 
         await using JournalOnFaultyDisk next = JournalOnFaultyDisk.Start(disk, options);
         Assert.Equal(log, next.Log.Read(Group, Slot.First, log[^1].Last));
+    }
+
+    /// <summary>As a follower writes it that has caught up.</summary>
+    [Fact]
+    public async Task Read_OneBatchOfARecordWithAWholeLog_TakesMemoryForThatAlone()
+    {
+        var disk = new FaultyFileSystem();
+        LogRecord record = LogWrites.Accept(1, 1, [.. Enumerable.Range(0, 100).Select(static seed => LogWrites.Payload(30_000, seed))]);
+        await using (JournalOnFaultyDisk written = JournalOnFaultyDisk.Start(disk))
+        {
+            await written.AppendAsync(record);
+        }
+
+        await using JournalOnFaultyDisk journal = JournalOnFaultyDisk.Start(disk);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        IReadOnlyList<EntryBatch> found = journal.Log.Read(Group, new Slot(101), new Slot(102));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 200_000);
+        Assert.Equal([RecordFormat.BatchesOf(record.Write)[50]], found);
+        Assert.True(MemoryMarshal.TryGetArray(RecordFormat.BatchesOf(journal.Recovered[0].Write)[^1].Payload, out ArraySegment<byte> last));
+        Assert.Equal(30_000, last.Array!.Length);
     }
 
     [Fact]

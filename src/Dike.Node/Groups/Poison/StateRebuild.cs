@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Node.Groups.Snapshots;
 using Dike.Paxos;
 
@@ -10,6 +11,7 @@ namespace Dike.Node.Groups.Poison;
 /// </summary>
 internal sealed class StateRebuild(Replica replica, StoredLog log, Applier applier)
 {
+    private const int BatchesPerRead = 256;
     private (Slot Slot, Slot By)? _wanted;
 
     /// <summary>Whether the state waits to be thrown away. It holds a command that never happened: until then nothing is applied to it and nobody is served from it.</summary>
@@ -68,15 +70,8 @@ internal sealed class StateRebuild(Replica replica, StoredLog log, Applier appli
     {
         var unseen = new GroupOutputs();
         var applied = new List<AppliedCommand>();
-        while (applier.Applied < by)
+        foreach (EntryBatch batch in BatchesThrough(by).Chunk(BatchesPerRead).SelectMany(Recall))
         {
-            EntryBatch batch = replica.BatchAt(applier.Applied + 1)
-                ?? throw new GroupHaltedException(applier.Applied + 1, "the log has no batch that starts there.");
-            if (!log.TryRecall(batch, out batch, out string? fault))
-            {
-                throw new GroupHaltedException(batch.First, $"it must be applied again, and {fault}. Re-seed the replica from another member's snapshot.");
-            }
-
             applier.Apply(batch, applied, unseen);
             Invariant.Require(applier.Version.StalledReason is null, $"{applier.Version.StalledReason}");
             applied.Clear();
@@ -87,6 +82,20 @@ internal sealed class StateRebuild(Replica replica, StoredLog log, Applier appli
             }
         }
     }
+
+    private IEnumerable<EntryBatch> BatchesThrough(Slot last)
+    {
+        for (Slot next = applier.Applied + 1; next <= last;)
+        {
+            EntryBatch batch = replica.BatchAt(next) ?? throw new GroupHaltedException(next, "the log has no batch that starts there.");
+            next = batch.Last + 1;
+            yield return batch;
+        }
+    }
+
+    private IEnumerable<EntryBatch> Recall(EntryBatch[] batches) => log.TryRecall([.. batches], out ImmutableArray<EntryBatch> whole, out string? fault)
+        ? whole
+        : throw new GroupHaltedException(batches[0].First, $"it must be applied again, and {fault}. Re-seed the replica from another member's snapshot.");
 
     private static GroupHaltedException OutOfReach(Slot slot, Slot by) => new(
         slot,
