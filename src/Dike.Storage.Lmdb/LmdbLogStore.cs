@@ -21,9 +21,11 @@ public sealed class LmdbLogStore : ILogStore
     private readonly LmdbFile _file;
     private readonly NeededRecords _needed = new();
     private readonly EntryIndex<LogPosition> _index = new();
-    private readonly HashSet<GroupId> _groups = [];
     private readonly List<LogPosition> _released = [];
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // How many bytes each group has written since its last checkpoint, that included.
+    private readonly Dictionary<GroupId, long> _bytes = [];
     private List<LogRecord> _queued = [];
     private Thread? _thread;
     private Exception? _failure;
@@ -68,7 +70,7 @@ public sealed class LmdbLogStore : ILogStore
         {
             _released.AddRange(_needed.Note(record, position));
             _index.Note(record, position);
-            _groups.Add(record.Group);
+            Count(record);
             _last = position.Value;
             visit(record);
         });
@@ -114,7 +116,7 @@ public sealed class LmdbLogStore : ILogStore
 
             foreach (ref readonly LogRecord record in records)
             {
-                _groups.Add(record.Group);
+                Count(record);
             }
 
             _queued.AddRange(records);
@@ -128,13 +130,19 @@ public sealed class LmdbLogStore : ILogStore
     public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _index.Read(group, first, last, (position, from, through) => _file.Read(position, group, from, through));
 
     /// <inheritdoc/>
-    /// <remarks>All groups, once the file is nearly full: they take no commands then, so none would come to a snapshot by itself.</remarks>
+    /// <remarks>Those with the longest logs, once the file is nearly full: they take no commands then, so none would come to a snapshot by itself. A short log would be copied, which frees nothing.</remarks>
     public IReadOnlyList<GroupId> TakeCheckpointRequests()
     {
         lock (_gate)
         {
             _looksWhileFull = _file.IsNearLimit ? (_looksWhileFull % LooksPerRequest) + 1 : 0;
-            return _looksWhileFull == 1 ? [.. _groups.OrderBy(group => group.Value)] : [];
+            if (_looksWhileFull != 1)
+            {
+                return [];
+            }
+
+            long most = _bytes.Values.DefaultIfEmpty().Max();
+            return [.. _bytes.Where(group => 2 * group.Value >= most).Select(static group => group.Key).OrderBy(static group => group.Value)];
         }
     }
 
@@ -160,6 +168,8 @@ public sealed class LmdbLogStore : ILogStore
             throw new InvalidOperationException(message);
         }
     }
+
+    private void Count(in LogRecord record) => _bytes[record.Group] = LogRecordCodec.Measure(record) + (record.Write is CheckpointWrite ? 0 : _bytes.GetValueOrDefault(record.Group));
 
     private void Close(bool drop)
     {

@@ -73,7 +73,7 @@ public sealed class LmdbLogStoreTests : IDisposable
         var options = new LmdbStorageOptions { MaxBytes = 8 << 20 };
         await using (LmdbLogStore store = _place.Open(options))
         {
-            await AppendAsync(store, [.. Enumerable.Range(1, 20).Select(slot => Accept(slot, new byte[1 << 18]))]);
+            await AppendAsync(store, [Accept(1, [1]) with { Group = GroupId.Directory }, .. Enumerable.Range(1, 20).Select(slot => Accept(slot, new byte[1 << 18]))]);
             Assert.Null(store.Shortage);
             Assert.Empty(store.TakeCheckpointRequests());
         }
