@@ -243,6 +243,18 @@ partial class M : global::Dike.IStateMachine<global::M>
         machine.OnRestored();
     }
 
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
+    static void global::Dike.IStateMachine<global::M>.Visit(global::M machine, global::Dike.SharedObjects shared)
+    {
+        shared.Enter("items");
+        global::MCodec.VisitListOfItem(shared, machine.items);
+        shared.Enter("note");
+        global::MCodec.VisitNote(shared, machine.note);
+        shared.Enter("flags");
+        global::MCodec.VisitHashSetOfString(shared, machine.flags);
+    }
+
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
     partial void OnRestored();
 
@@ -464,6 +476,16 @@ file static class MCodec
         return RestoreHashSetOfString(ref reader, null);
     }
 
+    internal static void VisitHashSetOfString(global::Dike.SharedObjects shared, global::System.Collections.Generic.HashSet<string> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.HashSet<string>");
+    }
+
     internal static void WriteItem(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Item value)
     {
         if (value is null)
@@ -528,6 +550,16 @@ file static class MCodec
         return RestoreListOfByte(ref reader, null);
     }
 
+    internal static void VisitListOfByte(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<byte> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<byte>");
+    }
+
     internal static void WriteListOfItem(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.List<global::Item> value)
     {
         if (value is null)
@@ -565,6 +597,16 @@ file static class MCodec
         return RestoreListOfItem(ref reader, null);
     }
 
+    internal static void VisitListOfItem(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<global::Item> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<Item>");
+    }
+
     internal static void WriteNote(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Note value)
     {
         if (value is null)
@@ -591,6 +633,17 @@ file static class MCodec
         byte member0 = ReadByte(ref reader);
         global::System.Collections.Generic.List<byte> member1 = count <= 1 ? (global::System.Collections.Generic.List<byte>)(new global::Note().Marks) : ReadListOfByte(ref reader);
         return new global::Note() { Marks = member1, Text = member0 };
+    }
+
+    internal static void VisitNote(global::Dike.SharedObjects shared, global::Note value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "Note");
+        VisitListOfByte(shared, value.Marks);
     }
 
     internal static void WriteString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, string value)

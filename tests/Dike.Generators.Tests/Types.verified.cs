@@ -448,6 +448,84 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.OnRestored();
     }
 
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
+    static void global::Dike.IStateMachine<global::All>.Visit(global::All machine, global::Dike.SharedObjects shared)
+    {
+        shared.Enter("Value32");
+        global::AllCodec.VisitArrayOfByte(shared, machine.Value32);
+        shared.Enter("Value33");
+        global::AllCodec.VisitArrayOfByte(shared, machine.Value33);
+        shared.Enter("Value34");
+        global::AllCodec.VisitArrayOfInt64(shared, machine.Value34);
+        shared.Enter("Value35");
+        global::AllCodec.VisitArrayOfChar(shared, machine.Value35);
+        shared.Enter("Value36");
+        global::AllCodec.VisitMemoryOfByte(shared, machine.Value36);
+        shared.Enter("Value37");
+        global::AllCodec.VisitReadOnlyMemoryOfByte(shared, machine.Value37);
+        shared.Enter("Value38");
+        global::AllCodec.VisitNullableOfMemoryOfInt32(shared, machine.Value38);
+        shared.Enter("Value39");
+        global::AllCodec.VisitArrayOfDouble(shared, machine.Value39);
+        shared.Enter("Value40");
+        global::AllCodec.VisitArrayOfString(shared, machine.Value40);
+        shared.Enter("Value41");
+        global::AllCodec.VisitArrayOfArrayOfInt32(shared, machine.Value41);
+        shared.Enter("Value42");
+        global::AllCodec.VisitListOfInt32(shared, machine.Value42);
+        shared.Enter("Value43");
+        global::AllCodec.VisitListOfString(shared, machine.Value43);
+        shared.Enter("Value44");
+        global::AllCodec.VisitQueueOfInt16(shared, machine.Value44);
+        shared.Enter("Value45");
+        global::AllCodec.VisitStackOfInt16(shared, machine.Value45);
+        shared.Enter("Value46");
+        global::AllCodec.VisitHashSetOfInt32(shared, machine.Value46);
+        shared.Enter("Value47");
+        global::AllCodec.VisitSortedSetOfString(shared, machine.Value47);
+        shared.Enter("Value48");
+        global::AllCodec.VisitDictionaryOfStringAndInt32(shared, machine.Value48);
+        shared.Enter("Value49");
+        global::AllCodec.VisitDictionaryOfInt32AndListOfString(shared, machine.Value49);
+        shared.Enter("Value50");
+        global::AllCodec.VisitSortedDictionaryOfInt32AndBoolean(shared, machine.Value50);
+        shared.Enter("Value60");
+        global::AllCodec.VisitIReadOnlyListOfInt32(shared, machine.Value60);
+        shared.Enter("Value66");
+        global::AllCodec.VisitListOfNullableOfTupleOfStringAndArrayOfInt32(shared, machine.Value66);
+        shared.Enter("Value67");
+        global::AllCodec.VisitDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(shared, machine.Value67);
+        shared.Enter("Value68");
+        global::AllCodec.VisitDictionaryOfDateOnlyAndNullableOfDecimal(shared, machine.Value68);
+        shared.Enter("Value75");
+        global::AllCodec.VisitSettable(shared, machine.Value75);
+        shared.Enter("Value77");
+        global::AllCodec.VisitHolder(shared, machine.Value77);
+        shared.Enter("Value78");
+        global::AllCodec.VisitImmutableListOfCell(shared, machine.Value78);
+        shared.Enter("Value79");
+        global::AllCodec.VisitDerived(shared, machine.Value79);
+        shared.Enter("Value81");
+        global::AllCodec.VisitForest(shared, machine.Value81);
+        shared.Enter("Value84");
+        global::AllCodec.Visitclass(shared, machine.Value84);
+        shared.Enter("Value85");
+        global::AllCodec.VisitFigure(shared, machine.Value85);
+        shared.Enter("Value86");
+        global::AllCodec.VisitFigure(shared, machine.Value86);
+        shared.Enter("Value87");
+        global::AllCodec.VisitListOfIRound(shared, machine.Value87);
+        shared.Enter("Value88");
+        global::AllCodec.VisitDictionaryOfInt32AndFigure(shared, machine.Value88);
+        shared.Enter("Value89");
+        global::AllCodec.VisitHashSetOfCircle(shared, machine.Value89);
+        shared.Enter("Value90");
+        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value90);
+        shared.Enter("Value91");
+        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value91);
+    }
+
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
     partial void OnRestored();
 
@@ -618,6 +696,20 @@ file static class AllCodec
         return items;
     }
 
+    internal static void VisitArrayOfArrayOfInt32(global::Dike.SharedObjects shared, int[][] value)
+    {
+        if (value is null || value.Length == 0)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "int[][]");
+        foreach (var item in value)
+        {
+            VisitArrayOfInt32(shared, item);
+        }
+    }
+
     internal static void WriteArrayOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, byte[] value)
     {
         if (value is null)
@@ -641,6 +733,16 @@ file static class AllCodec
         return items;
     }
 
+    internal static void VisitArrayOfByte(global::Dike.SharedObjects shared, byte[] value)
+    {
+        if (value is null || value.Length == 0)
+        {
+            return;
+        }
+
+        shared.Copy(value);
+    }
+
     internal static void WriteArrayOfChar(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, char[] value)
     {
         if (value is null)
@@ -662,6 +764,16 @@ file static class AllCodec
         char[] items = length == 0 ? global::System.Array.Empty<char>() : new char[length];
         ReadRaw<char>(ref reader, items);
         return items;
+    }
+
+    internal static void VisitArrayOfChar(global::Dike.SharedObjects shared, char[] value)
+    {
+        if (value is null || value.Length == 0)
+        {
+            return;
+        }
+
+        shared.Copy(value);
     }
 
     internal static void WriteArrayOfDouble(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, double[] value)
@@ -695,6 +807,16 @@ file static class AllCodec
         return items;
     }
 
+    internal static void VisitArrayOfDouble(global::Dike.SharedObjects shared, double[] value)
+    {
+        if (value is null || value.Length == 0)
+        {
+            return;
+        }
+
+        shared.Copy(value);
+    }
+
     internal static void WriteArrayOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, int[] value)
     {
         if (value is null)
@@ -718,6 +840,16 @@ file static class AllCodec
         return items;
     }
 
+    internal static void VisitArrayOfInt32(global::Dike.SharedObjects shared, int[] value)
+    {
+        if (value is null || value.Length == 0)
+        {
+            return;
+        }
+
+        shared.Copy(value);
+    }
+
     internal static void WriteArrayOfInt64(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, long[] value)
     {
         if (value is null)
@@ -739,6 +871,16 @@ file static class AllCodec
         long[] items = length == 0 ? global::System.Array.Empty<long>() : new long[length];
         ReadRaw<long>(ref reader, items);
         return items;
+    }
+
+    internal static void VisitArrayOfInt64(global::Dike.SharedObjects shared, long[] value)
+    {
+        if (value is null || value.Length == 0)
+        {
+            return;
+        }
+
+        shared.Copy(value);
     }
 
     internal static void WriteArrayOfListOfPoint(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.List<global::Shapes.Point>[] value)
@@ -772,6 +914,20 @@ file static class AllCodec
         return items;
     }
 
+    internal static void VisitArrayOfListOfPoint(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<global::Shapes.Point>[] value)
+    {
+        if (value is null || value.Length == 0)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<Shapes.Point>[]");
+        foreach (var item in value)
+        {
+            VisitListOfPoint(shared, item);
+        }
+    }
+
     internal static void WriteArrayOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, string[] value)
     {
         if (value is null)
@@ -801,6 +957,16 @@ file static class AllCodec
         }
 
         return items;
+    }
+
+    internal static void VisitArrayOfString(global::Dike.SharedObjects shared, string[] value)
+    {
+        if (value is null || value.Length == 0)
+        {
+            return;
+        }
+
+        shared.Copy(value);
     }
 
     internal static void WriteBigInteger(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Numerics.BigInteger value)
@@ -949,6 +1115,16 @@ file static class AllCodec
         return new global::Shapes.Cell() { Value = member0 };
     }
 
+    internal static void VisitCell(global::Dike.SharedObjects shared, global::Shapes.Cell value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "Shapes.Cell");
+    }
+
     internal static void WriteChar(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, char value)
     {
         WriteNumber(ref writer, value);
@@ -967,6 +1143,16 @@ file static class AllCodec
     internal static global::Shapes.Circle ReadCircle(ref global::MemoryPack.MemoryPackReader reader)
     {
         return reader.ReadPackable<global::Shapes.Circle>();
+    }
+
+    internal static void VisitCircle(global::Dike.SharedObjects shared, global::Shapes.Circle value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Copy(value);
     }
 
     internal static void WriteDateOnly(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.DateOnly value)
@@ -1071,6 +1257,16 @@ file static class AllCodec
         return new global::Shapes.Derived() { First = member0, Second = member1 };
     }
 
+    internal static void VisitDerived(global::Dike.SharedObjects shared, global::Shapes.Derived value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "Shapes.Derived");
+    }
+
     internal static void WriteEntriesOfDictionaryOfDateOnlyAndNullableOfDecimal(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<global::System.DateOnly, decimal?> value)
     {
         if (value is null)
@@ -1141,6 +1337,16 @@ file static class AllCodec
         return RestoreDictionaryOfDateOnlyAndNullableOfDecimal(ref reader, null);
     }
 
+    internal static void VisitDictionaryOfDateOnlyAndNullableOfDecimal(global::Dike.SharedObjects shared, global::System.Collections.Generic.Dictionary<global::System.DateOnly, decimal?> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.Dictionary<System.DateOnly, decimal?>");
+    }
+
     internal static void WriteEntriesOfDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<global::System.Guid, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>>> value)
     {
         if (value is null)
@@ -1209,6 +1415,20 @@ file static class AllCodec
     internal static global::System.Collections.Generic.Dictionary<global::System.Guid, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>>> ReadDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref global::MemoryPack.MemoryPackReader reader)
     {
         return RestoreDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref reader, null);
+    }
+
+    internal static void VisitDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(global::Dike.SharedObjects shared, global::System.Collections.Generic.Dictionary<global::System.Guid, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>>> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>");
+        foreach (var item in value)
+        {
+            VisitHashSetOfTupleOfInt32AndString(shared, item.Value);
+        }
     }
 
     internal static void WriteEntriesOfDictionaryOfInt32AndFigure(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure> value)
@@ -1288,6 +1508,20 @@ file static class AllCodec
         return RestoreDictionaryOfInt32AndFigure(ref reader, null);
     }
 
+    internal static void VisitDictionaryOfInt32AndFigure(global::Dike.SharedObjects shared, global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.Dictionary<int, Shapes.Figure>");
+        foreach (var item in value)
+        {
+            VisitFigure(shared, item.Value);
+        }
+    }
+
     internal static void WriteEntriesOfDictionaryOfInt32AndListOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<int, global::System.Collections.Generic.List<string>> value)
     {
         if (value is null)
@@ -1356,6 +1590,20 @@ file static class AllCodec
     internal static global::System.Collections.Generic.Dictionary<int, global::System.Collections.Generic.List<string>> ReadDictionaryOfInt32AndListOfString(ref global::MemoryPack.MemoryPackReader reader)
     {
         return RestoreDictionaryOfInt32AndListOfString(ref reader, null);
+    }
+
+    internal static void VisitDictionaryOfInt32AndListOfString(global::Dike.SharedObjects shared, global::System.Collections.Generic.Dictionary<int, global::System.Collections.Generic.List<string>> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>");
+        foreach (var item in value)
+        {
+            VisitListOfString(shared, item.Value);
+        }
     }
 
     internal static void WriteEntriesOfDictionaryOfPointAndPerson(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person> value)
@@ -1428,6 +1676,16 @@ file static class AllCodec
         return RestoreDictionaryOfPointAndPerson(ref reader, null);
     }
 
+    internal static void VisitDictionaryOfPointAndPerson(global::Dike.SharedObjects shared, global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>");
+    }
+
     internal static void WriteEntriesOfDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<string, int> value)
     {
         if (value is null)
@@ -1498,6 +1756,16 @@ file static class AllCodec
         return RestoreDictionaryOfStringAndInt32(ref reader, null);
     }
 
+    internal static void VisitDictionaryOfStringAndInt32(global::Dike.SharedObjects shared, global::System.Collections.Generic.Dictionary<string, int> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.Dictionary<string, int>");
+    }
+
     internal static void WriteDouble(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, double value)
     {
         WriteNumber(ref writer, double.IsNaN(value) ? double.NaN : value);
@@ -1552,6 +1820,24 @@ file static class AllCodec
         }
     }
 
+    internal static void VisitFigure(global::Dike.SharedObjects shared, global::Shapes.Figure value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        if (value.GetType() == typeof(global::Shapes.Circle))
+        {
+            VisitCircle(shared, (global::Shapes.Circle)value);
+        }
+
+        if (value.GetType() == typeof(global::Shapes.Square))
+        {
+            VisitSquare(shared, (global::Shapes.Square)value);
+        }
+    }
+
     internal static void WriteForest(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Forest value, int depth)
     {
         if (value is null)
@@ -1575,6 +1861,16 @@ file static class AllCodec
         RequireDepth(depth, "Shapes.Forest");
         global::System.Collections.Generic.List<global::Shapes.Forest> member0 = ReadListOfForest(ref reader, depth + 1);
         return new global::Shapes.Forest(member0);
+    }
+
+    internal static void VisitForest(global::Dike.SharedObjects shared, global::Shapes.Forest value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        VisitListOfForest(shared, value.Trees);
     }
 
     internal static void WriteEntriesOfFrozenDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Frozen.FrozenDictionary<string, int> value)
@@ -1871,6 +2167,20 @@ file static class AllCodec
         return RestoreHashSetOfCircle(ref reader, null);
     }
 
+    internal static void VisitHashSetOfCircle(global::Dike.SharedObjects shared, global::System.Collections.Generic.HashSet<global::Shapes.Circle> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.HashSet<Shapes.Circle>");
+        foreach (var item in value)
+        {
+            VisitCircle(shared, item);
+        }
+    }
+
     internal static void WriteEntriesOfHashSetOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.HashSet<int> value)
     {
         if (value is null)
@@ -1938,6 +2248,16 @@ file static class AllCodec
         return RestoreHashSetOfInt32(ref reader, null);
     }
 
+    internal static void VisitHashSetOfInt32(global::Dike.SharedObjects shared, global::System.Collections.Generic.HashSet<int> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.HashSet<int>");
+    }
+
     internal static void WriteEntriesOfHashSetOfTupleOfInt32AndString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>> value)
     {
         if (value is null)
@@ -1995,6 +2315,16 @@ file static class AllCodec
         return RestoreHashSetOfTupleOfInt32AndString(ref reader, null);
     }
 
+    internal static void VisitHashSetOfTupleOfInt32AndString(global::Dike.SharedObjects shared, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.HashSet<System.ValueTuple<int, string>>");
+    }
+
     internal static void WriteHolder(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Holder value)
     {
         if (value is null)
@@ -2016,6 +2346,16 @@ file static class AllCodec
 
         global::Shapes.Cell member0 = ReadCell(ref reader);
         return new global::Shapes.Holder(member0);
+    }
+
+    internal static void VisitHolder(global::Dike.SharedObjects shared, global::Shapes.Holder value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        VisitCell(shared, value.Cell);
     }
 
     internal static void WriteIReadOnlyListOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.IReadOnlyList<int> value)
@@ -2050,6 +2390,16 @@ file static class AllCodec
         return items;
     }
 
+    internal static void VisitIReadOnlyListOfInt32(global::Dike.SharedObjects shared, global::System.Collections.Generic.IReadOnlyList<int> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.CopyList<int>(value);
+    }
+
     internal static void WriteIRound(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.IRound value)
     {
         if (value is null)
@@ -2081,6 +2431,19 @@ file static class AllCodec
                 return ReadCircle(ref reader);
             default:
                 throw Malformed("Shapes.IRound");
+        }
+    }
+
+    internal static void VisitIRound(global::Dike.SharedObjects shared, global::Shapes.IRound value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        if (value.GetType() == typeof(global::Shapes.Circle))
+        {
+            VisitCircle(shared, (global::Shapes.Circle)value);
         }
     }
 
@@ -2279,6 +2642,19 @@ file static class AllCodec
         }
 
         return items.ToImmutable();
+    }
+
+    internal static void VisitImmutableListOfCell(global::Dike.SharedObjects shared, global::System.Collections.Immutable.ImmutableList<global::Shapes.Cell> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        foreach (var item in value)
+        {
+            VisitCell(shared, item);
+        }
     }
 
     internal static void WriteImmutableListOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Immutable.ImmutableList<string> value)
@@ -2537,6 +2913,20 @@ file static class AllCodec
         return RestoreListOfForest(ref reader, null, depth);
     }
 
+    internal static void VisitListOfForest(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<global::Shapes.Forest> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<Shapes.Forest>");
+        foreach (var item in value)
+        {
+            VisitForest(shared, item);
+        }
+    }
+
     internal static void WriteListOfIRound(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.List<global::Shapes.IRound> value)
     {
         if (value is null)
@@ -2574,6 +2964,20 @@ file static class AllCodec
         return RestoreListOfIRound(ref reader, null);
     }
 
+    internal static void VisitListOfIRound(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<global::Shapes.IRound> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<Shapes.IRound>");
+        foreach (var item in value)
+        {
+            VisitIRound(shared, item);
+        }
+    }
+
     internal static void WriteListOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.List<int> value)
     {
         if (value is null)
@@ -2605,6 +3009,16 @@ file static class AllCodec
     internal static global::System.Collections.Generic.List<int> ReadListOfInt32(ref global::MemoryPack.MemoryPackReader reader)
     {
         return RestoreListOfInt32(ref reader, null);
+    }
+
+    internal static void VisitListOfInt32(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<int> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<int>");
     }
 
     internal static void WriteListOfNullableOfTupleOfStringAndArrayOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.List<global::System.ValueTuple<string, int[]>?> value)
@@ -2644,6 +3058,20 @@ file static class AllCodec
         return RestoreListOfNullableOfTupleOfStringAndArrayOfInt32(ref reader, null);
     }
 
+    internal static void VisitListOfNullableOfTupleOfStringAndArrayOfInt32(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<global::System.ValueTuple<string, int[]>?> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<System.ValueTuple<string, int[]>?>");
+        foreach (var item in value)
+        {
+            VisitNullableOfTupleOfStringAndArrayOfInt32(shared, item);
+        }
+    }
+
     internal static void WriteListOfPoint(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.List<global::Shapes.Point> value)
     {
         if (value is null)
@@ -2679,6 +3107,16 @@ file static class AllCodec
     internal static global::System.Collections.Generic.List<global::Shapes.Point> ReadListOfPoint(ref global::MemoryPack.MemoryPackReader reader)
     {
         return RestoreListOfPoint(ref reader, null);
+    }
+
+    internal static void VisitListOfPoint(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<global::Shapes.Point> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<Shapes.Point>");
     }
 
     internal static void WriteListOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.List<string> value)
@@ -2718,6 +3156,16 @@ file static class AllCodec
         return RestoreListOfString(ref reader, null);
     }
 
+    internal static void VisitListOfString(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<string> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<string>");
+    }
+
     internal static void WriteMemoryOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Memory<byte> value)
     {
         WriteRaw<byte>(ref writer, value.Length, value.Span);
@@ -2735,6 +3183,11 @@ file static class AllCodec
         return items;
     }
 
+    internal static void VisitMemoryOfByte(global::Dike.SharedObjects shared, global::System.Memory<byte> value)
+    {
+        shared.CopyMemory<byte>(value);
+    }
+
     internal static void WriteMemoryOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Memory<int> value)
     {
         WriteRaw<int>(ref writer, value.Length, value.Span);
@@ -2750,6 +3203,11 @@ file static class AllCodec
         int[] items = length == 0 ? global::System.Array.Empty<int>() : new int[length];
         ReadRaw<int>(ref reader, items);
         return items;
+    }
+
+    internal static void VisitMemoryOfInt32(global::Dike.SharedObjects shared, global::System.Memory<int> value)
+    {
+        shared.CopyMemory<int>(value);
     }
 
     internal static void WriteNullableOfDateTimeOffset(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.DateTimeOffset? value)
@@ -2808,6 +3266,16 @@ file static class AllCodec
         return ReadFlag(ref reader) ? ReadMemoryOfInt32(ref reader) : null;
     }
 
+    internal static void VisitNullableOfMemoryOfInt32(global::Dike.SharedObjects shared, global::System.Memory<int>? value)
+    {
+        if (!value.HasValue)
+        {
+            return;
+        }
+
+        VisitMemoryOfInt32(shared, value.GetValueOrDefault());
+    }
+
     internal static void WriteNullableOfPoint(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Point? value)
     {
         writer.WriteUnmanaged(value.HasValue ? (byte)1 : (byte)0);
@@ -2848,6 +3316,16 @@ file static class AllCodec
     internal static global::System.ValueTuple<string, int[]>? ReadNullableOfTupleOfStringAndArrayOfInt32(ref global::MemoryPack.MemoryPackReader reader)
     {
         return ReadFlag(ref reader) ? ReadTupleOfStringAndArrayOfInt32(ref reader) : null;
+    }
+
+    internal static void VisitNullableOfTupleOfStringAndArrayOfInt32(global::Dike.SharedObjects shared, global::System.ValueTuple<string, int[]>? value)
+    {
+        if (!value.HasValue)
+        {
+            return;
+        }
+
+        VisitTupleOfStringAndArrayOfInt32(shared, value.GetValueOrDefault());
     }
 
     internal static void WritePadded(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Padded value)
@@ -2968,6 +3446,16 @@ file static class AllCodec
         return RestoreQueueOfInt16(ref reader, null);
     }
 
+    internal static void VisitQueueOfInt16(global::Dike.SharedObjects shared, global::System.Collections.Generic.Queue<short> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.Queue<short>");
+    }
+
     internal static void WriteReadOnly(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.ReadOnly value)
     {
         if (value is null)
@@ -3010,6 +3498,11 @@ file static class AllCodec
         return items;
     }
 
+    internal static void VisitReadOnlyMemoryOfByte(global::Dike.SharedObjects shared, global::System.ReadOnlyMemory<byte> value)
+    {
+        shared.CopyMemory<byte>(value);
+    }
+
     internal static void WriteSByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, sbyte value)
     {
         writer.WriteUnmanaged(value);
@@ -3050,6 +3543,16 @@ file static class AllCodec
         int member1 = ReadInt32(ref reader);
         string member2 = ReadString(ref reader);
         return new global::Shapes.Settable() { Id = member0, Number = member1, Text = member2 };
+    }
+
+    internal static void VisitSettable(global::Dike.SharedObjects shared, global::Shapes.Settable value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "Shapes.Settable");
     }
 
     internal static void WriteSingle(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, float value)
@@ -3143,6 +3646,16 @@ file static class AllCodec
         return RestoreSortedDictionaryOfInt32AndBoolean(ref reader, null);
     }
 
+    internal static void VisitSortedDictionaryOfInt32AndBoolean(global::Dike.SharedObjects shared, global::System.Collections.Generic.SortedDictionary<int, bool> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.SortedDictionary<int, bool>");
+    }
+
     internal static void WriteEntriesOfSortedSetOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.SortedSet<string> value)
     {
         if (value is null)
@@ -3210,6 +3723,16 @@ file static class AllCodec
         return RestoreSortedSetOfString(ref reader, null);
     }
 
+    internal static void VisitSortedSetOfString(global::Dike.SharedObjects shared, global::System.Collections.Generic.SortedSet<string> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.SortedSet<string>");
+    }
+
     internal static void WriteSquare(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Square value)
     {
         writer.WritePackable(value);
@@ -3218,6 +3741,16 @@ file static class AllCodec
     internal static global::Shapes.Square ReadSquare(ref global::MemoryPack.MemoryPackReader reader)
     {
         return reader.ReadPackable<global::Shapes.Square>();
+    }
+
+    internal static void VisitSquare(global::Dike.SharedObjects shared, global::Shapes.Square value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Copy(value);
     }
 
     internal static void WriteStackOfInt16(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Stack<short> value)
@@ -3256,6 +3789,16 @@ file static class AllCodec
     internal static global::System.Collections.Generic.Stack<short> ReadStackOfInt16(ref global::MemoryPack.MemoryPackReader reader)
     {
         return RestoreStackOfInt16(ref reader, null);
+    }
+
+    internal static void VisitStackOfInt16(global::Dike.SharedObjects shared, global::System.Collections.Generic.Stack<short> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.Stack<short>");
     }
 
     internal static void WriteString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, string value)
@@ -3408,6 +3951,11 @@ file static class AllCodec
         return (member0, member1);
     }
 
+    internal static void VisitTupleOfStringAndArrayOfInt32(global::Dike.SharedObjects shared, global::System.ValueTuple<string, int[]> value)
+    {
+        VisitArrayOfInt32(shared, value.Item2);
+    }
+
     internal static void WriteUInt128(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.UInt128 value)
     {
         WriteNumber(ref writer, value);
@@ -3552,6 +4100,16 @@ file static class AllCodec
         int member0 = ReadInt32(ref reader);
         string member1 = ReadString(ref reader);
         return new global::Shapes.@class() { @event = member0, @int = member1 };
+    }
+
+    internal static void Visitclass(global::Dike.SharedObjects shared, global::Shapes.@class value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "Shapes.@class");
     }
 
     internal static void WriteText(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, string value)

@@ -211,13 +211,12 @@ public sealed class UndoTests
     }
 
     [Fact]
-    public void Apply_RejectionWhereOneObjectIsHeldTwice_KeepsWhatWasAcknowledged()
+    public void Apply_RejectionWhereOneArrayIsHeldTwice_KeepsWhatWasAcknowledged()
     {
         LoneReplica replica = ReplicaOf("""
-            public sealed class Box { public long Value; }
-            private readonly List<Box> boxes = [];
-            [Command] public void Fill() => boxes.AddRange(System.Linq.Enumerable.Repeat(new Box(), 100));
-            [Command] public void Count() => boxes[0].Value++;
+            private readonly List<long[]> boxes = [];
+            [Command] public void Fill() => boxes.AddRange(System.Linq.Enumerable.Repeat(new long[1], 100));
+            [Command] public void Count() => boxes[0][0]++;
             [Command] public Reply Fail() => Reply.Reject("no");
             """);
         replica.Apply("Fill", [], "k");

@@ -45,6 +45,10 @@ internal sealed class CodecEmitter
             }
 
             EmitCodec(codec);
+            if (codec.IsVisited)
+            {
+                new VisitEmitter(codec, this).Emit();
+            }
         }
     }
 

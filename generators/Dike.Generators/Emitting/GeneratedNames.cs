@@ -10,6 +10,7 @@ internal static class GeneratedNames
     public const string Writer = "global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>";
     public const string Reader = "global::MemoryPack.MemoryPackReader";
     public const string Malformed = "global::MemoryPack.MemoryPackSerializationException";
+    public const string SharedObjects = "global::Dike.SharedObjects";
     public const string TaskType = "global::System.Threading.Tasks.Task";
     public const string TokenType = "global::System.Threading.CancellationToken";
     public const string GeneratedCode = "[global::System.CodeDom.Compiler.GeneratedCodeAttribute(\"Dike.Generators\", \"0.1\")]";

@@ -134,7 +134,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
 
     private static bool IsFilledLater(CodecPart part) => part.Field is { Comparer: not ComparerSource.Default };
 
-    private static string MemberOf(CodecModel codec, CodecPart part, string owner) =>
+    public static string MemberOf(CodecModel codec, CodecPart part, string owner) =>
         part.Field is null ? $"{owner}.{part.Member}" : $"{AccessorOf(codec, part)}{part.Field.TypeArguments}.In({(codec.IsReference ? "" : "ref ")}{owner})";
 
     private static string AccessorOf(CodecModel codec, CodecPart part) => $"FieldOf{codec.Name}_{part.Member.TrimStart('@')}";

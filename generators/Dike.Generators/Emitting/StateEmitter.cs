@@ -23,6 +23,7 @@ internal static class StateEmitter
         Dictionary<string, CodecModel> codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
         EmitExport(writer, machine, self, codecs);
         EmitImport(writer, machine, self, codecs);
+        EmitVisit(writer, machine, self, codecs);
         writer.Line("/// <summary>Called after the state was restored, to rebuild transient members from it.</summary>");
         writer.Line("partial void OnRestored();");
         EmitPrivateClass(writer, machine, codecs);
@@ -88,6 +89,25 @@ internal static class StateEmitter
         }
 
         writer.Line("machine.OnRestored();").Close().Line();
+    }
+
+    private static void EmitVisit(CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs)
+    {
+        StateMemberModel[] visited = [.. machine.State.Where(member => codecs[member.Codec].IsVisited)];
+        if (visited.Length == 0)
+        {
+            return;
+        }
+
+        writer.Line(MarksOf(machine)).Line(HiddenFromEditor);
+        writer.Open($"static void {self}.Visit({machine.Type} machine, {SharedObjects} shared)");
+        foreach (StateMemberModel member in visited)
+        {
+            writer.Line($"shared.Enter({Text(member.Name)});");
+            writer.Line($"{ClassOf(codecs[member.Codec], machine)}.Visit{member.Codec}(shared, {Reference(member, "machine")});");
+        }
+
+        writer.Close().Line();
     }
 
     private static int FormatOf(MachineModel machine) => machine.Snapshot is null ? Members : OwnSnapshot;

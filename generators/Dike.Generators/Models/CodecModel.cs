@@ -26,6 +26,19 @@ internal sealed record CodecPart(string Codec, string Member, decimal Id, string
     public FieldModel? Field { get; init; }
 }
 
+/// <summary>What becomes of one value that a command leaves in two places of a state, apart from what it holds.</summary>
+internal enum Sharing
+{
+    /// <summary>Nothing: it cannot change.</summary>
+    Free,
+
+    /// <summary>Each place gets a copy.</summary>
+    Copied,
+
+    /// <summary>The command fails.</summary>
+    Refused,
+}
+
 /// <summary>How one type is written and read. Everything the emitter needs, as values.</summary>
 /// <param name="Name">The name that the generated methods carry, unique in the machine: <c>Int64</c> makes <c>WriteInt64</c> and <c>ReadInt64</c>.</param>
 /// <param name="Type">The type as generated code spells it, without nullability and tuple names.</param>
@@ -63,4 +76,10 @@ internal sealed record CodecModel(
     bool HoldsReferences,
     bool IsReplaceable,
     bool IsFilledLater,
-    EquatableArray<CodecPart> Names);
+    EquatableArray<CodecPart> Names)
+{
+    public Sharing Sharing { get; init; }
+
+    /// <summary>Whether values are searched for what is in two places: they are in a state where that may be, and can change or hold what can.</summary>
+    public bool IsVisited { get; init; }
+}

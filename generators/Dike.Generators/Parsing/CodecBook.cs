@@ -17,6 +17,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly Dictionary<ITypeSymbol, Entry> _bySymbol = new(SymbolEqualityComparer.Default);
     private readonly HashSet<Entry> _deferred = [];
+    private readonly HashSet<Entry> _searched = [];
 
     /// <summary>Adds a type and all it is made of. The type must be free of problems.</summary>
     public void Add(ITypeSymbol type, bool needsDelegates = false, bool isReplaceable = false)
@@ -25,6 +26,9 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         entry.NeedsDelegates |= needsDelegates;
         entry.IsReplaceable |= isReplaceable;
     }
+
+    /// <summary>The type is that of a member of a state in which something may be in two places.</summary>
+    public void AddSearched(ITypeSymbol type) => Search(AddEntry(type));
 
     /// <summary>The codecs of what is deferred anywhere in the machine, in the order of their names. Valid after <see cref="Complete"/>.</summary>
     public IEnumerable<string> Deferred => _deferred.Select(entry => entry.Name).OrderBy(name => name, StringComparer.Ordinal);
@@ -105,8 +109,23 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             HoldsReferences(entry, new HashSet<Entry>()),
             entry.IsReplaceable,
             entry.IsFilledLater,
-            new(shape.Form == TypeForm.Enum ? NamesOf(shape.Type) : []));
+            new(shape.Form == TypeForm.Enum ? NamesOf(shape.Type) : []))
+        {
+            Sharing = SharingRules.Of(shape, types),
+            IsVisited = _searched.Contains(entry) && CanChange(entry, new HashSet<Entry>()),
+        };
     }
+
+    private void Search(Entry entry)
+    {
+        if (_searched.Add(entry))
+        {
+            entry.Parts.ForEach(Search);
+        }
+    }
+
+    private bool CanChange(Entry entry, HashSet<Entry> visited) =>
+        SharingRules.Of(entry.Shape, types) != Sharing.Free || entry.Parts.Any(part => visited.Add(part) && CanChange(part, visited));
 
     private CodecPart PartOf(TypeShape shape, int index, string codec) => shape switch
     {

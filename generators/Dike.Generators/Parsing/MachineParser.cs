@@ -19,11 +19,8 @@ internal static class MachineParser
         handlerParser.AddCodecs(machine.Handlers);
         bool valid = machine.Problem == MachineProblem.None;
         StateMember[] state = valid ? [.. machine.State] : [];
-        foreach (StateMember member in state)
-        {
-            book.Add(member.Field.Type, isReplaceable: !member.Field.IsReadOnly);
-        }
-
+        UndoKind undo = valid ? UndoKinds.Of(machine) : UndoKind.Export;
+        AddState(book, state, undo);
         SnapshotShape? snapshot = valid ? machine.Snapshots.FirstOrDefault() : null;
         if (snapshot is not null)
         {
@@ -50,7 +47,7 @@ internal static class MachineParser
             machine.Version,
             machine.MinVersion,
             stateShape,
-            valid ? UndoKinds.Of(machine) : UndoKind.Export,
+            undo,
             handlers,
             new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1 })),
             snapshot is null ? null : new SnapshotModel(book.NameOf(snapshot.Type), TypeNames.ExcludesNull(snapshot.Type)),
@@ -66,6 +63,19 @@ internal static class MachineParser
     {
         string name = $"{machine.ClientName}Stub{WireNames.TagOf(machine.Type):x8}";
         return machine with { Client = new ClientModel(machine.Client.Namespace, name, name) };
+    }
+
+    /// <summary>With any other way to undo, the types leave no room for something that can change to be in two places.</summary>
+    private static void AddState(CodecBook book, StateMember[] state, UndoKind undo)
+    {
+        foreach (StateMember member in state)
+        {
+            book.Add(member.Field.Type, isReplaceable: !member.Field.IsReadOnly);
+            if (undo == UndoKind.Export)
+            {
+                book.AddSearched(member.Field.Type);
+            }
+        }
     }
 
     private static StateMemberModel ToModel(StateMember member, INamedTypeSymbol machine, CodecBook book) => new(

@@ -24,6 +24,7 @@ internal readonly record struct CommandOutcome(StoredResult Result, ReplyTail? T
 /// A handler may throw or reject after it has changed its fields. That is undone in the cheapest way that the types of the state allow, see <see cref="UndoKind"/>. A key without a state
 /// has none to restore: its new machine is dropped. A command fails as well if the state that it leaves cannot be
 /// exported: that state could be neither undone nor saved, so every later command on the key would fail, and the group would never have a snapshot again.
+/// So does one that leaves in two places what can change, see <see cref="SharedObjects"/>.
 /// </remarks>
 #pragma warning disable CA1001 // The scratch lives as long as the group; disposing it would only give two small objects back to a pool.
 internal sealed class CommandRunner
@@ -159,7 +160,7 @@ internal sealed class CommandRunner
         }
 
         var kept = new KeptMachine(machine);
-        CommandOutcome outcome = RunOn(ref kept, entry);
+        CommandOutcome outcome = RunOn(ref kept, entry, out _);
         if (outcome.Result.KeepsChanges && !IsForgotten())
         {
             _states.Put(_key, kept);
@@ -178,7 +179,15 @@ internal sealed class CommandRunner
         }
 
         _states.BeforeChange(_key);
-        CommandOutcome outcome = RunOn(ref kept, entry);
+        CommandOutcome outcome = RunOn(ref kept, entry, out Settlement settlement);
+        if (settlement == Settlement.Shared)
+        {
+            // An earlier command may have stored the same static or transient object, of which a restored replica has a copy by now. So what counts is how the command fares on an import.
+            kept.Machine = Undo(point!);
+            _scratch.Prepare(_makeContext);
+            outcome = RunOn(ref kept, entry, out _);
+        }
+
         if (!outcome.Result.KeepsChanges)
         {
             // Without a point the dispatch table has put the fields back.
@@ -197,7 +206,7 @@ internal sealed class CommandRunner
         return outcome;
     }
 
-    private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry)
+    private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, out Settlement settlement)
     {
         CommandOutcome outcome = Invoke(kept.Machine, entry.Method, entry.Arguments.Span, _slot, entry.Holder);
         if (outcome.Result.Status == CallStatus.ContractMismatch && _type.Contract.Check(entry.Method, entry.Arguments.Span) == Fit.No)
@@ -209,7 +218,8 @@ internal sealed class CommandRunner
         }
 
         bool mustExport = _type.Contract.Undo == UndoKind.Export && outcome.Result.KeepsChanges && !IsForgotten();
-        return mustExport && _undo.Restart(ref kept) is null ? new CommandOutcome(StoredResult.Failed(_slot, _undo.Failure!), null, null) : outcome;
+        settlement = mustExport ? _undo.Settle(ref kept) : Settlement.Done;
+        return settlement == Settlement.Done ? outcome : new CommandOutcome(StoredResult.Failed(_slot, _undo.Failure!), null, null);
     }
 
     /// <summary>The command has succeeded, so the timers that it has set are pending from now on. If it forgets its key, all timers of the key go, those among them.</summary>

@@ -20,6 +20,9 @@ internal abstract class MachineType
     /// <exception cref="InvalidOperationException">Another build has written more than this one reads, or the class imports by itself, and what it made is not what was exported.</exception>
     public abstract object Import(ReadOnlySpan<byte> state);
 
+    /// <inheritdoc cref="IStateMachine{TSelf}.Visit"/>
+    public abstract void Visit(object machine, SharedObjects shared);
+
     /// <summary>Replaces what a buffer holds by the machine's state.</summary>
     /// <param name="machine">The machine.</param>
     /// <param name="output">The buffer.</param>
@@ -50,6 +53,8 @@ internal sealed class MachineType<T> : MachineType
     public override object Create() => T.Create();
 
     public override void Invoke(object machine, ref MachineCall call) => T.Invoke((T)machine, ref call);
+
+    public override void Visit(object machine, SharedObjects shared) => T.Visit((T)machine, shared);
 
     public override void Export(object machine, ref ArrayBufferWriter<byte> output)
     {

@@ -4,6 +4,16 @@ using Dike.Paxos;
 
 namespace Dike.Node.Groups;
 
+/// <summary>What became of the state that a command has left.</summary>
+internal enum Settlement
+{
+    Done,
+    NotExported,
+
+    /// <summary>Something is in two places that may not be, or the import that would have parted them has failed.</summary>
+    Shared,
+}
+
 /// <summary>
 /// The undo points of the machines that a group has changed last, and the commands since: one that succeeds pays for eight bytes. Bounded, because each point is as
 /// large as its state. Owned by the <see cref="CommandRunner"/>.
@@ -32,6 +42,7 @@ internal sealed class UndoPoints(MachineType type)
     private const int SmallBytes = 64 << 10;
 
     private readonly List<UndoPoint> _points = [];
+    private readonly SharedObjects _shared = new();
     private ArrayBufferWriter<byte> _free = new();
     private PastCommands _commands = new();
     private int _next;
@@ -41,7 +52,7 @@ internal sealed class UndoPoints(MachineType type)
     /// <summary>How many bytes the buffers of the points take.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Why the last export failed that did.</summary>
+    /// <summary>Why the last export or settlement failed that did.</summary>
     public Exception? Failure { get; private set; }
 
     /// <summary>The next commands are of this batch.</summary>
@@ -64,27 +75,37 @@ internal sealed class UndoPoints(MachineType type)
     public UndoPoint? Get(ref KeptMachine kept) => kept.Point is { HasRoom: true } point && point.Machine == kept.Machine ? point : Restart(ref kept);
 
     /// <summary>Exports the machine as it is. Null if it cannot be: then the point that it had is still there.</summary>
-    public UndoPoint? Restart(ref KeptMachine kept)
+    public UndoPoint? Restart(ref KeptMachine kept) => TryExport(kept.Machine) ? Keep(ref kept, kept.Machine) : null;
+
+    /// <summary>
+    /// The same behind a command, which must leave what an import would make: where places have an array in common, the import of the machine takes its place.
+    /// Unless that succeeds, the machine and its point stay as they are.
+    /// </summary>
+    public Settlement Settle(ref KeptMachine kept)
     {
-        if (!type.TryExport(kept.Machine, _free, out Exception? failure))
+        if (!TryExport(kept.Machine))
+        {
+            return Settlement.NotExported;
+        }
+
+        object machine;
+        try
+        {
+            type.Visit(kept.Machine, _shared);
+            machine = _shared.NeedsCopies ? type.Import(_free.WrittenSpan) : kept.Machine;
+        }
+        catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
         {
             Failure = failure;
-            return null;
+            return Settlement.Shared;
         }
-
-        if (_free.Capacity > SmallBytes && _free.WrittenCount < _free.Capacity / 4)
+        finally
         {
-            var fitting = new ArrayBufferWriter<byte>();
-            fitting.Write(_free.WrittenSpan);
-            _free = fitting;
+            _shared.Clear();
         }
 
-        UndoPoint point = kept.Point?.Machine == kept.Machine ? kept.Point : kept.Point = Another();
-        Bytes += _free.Capacity - point.Export.Capacity;
-        (point.Machine, point.Export, _free) = (kept.Machine, _free, point.Export);
-        point.Restart(Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, _hasUndone ? CommandsPerPoint : MostSlots));
-        Trim(MostBytes, point);
-        return point;
+        Keep(ref kept, machine);
+        return Settlement.Done;
     }
 
     /// <summary>A command has succeeded on the machine of a point.</summary>
@@ -122,6 +143,34 @@ internal sealed class UndoPoints(MachineType type)
         }
 
         _wasFull = false;
+    }
+
+    private bool TryExport(object machine)
+    {
+        if (!type.TryExport(machine, _free, out Exception? failure))
+        {
+            Failure = failure;
+        }
+
+        return failure is null;
+    }
+
+    /// <summary>The last export becomes the point of the key, and <paramref name="machine"/>, whose state it is, its machine.</summary>
+    private UndoPoint Keep(ref KeptMachine kept, object machine)
+    {
+        if (_free.Capacity > SmallBytes && _free.WrittenCount < _free.Capacity / 4)
+        {
+            var fitting = new ArrayBufferWriter<byte>();
+            fitting.Write(_free.WrittenSpan);
+            _free = fitting;
+        }
+
+        UndoPoint point = kept.Point?.Machine == kept.Machine ? kept.Point : kept.Point = Another();
+        Bytes += _free.Capacity - point.Export.Capacity;
+        (kept.Machine, point.Machine, point.Export, _free) = (machine, machine, _free, point.Export);
+        point.Restart(Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, _hasUndone ? CommandsPerPoint : MostSlots));
+        Trim(MostBytes, point);
+        return point;
     }
 
     private UndoPoint Another()

@@ -26,6 +26,9 @@ internal sealed class SimulatedBuild(int version) : MachineType
     /// <inheritdoc/>
     public override object Import(ReadOnlySpan<byte> state) => Bind(_inner.Import(state));
 
+    /// <inheritdoc/>
+    public override void Visit(object machine, SharedObjects shared) => _inner.Visit(machine, shared);
+
     private static MachineContract Of(MachineContract newest, int version) =>
         new(newest.Name, newest.Scope, version, 1, newest.StateShape, newest.Hash, newest.Methods)
         {

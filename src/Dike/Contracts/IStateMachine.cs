@@ -38,4 +38,12 @@ public interface IStateMachine<TSelf>
     /// <param name="reader">Where from.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static abstract void Import(TSelf machine, ref MemoryPackReader reader);
+
+    /// <summary>Shows all that can change in a state that has just been exported, and so has no cycle. Does nothing where nothing can be in two places.</summary>
+    /// <param name="machine">The machine.</param>
+    /// <param name="shared">Whom to.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual void Visit(TSelf machine, SharedObjects shared)
+    {
+    }
 }

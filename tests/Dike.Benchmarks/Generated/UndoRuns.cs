@@ -108,7 +108,7 @@ internal static class UndoRuns
             {
                 _points.Get(ref _kept);
                 Run();
-                _points.Restart(ref _kept);
+                _points.Settle(ref _kept);
             }
         }
 

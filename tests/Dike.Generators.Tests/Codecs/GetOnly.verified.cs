@@ -119,6 +119,14 @@ partial class M : global::Dike.IStateMachine<global::M>
         machine.OnRestored();
     }
 
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
+    static void global::Dike.IStateMachine<global::M>.Visit(global::M machine, global::Dike.SharedObjects shared)
+    {
+        shared.Enter("Held");
+        global::MCodec.VisitOrderOfInt32(shared, machine.Held);
+    }
+
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
     partial void OnRestored();
 }
@@ -263,6 +271,16 @@ file static class MCodec
         return items;
     }
 
+    internal static void VisitHashSetOfInt32(global::Dike.SharedObjects shared, global::System.Collections.Generic.HashSet<int> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.HashSet<int>");
+    }
+
     internal static void WriteInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, int value)
     {
         WriteNumber(ref writer, value);
@@ -304,6 +322,16 @@ file static class MCodec
         global::Order<int> value = new global::Order<int>(member0);
         FieldOfOrderOfInt32_Tags<int>.In(value) = FillHashSetOfInt32(member1, FieldOfOrderOfInt32_Tags<int>.In(value));
         return value;
+    }
+
+    internal static void VisitOrderOfInt32(global::Dike.SharedObjects shared, global::Order<int> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        VisitHashSetOfInt32(shared, FieldOfOrderOfInt32_Tags<int>.In(value));
     }
 
     internal static void WriteSorted(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<byte> buffer, global::System.Collections.Generic.List<int> ends)

@@ -15,6 +15,8 @@ internal sealed class LedgerBuild(int version, int minVersion) : MachineType
 
     public override void Invoke(object machine, ref MachineCall call) => _inner.Invoke(machine, ref call);
 
+    public override void Visit(object machine, SharedObjects shared) => _inner.Visit(machine, shared);
+
     public override void Export(object machine, ref ArrayBufferWriter<byte> output) => _inner.Export(machine, ref output);
 
     public override object Import(ReadOnlySpan<byte> state) => _inner.Import(state);

@@ -1,0 +1,106 @@
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+
+namespace Dike;
+
+/// <summary>
+/// Finds what can change and is in two places of one state: an import would make two of it. Generated code shows it the objects of a machine behind a command.
+/// What it finds depends on declared types alone, for behind an interface a restored replica has other classes than one that never stopped.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class SharedObjects
+{
+    /// <summary>Clearing costs as much as the table is large, so one above this size is not kept for much smaller states.</summary>
+    private const int SmallCount = 1_024;
+
+    /// <summary>Where each object was seen, and as which type if it may be nowhere else.</summary>
+    private readonly Dictionary<object, (string Member, string? Type)> _seen = new(ReferenceEqualityComparer.Instance);
+    private string _member = "";
+
+    internal SharedObjects()
+    {
+    }
+
+    /// <summary>Whether places have something in common of which each must get a copy.</summary>
+    internal bool NeedsCopies { get; private set; }
+
+    /// <summary>What follows is in this member of the machine.</summary>
+    /// <param name="member">Its name.</param>
+    public void Enter(string member) => _member = member;
+
+    /// <summary>Notes an object that may be nowhere else.</summary>
+    /// <param name="value">The object.</param>
+    /// <param name="type">Its type, for the message.</param>
+    /// <exception cref="InvalidOperationException">It is somewhere else, too.</exception>
+    public void Refuse(object value, string type) => Add(value, type);
+
+    /// <summary>Notes an object of which each place gets a copy if there are several.</summary>
+    /// <param name="value">The object.</param>
+    /// <exception cref="InvalidOperationException">It is also in a place that must have it alone.</exception>
+    public void Copy(object value) => Add(value, null);
+
+    /// <summary>Notes the whole array under a memory: its pieces may overlap.</summary>
+    /// <typeparam name="T">The type of the items.</typeparam>
+    /// <param name="value">The memory.</param>
+    public void CopyMemory<T>(ReadOnlyMemory<T> value)
+    {
+        if (value.IsEmpty)
+        {
+            return;
+        }
+
+        if (MemoryMarshal.TryGetArray(value, out ArraySegment<T> piece))
+        {
+            Add(piece.Array!, null);
+        }
+        else
+        {
+            NeedsCopies = true;
+        }
+    }
+
+    /// <summary>Notes a list behind an interface. Unless it is an array, as an import makes, it may be a view of anything.</summary>
+    /// <typeparam name="T">The type of the items.</typeparam>
+    /// <param name="value">The list.</param>
+    /// <exception cref="InvalidOperationException">It is also in a place that must have it alone.</exception>
+    public void CopyList<T>(IReadOnlyList<T> value)
+    {
+        NeedsCopies |= value is not T[];
+        if (value is not T[] { Length: 0 })
+        {
+            Add(value, null);
+        }
+    }
+
+    /// <summary>Holds nothing of the last state any more.</summary>
+    internal void Clear()
+    {
+        int count = _seen.Count;
+        _seen.Clear();
+        if (_seen.Capacity > SmallCount && count < _seen.Capacity / 4)
+        {
+            _seen.TrimExcess(count);
+        }
+
+        NeedsCopies = false;
+    }
+
+    private void Add(object value, string? type)
+    {
+        if (_seen.TryAdd(value, (_member, type)))
+        {
+            return;
+        }
+
+        (string first, string? firstType) = _seen[value];
+        if ((type ?? firstType) is { } refused)
+        {
+            string places = first == _member ? $"both in '{first}'" : $"in '{first}' and in '{_member}'";
+            throw new InvalidOperationException(
+                $"The command leaves one {refused} in two places of the state, {places}. It can change, and a restored replica would have two of it. "
+                + "Keep it in one place and refer to it by a key, or make it immutable: a record of immutable members, an immutable collection.");
+        }
+
+        NeedsCopies = true;
+    }
+}
