@@ -93,7 +93,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
             }
         }
 
-        if (check.Reached.Cut is var (option, limit))
+        if (check.Cut is var (option, limit))
         {
             yield return Diagnostic.Create(DIKE0009_HandlerTooLarge.Descriptor, root.Locations[0], wording.NameOf(root), option, limit);
         }

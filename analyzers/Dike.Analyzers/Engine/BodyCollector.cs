@@ -64,11 +64,15 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
     }
 
     /// <summary>A call that the source text only implies, as foreach implies GetEnumerator.</summary>
-    public void AddImplied(IMethodSymbol? method, SyntaxNode site, ITypeSymbol? receiver = null)
+    /// <param name="method">Null if there is none.</param>
+    /// <param name="site">Where.</param>
+    /// <param name="receiver">The type of the object, where more is known than the method says.</param>
+    /// <param name="value">What that object is or holds.</param>
+    public void AddImplied(IMethodSymbol? method, SyntaxNode site, ITypeSymbol? receiver = null, IEnumerable<Alias>? value = null)
     {
         if (method is not null)
         {
-            Summary.TypeUses.Add(new TypeUse(Behaviour.Call, receiver ?? method.ContainingType, new Step(method, site)));
+            Summary.TypeUses.Add(new TypeUse(Behaviour.Call, receiver ?? method.ContainingType, new Step(method, site)) { Value = [.. value ?? []] });
         }
     }
 
@@ -111,7 +115,7 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
     }
 
     /// <returns>Whether anything is said of the member.</returns>
-    private bool Judge(ISymbol used, IOperation use)
+    public bool Judge(ISymbol used, IOperation use)
     {
         if (RowOf(used, use) is not { } row)
         {

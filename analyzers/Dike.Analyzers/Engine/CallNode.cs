@@ -27,6 +27,7 @@ internal sealed class CallNode
         List<Finding> findings = [.. summary.Findings, .. implied.Found.Findings];
         foreach (CallEdge edge in summary.Edges.Concat(implied.Found.Edges).OrderBy(edge => edge.Site?.SpanStart))
         {
+            findings.AddRange(OfChosenType(engine, callee, edge));
             int before = Links.Count;
             foreach (Link link in engine.Implementations.Resolve(edge, callee))
             {
@@ -62,6 +63,20 @@ internal sealed class CallNode
 
     /// <summary>The uses of type parameters that no caller has chosen.</summary>
     public List<TypeUse> OpenUses { get; }
+
+    /// <summary><c>T.Parse</c> is <c>double.Parse</c> for the caller that says so, and has its row.</summary>
+    private static List<Finding> OfChosenType(DeterminismEngine engine, Callee callee, CallEdge edge)
+    {
+        if (edge is not { Receiver: ITypeParameterSymbol open, Target: IMethodSymbol asked, Call: { } call, IsJudged: false }
+            || callee.Resolve(open) is not INamedTypeSymbol chosen || !chosen.IsOfFramework() || Implementations.Running(asked, chosen) is not { } running)
+        {
+            return [];
+        }
+
+        var body = new BodyCollector(engine, callee.Member);
+        body.Judge(running, call);
+        return body.Summary.Findings;
+    }
 
     private static ISymbol[] StaticsOf(MemberSummary summary)
     {

@@ -46,6 +46,9 @@ internal sealed class CheckOptions
     /// <summary>The values that could not be read; the default holds for each.</summary>
     public List<(string Key, string Value, string Advice)> Problems { get; } = [];
 
+    /// <summary>The limit that has stopped a search at this depth.</summary>
+    public (string Option, int Limit) LimitAt(int depth) => depth > MaxDepth ? (MaxDepthKey, MaxDepth) : (MaxMethodsKey, MaxMethods);
+
     public bool Assumes(ISymbol? member) => _assumed.Count > 0 && member is not null && DocumentationIds.Scopes(member).SelectMany(DocumentationIds.Of).Any(_assumed.Contains);
 
     /// <summary>What is taken on trust is deterministic; it may still change the state where it must not.</summary>

@@ -26,7 +26,7 @@ internal sealed class Exploration
 
             if (Visits.Count == options.MaxMethods || visit.Depth > options.MaxDepth)
             {
-                Cut = visit.Depth > options.MaxDepth ? (CheckOptions.MaxDepthKey, options.MaxDepth) : (CheckOptions.MaxMethodsKey, options.MaxMethods);
+                Cut = options.LimitAt(visit.Depth);
                 continue;
             }
 

@@ -1,4 +1,5 @@
 using Dike.Analyzers.Faults;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -26,13 +27,13 @@ internal static class ImplicitSteps
                 body.AddImplied(info.GetResultMethod, site);
                 break;
             case OperationKind.DeconstructionAssignment when site is AssignmentExpressionSyntax assignment:
-                AddDeconstruction(operation.SemanticModel.GetDeconstructionInfo(assignment), site, body);
+                AddDeconstruction(operation.SemanticModel.GetDeconstructionInfo(assignment), site, body.Aliases.Of(((IAssignmentOperation)operation).Value), body);
                 break;
             case OperationKind.RecursivePattern or OperationKind.ListPattern or OperationKind.SlicePattern or OperationKind.ImplicitIndexerReference:
                 AddAccessors(operation, body);
                 break;
             case OperationKind.Using or OperationKind.UsingDeclaration:
-                AddDispose(operation.ChildOperations.First(), body);
+                AddDispose(operation.ChildOperations.First(), IsAwaited(operation), body);
                 break;
             case OperationKind.With when operation.Type is INamedTypeSymbol { IsReferenceType: true } record:
                 body.AddImplied(record.InstanceConstructors.FirstOrDefault(ConstructorSteps.IsCopyConstructor), site);
@@ -55,29 +56,31 @@ internal static class ImplicitSteps
         }
     }
 
+    public static bool IsAwaited(IOperation disposal) => disposal is IUsingOperation { IsAsynchronous: true } or IUsingDeclarationOperation { IsAsynchronous: true };
+
     private static void AddForEach(IForEachLoopOperation loop, CommonForEachStatementSyntax syntax, BodyCollector body)
     {
         ForEachStatementInfo info = loop.SemanticModel.GetForEachStatementInfo(syntax);
-        body.AddImplied(info.GetEnumeratorMethod, syntax.Expression, loop.Collection.Unconverted().Type);
-        AddEnumerator(info.GetEnumeratorMethod?.ReturnType, syntax.Expression, body);
+        body.AddImplied(info.GetEnumeratorMethod, syntax.Expression, loop.Collection.Unconverted().Type, body.Aliases.Of(loop.Collection));
+        AddEnumerator(info.GetEnumeratorMethod?.ReturnType, syntax.Expression, loop.IsAsynchronous ? "Async" : "", body);
         body.AddImplied(info.ElementConversion.MethodSymbol, syntax.Expression);
         if (syntax is ForEachVariableStatementSyntax deconstructing)
         {
-            AddDeconstruction(loop.SemanticModel.GetDeconstructionInfo(deconstructing), deconstructing.Variable, body);
+            AddDeconstruction(loop.SemanticModel.GetDeconstructionInfo(deconstructing), deconstructing.Variable, body.Aliases.Of(loop.Collection).Enter(info.ElementType), body);
         }
     }
 
     private static void AddSpread(ISpreadOperation spread, BodyCollector body)
     {
         IMethodSymbol? start = spread.Operand.Type?.Parameterless("GetEnumerator");
-        body.AddImplied(start, spread.Syntax, spread.Operand.Type);
-        AddEnumerator(start?.ReturnType, spread.Syntax, body);
+        body.AddImplied(start, spread.Syntax, spread.Operand.Type, body.Aliases.Of(spread.Operand));
+        AddEnumerator(start?.ReturnType, spread.Syntax, "", body);
         body.AddImplied(spread.ElementConversion.MethodSymbol, spread.Syntax);
     }
 
-    private static void AddEnumerator(ITypeSymbol? enumerator, SyntaxNode site, BodyCollector body)
+    private static void AddEnumerator(ITypeSymbol? enumerator, SyntaxNode site, string suffix, BodyCollector body)
     {
-        foreach (string name in enumerator?.IsOfFramework() == false ? ["MoveNext", "get_Current", "Dispose"] : Array.Empty<string>())
+        foreach (string name in enumerator?.IsOfFramework() == false ? ["MoveNext" + suffix, "get_Current", "Dispose" + suffix] : Array.Empty<string>())
         {
             body.AddImplied(enumerator!.Parameterless(name), site, enumerator);
         }
@@ -106,29 +109,32 @@ internal static class ImplicitSteps
                 [index.LengthSymbol, index.IsOverwritten() ? null : index.IndexerSymbol, index.Assignment() is null ? null : (index.IndexerSymbol as IPropertySymbol)?.SetMethod],
             _ => [((ISlicePatternOperation)operation).SliceSymbol],
         };
-        foreach (ISymbol? member in members)
+        foreach (ISymbol member in members.OfType<ISymbol>())
         {
-            body.AddImplied((member as IPropertySymbol)?.GetMethod ?? member as IMethodSymbol, operation.Syntax);
+            IEnumerable<Alias> matched = operation is IRecursivePatternOperation parts ? body.Aliases.Variables.MatchedBy(parts) : [];
+            body.AddImplied((member as IPropertySymbol)?.GetMethod ?? member as IMethodSymbol, operation.Syntax, value: matched);
         }
     }
 
-    private static void AddDeconstruction(DeconstructionInfo info, SyntaxNode site, BodyCollector body)
+    private static void AddDeconstruction(DeconstructionInfo info, SyntaxNode site, IEnumerable<Alias> value, BodyCollector body)
     {
-        body.AddImplied(info.Method, site);
+        body.AddImplied(info.Method, site, value: value);
         body.AddImplied(info.Conversion?.MethodSymbol, site);
         foreach (DeconstructionInfo nested in info.Nested)
         {
-            AddDeconstruction(nested, site, body);
+            AddDeconstruction(nested, site, [], body);
         }
     }
 
-    private static void AddDispose(IOperation resources, BodyCollector body)
+    private static void AddDispose(IOperation resources, bool isAwaited, BodyCollector body)
     {
+        (string name, string role) = isAwaited ? ("DisposeAsync", "System.IAsyncDisposable") : ("Dispose", "System.IDisposable");
         IEnumerable<IOperation> each = (resources as IVariableDeclarationGroupOperation)?.Declarations.SelectMany(declaration => declaration.Declarators) ?? Enumerable.Repeat(resources, 1);
         foreach (IOperation resource in each)
         {
             ITypeSymbol? type = (resource as IVariableDeclaratorOperation)?.Symbol.Type ?? resource.Type;
-            body.AddImplied(type?.Parameterless("Dispose") ?? body.Engine.Compilation.GetSpecialType(SpecialType.System_IDisposable).Parameterless("Dispose"), resource.Syntax, type);
+            IMethodSymbol? method = type?.Parameterless(name) ?? body.Engine.Compilation.GetTypeByMetadataName(role)?.Parameterless(name);
+            body.AddImplied(method, resource.Syntax, type, body.Aliases.Of(resource is IVariableDeclaratorOperation declared ? declared.Initializer?.Value : resource));
         }
     }
 

@@ -12,24 +12,28 @@ internal sealed class RootCheck
     private readonly ISymbol _root;
     private readonly CheckOptions _options;
     private readonly bool _isQuery;
+    private readonly EffectSearch _search;
 
     public RootCheck(DeterminismEngine engine, ISymbol root, CheckOptions options)
     {
         (_engine, _root, _options, _isQuery) = (engine, root, options, engine.Types.IsQuery(root));
+        _search = new EffectSearch(engine, options);
         Reached = new Exploration(engine, Callee.Of(root), options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member));
     }
 
     public Exploration Reached { get; }
 
+    /// <summary>The limit at which something was left unchecked; known once the findings have been gone through.</summary>
+    public (string Option, int Limit)? Cut => Reached.Cut ?? _search.Cut;
+
     /// <param name="isUndoCostly">Asked only of a command that rejects after a change.</param>
     public IEnumerable<Finding> Findings(Lazy<bool> isUndoCostly)
     {
-        var search = new EffectSearch(_engine, _options);
-        ReachedEffect[] effects = _root is IMethodSymbol { MethodKind: not MethodKind.Constructor } ? [.. search.Of(Reached.Visits[0].Visit, null)] : [];
+        ReachedEffect[] effects = _root is IMethodSymbol { MethodKind: not MethodKind.Constructor } ? [.. _search.Of(Reached.Visits[0].Visit, null)] : [];
         IEnumerable<Finding> late = _engine.Types.IsCommand(_root) ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value) : [];
 
-        return Reached.Findings.Concat(new StaticChanges(_engine, _options).In(Reached)).Concat(Recursion.Find(Reached)).Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late)
-            .Where(finding => _options.Wants(finding) && Concerns(finding.Fault));
+        return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
+            .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding.Fault));
     }
 
     /// <summary>Whoever queries gets the items in some order, and nothing keeps it. A handler that is async has its one diagnostic for that.</summary>

@@ -15,12 +15,15 @@ internal static class Symbols
     public static bool IsOf(this ISymbol symbol, Compilation compilation) => symbol.ContainingAssembly.IsSame(compilation.Assembly);
 
     /// <summary>Whether the catalogue speaks for it: what it does not name there is deterministic.</summary>
-    public static bool IsOfFramework(this ISymbol symbol) => symbol.ContainingAssembly is not { } assembly || (assembly is not ISourceAssemblySymbol { Name: not "Dike" } && IsFramework(assembly.Name));
+    public static bool IsOfFramework(this ISymbol symbol) => symbol.ContainingAssembly is not { } assembly || IsFramework(assembly);
 
-    public static bool IsFramework(string assembly) =>
-        assembly is "Dike" or "MemoryPack.Core" or "System" or "mscorlib" or "netstandard" or "Microsoft.CSharp"
-        || assembly.StartsWith("System.", StringComparison.Ordinal)
-        || assembly.StartsWith("Microsoft.Win32.", StringComparison.Ordinal);
+    /// <summary>Anybody can name a package <c>System.Something</c>, so the key counts as well.</summary>
+    public static bool IsFramework(IAssemblySymbol assembly) => assembly.Identity is var identity && identity.Name switch
+    {
+        "Dike" or "MemoryPack.Core" => true,
+        var name => HasKeyOfFramework(identity) && (name.StartsWith("System.", StringComparison.Ordinal)
+            || name is "System" or "mscorlib" or "netstandard" or "Microsoft.CSharp" || name.StartsWith("Microsoft.Win32.", StringComparison.Ordinal)),
+    };
 
     /// <summary>The symbol under which the body of a member is known.</summary>
     public static ISymbol Definition(this ISymbol member) =>
@@ -99,4 +102,15 @@ internal static class Symbols
     /// <summary>All types below a namespace or type, however deep.</summary>
     public static IEnumerable<INamedTypeSymbol> AllTypes(this INamespaceOrTypeSymbol container) =>
         container.GetTypeMembers().SelectMany(type => type.AllTypes().Prepend(type)).Concat((container as INamespaceSymbol)?.GetNamespaceMembers().SelectMany(AllTypes) ?? []);
+
+    private static bool HasKeyOfFramework(AssemblyIdentity assembly)
+    {
+        ulong token = 0;
+        foreach (byte part in assembly.PublicKeyToken)
+        {
+            token = (token << 8) | part;
+        }
+
+        return token is 0xb03f5f7f11d50a3a or 0xcc7b13ffcd2ddd51 or 0xb77a5c561934e089 or 0x7cec85d7bea7798e or 0x31bf3856ad364e35;
+    }
 }

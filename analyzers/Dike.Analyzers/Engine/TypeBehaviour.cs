@@ -1,5 +1,6 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Faults;
+using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
@@ -114,7 +115,7 @@ internal sealed class TypeBehaviour(DeterminismEngine engine, Callee callee)
         HashSet<ITypeSymbol> seen = _seen ??= new(SymbolEqualityComparer.Default);
         foreach (ITypeSymbol part in parts.Where(part => seen.Count < MaxTypes && seen.Add(part)))
         {
-            Add(use, part);
+            Add(use with { Value = [.. use.Value.Enter(part)] }, part);
         }
     }
 
@@ -128,7 +129,14 @@ internal sealed class TypeBehaviour(DeterminismEngine engine, Callee callee)
         }
         else if (method is not null && (!method.IsOfFramework() || (method.CanBeOverridden() && !receiver.IsOfFramework())))
         {
-            Found.Edges.Add(new CallEdge(method, use.Step.Site) { Receiver = receiver, Dispatch = method.CanBeOverridden() ? Dispatch.Virtual : Dispatch.Direct });
+            // The compiler calls a copy of a struct.
+            int ordinal = method.IsExtensionMethod ? 0 : Alias.Receiver;
+            Found.Edges.Add(new CallEdge(method, use.Step.Site)
+            {
+                Receiver = receiver,
+                Dispatch = method.CanBeOverridden() ? Dispatch.Virtual : Dispatch.Direct,
+                Passed = [.. use.Value.Where(alias => !receiver.IsValueType || !alias.IsItself).Select(alias => (ordinal, alias))],
+            });
         }
     }
 }

@@ -1,4 +1,5 @@
 using Dike.Analyzers.Faults;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
@@ -26,4 +27,7 @@ internal sealed record TypeUse(Behaviour Behaviour, ITypeSymbol Type, Step Step)
 
     /// <summary>Whether a culture is given. Records and tuples do not hand it to their members.</summary>
     public bool HasCulture { get; init; }
+
+    /// <summary>What the value is or holds: a <c>ToString</c> can change it.</summary>
+    public Alias[] Value { get; init; } = [];
 }

@@ -88,7 +88,8 @@ internal static class Formatting
         IOperation value = shown is IConversionOperation { OperatorMethod: null, Type.SpecialType: SpecialType.System_Object } boxing ? boxing.Operand : shown;
         if (value.Type is { SpecialType: not (SpecialType.System_String or SpecialType.System_Char) } type && NeedsCulture(value, type, format, body) && !IsOfException(value, body))
         {
-            body.Summary.TypeUses.Add(new TypeUse(Behaviour.Format, type, new Step(null, value.Syntax, $"{type.Name} as text".TrimStart())) { Format = format, HasCulture = hasCulture });
+            var step = new Step(null, value.Syntax, $"{type.Name} as text".TrimStart());
+            body.Summary.TypeUses.Add(new TypeUse(Behaviour.Format, type, step) { Format = format, HasCulture = hasCulture, Value = body.Aliases.Of(value) });
         }
     }
 

@@ -40,7 +40,7 @@ internal static class FrameworkCalls
             return false;
         }
 
-        body.Summary.TypeUses.Add(new TypeUse(asked.Behaviour, asked.Type, new Step(method, call.Syntax)));
+        body.Summary.TypeUses.Add(new TypeUse(asked.Behaviour, asked.Type, new Step(method, call.Syntax)) { Value = asked.Behaviour == Behaviour.Format ? body.Aliases.Of(call.Receiver()) : [] });
         return asked.Behaviour != Behaviour.Equate;
     }
 }

@@ -20,6 +20,7 @@ internal static class LanguageFaults
         {
             case OperationKind.Await:
             case OperationKind.Loop when operation is IForEachLoopOperation { IsAsynchronous: true }:
+            case OperationKind.Using or OperationKind.UsingDeclaration when ImplicitSteps.IsAwaited(operation):
                 body.Add(CatalogueText.Rows["M:System.Threading.Tasks.Task.Yield"], new Step(null, site, "await"));
                 break;
             case OperationKind.Lock:

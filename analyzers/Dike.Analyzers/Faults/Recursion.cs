@@ -1,5 +1,6 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -11,7 +12,7 @@ namespace Dike.Analyzers.Faults;
 /// </summary>
 internal static class Recursion
 {
-    public static IEnumerable<Finding> Find(Exploration reached)
+    public static IEnumerable<Finding> Find(Exploration reached, StateTypes states)
     {
         Dictionary<Callee, CallNode> unseen = reached.Visits.Where(pair => !pair.Visit.IsInStaticInitializer).ToDictionary(pair => pair.Visit.Callee, pair => pair.Node);
         var open = new HashSet<ISymbol>(SymbolEqualityComparer.Default) { reached.Visits[0].Visit.Callee.Member };
@@ -28,13 +29,12 @@ internal static class Recursion
             stack.Push((visit, node, next + 1));
             Link link = node.Links[next];
 
-            // A wrapper that calls the interface which it implements seldom wraps itself.
-            if (link.Edge is not { Call: not null, IsReply: false } || (link.Edge.Dispatch == Dispatch.Virtual && !link.Edge.Call.Receiver().IsThis()))
+            if (link.Edge is not { Call: not null, IsReply: false })
             {
                 continue;
             }
 
-            if (open.Contains(link.Target.Member) && !IsBounded(visit.Along(link)))
+            if (open.Contains(link.Target.Member) && !IsBounded(visit.Along(link), states))
             {
                 return [visit.Along(link).Lead(new Finding(Fault.Unbounded, Verdict.Info, "count the depth against a constant, or loop over a Stack<T>", []))];
             }
@@ -49,24 +49,35 @@ internal static class Recursion
         return [];
     }
 
-    private static bool IsBounded(Visit again)
+    private static bool IsBounded(Visit again, StateTypes states)
     {
-        var cycle = new List<IOperation>();
+        var links = new List<Link>();
         Visit first = again;
         do
         {
-            cycle.Add(first.Link!.Edge.Call!);
+            links.Add(first.Link!);
             first = first.From!;
         }
         while (!first.Callee.Member.IsSame(again.Callee.Member));
 
+        IOperation[] cycle = [.. links.Select(link => link.Edge.Call!)];
         bool startsWithConstant = first.Link?.Edge.Call.Arguments().Any(argument => argument.Value.ConstantValue.Value is int and > 0) == true;
-        return cycle.SelectMany(call => call.Arguments()).Select(argument => argument.Value.Unconverted()).OfType<IBinaryOperation>().Any(change => change.OperatorKind switch
+        return IsOfWrappers(links, states) || cycle.SelectMany(call => call.Arguments()).Select(argument => argument.Value.Unconverted()).OfType<IBinaryOperation>().Any(change => change.OperatorKind switch
         {
             BinaryOperatorKind.Add => cycle.Any(call => call.Root().Descendants().Any(test => IsLimit(test, change.LeftOperand.Symbol()?.Name))),
             BinaryOperatorKind.Subtract => startsWithConstant,
             var kind => kind is BinaryOperatorKind.Divide or BinaryOperatorKind.Remainder or BinaryOperatorKind.RightShift,
         });
+    }
+
+    /// <summary>An object that asks those which it was built of, by the interface that it has itself, goes as deep as the code has nested them. Those of the state or an argument, as deep as the data.</summary>
+    private static bool IsOfWrappers(List<Link> cycle, StateTypes states)
+    {
+        Link[] onOthers = [.. cycle.Where(link => link.Edge.Dispatch == Dispatch.Virtual && !link.Edge.Call.Receiver().IsThis())];
+        return onOthers.Length > 0
+            && !onOthers.Any(link => states.IsData(link.Target.Member.ContainingType))
+            && (cycle.Any(link => link.Edge.Passed.Any(passed => passed.Value is { Root: null, Hops.IsEmpty: false }))
+                || !onOthers.All(link => link.Edge.Passed.Any(passed => passed is { Ordinal: Alias.Receiver, Value.Root: IParameterSymbol })));
     }
 
     private static bool IsLimit(IOperation test, string? counter) =>

@@ -82,7 +82,7 @@ internal static class Facts
         IEnumerable<Finding> gaps = reached.Visits.Where(pair => pair.Node.Summary.IsIncomplete || reached.Cut is not null).Take(1)
             .Select(pair => pair.Visit.Lead(new Finding(Fault.Unknown, Verdict.Info, "it is too large, or calls what another generator writes; mark it [Deterministic] if it is", [])));
         IEnumerable<string> findings =
-            from finding in engine.Catalogue.Find(body.Target.Member) is null ? reached.Findings.Concat(new StaticChanges(engine, CheckOptions.Defaults).In(reached)).Concat(gaps) : []
+            from finding in engine.Catalogue.Find(body.Target.Member) is null ? reached.Findings.Concat(new StaticChanges(engine, CheckOptions.Defaults, search).In(reached)).Concat(gaps) : []
             where !finding.IsInResult
             orderby finding.Verdict
             group finding by finding.Fault into ofRule

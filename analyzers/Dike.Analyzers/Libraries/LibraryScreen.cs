@@ -24,7 +24,7 @@ internal sealed class LibraryScreen(Compilation compilation)
     /// <summary>Why the library may not be deterministic; null if it is.</summary>
     public string? DoubtAbout(IAssemblySymbol assembly)
     {
-        if (Symbols.IsFramework(assembly.Name) || !_seen.Add(assembly))
+        if (Symbols.IsFramework(assembly) || !_seen.Add(assembly))
         {
             return null;
         }

@@ -63,7 +63,8 @@ internal sealed class AliasFinder
     public IEnumerable<Alias> Owners(IOperation place) => place switch
     {
         IInstanceReferenceOperation when place.IsThis() => [Alias.This],
-        IInvocationOperation { TargetMethod.ReturnsByRef: true } => Changed(place.Subject()),
+        IInvocationOperation { TargetMethod.ReturnsByRef: true } =>
+            place.Subject() is { Parent: IArgumentOperation { Parameter.RefKind: RefKind.Ref } } origin ? Owners(origin) : Changed(place.Subject()),
         IPropertyReferenceOperation { Property.ReturnsByRef: false } when place.Assignment() is null => [],
         IMemberReferenceOperation { Member: var member } when member.IsTransient() => Changed(place.Receiver()).Select(owner => owner.Enter(new Hop(place.Type!, member))).OfType<Alias>(),
         IMemberReferenceOperation member => Changed(member.Instance),

@@ -37,9 +37,13 @@ internal sealed class EffectFinder(BodyCollector body)
             AddWrite(body.Aliases.Changed(changed), call, call);
         }
 
-        foreach (IArgumentOperation argument in call.Arguments.Where(argument => argument.Parameter?.RefKind == RefKind.Ref))
+        // What only makes another reference or a span of it changes nothing.
+        foreach (IArgumentOperation argument in call.TargetMethod.ReturnsByRef || Mutability.IsWindow(call.Type) ? [] : call.Arguments)
         {
-            AddWrite(body.Aliases.Owners(argument.Value), call, call);
+            if (argument.Parameter?.RefKind == RefKind.Ref)
+            {
+                AddWrite(body.Aliases.Owners(argument.Value), call, call);
+            }
         }
 
         AddAssignment(call);

@@ -10,6 +10,9 @@ namespace Dike.Analyzers.State;
 /// </summary>
 internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions options)
 {
+    /// <summary>The limit at which one of the searches so far has left something out.</summary>
+    public (string Option, int Limit)? Cut { get; private set; }
+
     /// <summary>What is done to an object, and to all inside it, in a body and below.</summary>
     /// <param name="start">The body.</param>
     /// <param name="root">A parameter of it or a static member; null for <c>this</c>.</param>
@@ -18,12 +21,18 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
         HashSet<Entry> seen = [];
         HashSet<Callee> bodies = [];
         var pending = new Queue<(Visit Visit, ISymbol? Root, Alias Value)>([(start, root, Alias.Of(root))]);
-        while (pending.Count > 0 && bodies.Count < options.MaxMethods)
+        while (pending.Count > 0)
         {
             (Visit visit, ISymbol? name, Alias value) = pending.Dequeue();
             IOperation? flagged = DeadBranches.HasFlag(visit.Link?.Edge.Call) ? visit.Link!.Edge.Call : null;
-            if (visit.Depth > options.MaxDepth || !seen.Add(new(visit.Callee, flagged, name, value.Holders.LastOrDefault(), value.Holders.Length, value.IsView, IsTransient(value), visit.IsInReply)))
+            if (!seen.Add(new(visit.Callee, flagged, name, value.Holders.LastOrDefault(), value.Holders.Length, value.IsView, IsTransient(value), visit.IsInReply)))
             {
+                continue;
+            }
+
+            if (visit.Depth > options.MaxDepth || (bodies.Count == options.MaxMethods && !bodies.Contains(visit.Callee)))
+            {
+                Cut = options.LimitAt(visit.Depth);
                 continue;
             }
 

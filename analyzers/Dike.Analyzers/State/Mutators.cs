@@ -10,7 +10,7 @@ internal static class Mutators
     private static readonly string[] Storing = ["Add", "TryAdd", "GetOrAdd", "Insert", "Push", "Enqueue", "Append", "UnionWith"];
     private static readonly string[] Taking = ["Remove", "TryRemove", "Pop", "TryPop", "Dequeue", "TryDequeue", "TryTake", "Clear"];
     private static readonly string[] Others =
-        ["Sort", "Reverse", "Fill", "Replace", "SetValue", "SetAt", "SetAll", "SetCount", "TryUpdate", "ExceptWith", "IntersectWith", "SymmetricExceptWith", "GetValueRefOrAdd", "Next", "Write"];
+        ["Sort", "Reverse", "Fill", "Replace", "SetValue", "SetAt", "SetAll", "SetCount", "SetLength", "TryUpdate", "ExceptWith", "IntersectWith", "SymmetricExceptWith", "GetValueRefOrAdd", "Next", "Write"];
 
     public static bool Stores(IMethodSymbol method) => IsOneOf(method, Storing);
 
@@ -34,12 +34,24 @@ internal static class Mutators
         }
     }
 
-    private static bool IsOfBits(IMethodSymbol method) => method is { Name: "Set" or "And" or "Or" or "Xor" or "Not", ContainingType.Name: "BitArray" };
+    private static bool IsOfBits(IMethodSymbol method) => method is { Name: "Set" or "And" or "Or" or "Xor" or "Not" or "LeftShift" or "RightShift", ContainingType.Name: "BitArray" };
 
-    private static bool IsOneOf(IMethodSymbol method, string[] verbs) =>
-        verbs.Any(verb => method.Name.StartsWith(verb, StringComparison.Ordinal))
-        && method.IsOfFramework()
-        && (method.IsStatic
-            ? method.ContainingType.Name is "Array" or "MemoryExtensions" or "CollectionExtensions" or "CollectionsMarshal" && method.Parameters.FirstOrDefault()?.Type.Name != "ReadOnlySpan"
-            : Mutability.IsChangedInPlace(method.ContainingType));
+    private static bool IsOneOf(IMethodSymbol method, string[] verbs)
+    {
+        string name = method.Name;
+        foreach (string verb in verbs)
+        {
+            if (name.StartsWith(verb, StringComparison.Ordinal))
+            {
+                return method.IsOfFramework() && !OnlyReads(method) && (method.IsStatic
+                    ? method.ContainingType.Name is "Array" or "MemoryExtensions" or "CollectionExtensions" or "CollectionsMarshal" && method.Parameters.FirstOrDefault()?.Type.Name != "ReadOnlySpan"
+                    : Mutability.IsChangedInPlace(method.ContainingType));
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>A sorted set is only enumerated backwards, and a stream or document is written somewhere else.</summary>
+    private static bool OnlyReads(IMethodSymbol method) => method is { Name: "Reverse", ReturnsVoid: false } or { Name: "WriteTo" or "WriteContentTo" };
 }

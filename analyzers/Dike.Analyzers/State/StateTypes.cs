@@ -8,6 +8,18 @@ namespace Dike.Analyzers.State;
 internal sealed class StateTypes(Compilation compilation, KnownTypes types)
 {
     private readonly Lazy<HashSet<ITypeSymbol>> _all = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), compilation));
+    private readonly Lazy<HashSet<ITypeSymbol>> _arguments = new(() => Behind(
+        from part in compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine)
+        from handler in part.GetMembers().OfType<IMethodSymbol>().Where(types.IsHandler)
+        from parameter in handler.Parameters
+        select parameter.Type,
+        compilation));
+
+    /// <summary>Whether callers can send objects of the type, with any values in them.</summary>
+    public bool IsInArguments(ITypeSymbol type) => type.IsOf(compilation) && _arguments.Value.Contains(type.OriginalDefinition);
+
+    /// <summary>Whether a codec can make objects of the type.</summary>
+    public bool IsData(ITypeSymbol type) => Contains(type) || IsInArguments(type);
 
     public bool Contains(ITypeSymbol type) => type.IsOf(compilation) && _all.Value.Contains(type.OriginalDefinition);
 

@@ -6,10 +6,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Dike.Analyzers.State;
 
 /// <summary>Objects that static members hold for good. An initializer may fill them; once anybody else changes one, it is another in each process.</summary>
-internal sealed class StaticChanges(DeterminismEngine engine, CheckOptions options)
+internal sealed class StaticChanges(DeterminismEngine engine, CheckOptions options, EffectSearch search)
 {
-    private readonly EffectSearch _search = new(engine, options);
-
     /// <summary>The changes that handler code makes itself, and its uses of what other code of the project changes.</summary>
     public IEnumerable<Finding> In(Exploration reached)
     {
@@ -19,7 +17,7 @@ internal sealed class StaticChanges(DeterminismEngine engine, CheckOptions optio
         {
             foreach (ISymbol shared in node.Statics.Where(IsChecked))
             {
-                if (WritesTo(shared, visit, _search).FirstOrDefault(one => !one.Visit.IsInReply) is { } write && said.Add(shared))
+                if (WritesTo(shared, visit, search).FirstOrDefault(one => !one.Visit.IsInReply) is { } write && said.Add(shared))
                 {
                     yield return write.As(Fault.Static, Verdict.Error, $"keep what '{shared.Name}' holds in the state, or work on a copy");
                 }

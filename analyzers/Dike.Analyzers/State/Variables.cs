@@ -102,7 +102,7 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
         _ => [],
     };
 
-    private IEnumerable<Alias> MatchedBy(IPatternOperation pattern) => pattern.Parent switch
+    public IEnumerable<Alias> MatchedBy(IPatternOperation pattern) => pattern.Parent switch
     {
         IIsPatternOperation test => aliases.Of(test.Value),
         ISwitchExpressionArmOperation { Parent: ISwitchExpressionOperation choice } => aliases.Of(choice.Value),

@@ -38,6 +38,25 @@ public sealed class EdgesTests
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0001", members, severity);
 
     [Theory]
+    [InlineData("await new It();", "public It GetAwaiter() => Now(this); public bool IsCompleted => true; public void GetResult() { }", "GetAwaiter")]
+    [InlineData("await new It();", "public It GetAwaiter() => this; public bool IsCompleted => Now(true); public void GetResult() { }", "IsCompleted")]
+    [InlineData("await new It();", "public It GetAwaiter() => this; public bool IsCompleted => true; public int GetResult() => Now(1);", "GetResult")]
+    [InlineData("await using var it = new It();", "public ValueTask DisposeAsync() => Now(default(ValueTask));", "DisposeAsync")]
+    [InlineData("await foreach (int n in new It()) { }", "public It GetAsyncEnumerator() => this; public int Current => 1; public ValueTask<bool> MoveNextAsync() => new(Now(false));", "MoveNextAsync")]
+    public async Task Awaited_IsFollowed(string statement, string members, string step)
+    {
+        IEnumerable<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($$"""
+            [Command] public void A() => Later();
+            static async void Later() { {{statement}} }
+            static T Now<T>(T value) => Environment.TickCount > 0 ? value : default!;
+            class It : System.Runtime.CompilerServices.INotifyCompletion { public void OnCompleted(Action next) { } {{members}} }
+            """));
+
+        Assert.Equal(["DIKE0001", "DIKE0034"], said.Select(one => one.Id).Order(StringComparer.Ordinal));
+        Assert.Contains($"A → Later → It.{step} → Now", said.Single(one => one.Id == "DIKE0001").GetMessage(null), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("[Command] public int A() { IRule rule = new Good(); return rule.Of(); } interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } "
         + "class Bad : IRule { public int Of() => Environment.TickCount; }")]
     [InlineData("[Command] public int A() => new Good().Run(); abstract class Rule { public int Run() => Of(); protected abstract int Of(); } "

@@ -63,6 +63,12 @@ public sealed class LibraryTests
     public Task Package_IsScreenedAsAWhole(string other, string expected) =>
         ExpectAsync(expected, "[Command] public int A() => Rules.One();", Compiled(Library($"public static class Rules {{ public static int One() => 1; {other} }}")));
 
+    [Fact]
+    public Task Package_OnlyNamedLikeTheFramework_IsScreened() => ExpectAsync(
+        "DIKE0007 A → Rules.Now; some code of System.Reactive uses System.DateTime.UtcNow",
+        "[Command] public long A() => Rules.Now();",
+        Compiled(Library("public static class Rules { public static long Now() => DateTime.UtcNow.Ticks; }").WithAssemblyName("System.Reactive")));
+
     [Theory]
     [InlineData(false, "DIKE0007 A → Outer.Of; some code of Library uses")]
     [InlineData(true, "DIKE0001 A → Outer.Of → Rules.Stamp → Rules.Now → Environment.TickCount")]

@@ -21,6 +21,18 @@ public sealed class DIKE0009Tests
         Assert.Equal("DIKE0001", diagnostic.Id);
     }
 
+    /// <summary>Reply code is free to be nondeterministic, so only the search for changes of the state goes through it.</summary>
+    [Theory]
+    [InlineData("dike.max_methods = 3", "DIKE0009")]
+    [InlineData("dike.max_depth = 2", "DIKE0009")]
+    [InlineData("dike.max_methods = 4", "DIKE0050")]
+    public async Task ReplyCode_BeyondBudget_IsSaidToBeUnchecked(string limit, string id)
+    {
+        string source = Shop.Source("[Command] public Reply A() => Reply.Done.Then(reply => One()); void One() => Two(); void Two() => count++;");
+
+        Assert.Equal([id], (await EditorConfig.DiagnosticsAsync(limit, source)).Where(said => said.GetMessage(null).StartsWith("'A'", StringComparison.Ordinal)).Select(said => said.Id));
+    }
+
     private static string Chain(int length)
     {
         var methods = new StringBuilder("private long at; [Command] public void Bid() => at = M1();\n");

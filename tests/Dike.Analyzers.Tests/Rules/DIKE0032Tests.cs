@@ -25,6 +25,8 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string A(int n) { int left = numbers.Count; left -= n; return $"{[|left|]} {[|numbers.Count|]:N0}"; }""", DiagnosticSeverity.Warning)]
     [InlineData("""const StringComparison Loosely = StringComparison.CurrentCultureIgnoreCase; [Command] public bool A() => name.Equals("a", [|Loosely|]);""")]
     [InlineData("[Command] public int A() => [|new Names()|].Count; private class Names : SortedSet<string>;")]
+    [InlineData("[Command] public double A(string s) => [|Read<double>(s)|]; static T Read<T>(string s) where T : IParsable<T> => T.Parse(s, null);")]
+    [InlineData("""[Command] public string A(double d) => [|Show(d)|]; static string Show<T>(T n) where T : IFormattable => n.ToString("F2", null);""")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
 
     [Theory]
@@ -46,6 +48,8 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string A() => $"{new Tag(name, true)}"; private record Tag(string Text, bool IsNew);""")]
     [InlineData("""public long Last { get; private set; } long Next() => ++Last; [Command] public string A() => $"mail-{Next()}";""")]
     [InlineData("""[Command] public string[] A(int n) => n > 100 ? [$"{n} is too much"] : [.. open.Select((o, i) => $"{i + 1}. {o.Id}")];""")]
+    [InlineData("[Command] public double A(string s) => Read<double>(s) + Raw<Guid>(s).Version; static T Read<T>(string s) where T : IParsable<T> => T.Parse(s, CultureInfo.InvariantCulture); "
+        + "static T Raw<T>(string s) where T : IParsable<T> => T.Parse(s, null);")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

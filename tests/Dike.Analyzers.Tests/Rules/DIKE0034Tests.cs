@@ -10,6 +10,8 @@ public sealed class DIKE0034Tests
     [InlineData("[Command] public void A() => [|Later()|]; private static async void Later() => await Task.CompletedTask;")]
     [InlineData("[Command] public int A() => [|numbers.AsParallel().Sum()|];")]
     [InlineData("[Command] public void A() { lock ([|numbers|]) { [|Interlocked.Increment(ref count)|]; } }", DiagnosticSeverity.Info)]
+    [InlineData("[Command] public void A() => [|Later()|]; static async void Later() { await using var stream = new MemoryStream(); }")]
+    [InlineData("[Command] public void A() => [|Later()|]; static async void Later() { await using (new MemoryStream()) { } }")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0034", members, severity);
 
     [Theory]

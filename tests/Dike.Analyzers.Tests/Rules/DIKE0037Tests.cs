@@ -29,5 +29,6 @@ public sealed class DIKE0037Tests
     [InlineData("private static readonly List<string> Sent = []; [Command] public Reply A(string s) => Reply.Done.Then(reply => Sent.Add(s));")]
     [InlineData("private static readonly ImmutableList<int> None = []; [Command] public int A() => None.Add(1).Count + Encoding.UTF8.GetByteCount(string.Empty);")]
     [InlineData("static readonly Order Limits = new() { Amount = 1 }; public static int Show() => Limits.Amount; [Command] public int A() => Limits.Amount;")]
+    [InlineData("private static readonly MemoryStream Head = new([1]); [Command] public long A() { var into = new MemoryStream(); Head.WriteTo(into); return into.Length; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

@@ -28,6 +28,16 @@ public sealed class DIKE0052Tests
     [InlineData("[Query] public int A() => [|Trusted()|]; [Deterministic] private int Trusted() => count++;")]
     [InlineData("[Query] public int A() { var todo = new Stack<Order>(); todo.Push(current); return [|todo.Pop().Amount++|]; }")]
     [InlineData("[Query] public int A() => Book(dryRun: true) + [|Book(dryRun: false)|]; private int Book(bool dryRun) { if (dryRun) return count; return ++count; }")]
+    [InlineData("[Query] public int A() { [|numbers.Reverse()|]; [|slots.AsSpan().Reverse()|]; return 0; }")]
+    [InlineData("[Query] public int A() => [|System.Runtime.CompilerServices.Unsafe.Add(ref slots[0], 1)++|];")]
+    [InlineData("""public class Shown { public int N; public override string ToString() => N++ > 0 ? "a" : "b"; } Shown shown = new(); [Query] public string A() => $"{[|shown|]}";""")]
+    [InlineData("""public class Shown { public int N; public override string ToString() => N++ > 0 ? "a" : "b"; } Shown shown = new(); record Box(Shown It); [Query] public string A() => [|new Box(shown).ToString()|];""")]
+    [InlineData("public class Pair { public int N; public void Deconstruct(out int a, out int b) => a = b = N++; } Pair pair = new(); [Query] public int A() { [|var (a, b) = pair|]; return a; }")]
+    [InlineData("public class Pair { public int N; public void Deconstruct(out int a, out int b) => a = b = N++; } Pair pair = new(); [Query] public bool A() => pair is [|(1, 1)|];")]
+    [InlineData("public class Pair { public int N; public void Deconstruct(out int a, out int b) => a = b = N++; } List<Pair> all = []; [Query] public int A() { foreach ([|var (a, b)|] in all) { } return 0; }")]
+    [InlineData("[Query] public int A() { using var [|scope = new Scope(current)|]; return 0; } readonly struct Scope(Order o) : IDisposable { public void Dispose() => o.Grow(); }")]
+    [InlineData("public class Bag { public List<int> All = []; public IEnumerator<int> GetEnumerator() { All.Sort(); return All.GetEnumerator(); } } Bag bag = new(); "
+        + "[Query] public int A() { foreach (int n in [|bag|]) { } return 0; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", members);
 
     [Theory]
@@ -51,5 +61,10 @@ public sealed class DIKE0052Tests
     [InlineData("[Query] public int A() { var todo = new Stack<Order>(open); int n = 0; while (todo.TryPop(out Order? o)) n += o.Amount; return n; }")]
     [InlineData("[Query] public int A() { var groups = open.GroupBy(o => o.Amount).ToDictionary(g => g.Key, g => g.ToList()); groups[1].Clear(); return groups.Count; }")]
     [InlineData("""[Query] public int A() => Find("a"); private int Find(string id, bool create = false) { if (create && !stock.ContainsKey(id)) stock[id] = 0; return stock[id]; }""")]
+    [InlineData("private readonly SortedSet<int> ranks = []; [Query] public int A() => ranks.Reverse().First();")]
+    [InlineData("[Query] public int A() => System.Runtime.CompilerServices.Unsafe.Add(ref slots[0], 1) + MemoryMarshal.CreateReadOnlySpan(ref count, 1)[0];")]
+    [InlineData("""[Query] public string A() { using var own = new Scope(new Order()); return $"{new Shown(current.Copy())}"; } """
+        + "class Scope(Order o) : IDisposable { public void Dispose() => o.Grow(); } class Shown(Order o) { public override string ToString() { o.Grow(); return o.Id; } }")]
+    [InlineData("""public struct Once { public int N; public override string ToString() => N++ > 0 ? "a" : "b"; } private Once once; [Query] public string A() => $"{once}";""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }
