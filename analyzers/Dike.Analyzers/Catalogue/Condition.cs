@@ -44,6 +44,9 @@ internal enum Condition
     /// <summary>A finite timeout is given.</summary>
     Timeout,
 
+    /// <summary>The result may have to be rounded.</summary>
+    Inexact,
+
     /// <summary>Not when members of the type are used, but when it is caught, is an attribute, or stands behind a keyword. This and all below are of such types.</summary>
     Language,
 

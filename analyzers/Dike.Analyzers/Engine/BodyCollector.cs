@@ -98,14 +98,6 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
         };
     }
 
-    /// <summary>All that a helper of the project can return, or what a static member is set to for good; none if that is not known.</summary>
-    public IOperation[] ValuesBehind(IOperation value) => value.Symbol() switch
-    {
-        { IsStatic: true } member when member.IsStored() && member.IsFixed() => [.. Engine.BodyOf(member).OfType<ISymbolInitializerOperation>().Select(initial => initial.Value)],
-        _ when CallAliases.MethodOf(value) is { } helper && !helper.CanBeOverridden() => [.. Engine.BodyOf(helper).SelectMany(body => body.Returns()).Select(exit => exit.ReturnedValue).OfType<IOperation>()],
-        _ => [],
-    };
-
     private void AddStep(IMethodSymbol? method, IOperation call, ITypeSymbol? constraint, bool isJudged)
     {
         if (method is { MethodKind: not MethodKind.DelegateInvoke } && (method.CanBeOverridden() || !method.IsOfFramework()))

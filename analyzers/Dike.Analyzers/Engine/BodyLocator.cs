@@ -14,6 +14,7 @@ internal sealed class BodyLocator(Compilation compilation)
 {
     private readonly ConcurrentDictionary<SyntaxTree, SemanticModel> _models = new();
     private readonly ConcurrentDictionary<SyntaxTree, WeakReference<SemanticModel>> _finished = new();
+    private readonly ConcurrentDictionary<SyntaxTree, string> _texts = new();
     private readonly ConcurrentDictionary<IOperation, ILookup<ISymbol?, IOperation>> _uses = new();
     private readonly ConcurrentDictionary<ISymbol, ImmutableArray<IOperation>> _bodies = new(SymbolEqualityComparer.Default);
 
@@ -50,6 +51,26 @@ internal sealed class BodyLocator(Compilation compilation)
     /// <summary>All references to a variable or member in the body around an operation, and the declaration of a local, in the order of the source. <c>this</c> stands under its type.</summary>
     public IEnumerable<IOperation> UsesOf(ISymbol symbol, IOperation within) =>
         _uses.GetOrAdd(within.Root(), static root => root.Descendants().Where(use => NamedBy(use) is not null).ToLookup(NamedBy, SymbolEqualityComparer.Default))[symbol];
+
+    /// <summary>Where the name of a member stands in the files that can use it, whatever it means there. Found in the text, which is many times as fast as in the trees.</summary>
+    public IEnumerable<SimpleNameSyntax> NamesOf(ISymbol member, CancellationToken cancellation) => ParentsOf(member.Name, member, cancellation).OfType<SimpleNameSyntax>();
+
+    /// <summary>The same for a word of any kind: the node that it is part of.</summary>
+    public IEnumerable<SyntaxNode> ParentsOf(string word, ISymbol member, CancellationToken cancellation)
+    {
+        IEnumerable<SyntaxTree> files = member.DeclaredAccessibility == Accessibility.Private ? member.ContainingType.Locations.Select(part => part.SourceTree!).Distinct() : compilation.SyntaxTrees;
+        foreach (SyntaxTree file in word.Length == 0 ? [] : files)
+        {
+            string text = _texts.GetOrAdd(file, static tree => tree.ToString());
+            for (int at = text.IndexOf(word, StringComparison.Ordinal); at >= 0; at = text.IndexOf(word, at + word.Length, StringComparison.Ordinal))
+            {
+                if ((at == 0 || !char.IsLetterOrDigit(text[at - 1])) && file.GetRoot(cancellation).FindToken(at) is { Parent: { } found } token && token.Span.End == at + word.Length && token.ValueText == word)
+                {
+                    yield return found;
+                }
+            }
+        }
+    }
 
     private static ISymbol? NamedBy(IOperation operation) => operation.Kind switch
     {

@@ -13,6 +13,9 @@ internal sealed record Link(CallEdge Edge, Callee Target, bool IsDoubtful)
 {
     /// <summary>Whether an attribute or a row has judged the call or this body, so that it is followed only for what it does to the state.</summary>
     public bool IsJudged { get; init; } = Edge.IsJudged;
+
+    /// <summary>All bodies that a virtual call can run, this one among them.</summary>
+    public IMethodSymbol[] Rivals { get; init; } = [];
 }
 
 /// <summary>A summary with the types of one <see cref="Callee"/> put in, and its virtual calls resolved. In the order of the source, so a fault that is reached twice is reported where it is reached first.</summary>

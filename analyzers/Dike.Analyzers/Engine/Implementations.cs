@@ -52,7 +52,7 @@ internal sealed class Implementations(Compilation compilation)
 
         // Every machine runs the handlers that it inherits, so there is no doubt about its overrides.
         return bodies.Where(body => !body.IsOfFramework())
-            .Select(body => new Link(edge, caller.Calling(body, receiver), isDoubtful && !SymbolNames.HasAttribute(body.ContainingType, KnownNames.StateMachineAttribute)));
+            .Select(body => new Link(edge, caller.Calling(body, receiver), isDoubtful && !SymbolNames.HasAttribute(body.ContainingType, KnownNames.StateMachineAttribute)) { Rivals = bodies });
     }
 
     private static IEnumerable<ITypeSymbol> Above(ITypeSymbol type) => type.Levels().Concat(type.AllInterfaces);

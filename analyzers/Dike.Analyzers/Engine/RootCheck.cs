@@ -18,7 +18,8 @@ internal sealed class RootCheck
     {
         (_engine, _root, _options, _isQuery) = (engine, root, options, engine.Types.IsQuery(root));
         _search = new EffectSearch(engine, options);
-        Reached = new Exploration(engine, Callee.Of(root), options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member));
+        Reached = new Exploration(
+            engine, Callee.Of(root), options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && MadeTypes.Allow(link, root.ContainingType, engine));
     }
 
     public Exploration Reached { get; }

@@ -34,7 +34,7 @@ internal static class Formatting
     };
 
     public static bool NeedsCulture(IOperation? value, ITypeSymbol type, string format, BodyCollector body) =>
-        NeedsCulture(type, format) && !(value is not null && IsWhole(type) && IsDigitsAlone(format) && new Signs(body).IsNeverNegative(value));
+        NeedsCulture(type, format) && !(value is not null && IsWhole(type) && IsDigitsAlone(format) && new Signs(body.Engine).IsNeverNegative(value));
 
     /// <summary>A hole of an interpolated string, or a sum of texts.</summary>
     public static void Add(IOperation operation, BodyCollector body)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Order;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -48,7 +49,8 @@ internal static class RowConditions
         Condition.Always => true,
         Condition.NoCulture => !Formatting.HasCulture(use) && use.Given("StringComparison") is null && TakesText((IMethodSymbol)member),
         Condition.OwnFormat => !Formatting.HasCulture(use) && Formatting.NeedsCulture(use.Receiver(), member.ContainingType, Formatting.FormatOf(use), body),
-        Condition.NotUtc => !IsUtc((use as IConversionOperation)?.Operand ?? use.Subject(), body),
+        Condition.NotUtc => !new Zones(body).IsUtc((use as IConversionOperation)?.Operand ?? use.Subject()),
+        Condition.Inexact => !IsExactPower(use),
         Condition.NoStyle => Formatting.HasCulture(use) && !KeepsZoneOut(member, use),
         Condition.Used => use.Parent is not IExpressionStatementOperation && !use.IsOverwritten(),
         Condition.Unsorted => !IsSortedOrCounted(use),
@@ -63,9 +65,10 @@ internal static class RowConditions
 
     private static bool TakesText(IMethodSymbol method) => method.Parameters.IsEmpty || method.Parameters[0].Type is { SpecialType: SpecialType.System_String } or { IsRefLikeType: true };
 
-    /// <summary>A comparison of more, or one that is not written here, is taken to be total.</summary>
+    /// <summary>A comparison of more, of what is taken to be unique, or one that is not written here, is taken to be total.</summary>
     private static bool ComparesOneMember(IOperation sort) =>
-        sort.Descendants().OfType<IAnonymousFunctionOperation>().FirstOrDefault()?.Descendants().OfType<IMemberReferenceOperation>().Count(member => member.Instance is IParameterReferenceOperation) == 2;
+        sort.Descendants().OfType<IAnonymousFunctionOperation>().FirstOrDefault()?.Descendants().OfType<IMemberReferenceOperation>().Where(member => member.Instance is IParameterReferenceOperation).ToArray()
+            is { Length: 2 } ranks && !Ties.IsUnique(ranks[0]);
 
     private static bool IsSortedOrCounted(IOperation items) => items.User().Symbol()?.Name switch
     {
@@ -89,20 +92,13 @@ internal static class RowConditions
             && (isSaidByFormat || (styles & (hasOffset ? DateTimeStyles.AssumeUniversal : DateTimeStyles.RoundtripKind | DateTimeStyles.AdjustToUniversal)) != 0);
     }
 
-    private static bool IsUtc(IOperation? time, BodyCollector body)
+    /// <summary>A power that can be held exactly comes out exactly everywhere: one of 2, as a backoff takes it, or a small one of whole constants.</summary>
+    private static bool IsExactPower(IOperation power)
     {
-        for (int steps = 0; time is not null && steps < 100; steps++)
-        {
-            time = body.Aliases.Variables.OnlyValueOf(time);
-            if (time.Symbol()?.Name is "UtcDateTime" or "UtcNow" or "UnixEpoch" or "ToUniversalTime" || time.Given(nameof(DateTimeKind))?.ConstantValue.Value is (int)DateTimeKind.Utc)
-            {
-                return true;
-            }
-
-            // Sums and dates keep the kind.
-            time = (time as IBinaryOperation)?.LeftOperand ?? (time.Receiver() is { Type.SpecialType: SpecialType.System_DateTime } earlier ? earlier : body.ValuesBehind(time) is { Length: 1 } only ? only[0] : null);
-        }
-
-        return false;
+        IOperation[] operands = [.. power.Arguments().OrderBy(argument => argument.Parameter?.Ordinal).Select(argument => argument.Value)];
+        double[] known = [.. operands.Select(operand => operand.ConstantValue.Value switch { double number => number, float number => number, _ => double.NaN })];
+        return operands.Length == 2
+            && operands[1] is IConversionOperation { Operand.Type.SpecialType: >= SpecialType.System_SByte and <= SpecialType.System_UInt64 }
+            && (known[0] == 2 || (known[0] % 1 == 0 && known[1] >= 0 && Math.Abs(Math.Pow(known[0], known[1])) <= (power.Type?.SpecialType == SpecialType.System_Double ? 1e15 : 1e7)));
     }
 }

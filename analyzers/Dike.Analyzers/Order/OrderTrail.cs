@@ -180,6 +180,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         "First" or "FirstOrDefault" or "Last" or "LastOrDefault" =>
             IsAlone(call.Subject()) ? null : Kept(call, isSearch: call.Given("Func") is not null || call.Subject()?.Unconverted().Symbol()?.Name == "Where"),
         "Skip" or "Take" when call.User() is IInvocationOperation { TargetMethod.Name: "Any" or "Count", Arguments.Length: 1 } => null,
+        "DistinctBy" when Ties.AreDroppedBy(call) => Kept(call, isSearch: true),
         "MinBy" or "MaxBy" => Ties.AreLeftBy(call) ? Kept(call, isSearch: true) : null,
         _ when Ties.AreLeftBy(call) => Follow(call, call.Type) is { } ranked ? ranked with { IsSearch = true } : null,
         var name when ByPosition.Contains(name) || IsFoldedInOrder(call) => Kept(call),
@@ -222,10 +223,22 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
     }
 
     /// <summary>A variable that holds the items, in a list perhaps: each of its uses counts until it is sorted.</summary>
-    private ShownOrder? OfVariable(ISymbol variable, IOperation within) => Enters(variable)
-        ? ShownOrder.Worst(aliases.Variables.UsesOf(variable, within).Where(use => use.Symbol() is not null && !engine.Types.IsInReply(use))
-            .TakeWhile(use => !IsSorted(use) && !IsReplacedBySorted(use)).Select(use => Follow(use, use.Type)))
-        : null;
+    private ShownOrder? OfVariable(ISymbol variable, IOperation within)
+    {
+        if (!Enters(variable))
+        {
+            return null;
+        }
+
+        IOperation[] uses = [.. aliases.Variables.UsesOf(variable, within).Where(use => use.Symbol() is not null && !engine.Types.IsInReply(use))];
+        IOperation[] sorts = [.. uses.Where(use => IsSorted(use) || IsReplacedBySorted(use))];
+        IOperation? skipped = sorts.Length == 1 ? BranchAround(sorts[0], within) : null;
+        return ShownOrder.Worst(uses.Where(use => sorts.Length == 0 || use.Syntax.SpanStart < sorts[0].Syntax.SpanStart || skipped?.Contains(use) == false).Select(use => Follow(use, use.Type)));
+    }
+
+    /// <summary>The <c>if</c> by which a sort can be left out, for another reason than the size of the list, after that was filled.</summary>
+    private static IOperation? BranchAround(IOperation sorted, IOperation filling) => sorted.Ancestors().OfType<IConditionalOperation>().FirstOrDefault(choice =>
+        choice.WhenFalse is null && !choice.Contains(filling) && !choice.Condition.Descendants().Any(part => part.Symbol().IsSame(sorted.Symbol()) || part.Symbol()?.Name is "Count" or "Length"));
 
     private static bool IsReplacedBySorted(IOperation variable) =>
         variable.Assignment() is ISimpleAssignmentOperation assignment && assignment.Value.DescendantsAndSelf().Any(part => part.Type?.Name == "IOrderedEnumerable" || SequenceTypes.IsSorted(part.Type));

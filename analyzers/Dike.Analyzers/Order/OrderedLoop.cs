@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
@@ -72,6 +73,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         ICompoundAssignmentOperation sum when IsOutside(sum.Target) && ((IsInexact(sum.Type) && DependsOnItem(sum.Value)) || IsUsed(sum, sum.Target) || IsMixed(sum)) => ShownOrder.At(operation),
         IIncrementOrDecrementOperation number when IsOutside(number.Target) && IsUsed(number, number.Target) => ShownOrder.At(operation),
         IPropertyReferenceOperation { Member: { Name: "Random", ContainingType: var type } } when type.Is(KnownNames.CommandContext) => ShownOrder.At(operation),
+        ISimpleAssignmentOperation { Target: IPropertyReferenceOperation { Property.IsIndexer: true } entry } when IsLocalTable(entry.Instance) => trail.OfAppended(operation, entry.Instance),
+        IInvocationOperation call when IsLocalTable(call.Instance) && Mutators.Stores(call.TargetMethod) && call.Arguments.Any(DependsOnItem) => trail.OfAppended(call),
         IInvocationOperation call => OfCall(call, call.TargetMethod),
         _ => null,
     };
@@ -99,6 +102,9 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
 
         bool IsShared(IParameterSymbol? parameter) => !DependsOnItem(parameter is null ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
     }
+
+    /// <summary>A hash collection that the loop fills has its items in the order of the loop.</summary>
+    private bool IsLocalTable(IOperation? collection) => collection is ILocalReferenceOperation && engine.Catalogue.OfType(collection.Type)?.Condition == Condition.ByHistory && IsOutside(collection);
 
     private bool IsOwnExit(IOperation exit) => scope is ILoopOperation && exit.Function() == scope.Function();
 

@@ -20,6 +20,11 @@ internal static class Ties
         && !IsAllThatIsTaken(rank, ranking)
         && !RanksByAllMembers(ranking, rank.Receiver()?.Type);
 
+    /// <summary>Whether it shows which of several items with one key <c>DistinctBy</c> has kept. Those with one id are taken to be the same.</summary>
+    public static bool AreDroppedBy(IInvocationOperation distinct) =>
+        SelectedBy(distinct) is IMemberReferenceOperation key && !IsNamedLikeId(key) && !IsAllThatIsTaken(key, distinct)
+        && distinct.User() is not IInvocationOperation { TargetMethod.Name: "Count" or "LongCount" or "Any", Arguments.Length: 1 };
+
     /// <summary>Whether a condition such as <c>one.Score > best.Score</c> keeps the first of several equal items.</summary>
     public static bool AreLeftBy(IOperation condition, ISymbol best) =>
         condition.Descendants().OfType<IMemberReferenceOperation>().Where(rank => rank.Instance.Symbol().IsSame(best) && !Mutability.IsPlain(rank.Instance!.Type)).ToArray() is { Length: > 0 } ranks && !ranks.Any(IsUnique);
@@ -29,7 +34,9 @@ internal static class Ties
 
     public static bool IsUnique(IOperation rank) =>
         rank is IUnaryOperation negated ? IsUnique(negated.Operand)
-        : rank is IParameterReferenceOperation or ITupleOperation or { Type: null or { IsReferenceType: true } or { Name: "Guid" } } || Ids.Any(id => rank.Symbol()?.Name.EndsWith(id, StringComparison.Ordinal) == true);
+        : rank is IParameterReferenceOperation or ITupleOperation or { Type: null or { IsReferenceType: true } or { Name: "Guid" } } || IsNamedLikeId(rank);
+
+    private static bool IsNamedLikeId(IOperation rank) => Ids.Any(id => rank.Symbol()?.Name.EndsWith(id, StringComparison.Ordinal) == true);
 
     /// <summary><c>OrderBy(seat => seat.Row).ThenBy(seat => seat.Column)</c>: what ranks the same is the same.</summary>
     private static bool RanksByAllMembers(IOperation ranking, ITypeSymbol? item) => item is { IsRecord: true } or { IsTupleType: true }

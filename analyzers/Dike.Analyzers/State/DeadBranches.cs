@@ -7,7 +7,7 @@ namespace Dike.Analyzers.State;
 /// <summary>What a helper does not do when it is called with a flag: a query may share <c>Book(seat, dryRun: true)</c> with its command.</summary>
 internal static class DeadBranches
 {
-    public static bool HasFlag(IOperation? call) => call.Arguments().Any(argument => argument.Value.ConstantValue.Value is bool);
+    public static bool HasFlag(IOperation? call) => call.Arguments().Any(argument => argument.Value is { ConstantValue.HasValue: true, Type: { SpecialType: SpecialType.System_Boolean } or { TypeKind: TypeKind.Enum } });
 
     /// <param name="operation">In the helper.</param>
     /// <param name="call">Of the helper; null if it has no flag.</param>
@@ -22,11 +22,19 @@ internal static class DeadBranches
 
     private static bool? ValueOf(IOperation condition, IOperation call, int depth = 0) => depth > DeterminismEngine.ValueDepth ? null : condition switch
     {
-        IParameterReferenceOperation flag when !flag.Root().Descendants().Any(use => use.Symbol().IsSame(flag.Parameter) && use.Assignment() is not null) =>
-            call.Arguments().FirstOrDefault(argument => flag.Parameter.IsSame(argument.Parameter?.OriginalDefinition))?.Value.ConstantValue.Value as bool?,
+        IParameterReferenceOperation => GivenFor(condition, call) as bool?,
+        IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals, RightOperand.ConstantValue.Value: { } mode } test =>
+            GivenFor(test.LeftOperand, call)?.Equals(mode) ^ (test.OperatorKind == BinaryOperatorKind.NotEquals),
+        IIsPatternOperation test when ((test.Pattern as INegatedPatternOperation)?.Pattern ?? test.Pattern) is IConstantPatternOperation { Value.ConstantValue.Value: { } mode } =>
+            GivenFor(test.Value, call)?.Equals(mode) ^ (test.Pattern is INegatedPatternOperation),
         IUnaryOperation { OperatorKind: UnaryOperatorKind.Not } not => !ValueOf(not.Operand, call, depth + 1),
         IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalAnd } both => ValueOf(both.LeftOperand, call, depth + 1) & ValueOf(both.RightOperand, call, depth + 1),
         IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalOr } either => ValueOf(either.LeftOperand, call, depth + 1) | ValueOf(either.RightOperand, call, depth + 1),
         _ => null,
     };
+
+    private static object? GivenFor(IOperation value, IOperation call) =>
+        value is IParameterReferenceOperation flag
+        && call.Arguments().FirstOrDefault(argument => flag.Parameter.IsSame(argument.Parameter?.OriginalDefinition))?.Value.ConstantValue.Value is { } given
+        && !flag.Root().Descendants().Any(use => use.Symbol().IsSame(flag.Parameter) && use.Assignment() is not null) ? given : null;
 }

@@ -21,6 +21,11 @@ internal static class LateRejections
     private static bool Precedes(IOperation? change, IOperation rejection) =>
         change is not null
         && (change is not IInvocationOperation { Parent: not IExpressionStatementOperation } call || call.TargetMethod.Name is "Dequeue" or "Pop")
+        && !IsMadeOnDemand(change)
         && ControlOrder.MayFollow(change, rejection)
         && !(change.Parent?.Parent is IBlockOperation branch && !branch.Contains(rejection) && branch.Descendants().Any(flag => flag is ILocalReferenceOperation && flag.Assignment() is not null));
+
+    /// <summary>To get an entry or make it is how one begins to check it, and what is just made is seldom refused.</summary>
+    private static bool IsMadeOnDemand(IOperation change) => change.Ancestors().OfType<IConditionalOperation>().Any(test =>
+        test.Condition is IUnaryOperation { Operand: IInvocationOperation { TargetMethod.Name: "TryGetValue" or "ContainsKey" } } && test.WhenTrue.Contains(change) && !DeadBranches.Leaves(test.WhenTrue));
 }

@@ -1,7 +1,6 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Analyzers.State;
 
@@ -46,16 +45,14 @@ internal sealed class StaticChanges(DeterminismEngine engine, CheckOptions optio
     /// <summary>Only the bodies in which its name occurs are bound.</summary>
     private IEnumerable<ISymbol> ChangersOf(ISymbol shared)
     {
-        IEnumerable<SyntaxTree> files = shared.DeclaredAccessibility == Accessibility.Private ? shared.ContainingType.Locations.Select(part => part.SourceTree!) : engine.Compilation.SyntaxTrees;
         ISymbol[] initializing =
         [
             .. shared.ContainingType.GetMembers().Where(member => new CallEdge(member, null).IsStaticInitializer && member is not ITypeSymbol)
                 .SelectMany(member => new Exploration(engine, Callee.Of(member), CheckOptions.Defaults, _ => true).Visits).Select(pair => pair.Visit.Callee.Member),
         ];
         return
-            from file in files.Where(file => file.ToString().Contains(shared.Name))
-            from name in file.GetRoot(engine.Cancellation).DescendantNodes().OfType<IdentifierNameSyntax>().Where(name => name.Identifier.ValueText == shared.Name)
-            let user = DocumentationIds.Scopes(engine.Bodies.ModelOf(file).GetEnclosingSymbol(name.SpanStart, engine.Cancellation)!).OfType<IMethodSymbol>().FirstOrDefault(method => !method.IsNestedFunction())
+            from name in engine.Bodies.NamesOf(shared, engine.Cancellation)
+            let user = DocumentationIds.Scopes(engine.Bodies.ModelOf(name.SyntaxTree).GetEnclosingSymbol(name.SpanStart, engine.Cancellation)!).OfType<IMethodSymbol>().FirstOrDefault(method => !method.IsNestedFunction())
             where user is not null && !initializing.Any(user.IsSame) && engine.Catalogue.Find(user) is not { Verdict: Verdict.Allowed }
             where WritesTo(shared, new Visit(Callee.Of(user)), new EffectSearch(engine, CheckOptions.Defaults)).Any()
             select user;

@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Engine;
 
 public sealed class CheckOptionsTests
 {
-    private static readonly string Source = Verify.InMachine("[Command] public double A() => Math.Pow(2, new Shop.Stamp().At);")
+    private static readonly string Source = Verify.InMachine("[Command] public double A() => Math.Pow(1.5, new Shop.Stamp().At);")
         + "namespace Shop { class Stamp { public int At; public Stamp() => At = Now(); static int Now() => Environment.TickCount; } }";
 
     [Theory]

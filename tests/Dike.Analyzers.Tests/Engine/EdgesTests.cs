@@ -7,9 +7,9 @@ namespace Dike.Analyzers.Tests.Engine;
 public sealed class EdgesTests
 {
     [Theory]
-    [InlineData("[Command] public int A() => [|Pick().Of()|]; static IRule Pick() => new Good(); interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } "
+    [InlineData("[Command] public int A() => [|Pick().Of()|]; IRule Pick() => count > 0 ? new Good() : new Bad(); interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } "
         + "class Bad : IRule { public int Of() => Environment.TickCount; }")]
-    [InlineData("[Command] public int A() => [|Pick().Of()|]; static Rule Pick() => new(); public class Rule { public virtual int Of() => 1; } "
+    [InlineData("[Command] public int A() => [|Pick().Of()|]; Rule Pick() => count > 0 ? new() : new Bad(); public class Rule { public virtual int Of() => 1; } "
         + "class Bad : Rule { public override int Of() => Environment.TickCount; }", DiagnosticSeverity.Warning)]
     [InlineData("public abstract class Base { [Command] public int A() => [|Of()|]; protected virtual int Of() => 1; } [StateMachine] public partial class Good : Base; "
         + "[StateMachine] public partial class Bad : Base { protected override int Of() => Environment.TickCount; }")]
@@ -35,6 +35,14 @@ public sealed class EdgesTests
     [InlineData("[Command] public void A() { var sum = new Sum(); [|sum += 1|]; } class Sum { public void operator +=(int n) => _ = Environment.TickCount; }")]
     [InlineData("[Command] public int A() => [|count.Late|] + [|count.Later()|]; } static class More { extension(int n) { public int Late => Environment.TickCount; } "
         + "public static int Later(this int n) => Environment.TickCount;")]
+    [InlineData("[Transient] IRule rule = new Good(); partial void OnRestored(); partial void OnRestored() => rule = new Bad(); [Command] public int A() => [|rule.Of()|]; "
+        + "interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } class Bad : IRule { public int Of() => Environment.TickCount; }")]
+    [InlineData("static readonly IRule[] Rules = [new Good(), new Bad()]; [Command] public int A() => [|Rules[count].Of()|]; "
+        + "interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } class Bad : IRule { public int Of() => Environment.TickCount; }")]
+    [InlineData("static IRule Make<T>() where T : IRule, new() => new T(); [Command] public int A() => [|(count > 0 ? Make<Good>() : Make<Worse>()).Of()|]; class Worse : Bad; "
+        + "interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } class Bad : IRule { public int Of() => Environment.TickCount; }")]
+    [InlineData("[Command] public int A(Rule given) => [|(count > 0 ? given : new Good()).Of()|]; public class Good : Rule { public override int Of() => 1; } "
+        + "public class Rule { public virtual int Of() => Environment.TickCount; }", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0001", members, severity);
 
     [Theory]
@@ -67,5 +75,7 @@ public sealed class EdgesTests
         + "class Other : IDisposable { public void Dispose() => _ = Environment.TickCount; }")]
     [InlineData("[Command] public int A() => Start.Limit; static class Start { public static readonly int Limit = 1, At; static Start() => At = Environment.TickCount; }")]
     [InlineData("[Command] public int A() => Deep<int>(3); static int Deep<T>(int n) => n == 0 ? 0 : Deep<List<T>>(n - 1);")]
+    [InlineData("[Command] public int A() => Run(new Good()); static int Run(IRule rule) => rule.Of(); public static int Show() => Run(new Bad()); "
+        + "interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } class Bad : IRule { public int Of() => Environment.TickCount; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

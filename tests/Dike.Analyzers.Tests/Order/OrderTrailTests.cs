@@ -36,6 +36,10 @@ public sealed class OrderTrailTests
     [InlineData("public class Bag { public HashSet<int> All = []; public IEnumerator<int> GetEnumerator() => All.GetEnumerator(); } Bag bag = new(); "
         + "[Command] public void A() { foreach (int n in bag) [|numbers.Add(n)|]; }")]
     [InlineData("[Command] public string A() { if (tags.Count > 1) count++; return [|tags.First()|]; }")]
+    [InlineData("[Command] public string A() { var copy = new HashSet<string>(); foreach (string tag in tags) copy.Add(tag); return [|copy.First()|]; }")]
+    [InlineData("[Command] public string A() { var copy = new Dictionary<string, int>(); foreach (var (id, n) in stock) copy[id] = n; return [|copy.Keys.First()|]; }")]
+    [InlineData("[Command] public int A(bool b) { List<int> all = [.. stock.Values]; if (b) all.Sort(); return [|all[0]|]; }")]
+    [InlineData("[Command] public int A() => [|orders.Values.DistinctBy(o => o.Notes.Count)|].Sum(o => o.Amount);", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
 
     [Theory]
@@ -69,6 +73,11 @@ public sealed class OrderTrailTests
     [InlineData("public record struct Seat(int Row, int Column); readonly HashSet<Seat> free = []; [Command] public Seat A() => free.OrderBy(s => s.Row).ThenBy(s => s.Column).First();")]
     [InlineData("public record Diff(List<int> Gone); [Command] public Diff A() { var diff = new Diff([.. stock.Values]); diff.Gone.Sort(); return diff; }")]
     [InlineData("[Command] public bool A() { bool dirty = false; foreach (Order o in orders.Values) { o.Grow(); if (!dirty) dirty = true; } return dirty; }")]
+    [InlineData("[Command] public HashSet<string> A() { var copy = new HashSet<string>(); foreach (string tag in tags) copy.Add(tag); count = copy.Count; return copy; }")]
+    [InlineData("[Command] public int A(bool b) { List<int> all = [.. stock.Values]; if (b) all.Sort(); else all.Sort((x, y) => y - x); return all[0]; }")]
+    [InlineData("[Command] public int A() { List<int> all = [.. stock.Values]; if (all.Count > 1) all.Sort(); return all[0]; }")]
+    [InlineData("[Command] public int A(bool b) { List<int> all = [.. stock.Values]; if (b) { all.Sort(); return all[0]; } return all.Count; }")]
+    [InlineData("[Command] public int A() => orders.Values.DistinctBy(o => o.Amount).Count() + orders.Values.DistinctBy(o => o.Amount).Sum(o => o.Amount);")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

@@ -12,7 +12,7 @@ public sealed class DIKE0008Tests
     [InlineData("dike.assume_deterministic", "System.Math")]
     public async Task FaultyOption_IsFlaggedAndTheCheckGoesOn(string key, string value)
     {
-        Diagnostic[] said = await EditorConfig.DiagnosticsAsync($"{key} = {value}", Verify.InMachine("[Command] public double A() => Math.Pow(2, 3);"));
+        Diagnostic[] said = await EditorConfig.DiagnosticsAsync($"{key} = {value}", Verify.InMachine("[Command] public double A() => Math.Pow(1.5, 3);"));
         Assert.Equal(["DIKE0008", "DIKE0038"], said.Select(one => one.Id).Order(StringComparer.Ordinal));
         Assert.StartsWith($"{key} in .editorconfig has no effect with '{value}': write ", said.Single(one => one.Id == "DIKE0008").GetMessage(null), StringComparison.Ordinal);
     }
@@ -30,5 +30,5 @@ public sealed class DIKE0008Tests
     [InlineData("M:System.Math.Pow(*)")]
     [InlineData("M:System.Math.Pow(System.Double,System.Double)")]
     public Task IdOfWhatIsUsed_IsQuiet(string id) =>
-        Verify.SourceAsync($"[assembly: Deterministic(\"{id}\")] [StateMachine] partial class M {{ [Command] public double A() => Math.Pow(2, 3); }}");
+        Verify.SourceAsync($"[assembly: Deterministic(\"{id}\")] [StateMachine] partial class M {{ [Command] public double A() => Math.Pow(1.5, 3); }}");
 }

@@ -10,6 +10,8 @@ public sealed class DIKE0030Tests
     [InlineData("[Command] public DateTimeOffset A(DateTime d) => [|d|];", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public DateTime A(string s) => [|DateTime.Parse(s, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal)|];", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public DateTimeOffset A(string s) => [|DateTimeOffset.Parse(s, CultureInfo.InvariantCulture)|];", DiagnosticSeverity.Warning)]
+    [InlineData("DateTime at; [Command] public void Set(CommandContext c) => at = c.Time.UtcDateTime; [Command] public DateTimeOffset A() => [|at|];", DiagnosticSeverity.Warning)]
+    [InlineData("DateTime at = DateTime.UnixEpoch; [Command] public void Set(DateTime d) => at = d; [Command] public DateTimeOffset A() => [|at|];", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0030", members, severity);
 
     [Theory]
@@ -20,5 +22,7 @@ public sealed class DIKE0030Tests
     [InlineData("""[Command] public DateTime A(string s) => DateTime.ParseExact(s, "yyyy-MM-dd", CultureInfo.InvariantCulture);""")]
     [InlineData("[Command] public DateTimeOffset A(string s) => DateTimeOffset.Parse(s, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);")]
     [InlineData("static readonly DateTime Epoch = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc); [Command] public TimeSpan A(CommandContext c) => c.Time - Epoch;")]
+    [InlineData("DateTime at = DateTime.UnixEpoch; [Command] public void Set(CommandContext c) { at = c.Time.UtcDateTime; at += TimeSpan.FromDays(1); } [Command] public DateTimeOffset A() => at;")]
+    [InlineData("DateTime? at; [Command] public void Set(bool b, CommandContext c) => at = b ? c.Time.UtcDateTime : null; [Command] public DateTimeOffset A() => at is { } set ? set : at!.Value;")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

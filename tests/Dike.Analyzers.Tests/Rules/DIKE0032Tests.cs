@@ -27,6 +27,17 @@ public sealed class DIKE0032Tests
     [InlineData("[Command] public int A() => [|new Names()|].Count; private class Names : SortedSet<string>;")]
     [InlineData("[Command] public double A(string s) => [|Read<double>(s)|]; static T Read<T>(string s) where T : IParsable<T> => T.Parse(s, null);")]
     [InlineData("""[Command] public string A(double d) => [|Show(d)|]; static string Show<T>(T n) where T : IFormattable => n.ToString("F2", null);""")]
+    [InlineData("""[Command] public string A(int n, int m) { if (n < 0 && m < 0) return ""; if (m < 0) count++; return $"{[|n|]}" + (n is < 5 ? $"{[|m|]:D}" : ""); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(int n) { if (n < 0) return ""; n -= 5; return $"{[|n|]}"; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(int n) { if (n is < -1 or > 9) return ""; return $"{[|n|]}"; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(int n) => [|Show(1)|] + Show(n); static string Show(int n) => $"{n}";""", DiagnosticSeverity.Warning)]
+    [InlineData("""long last; [Command] public void Set(long n) => last = n; [Command] public string A() => $"{[|last|]}";""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(Order given) => $"{[|given.Amount|]}";""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() => $"{[|current.Amount|]}"; static class Far { public static void Cut(Order o) => (o.Amount, _) = (-1, 0); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(long n) => rev = new(n); [Command] public string A() => $"{[|rev.N|]}";""", DiagnosticSeverity.Warning)]
+    [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(long n) => rev = rev with { N = n }; [Command] public string A() => $"{[|rev.N|]}";""", DiagnosticSeverity.Warning)]
+    [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(Rev given) => rev = given; [Command] public string A() => $"{[|rev.N|]}";""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(string a, string b) => stock[a] < stock[b] ? $"{[|stock[a] - stock[b]|]} {stock[b] - stock[a]}" : "";""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
 
     [Theory]
@@ -50,6 +61,15 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string[] A(int n) => n > 100 ? [$"{n} is too much"] : [.. open.Select((o, i) => $"{i + 1}. {o.Id}")];""")]
     [InlineData("[Command] public double A(string s) => Read<double>(s) + Raw<Guid>(s).Version; static T Read<T>(string s) where T : IParsable<T> => T.Parse(s, CultureInfo.InvariantCulture); "
         + "static T Raw<T>(string s) where T : IParsable<T> => T.Parse(s, null);")]
+    [InlineData("""[Command] public string A(int n, long m) { if (n <= 0 || n > 9) return ""; ArgumentOutOfRangeException.ThrowIfNegative(m); return $"{n} {m}"; }""")]
+    [InlineData("""[Command] public string A(int n, int m) => n is < 0 or > 9 ? "" : 0 <= m && name != "" ? $"{n} {m}" : $"{Math.Clamp(m, 1, 9)}";""")]
+    [InlineData("""public record Line(int Size); [Command] public string A(Line line) { if (line.Size < 1) throw new ArgumentException(); return $"{line.Size}"; }""")]
+    [InlineData("""[Command] public string A() => Show(1) + Show(open.Count); static string Show(int n) => $"{n}";""")]
+    [InlineData("""long last; [Command] public string A(CommandContext c) { last = Math.Max(last + 1, c.Index); return $"{last}"; }""")]
+    [InlineData("""[Command] public void A() { foreach (var (at, order) in open.Index()) order.Notes.Add($"{at + 1} {order.Notes.Count}"); }""")]
+    [InlineData("""public class Job { public int Tries { get; set; } } Job job = new() { Tries = 1 }; [Command] public string A() => $"{++job.Tries}";""")]
+    [InlineData("""public sealed record Rev(long N); Rev? rev; [Command] public void Set(CommandContext c) => rev = new(c.Index); [Command] public string A() => $"{rev?.N ?? 0}";""")]
+    [InlineData("""[Command] public string A(int n) { if (count < n) { return $"{n - count} short"; } count -= n; return ""; }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

@@ -38,6 +38,7 @@ public sealed class DIKE0052Tests
     [InlineData("[Query] public int A() { using var [|scope = new Scope(current)|]; return 0; } readonly struct Scope(Order o) : IDisposable { public void Dispose() => o.Grow(); }")]
     [InlineData("public class Bag { public List<int> All = []; public IEnumerator<int> GetEnumerator() { All.Sort(); return All.GetEnumerator(); } } Bag bag = new(); "
         + "[Query] public int A() { foreach (int n in [|bag|]) { } return 0; }")]
+    [InlineData("enum Mode { Try, Do } [Query] public int A() => Book(Mode.Try) + [|Book(Mode.Do)|]; int Book(Mode mode) => mode == Mode.Do ? ++count : 0;")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", members);
 
     [Theory]
@@ -66,5 +67,7 @@ public sealed class DIKE0052Tests
     [InlineData("""[Query] public string A() { using var own = new Scope(new Order()); return $"{new Shown(current.Copy())}"; } """
         + "class Scope(Order o) : IDisposable { public void Dispose() => o.Grow(); } class Shown(Order o) { public override string ToString() { o.Grow(); return o.Id; } }")]
     [InlineData("""public struct Once { public int N; public override string ToString() => N++ > 0 ? "a" : "b"; } private Once once; [Query] public string A() => $"{once}";""")]
+    [InlineData("enum Mode { Try, Do } [Query] public int A() => Book(Mode.Try); "
+        + "int Book(Mode mode) { if (mode == Mode.Do) count++; if (mode is not Mode.Try) count++; if (mode != Mode.Do) return 0; return ++count; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

@@ -17,5 +17,6 @@ public sealed class DIKE0059Tests
     [InlineData("""[Command] public Reply A(int n) { switch (n) { case 1: count++; break; default: return Reply.Reject("no"); } return Reply.Done; }""")]
     [InlineData("""[StateMachine] public partial class Small { private int left; [Command] public Reply A() { left--; return left < 0 ? Reply.Reject("no") : Reply.Done; } }""")]
     [InlineData("""[Command] public Reply A() { bool found = false; foreach (Order o in open) if (o.Amount == 0) { o.Grow(); found = true; } return found ? Reply.Done : Reply.Reject("none"); }""")]
+    [InlineData("""[Command] public Reply A(string id) { if (!orders.TryGetValue(id, out Order? o)) orders[id] = o = new(); return o.Amount > 9 ? Reply.Reject("full") : Reply.Done; }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }
