@@ -10,12 +10,14 @@ using Dike.Generators;
 namespace Dike.Benchmarks.Analysis;
 
 /// <summary>
-/// Compiles one project in turns without analyzers, with Dike's, and with BannedApiAnalyzers on the same catalogue. All of that four times: with the generator alone (<c>bare</c>), beside the
-/// analyzers that the SDK runs in every build (<c>sdk</c>), the same as a library whose helpers are all public, so that their facts are written (<c>library</c>), and with
-/// <c>[StateMachine]</c> taken away (<c>idle</c>). What an empty file takes, mostly the start of the client, is subtracted.
+/// Compiles one project in turns without analyzers, with Dike's, with <see cref="FloorAnalyzer"/>, and with BannedApiAnalyzers on the same catalogue: with the generator alone (<c>bare</c>), and beside the
+/// analyzers that the SDK runs in every build (<c>sdk</c>). With and without Dike's also the latter as a library whose helpers are all public, so that their facts are written (<c>library</c>), and the
+/// former with <c>[StateMachine]</c> taken away (<c>idle</c>). What an empty file takes, mostly the start of the client, is subtracted.
 /// </summary>
 internal sealed class CompileRuns
 {
+    public static readonly string[] Projects = ["bare", "sdk", "library", "idle"];
+
     private readonly CompilerServer _compiler;
     private readonly string[] _always;
     private readonly (string Name, string[] Arguments, string Says)[] _systems;
@@ -33,20 +35,27 @@ internal sealed class CompileRuns
         [
             ("compile", [], ""),
             ("dike", [$"-a:\"{typeof(FactsGenerator).Assembly.Location}\""], "DIKE0001"),
+            ("floor", [$"-a:\"{typeof(FloorAnalyzer).Assembly.Location}\""], FloorAnalyzer.Id),
             ("banned", [.. AnalyzersIn("BannedApiAnalyzers"), $"-additionalfile:\"{banned}\""], "RS0030"),
         ];
     }
 
     public static IEnumerable<Figure> Measure(GeneratedOptions options)
     {
+        string[] projects = [.. Projects.Intersect(options.Projects!)];
+        if (projects.Length == 0)
+        {
+            return [];
+        }
+
         using var compiler = new CompilerServer();
         var runs = new CompileRuns(compiler);
         for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start).TotalSeconds < options.WarmSeconds;)
         {
-            runs.Run(machines: 1, runs: 1);
+            Array.ForEach(projects, project => runs.Run(project, machines: 1, runs: 1));
         }
 
-        return [.. options.Machines!.SelectMany(machines => runs.Run(machines, options.Runs))];
+        return [.. options.Machines!.SelectMany(machines => projects.SelectMany(project => runs.Run(project, machines, options.Runs)))];
     }
 
     private static IEnumerable<string> AnalyzersIn(string folder) =>
@@ -54,33 +63,32 @@ internal sealed class CompileRuns
 
     private string[] Write(string name, IEnumerable<string> files) => [.. files.Select((text, index) => $"\"{_compiler.Write($"{name}{index}.cs", Encoding.UTF8.GetBytes(text))}\"")];
 
-    private Figure[] Run(int machines, int runs)
+    private string[] SourcesOf(string project, int machines) => project switch
     {
-        string[] files = Write("Shop", AnalyzedProject.Files(machines));
-        (string Name, string[] Arguments)[] projects =
-        [
-            ("bare_s", files), ("sdk_s", [.. files, .. AnalyzersIn("NetAnalyzers")]),
-            ("library_s", [.. Write("Public", AnalyzedProject.Files(machines).Select(text => text.Replace("internal", "public", StringComparison.Ordinal))), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_WITH_MACHINES"]),
-            ("idle_s", Write("Idle", AnalyzedProject.Files(machines).Select(text => text.Replace("[StateMachine]", "", StringComparison.Ordinal)))),
-        ];
-        RunSet[] sets = [.. _systems.Select(system => new RunSet(system.Name, machines))];
+        "bare" => Write("Shop", AnalyzedProject.Files(machines)),
+        "sdk" => [.. SourcesOf("bare", machines), .. AnalyzersIn("NetAnalyzers")],
+        "library" =>
+            [.. Write("Public", AnalyzedProject.Files(machines).Select(text => text.Replace("internal", "public", StringComparison.Ordinal))), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_WITH_MACHINES"],
+        _ => Write("Idle", AnalyzedProject.Files(machines).Select(text => text.Replace("[StateMachine]", "", StringComparison.Ordinal))),
+    };
+
+    private Figure[] Run(string project, int machines, int runs)
+    {
+        (string[] sources, string metric) = (SourcesOf(project, machines), project + "_s");
+        (string Name, string[] Arguments, string Says)[] systems = project is "bare" or "sdk" ? _systems : _systems[..2];
+        RunSet[] sets = [.. systems.Select(system => new RunSet(system.Name, machines))];
         double empty = Enumerable.Range(0, 3).Min(_ => _compiler.Compile([.. _always, .. Write("Empty", [""])], ""));
         for (int run = 0; run < runs; run++)
         {
-            OrderedDictionary<string, double>[] seconds = [.. sets.Select(_ => new OrderedDictionary<string, double>())];
-            foreach ((string project, string[] sources) in projects)
+            // Whoever comes next collects the garbage of the one before.
+            foreach (((_, string[] arguments, string says), RunSet set) in run % 2 == 0 ? systems.Zip(sets) : systems.Zip(sets).Reverse())
             {
-                // The server keeps getting faster, which would favour whoever comes last.
-                foreach (((string name, string[] arguments, string says), OrderedDictionary<string, double> measures) in run % 2 == 0 ? _systems.Zip(seconds) : _systems.Zip(seconds).Reverse())
-                {
-                    measures[project] = _compiler.Compile([.. _always, .. sources, .. arguments], (name, project) is ("dike", "idle_s") ? "" : says) - empty;
-                }
+                set.Add(new() { [metric] = _compiler.Compile([.. _always, .. sources, .. arguments], project == "idle" ? "" : says) - empty });
             }
 
-            sets.Zip(seconds).ToList().ForEach(pair => pair.First.Add(pair.Second));
-            Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Run {run + 1} of {runs} with {machines} machines: {seconds.Sum(measures => measures.Values.Sum()):f0} s"));
+            Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Run {run + 1} of {runs}: {project} with {machines} machines"));
         }
 
-        return [.. sets.SelectMany(set => set.Figures()), .. projects.SelectMany(project => _systems.Zip(sets, (system, set) => set.RatioTo(sets[0], project.Name, $"{system.Name}_{project.Name[..^2]}")).Skip(1))];
+        return [.. sets.SelectMany(set => set.Figures()), .. systems.Zip(sets, (system, set) => set.RatioTo(sets[0], metric, $"{system.Name}_{project}")).Skip(1)];
     }
 }

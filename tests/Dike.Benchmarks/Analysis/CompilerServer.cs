@@ -7,6 +7,7 @@ namespace Dike.Benchmarks.Analysis;
 internal sealed class CompilerServer : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("dike-compile-");
+    private bool _isStarted;
 
     /// <summary>On Unix it is a file beside the folder, so it cannot have the same name.</summary>
     private string Pipe => _folder.Name + "-pipe";
@@ -45,8 +46,12 @@ internal sealed class CompilerServer : IDisposable
         var start = new ProcessStartInfo("dotnet", [Path.Combine(FolderOf("Compiler"), program), .. arguments]) { WorkingDirectory = _folder.FullName, RedirectStandardOutput = true };
         start.Environment["TMPDIR"] = _folder.FullName;
 
-        // Otherwise the server is still compiling itself after many minutes.
-        start.Environment["DOTNET_TieredPGO"] = "0";
+        if (!_isStarted)
+        {
+            // The first client starts the server and hands these on: all code is optimized when it first runs. Otherwise the server is still getting faster after many minutes.
+            (start.Environment["DOTNET_TieredCompilation"], start.Environment["DOTNET_ReadyToRun"], _isStarted) = ("0", "0", true);
+        }
+
         using Process process = Process.Start(start)!;
         string said = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
