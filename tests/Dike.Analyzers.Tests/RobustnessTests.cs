@@ -125,33 +125,35 @@ public sealed class RobustnessTests
         Assert.Equal(first, await TextsAsync(sources));
     }
 
-    /// <summary>All source of this repository, project by project; references are missing, so much of it does not bind.</summary>
+    /// <summary>
+    /// The product, with what depends on each other in one compilation and the packages that lie beside these tests. Little of it is reached from handlers, so each method is judged as if it were one.
+    /// What needs other packages or a generator does not bind.
+    /// </summary>
     [Theory]
     [InlineData("src")]
-    [InlineData("analyzers")]
-    [InlineData("generators")]
+    [InlineData("analyzers", "generators", "src/Dike/Compatibility")]
+    public async Task ProductOfThisRepository_NeverFails(params string[] folders)
+    {
+        CSharpCompilation compilation = CompileFolders(folders);
+        await AnalyzerRun.DiagnosticsAsync(compilation);
+
+        // Each body has its own turn, so none need be followed far.
+        var near = new CheckOptions(EditorConfig.OptionsOf("dike.max_methods = 30"));
+        var engine = new DeterminismEngine(compilation, KnownTypes.TryCreate(compilation)!);
+        IMethodSymbol[] methods = [.. compilation.Assembly.GlobalNamespace.AllTypes().SelectMany(type => type.GetMembers()).OfType<IMethodSymbol>()];
+        Assert.All(methods.SelectMany(method => new RootCheck(engine, method, near).Findings(new(true))), finding => Assert.NotEmpty(finding.Steps));
+        Assert.InRange(methods.Average(method => engine.NodeOf(Callee.Of(method)).Summary.IsIncomplete ? 0 : 1), 0.95, 1);
+    }
+
+    /// <summary>These have machines, project by project. Of the product they get <c>Dike</c> alone, which is all that a handler uses.</summary>
+    [Theory]
     [InlineData("samples")]
     [InlineData("tests")]
-    public async Task SourceOfThisRepository_NeverFails(string folder)
+    public async Task MachinesOfThisRepository_NeverFail(string folder)
     {
         foreach (string project in Directory.GetFiles(Repository.PathOf(folder), "*.csproj", SearchOption.AllDirectories))
         {
-            string directory = Path.GetDirectoryName(project)!;
-            string[] sources =
-            [
-                .. Directory.GetFiles(directory, "*.cs", SearchOption.AllDirectories)
-                    .Where(file => !Path.GetRelativePath(directory, file).Split(Path.DirectorySeparatorChar).Any(part => part is "bin" or "obj"))
-                    .Select(File.ReadAllText),
-            ];
-            CSharpCompilation compilation = AnalyzerRun.Compile([.. sources, Verify.WithUsings("").Replace("using ", "global using ", StringComparison.Ordinal)]);
-            await AnalyzerRun.DiagnosticsAsync(compilation);
-
-            // Little of it is reached from handlers, so each method of the product is judged as if it were one.
-            var engine = new DeterminismEngine(compilation, KnownTypes.TryCreate(compilation)!);
-            foreach (IMethodSymbol method in folder == "tests" ? [] : compilation.Assembly.GlobalNamespace.AllTypes().SelectMany(type => type.GetMembers()).OfType<IMethodSymbol>())
-            {
-                Assert.All(new RootCheck(engine, method, CheckOptions.Defaults).Findings(new(true)), finding => Assert.NotEmpty(finding.Steps));
-            }
+            await AnalyzerRun.DiagnosticsAsync(CompileFolders(Path.GetDirectoryName(project)!));
         }
     }
 
@@ -182,6 +184,23 @@ public sealed class RobustnessTests
         ImmutableArray<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(compilation.WithOptions(compilation.Options.WithNullableContextOptions(NullableContextOptions.Disable)));
 
         Assert.Equal(Machines * Handlers, said.Count(one => one.Id == "DIKE0003"));
+    }
+
+    private static CSharpCompilation CompileFolders(params string[] folders)
+    {
+        const string ImplicitUsings = "global using System; global using System.Collections.Generic; global using System.IO; global using System.Linq; global using System.Net.Http; "
+            + "global using System.Threading; global using System.Threading.Tasks; global using Xunit;";
+        string[] packages = ["Microsoft.CodeAnalysis.dll", "Microsoft.CodeAnalysis.CSharp.dll", "*.Workspaces.dll", "System.Composition.*.dll", "System.IO.Hashing.dll", "xunit.v3.assert.dll", "xunit.v3.core.dll"];
+        IEnumerable<string> sources =
+            from folder in folders.Select(Repository.PathOf)
+            from file in Directory.GetFiles(folder, "*.cs", SearchOption.AllDirectories)
+            where !Path.GetRelativePath(folder, file).Split(Path.DirectorySeparatorChar).Any(part => part is "bin" or "obj")
+            select File.ReadAllText(file);
+
+        // The compiler's own analysis of nulls would take most of the time.
+        CSharpCompilation compilation = AnalyzerRun.Compile([.. sources, ImplicitUsings]);
+        return compilation.WithOptions(compilation.Options.WithNullableContextOptions(NullableContextOptions.Disable))
+            .AddReferences(packages.SelectMany(name => Directory.GetFiles(AppContext.BaseDirectory, name)).Select(path => MetadataReference.CreateFromFile(path)));
     }
 
     private static async Task<string[]> TextsAsync(string[] sources) =>

@@ -11,10 +11,11 @@ internal sealed class EditorConfig : AnalyzerConfigOptionsProvider
 
     public override AnalyzerConfigOptions GlobalOptions { get; }
 
+    public static AnalyzerConfigOptions OptionsOf(string lines) => new Values(Parse(lines));
+
     public static async Task<Diagnostic[]> DiagnosticsAsync(string lines, string source)
     {
-        AnalyzerConfig[] files = [AnalyzerConfig.Parse("[*.cs]\n" + lines, Path.GetFullPath(".editorconfig"))];
-        AnalyzerConfigOptionsResult parsed = AnalyzerConfigSet.Create(files).GetOptionsForSourcePath(Path.GetFullPath("File.cs"));
+        AnalyzerConfigOptionsResult parsed = Parse(lines);
         var compilation = AnalyzerRun.Compile(source);
         return [.. await AnalyzerRun.DiagnosticsAsync(compilation.WithOptions(compilation.Options.WithSpecificDiagnosticOptions(parsed.TreeOptions)), new AnalyzerOptions([], new EditorConfig(parsed)))];
     }
@@ -22,6 +23,9 @@ internal sealed class EditorConfig : AnalyzerConfigOptionsProvider
     public override AnalyzerConfigOptions GetOptions(SyntaxTree tree) => GlobalOptions;
 
     public override AnalyzerConfigOptions GetOptions(AdditionalText textFile) => GlobalOptions;
+
+    private static AnalyzerConfigOptionsResult Parse(string lines) =>
+        AnalyzerConfigSet.Create(new[] { AnalyzerConfig.Parse("[*.cs]\n" + lines, Path.GetFullPath(".editorconfig")) }).GetOptionsForSourcePath(Path.GetFullPath("File.cs"));
 
     private sealed class Values(AnalyzerConfigOptionsResult parsed) : AnalyzerConfigOptions
     {
