@@ -32,12 +32,14 @@ public sealed class FactsGenerator : IIncrementalGenerator
     private static string? Write(Compilation compilation, CancellationToken cancellation)
     {
         string[] symbols = [.. compilation.SyntaxTrees.Take(1).SelectMany(tree => tree.Options.PreprocessorSymbolNames)];
-        if ((symbols.Contains(Always) ? KnownTypes.TryCreate(compilation) : symbols.Contains(WithMachines) ? KnownTypes.IfMachinesIn(compilation) : null) is not { } types)
+        if ((symbols.Contains(Always) ? KnownTypes.TryCreate(compilation) : symbols.Contains(WithMachines) ? KnownTypes.IfMachinesIn(compilation) : null) is null)
         {
             return null;
         }
 
-        DeterminismEngine engine = new DeterminismEngine(compilation, types).With(cancellation);
+        // The analysis of nulls changes no fact, and is half of what it takes to bind a body.
+        compilation = compilation.WithOptions(((CSharpCompilationOptions)compilation.Options).WithNullableContextOptions(NullableContextOptions.Disable));
+        DeterminismEngine engine = new DeterminismEngine(compilation, KnownTypes.TryCreate(compilation)!).With(cancellation);
         bool hasFriends = SymbolNames.HasAttribute(compilation.Assembly, "System.Runtime.CompilerServices.InternalsVisibleToAttribute");
         INamedTypeSymbol[] all = [.. compilation.Assembly.GlobalNamespace.AllTypes().Where(type => type.TypeKind is not (TypeKind.Enum or TypeKind.Delegate))];
 

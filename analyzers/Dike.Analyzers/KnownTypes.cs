@@ -74,7 +74,18 @@ internal sealed class KnownTypes
     public bool IsReplyContext(ITypeSymbol type) => SymbolEqualityComparer.Default.Equals(type, _replyContext);
 
     /// <summary>Code that takes a <c>ReplyContext</c> runs after the command, on one process: everything is allowed in it.</summary>
-    public bool IsReplyCode(IMethodSymbol method) => method.Parameters.Any(parameter => IsReplyContext(parameter.Type));
+    public bool IsReplyCode(IMethodSymbol method)
+    {
+        foreach (IParameterSymbol parameter in method.Parameters)
+        {
+            if (IsReplyContext(parameter.Type))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     public bool IsInReply(IOperation operation) => operation.Ancestors().Any(outer => outer is IDelegateCreationOperation && IsReplyDelegate(outer.Type));
 

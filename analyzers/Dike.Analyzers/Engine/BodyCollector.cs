@@ -70,7 +70,8 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
     /// <param name="value">What that object is or holds.</param>
     public void AddImplied(IMethodSymbol? method, SyntaxNode site, ITypeSymbol? receiver = null, IEnumerable<Alias>? value = null)
     {
-        if (method is not null)
+        // The framework's own enumerators and the like are nearly all of them, and come to nothing.
+        if (method is not null && (method.MethodKind == MethodKind.Constructor || !method.IsOfFramework() || receiver?.IsOfFramework() == false))
         {
             Summary.TypeUses.Add(new TypeUse(Behaviour.Call, receiver ?? method.ContainingType, new Step(method, site)) { Value = [.. value ?? []] });
         }

@@ -12,16 +12,30 @@ namespace Dike.Analyzers.Engine;
 /// </summary>
 internal sealed class BodyLocator(Compilation compilation)
 {
+    private const int MaxKeptCharacters = 1_000_000;
+
     private readonly ConcurrentDictionary<SyntaxTree, SemanticModel> _models = new();
     private readonly ConcurrentDictionary<SyntaxTree, WeakReference<SemanticModel>> _finished = new();
     private readonly ConcurrentDictionary<SyntaxTree, string> _texts = new();
-    private readonly ConcurrentDictionary<IOperation, ILookup<ISymbol?, IOperation>> _uses = new();
+    private readonly ConcurrentDictionary<IOperation, Dictionary<ISymbol, List<IOperation>>> _uses = new();
     private readonly ConcurrentDictionary<ISymbol, ImmutableArray<IOperation>> _bodies = new(SymbolEqualityComparer.Default);
+    private long _keptCharacters;
 
     /// <summary>
-    /// The driver forgets what the compiler has bound of a file once it is through with it, and to bind it again is most of what the check costs. Held weakly: few files are ever asked for.
+    /// The driver forgets what the compiler has bound of a file once it is through with it, and to bind it again costs more than the whole check. Bound code takes many times
+    /// the room of its text, and few files of a large project are ever asked for, so beyond a limit it is held weakly.
     /// </summary>
-    public void Keep(SemanticModel finished) => _finished[finished.SyntaxTree] = new(finished);
+    public void Keep(SemanticModel finished)
+    {
+        if (Interlocked.Add(ref _keptCharacters, finished.SyntaxTree.Length) <= MaxKeptCharacters)
+        {
+            _models.TryAdd(finished.SyntaxTree, finished);
+        }
+        else
+        {
+            _finished[finished.SyntaxTree] = new(finished);
+        }
+    }
 
     /// <summary>Takes a lambda or local function from the body around it, whose variables it shares.</summary>
     public void Keep(ISymbol member, ImmutableArray<IOperation> operations) => _bodies.TryAdd(member.Definition(), operations);
@@ -49,8 +63,7 @@ internal sealed class BodyLocator(Compilation compilation)
     }
 
     /// <summary>All references to a variable or member in the body around an operation, and the declaration of a local, in the order of the source. <c>this</c> stands under its type.</summary>
-    public IEnumerable<IOperation> UsesOf(ISymbol symbol, IOperation within) =>
-        _uses.GetOrAdd(within.Root(), static root => root.Descendants().Where(use => NamedBy(use) is not null).ToLookup(NamedBy, SymbolEqualityComparer.Default))[symbol];
+    public IEnumerable<IOperation> UsesOf(ISymbol symbol, IOperation within) => _uses.GetOrAdd(within.Root(), UsesIn).TryGetValue(symbol, out List<IOperation>? uses) ? uses : [];
 
     /// <summary>Where the name of a member stands in the files that can use it, whatever it means there. Found in the text, which is many times as fast as in the trees.</summary>
     public IEnumerable<SimpleNameSyntax> NamesOf(ISymbol member, CancellationToken cancellation) => ParentsOf(member.Name, member, cancellation).OfType<SimpleNameSyntax>();
@@ -70,6 +83,20 @@ internal sealed class BodyLocator(Compilation compilation)
                 }
             }
         }
+    }
+
+    private static Dictionary<ISymbol, List<IOperation>> UsesIn(IOperation root)
+    {
+        var uses = new Dictionary<ISymbol, List<IOperation>>(SymbolEqualityComparer.Default);
+        foreach (IOperation use in root.Descendants())
+        {
+            if (NamedBy(use) is { } name)
+            {
+                (uses.TryGetValue(name, out List<IOperation>? known) ? known : uses[name] = []).Add(use);
+            }
+        }
+
+        return uses;
     }
 
     private static ISymbol? NamedBy(IOperation operation) => operation.Kind switch

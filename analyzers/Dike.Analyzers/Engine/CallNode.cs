@@ -24,11 +24,11 @@ internal sealed class CallNode
     public CallNode(DeterminismEngine engine, Callee callee, MemberSummary summary)
     {
         Summary = summary;
-        var implied = new TypeBehaviour(engine, callee);
-        summary.TypeUses.ForEach(implied.Add);
-        OpenUses = implied.Found.TypeUses;
-        List<Finding> findings = [.. summary.Findings, .. implied.Found.Findings];
-        foreach (CallEdge edge in summary.Edges.Concat(implied.Found.Edges).OrderBy(edge => edge.Site?.SpanStart))
+        MemberSummary? implied = summary.TypeUses.Count == 0 ? null : TypeBehaviour.Of(summary.TypeUses, engine, callee);
+        OpenUses = implied?.TypeUses ?? summary.TypeUses;
+        List<Finding> findings = [.. summary.Findings, .. implied?.Findings ?? []];
+        List<CallEdge> edges = implied?.Edges.Count > 0 ? [.. summary.Edges, .. implied.Edges] : summary.Edges;
+        foreach (CallEdge edge in edges.Count < 2 ? edges.AsEnumerable() : edges.OrderBy(edge => edge.Site?.SpanStart))
         {
             findings.AddRange(OfChosenType(engine, callee, edge));
             int before = Links.Count;
@@ -49,10 +49,7 @@ internal sealed class CallNode
         }
 
         Statics = StaticsOf(summary);
-
-        // How a text is written does not matter to whoever must move the output of it anyway.
-        Finding[] outputs = [.. findings.FindAll(one => one.Fault is Fault.IO or Fault.Log)];
-        Findings = findings.Count == 0 ? [] : [.. findings.Where(one => one.Fault != Fault.Culture || !outputs.Any(output => output.Site?.Contains(one.Site) == true)).OrderBy(one => one.Site?.SpanStart)];
+        Findings = findings.Count == 0 ? [] : Sifted(findings);
     }
 
     public MemberSummary Summary { get; }
@@ -66,6 +63,13 @@ internal sealed class CallNode
 
     /// <summary>The uses of type parameters that no caller has chosen.</summary>
     public List<TypeUse> OpenUses { get; }
+
+    /// <summary>How a text is written does not matter to whoever must move the output of it anyway.</summary>
+    private static ImmutableArray<Finding> Sifted(List<Finding> findings)
+    {
+        List<Finding> outputs = findings.FindAll(one => one.Fault is Fault.IO or Fault.Log);
+        return [.. findings.Where(one => one.Fault != Fault.Culture || !outputs.Any(output => output.Site?.Contains(one.Site) == true)).OrderBy(one => one.Site?.SpanStart)];
+    }
 
     /// <summary><c>T.Parse</c> is <c>double.Parse</c> for the caller that says so, and has its row.</summary>
     private static List<Finding> OfChosenType(DeterminismEngine engine, Callee callee, CallEdge edge)

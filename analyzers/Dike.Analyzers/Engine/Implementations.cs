@@ -32,12 +32,13 @@ internal sealed class Implementations(Compilation compilation)
     public IEnumerable<Link> Resolve(CallEdge edge, Callee caller)
     {
         ITypeSymbol? receiver = (edge.Call.Receiver().IsThis() ? caller.Self : null) ?? (edge.Receiver is null ? null : caller.Resolve(edge.Receiver));
-        if (edge.Dispatch == Dispatch.Direct || edge.Target is not IMethodSymbol method)
-        {
-            return [new Link(edge, caller.Calling(edge.Target, receiver), false)];
-        }
+        return edge is { Dispatch: not Dispatch.Direct, Target: IMethodSymbol method }
+            ? Resolve(edge, caller, method, receiver is INamedTypeSymbol or IArrayTypeSymbol ? receiver : method.ContainingType)
+            : [new Link(edge, caller.Calling(edge.Target, receiver), false)];
+    }
 
-        receiver = receiver is INamedTypeSymbol or IArrayTypeSymbol ? receiver : method.ContainingType;
+    private IEnumerable<Link> Resolve(CallEdge edge, Callee caller, IMethodSymbol method, ITypeSymbol receiver)
+    {
         bool isExact = edge.Dispatch == Dispatch.Exact || receiver.IsSealed || (method.IsStatic && receiver.TypeKind != TypeKind.Interface);
 
         // Any object is an IDisposable or an IEnumerable of somebody. Those count where they are converted to one.

@@ -22,7 +22,15 @@ internal static class Operations
     }
 
     /// <summary>The body of the whole member that an operation stands in.</summary>
-    public static IOperation Root(this IOperation operation) => operation.Ancestors().LastOrDefault() ?? operation;
+    public static IOperation Root(this IOperation operation)
+    {
+        while (operation.Parent is { } outer)
+        {
+            operation = outer;
+        }
+
+        return operation;
+    }
 
     /// <summary>The lambda or local function that an operation stands in; null in the member itself.</summary>
     public static IOperation? Function(this IOperation operation) => operation.Ancestors().FirstOrDefault(outer => outer is IAnonymousFunctionOperation or ILocalFunctionOperation);
@@ -34,7 +42,7 @@ internal static class Operations
     public static bool Contains(this IOperation outer, IOperation inner) => outer.Syntax.Span.Contains(inner.Syntax.Span);
 
     public static bool Declares(this IOperation scope, ISymbol variable) =>
-        variable.Locations.Any(location => location.SourceTree == scope.Syntax.SyntaxTree && scope.Syntax.Span.Contains(location.SourceSpan));
+        variable.Locations.FirstOrDefault() is { } location && location.SourceTree == scope.Syntax.SyntaxTree && scope.Syntax.Span.Contains(location.SourceSpan);
 
     public static bool IsThis(this IOperation? value) => value is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance };
 
@@ -48,13 +56,13 @@ internal static class Operations
     };
 
     /// <summary>What an operation names or calls.</summary>
-    public static ISymbol? Symbol(this IOperation? operation) => operation switch
+    public static ISymbol? Symbol(this IOperation? operation) => operation?.Kind switch
     {
-        ILocalReferenceOperation local => local.Local,
-        IParameterReferenceOperation parameter => parameter.Parameter,
-        IMemberReferenceOperation member => member.Member,
-        IInvocationOperation call => call.TargetMethod,
-        IObjectCreationOperation creation => creation.Constructor,
+        OperationKind.LocalReference => ((ILocalReferenceOperation)operation).Local,
+        OperationKind.ParameterReference => ((IParameterReferenceOperation)operation).Parameter,
+        OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.MethodReference or OperationKind.EventReference => ((IMemberReferenceOperation)operation).Member,
+        OperationKind.Invocation => ((IInvocationOperation)operation).TargetMethod,
+        OperationKind.ObjectCreation => ((IObjectCreationOperation)operation).Constructor,
         _ => null,
     };
 

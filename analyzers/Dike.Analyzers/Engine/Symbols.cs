@@ -37,6 +37,7 @@ internal static class Symbols
     public static bool IsStored(this ISymbol member) => member switch
     {
         IPropertySymbol { ContainingType.IsAnonymousType: true } => true,
+        IPropertySymbol { IsIndexer: true } => false,
         IPropertySymbol { DeclaringSyntaxReferences.IsEmpty: true, GetMethod: { } getter } => SymbolNames.HasAttribute(getter, "System.Runtime.CompilerServices.CompilerGeneratedAttribute"),
         IPropertySymbol { IsAbstract: false, GetMethod: { } getter } =>
             getter.Definition().DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is null or ParameterSyntax or AccessorDeclarationSyntax { Body: null, ExpressionBody: null },

@@ -14,13 +14,19 @@ internal sealed class TypeBehaviour(DeterminismEngine engine, Callee callee)
 
     private HashSet<ITypeSymbol>? _seen;
 
-    /// <summary>Findings, edges, and the uses of type parameters that are still open.</summary>
-    public MemberSummary Found { get; } = new();
+    private MemberSummary Found { get; } = new();
 
-    public void Add(TypeUse use)
+    /// <returns>Findings, edges, and the uses of type parameters that are still open.</returns>
+    public static MemberSummary Of(List<TypeUse> uses, DeterminismEngine engine, Callee callee)
     {
-        _seen = null;
-        Add(use, use.Type);
+        var behaviour = new TypeBehaviour(engine, callee);
+        foreach (TypeUse use in uses)
+        {
+            behaviour._seen = null;
+            behaviour.Add(use, use.Type);
+        }
+
+        return behaviour.Found;
     }
 
     private void Add(TypeUse use, ITypeSymbol declared)

@@ -89,6 +89,7 @@ internal static class Facts
             select Line(ofRule.Key, "", body.IsDoubtful ? ofRule.First().AtMost(Verdict.Warning) : ofRule.First());
         IEnumerable<string> effects =
             from parameter in ((body.Target.Member as IMethodSymbol)?.Parameters ?? []).Prepend<IParameterSymbol?>(null)
+            where parameter is null ? !body.Target.Member.IsStatic : parameter.RefKind != RefKind.None || !Mutability.IsPlain(parameter.Type)
             from effect in search.Of(reached.Visits[0].Visit, parameter).Where(IsOfCaller).GroupBy(one => one.Effect.Kind).Select(same => same.First())
             select Line(
                 effect.Effect.Kind,

@@ -29,44 +29,48 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases)
         bool mayHaveItems = operation.Kind is OperationKind.Invocation
             || (operation.Kind is OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.LocalReference or OperationKind.ParameterReference or OperationKind.ArrayElementReference
                 && !Mutability.IsPlain(operation.Type));
-        return mayHaveItems && operation.Type is not null && SourcesOf(operation) is var sources and not Unordered[] { Length: 0 } ? Followed(operation, sources) : [];
-    }
-
-    private IEnumerable<Unordered> Followed(IOperation value, IEnumerable<Unordered> sources)
-    {
-        foreach (Unordered source in sources)
-        {
-            if (new OrderTrail(engine, aliases).Leaving(new ShownOrder([], IsSearch: false, IsInResult: true) { Output = source.Output }, value) is { } shown)
-            {
-                yield return new Unordered(shown.Of(source.Finding), source.Collection, shown.Output);
-            }
-        }
-    }
-
-    private IEnumerable<Unordered> SourcesOf(IOperation value)
-    {
-        var step = new Step(value.Name(), value.Syntax);
-
-        // A read-only face does not change what is behind it.
-        ITypeSymbol? type = SequenceTypes.PromisesNoOrder(value.Type!) ? aliases.Of(value).FirstOrDefault(alias => alias.IsItself)?.Hops.LastOrDefault()?.Type : value.Type;
-        if (engine.Catalogue.OfType(type) is { } row && SequenceTypes.OrderOf(type!, row.Condition) is { } order)
-        {
-            // What a handler makes itself, or gets as an argument, has the same history on every replica.
-            var finding = new Finding(row, step);
-            return order == Condition.ByProcess ? [new(finding, null)] : aliases.Of(value).Where(alias => alias.IsItself).Select(alias => new Unordered(finding, alias));
-        }
-
-        if (aliases.Calls.Depth == 0 || MakerOf(value)?.Definition() is not { } helper || !helper.IsOf(engine.Compilation) || engine.Catalogue.Find(helper) is not null)
+        if (!mayHaveItems || operation.Type is not { } declared || IsOnlyLookedUp(operation))
         {
             return [];
         }
 
-        return
-            from returned in engine.Remember(helper, aliases.Calls.Depth, () => ReturnedBy(helper))
-            from collection in returned.Collection is not { } inner ? [null]
-                : (helper.Name == "GetEnumerator" ? aliases.Of(value).Select(owner => owner.Then(inner)) : aliases.Calls.AtCall(value, [inner]).Cast<Alias?>()).Where(alias => alias is { IsItself: true })
-            select new Unordered(returned.Finding with { Steps = returned.Finding.Steps.Insert(0, step) }, collection, returned.Output);
+        // A read-only face does not change what is behind it.
+        ITypeSymbol? type = SequenceTypes.PromisesNoOrder(declared) ? aliases.Of(operation).FirstOrDefault(alias => alias.IsItself)?.Hops.LastOrDefault()?.Type : declared;
+        if (engine.Catalogue.OfType(type) is { } row && SequenceTypes.OrderOf(type!, row.Condition) is { } order)
+        {
+            return OfCollection(operation, row, order);
+        }
+
+        return aliases.Calls.Depth > 0 && MakerOf(operation)?.Definition() is { } helper && helper.IsOf(engine.Compilation) && engine.Catalogue.Find(helper) is null ? OfResult(operation, helper) : [];
     }
+
+    /// <summary>Most uses of a collection, which spares them the trail.</summary>
+    private static bool IsOnlyLookedUp(IOperation value) =>
+        value.Parent is IPropertyReferenceOperation { Property.Name: "Count" } or IInvocationOperation { TargetMethod.Name: "TryGetValue" or "ContainsKey" or "Contains" or "Add" or "Remove" }
+        && value.Parent.Symbol()!.IsOfFramework();
+
+    /// <summary>What a handler makes itself, or gets as an argument, has the same history on every replica.</summary>
+    private IEnumerable<Unordered> OfCollection(IOperation value, CatalogueRow row, Condition order)
+    {
+        if ((order != Condition.ByProcess && !Array.Exists(aliases.Of(value), alias => alias.IsItself)) || Followed(value, null) is not { } shown)
+        {
+            return [];
+        }
+
+        Finding finding = shown.Of(new Finding(row, new Step(value.Name(), value.Syntax)));
+        return order == Condition.ByProcess ? [new(finding, null, shown.Output)] : aliases.Of(value).Where(alias => alias.IsItself).Select(alias => new Unordered(finding, alias, shown.Output));
+    }
+
+    private IEnumerable<Unordered> OfResult(IOperation value, ISymbol helper) =>
+        from returned in engine.Remember(helper, aliases.Calls.Depth, () => ReturnedBy(helper))
+        from collection in returned.Collection is not { } inner ? [null]
+            : (helper.Name == "GetEnumerator" ? aliases.Of(value).Select(owner => owner.Then(inner)) : aliases.Calls.AtCall(value, [inner]).Cast<Alias?>()).Where(alias => alias is { IsItself: true })
+        let shown = Followed(value, returned.Output)
+        where shown is not null
+        select new Unordered(shown.Of(returned.Finding with { Steps = returned.Finding.Steps.Insert(0, new Step(value.Name(), value.Syntax)) }), collection, shown.Output);
+
+    private ShownOrder? Followed(IOperation value, IParameterSymbol? output) =>
+        new OrderTrail(engine, aliases).Leaving(new ShownOrder([], IsSearch: false, IsInResult: true) { Output = output }, value);
 
     /// <summary>The method that gives the items: the enumerator of a collection of the project's own, or what has returned them.</summary>
     private IMethodSymbol? MakerOf(IOperation value) => value.Type!.IsOf(engine.Compilation)

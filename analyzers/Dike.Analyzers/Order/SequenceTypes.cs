@@ -23,7 +23,7 @@ internal static class SequenceTypes
 
     /// <summary>Whether the type keeps items in the order in which they come: arrays, lists, queues, and the interfaces behind which they may be.</summary>
     public static bool KeepsOrderOfArrival(ITypeSymbol? type) =>
-        Mutability.IsWindow(type) || (IsCollection(type) && (type!.Name == "OrderedDictionary" || !type.OriginalDefinition.AllInterfaces.Prepend(type).Any(PromisesNoOrder)));
+        Mutability.IsWindow(type) || (type is { Name: not ("Dictionary" or "HashSet") } && IsCollection(type) && (type.Name == "OrderedDictionary" || !type.OriginalDefinition.AllInterfaces.Prepend(type).Any(PromisesNoOrder)));
 
     public static bool IsSorted(ITypeSymbol? type) => type?.Name.Contains("Sorted") == true;
 

@@ -11,7 +11,7 @@ namespace Dike.Analyzers.State;
 /// </summary>
 internal sealed class AliasFinder
 {
-    public const int MaxAliases = 16;
+    private const int MaxAliases = 16;
 
     private const int MaxNesting = 64;
 
@@ -36,6 +36,24 @@ internal sealed class AliasFinder
 
     public Variables Variables { get; }
 
+    /// <summary>Without a limit at each step their number grows by powers.</summary>
+    public static Alias[] Few(IEnumerable<Alias> all)
+    {
+        if (all is Alias[] { Length: < 2 } ready)
+        {
+            return ready;
+        }
+
+        Alias[] few = [];
+        using IEnumerator<Alias> each = all.GetEnumerator();
+        while (few.Length < MaxAliases && each.MoveNext())
+        {
+            few = Array.IndexOf(few, each.Current) < 0 ? [.. few, each.Current] : few;
+        }
+
+        return few;
+    }
+
     public Alias[] Of(IOperation? value)
     {
         if (value is null || Mutability.IsPlain(value.Type) || _nesting == MaxNesting)
@@ -49,7 +67,7 @@ internal sealed class AliasFinder
             _known[value] = [];
             _nesting++;
             IEnumerable<Alias> found = Find(value);
-            _known[value] = aliases = found is Alias[] { Length: < 2 } few ? few : [.. found.Distinct().Take(MaxAliases)];
+            _known[value] = aliases = Few(found);
             _nesting--;
         }
 
@@ -79,8 +97,10 @@ internal sealed class AliasFinder
     /// <summary>What a parameter is when the body starts.</summary>
     public IEnumerable<Alias> Of(IParameterSymbol parameter, IOperation use) =>
         IsField(parameter) ? new[] { Alias.This }.Enter(parameter.Type, parameter)
-        : use.Ancestors().FirstOrDefault(outer => outer is IAnonymousFunctionOperation lambda && lambda.Symbol.IsSame(parameter.ContainingSymbol)) is { } function ? Calls.GivenTo(function, parameter)
-        : [RootOf(parameter)];
+        : parameter.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } owner && LambdaOf(owner, use) is { } function ? Calls.GivenTo(function, parameter)
+        : new[] { RootOf(parameter) };
+
+    private static IOperation? LambdaOf(IMethodSymbol symbol, IOperation inside) => inside.Ancestors().FirstOrDefault(outer => outer is IAnonymousFunctionOperation lambda && lambda.Symbol.IsSame(symbol));
 
     /// <summary>The receiver of an extension block is passed as that of any member.</summary>
     private static Alias RootOf(IParameterSymbol parameter) => parameter.ContainingSymbol is INamedTypeSymbol ? Alias.This : Alias.Of(parameter);
@@ -92,7 +112,7 @@ internal sealed class AliasFinder
     private IEnumerable<Alias> Find(IOperation value) => value switch
     {
         IInstanceReferenceOperation => value.IsThis() ? new[] { Alias.This } : [],
-        ILocalReferenceOperation when _isReply && value.Function() is { } reply && !reply.Declares(value.Symbol()!) => Variables.Of(value).Where(alias => !Removals.IsTakenOut(alias, value, _engine)),
+        ILocalReferenceOperation when _isReply && value.Function() is { } reply && !reply.Declares(value.Symbol()!) => OfCaptured(value),
         ILocalReferenceOperation or IParameterReferenceOperation => Variables.Of(value),
         IFieldReferenceOperation or IPropertyReferenceOperation => OfMember((IMemberReferenceOperation)value),
         IInvocationOperation or IObjectCreationOperation => Calls.ResultOf(value).Concat(OfInitializer((value as IObjectCreationOperation)?.Initializer)),
@@ -111,6 +131,8 @@ internal sealed class AliasFinder
         IDelegateCreationOperation creation => Captures.UsesIn(creation.Target).SelectMany(Of).AsViews(),
         _ => [],
     };
+
+    private IEnumerable<Alias> OfCaptured(IOperation local) => Variables.Of(local).Where(alias => !Removals.IsTakenOut(alias, local, _engine));
 
     private IEnumerable<Alias> OfMember(IMemberReferenceOperation reference) => reference.Member switch
     {
@@ -133,7 +155,7 @@ internal sealed class AliasFinder
     /// <summary>A copy shares with its original what it is not given anew.</summary>
     private IEnumerable<Alias> OfCopy(IWithOperation copy) =>
         from member in copy.Type.Levels().SelectMany(level => level.GetMembers()).OfType<IPropertySymbol>()
-        where !member.IsStatic && member.IsStored() && !copy.Initializer.Initializers.Any(given => (given as IAssignmentOperation)?.Target.Symbol().IsSame(member) == true)
+        where !member.IsStatic && !Mutability.IsPlain(member.Type) && member.IsStored() && !copy.Initializer.Initializers.Any(given => (given as IAssignmentOperation)?.Target.Symbol().IsSame(member) == true)
         where !member.ContainingType.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared && ConstructorSteps.IsCopyConstructor(constructor))
         from shared in Of(copy.Operand).Enter(member.Type, member).HeldAs(member.Type, member)
         select shared;

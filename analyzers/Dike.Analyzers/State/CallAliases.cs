@@ -68,7 +68,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
 
         var definition = (IMethodSymbol)method.Definition();
         IParameterSymbol? declared = output is null ? null : definition.Parameters[output.Ordinal];
-        return Depth == 0 || !method.IsOf(engine.Compilation) ? [] : AtCall(call, engine.Remember((ISymbol?)declared ?? definition, Depth, () => Few(Returned(definition, declared))));
+        return Depth == 0 || !method.IsOf(engine.Compilation) ? [] : AtCall(call, engine.Remember((ISymbol?)declared ?? definition, Depth, () => AliasFinder.Few(Returned(definition, declared))));
     }
 
     /// <summary>Aliases of the callee as the caller has them.</summary>
@@ -98,11 +98,8 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         }
 
         IParameterSymbol callback = method.Parameters[taker.Ordinal];
-        return Depth == 0 ? [] : AtCall(call, Few(engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[parameter.Ordinal]));
+        return Depth == 0 ? [] : AtCall(call, AliasFinder.Few(engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[parameter.Ordinal]));
     }
-
-    /// <summary>Without a limit at each call their number grows by powers.</summary>
-    private static Alias[] Few(IEnumerable<Alias> all) => [.. all.Distinct().Take(AliasFinder.MaxAliases)];
 
     /// <summary>What a method invokes its callback with, by ordinal.</summary>
     private ILookup<int, Alias> ArgumentsOf(IParameterSymbol callback, IMethodSymbol method)
