@@ -26,14 +26,27 @@ internal sealed class EditRuns(int machines)
     {
         // The compiler's own pools fill first.
         Type(edits / 2);
-        long before = GC.GetTotalMemory(forceFullCollection: true);
+        long before = HeapAtRest();
         ImmutableArray<double> times = Type(edits);
-        long after = GC.GetTotalMemory(forceFullCollection: true);
+        long after = HeapAtRest();
         return
         [
             Figure.Of("dike", "edit_ms", machines, times), Figure.Of("dike", "heap_before_mb", machines, [before / 1e6]), Figure.Of("dike", "heap_after_mb", machines, [after / 1e6]),
             Figure.Of("dike", "compilations_alive", machines, [_analyzed.Count(compilation => compilation.IsAlive)]),
         ];
+    }
+
+    /// <summary>The driver's threads may still hold the last compilation when it has answered. One that is kept for good outlasts the wait, and is counted.</summary>
+    private long HeapAtRest()
+    {
+        SpinWait.SpinUntil(
+            () =>
+            {
+                GC.Collect();
+                return !_analyzed.Exists(compilation => compilation.IsAlive);
+            },
+            TimeSpan.FromSeconds(5));
+        return GC.GetTotalMemory(forceFullCollection: true);
     }
 
     private ImmutableArray<double> Type(int edits) => [.. Enumerable.Range(0, edits).Select(_ => Type())];
