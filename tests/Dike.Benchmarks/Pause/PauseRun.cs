@@ -20,7 +20,7 @@ internal sealed class PauseRun(PauseOptions options, Report report)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Measures, and leaves neither processes nor data behind, however it ends.</summary>
-    /// <exception cref="BenchmarkException">The node has ended, or takes one snapshot after the other.</exception>
+    /// <exception cref="BenchmarkException">The node has ended.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         DirectoryInfo directory = Directory.CreateTempSubdirectory("dike-pause-");
@@ -108,8 +108,9 @@ internal sealed class PauseRun(PauseOptions options, Report report)
     {
         long from = Math.Max(freeSince, snapshot.BegunAt - (snapshot.EndedAt - snapshot.BegunAt));
         (long Begun, long Ended) during = CallLog.Longest(calls, snapshot.BegunAt, snapshot.EndedAt) ?? (snapshot.BegunAt, snapshot.BegunAt);
-        (long Begun, long Ended) before = CallLog.Longest([.. calls.Where(call => call.Ended <= snapshot.BegunAt)], from, snapshot.BegunAt)
-            ?? throw new BenchmarkException("Snapshots follow each other without a gap. Take fewer callers.");
+
+        // Where one snapshot follows the other without a call between them, there is no time to compare with.
+        (long Begun, long Ended) before = CallLog.Longest([.. calls.Where(call => call.Ended <= snapshot.BegunAt)], from, snapshot.BegunAt) ?? (from, from);
         return new OrderedDictionary<string, double>
         {
             ["longest_ms"] = Stopwatch.GetElapsedTime(during.Begun, during.Ended).TotalMilliseconds,
