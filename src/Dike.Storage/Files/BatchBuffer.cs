@@ -58,7 +58,6 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
         }
 
         Span<byte> blocks = _blocks.Span[.._length];
-        blocks[_at..].Clear();
         int count = _length / BlockFormat.BlockBytes;
         Invariant.Require(count == Blocks);
         for (int i = 0; i < count; i++)
@@ -83,7 +82,9 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
         }
 
         _at = needed - BlockFormat.PayloadBytes;
-        _blocks.Span[_length.._at].Clear();
+
+        // All of it, in one go: the disk has just read these bytes, so each line has to come back into the cache, and between the checksums of small records that happens one at a time.
+        _blocks.Span[_length..needed].Clear();
         _length = needed;
     }
 }

@@ -18,11 +18,10 @@ internal static class BatchLine
 
     public static void Write(Span<byte> into, EntryBatch batch)
     {
-        into[..Bytes].Clear();
+        // In whole words, as in RecordHeader.Write.
         BinaryPrimitives.WriteInt64LittleEndian(into, batch.First.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(into[CountAt..], batch.Count);
-        BinaryPrimitives.WriteInt32LittleEndian(into[LengthAt..], batch.Lost?.Bytes ?? batch.Payload.Length);
-        into[KindAt] = (byte)batch.Kind;
+        BinaryPrimitives.WriteUInt64LittleEndian(into[CountAt..], RecordHeader.Word((uint)batch.Count, (uint)(batch.Lost?.Bytes ?? batch.Payload.Length)));
+        BinaryPrimitives.WriteUInt64LittleEndian(into[KindAt..], (byte)batch.Kind);
         BinaryPrimitives.WriteUInt64LittleEndian(into[ChecksumAt..], batch.Lost?.Checksum ?? XxHash3.HashToUInt64(batch.Payload.Span));
     }
 

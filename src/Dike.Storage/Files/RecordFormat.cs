@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using Dike.Paxos;
 
 namespace Dike.Storage.Files;
@@ -52,8 +53,8 @@ internal static class RecordFormat
         ImmutableArray<EntryBatch> batches = BatchesOf(record.Write);
         byte[] description = DescriptionFormat.ToBytes(record.Write);
         int length = RecordHeader.Bytes + OutlineBytes(batches, description);
-        Span<byte> front = stackalloc byte[ShortFront];
-        front = length <= ShortFront ? front[..length] : new byte[length];
+        Front room = default;
+        Span<byte> front = length <= ShortFront ? room[..length] : new byte[length];
         WriteOutline(front[RecordHeader.Bytes..], batches, description);
         RecordHeader header = HeaderOf(record, batches, front[RecordHeader.Bytes..]);
         header.Write(front[..RecordHeader.Bytes]);
@@ -236,4 +237,11 @@ internal static class RecordFormat
     }
 
     private static long RoundUp(long bytes) => (bytes + Alignment - 1) / Alignment * Alignment;
+
+    /// <summary>Instead of <c>stackalloc</c>, which keeps the runtime from optimizing a method with a loop by its profile.</summary>
+    [InlineArray(ShortFront)]
+    private struct Front
+    {
+        private byte _first;
+    }
 }

@@ -64,25 +64,23 @@ internal readonly record struct RecordHeader(
     private const int BatchesAt = 72;
     private const int OutlineBytesAt = 76;
 
+    /// <summary>Two numbers of four bytes behind each other, as one of eight.</summary>
+    public static ulong Word(uint first, uint second) => first | ((ulong)second << 32);
+
     public void Write(Span<byte> into)
     {
         Invariant.Require(into.Length == Bytes && OutlineBytes >= 0 && PayloadBytes >= OutlineBytes);
-        into.Clear();
+
+        // In whole words: the checksum reads them at once, and a processor stalls on a word that was just written in parts.
         BinaryPrimitives.WriteUInt64LittleEndian(into[OutlineChecksumAt..], OutlineChecksum);
-        BinaryPrimitives.WriteInt32LittleEndian(into[PayloadBytesAt..], PayloadBytes);
-        into[KindAt] = (byte)Kind;
-        into[VersionAt] = Version;
-        BinaryPrimitives.WriteUInt16LittleEndian(into[HeaderBytesAt..], Bytes);
-        BinaryPrimitives.WriteInt32LittleEndian(into[GroupAt..], Group.Value);
-        BinaryPrimitives.WriteUInt32LittleEndian(into[ConfigurationAt..], Configuration.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(into[PayloadBytesAt..], Word((uint)PayloadBytes, (uint)Kind | (Version << 8) | (Bytes << 16)));
+        BinaryPrimitives.WriteUInt64LittleEndian(into[GroupAt..], Word((uint)Group.Value, Configuration.Value));
         BinaryPrimitives.WriteInt64LittleEndian(into[NumberAt..], Number);
         BinaryPrimitives.WriteInt64LittleEndian(into[BallotNumberAt..], Ballot.Number);
-        BinaryPrimitives.WriteUInt16LittleEndian(into[BallotPriorityAt..], Ballot.Priority);
-        BinaryPrimitives.WriteUInt32LittleEndian(into[BallotOwnerAt..], Ballot.Owner.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(into[BallotPriorityAt..], Word(Ballot.Priority, Ballot.Owner.Value));
         BinaryPrimitives.WriteInt64LittleEndian(into[FirstAt..], First.Value);
         BinaryPrimitives.WriteInt64LittleEndian(into[LastAt..], Last.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(into[BatchesAt..], Batches);
-        BinaryPrimitives.WriteInt32LittleEndian(into[OutlineBytesAt..], OutlineBytes);
+        BinaryPrimitives.WriteUInt64LittleEndian(into[BatchesAt..], Word((uint)Batches, (uint)OutlineBytes));
         BinaryPrimitives.WriteUInt64LittleEndian(into[ChecksumAt..], XxHash3.HashToUInt64(into[OutlineChecksumAt..]));
     }
 
