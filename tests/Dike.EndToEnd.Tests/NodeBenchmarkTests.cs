@@ -27,7 +27,7 @@ public sealed class NodeBenchmarkTests
             ["keys longest_ms", "keys longest_before_ms", "keys snapshot_s", "keys snapshot_mb", "object longest_ms", "object longest_before_ms", "object snapshot_mb"]
         },
         { "generator --machines 1 --runs 1 --warm-seconds 0", ["dike cold_ms", "dike body_ms", "dike command_ms", "memorypack cold_ms"] },
-        { "analyzers --machines 1 --runs 1 --warm-seconds 0", ["dike edit_ms", "dike heap_after_mb"] },
+        { "analyzers --machines 1 --edits 4 --runs 1 --warm-seconds 0", ["dike edit_ms", "dike heap_after_mb"] },
         { "codec --runs 1 --warm-seconds 0", ["dike bytes", "memorypack bytes", " ratio_encode", " ratio_decode", "dike undo_fields_ns", "dike undo_export_ns"] },
     };
 

@@ -9,7 +9,8 @@ namespace Dike.Benchmarks.Generated;
 /// <param name="WarmSeconds">How long the same runs before, until the runtime has optimized it.</param>
 /// <param name="Machines">The sizes of the projects that are compiled; null for the codecs.</param>
 /// <param name="Projects">Which projects the analyzers are measured on; null for the other verbs.</param>
-internal sealed record GeneratedOptions(int Runs, double WarmSeconds, int[]? Machines, string[]? Projects);
+/// <param name="Edits">After how many keystrokes the analyzers' heap is measured again; null for the other verbs.</param>
+internal sealed record GeneratedOptions(int Runs, double WarmSeconds, int[]? Machines, string[]? Projects, int? Edits);
 
 /// <summary>The verbs that measure the generator, what it makes, and the analyzers.</summary>
 internal static class GeneratedVerbs
@@ -24,30 +25,42 @@ internal static class GeneratedVerbs
         new Command("codec", "Measures generated codecs beside MemoryPack's, and what a command pays for being undoable."), null, warmSeconds: 1, options => CodecRuns.Measure(options).Concat(UndoRuns.Measure(options)));
 
     public static Command Analyzers() => Make(
-        new Command("analyzers", "Measures a compile with and without the analyzers, beside one that does nothing and BannedApiAnalyzers, and the heap after 100 edits."),
+        new Command("analyzers", "Measures a compile with and without the analyzers, beside one that does nothing and BannedApiAnalyzers, and the heap after many edits."),
         CommandLine.Numbers("--machines", "How many machines of 20 handlers the project has, one series each", 100, [5]),
         warmSeconds: 10,
-        options => CompileRuns.Measure(options).Concat(options.Machines!.Where(_ => options.Projects!.Contains("edits")).SelectMany(machines => new EditRuns(machines).Measure(100))),
+        options => CompileRuns.Measure(options).Concat(options.Machines!.Where(_ => options.Projects!.Contains("edits")).SelectMany(machines => new EditRuns(machines).Measure(options.Edits!.Value))),
         normalRuns: 6,
-        Choice("--projects", "What is measured.", [.. CompileRuns.Projects, "edits"]));
+        Choice("--projects", "What is measured.", [.. CompileRuns.Projects, "edits"]),
+        CommandLine.Number("--edits", "After how many keystrokes the heap is measured again", 2, 10_000, 100));
 
     private static Option<string[]> Choice(string name, string description, string[] all) =>
         new Option<string[]>(name) { Description = description, AllowMultipleArgumentsPerToken = true, DefaultValueFactory = _ => all }.AcceptOnlyFromAmong(all);
 
     private static Command Make(
-        Command command, Option<int[]>? machines, double warmSeconds, Func<GeneratedOptions, IEnumerable<Figure>> measure, int normalRuns = 9, Option<string[]>? projects = null)
+        Command command,
+        Option<int[]>? machines,
+        double warmSeconds,
+        Func<GeneratedOptions, IEnumerable<Figure>> measure,
+        int normalRuns = 9,
+        Option<string[]>? projects = null,
+        Option<int>? edits = null)
     {
         Option<int> runs = CommandLine.Number("--runs", "How many runs a series has", 1, 1000, normalRuns);
         Option<double> warm = CommandLine.Number("--warm-seconds", "How long it runs before anything counts", 0, 600, warmSeconds);
         Option<bool> json = new("--json") { Description = "The figures as one JSON document." };
-        foreach (Option option in new Option?[] { machines, projects, runs, warm, json }.OfType<Option>())
+        foreach (Option option in new Option?[] { machines, projects, edits, runs, warm, json }.OfType<Option>())
         {
             command.Add(option);
         }
 
         command.SetAction(parsed =>
         {
-            var options = new GeneratedOptions(parsed.GetValue(runs), parsed.GetValue(warm), machines is null ? null : parsed.GetValue(machines), projects is null ? null : parsed.GetValue(projects));
+            var options = new GeneratedOptions(
+                parsed.GetValue(runs),
+                parsed.GetValue(warm),
+                machines is null ? null : parsed.GetValue(machines),
+                projects is null ? null : parsed.GetValue(projects),
+                edits is null ? null : parsed.GetValue(edits));
             var report = Report.Make(options, DocumentJson.Default.GeneratedOptions, parsed.GetValue(json));
             foreach (Figure figure in measure(options))
             {
