@@ -63,7 +63,7 @@ internal sealed record Operation(
 /// <param name="Method">The method's name.</param>
 /// <param name="Argument">Its argument, or 0.</param>
 /// <param name="DecidedAt">When the first replica learned that it is decided, in virtual microseconds.</param>
-/// <param name="LogTime">The log time of its batch, in ticks; 0 if sessions do not expire in this run.</param>
+/// <param name="LogTime">The log time at its batch, in ticks; 0 if sessions do not expire in this run.</param>
 /// <param name="SessionExpiry">The session expiry of its batch, in ticks of log time; 0 if sessions do not expire in this run.</param>
 /// <param name="AnsweredUpTo">The last sequence of its session whose answer had arrived, as the entry says.</param>
 /// <param name="Version">The machine version under which its slot is applied, as the log says.</param>

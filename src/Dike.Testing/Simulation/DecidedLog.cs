@@ -17,6 +17,7 @@ internal sealed class DecidedLog(Action onRaised)
     private readonly List<WitnessEntry> _commands = [];
     private readonly Dictionary<(int Group, long Slot), ulong> _hashes = [];
     private readonly Dictionary<int, VersionModel> _versions = [];
+    private readonly Dictionary<int, long> _logTimes = [];
 
     /// <summary>The decided commands of all groups, in the order in which they became known.</summary>
     public IReadOnlyList<WitnessEntry> Commands => _commands;
@@ -46,6 +47,9 @@ internal sealed class DecidedLog(Action onRaised)
         LogBatch decoded = BatchCodec.Decode(batch.Payload);
         ArraySegment<LogEntry> entries = decoded.Entries;
         VersionModel version = _versions.TryGetValue(group, out VersionModel? known) ? known : _versions[group] = new VersionModel();
+
+        // A batch without commands moves log time too, and a new leader that has not applied it yet stamps its own with less.
+        long logTime = _logTimes[group] = Math.Max(_logTimes.GetValueOrDefault(group), decoded.Header.LogTime);
         for (int index = 0; index < entries.Count; index++)
         {
             if (entries[index].Kind == LogEntryKind.RaiseVersion && version.Raise(entries[index].VersionBefore, entries[index].Version))
@@ -66,7 +70,7 @@ internal sealed class DecidedLog(Action onRaised)
                     method,
                     argument,
                     now,
-                    decoded.Header.LogTime,
+                    logTime,
                     decoded.Header.SessionExpiry,
                     entry.AnsweredUpTo,
                     version.Of(decoded.Header.MachineVersion)));

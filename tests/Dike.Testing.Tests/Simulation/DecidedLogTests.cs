@@ -1,0 +1,27 @@
+using Dike.Node.Groups;
+using Dike.Paxos;
+using Dike.Testing.Simulation;
+
+namespace Dike.Testing.Tests.Simulation;
+
+public sealed class DecidedLogTests
+{
+    [Fact]
+    public void Command_BehindALaterStampWithoutCommands_HasTheLaterLogTimeOfItsGroup()
+    {
+        var log = new DecidedLog(onRaised: () => { });
+        var command = new LogEntry(LogEntryKind.Command, 0, new CommandId(1, 1, 1), 0, default, 1, "key", default);
+
+        Decide(log, group: 1, slot: 1, logTime: 900, LogEntry.StateCheck(1));
+        Decide(log, group: 1, slot: 2, logTime: 100, command);
+        Decide(log, group: 2, slot: 1, logTime: 200, command);
+
+        Assert.Equal([900, 200], log.Commands.Select(entry => entry.LogTime));
+    }
+
+    private static void Decide(DecidedLog log, int group, long slot, long logTime, LogEntry entry)
+    {
+        var batch = new EntryBatch(new Slot(slot), 1, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, logTime, 0, 30, 0), [entry]));
+        Assert.Null(log.Take(group, batch, DecidedLog.HashOf(batch), now: slot));
+    }
+}
