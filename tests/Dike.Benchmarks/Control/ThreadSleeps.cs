@@ -1,4 +1,5 @@
-using System.Globalization;
+using System.ComponentModel;
+using System.Runtime.InteropServices;
 
 namespace Dike.Benchmarks.Control;
 
@@ -6,25 +7,26 @@ namespace Dike.Benchmarks.Control;
 /// How often the threads of this process have gone to sleep, as Linux counts it (voluntary context switches). Each time somebody else has to wake the thread up, so it is the number of hand-offs between
 /// threads, and of waits for the disk and the network.
 /// </summary>
-internal static class ThreadSleeps
+internal static partial class ThreadSleeps
 {
-    private const string Threads = "/proc/self/task";
-    private const string Name = "voluntary_ctxt_switches:";
+    // RUSAGE_SELF, the length of struct rusage in words, and the place of ru_nvcsw in it: see getrusage(2).
+    private const int ThisProcess = 0;
+    private const int Words = 18;
+    private const int VoluntarySwitches = 16;
 
-    /// <summary>The sum over the threads that are there now; 0 where the system does not say.</summary>
-    public static long Count() => Directory.Exists(Threads) ? Directory.EnumerateDirectories(Threads).Sum(CountOf) : 0;
-
-    private static long CountOf(string thread)
+    /// <summary>The sum over all threads, also those that have ended, so it never falls; 0 on other systems.</summary>
+    public static long Count()
     {
-        try
+        if (!OperatingSystem.IsLinux())
         {
-            string? line = File.ReadLines(Path.Join(thread, "status")).FirstOrDefault(line => line.StartsWith(Name, StringComparison.Ordinal));
-            return line is null ? 0 : long.Parse(line.AsSpan(Name.Length), CultureInfo.InvariantCulture);
-        }
-        catch (IOException)
-        {
-            // The thread has ended since it was listed.
             return 0;
         }
+
+        Span<nint> usage = stackalloc nint[Words];
+        return GetUsage(ThisProcess, usage) == 0 ? usage[VoluntarySwitches] : throw new Win32Exception();
     }
+
+    [LibraryImport("libc", EntryPoint = "getrusage", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int GetUsage(int who, Span<nint> usage);
 }
