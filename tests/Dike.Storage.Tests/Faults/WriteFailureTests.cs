@@ -89,7 +89,9 @@ public sealed class WriteFailureTests
     {
         FaultyFileSystem disk = new();
         disk.Plan(operation => operation.StartsWith(call, StringComparison.Ordinal) && disk.HasDone("create 0000000003.segment.new"), FaultKind.Error);
-        JournalOnFaultyDisk journal = JournalOnFaultyDisk.Start(disk);
+
+        // The look for space would find the failure too, and hide that nobody wakes the journal.
+        JournalOnFaultyDisk journal = JournalOnFaultyDisk.Start(disk, JournalOnFaultyDisk.Options with { FullDiskDelay = TimeSpan.FromHours(1) });
 
         Assert.Contains($"Planned fault at '{call}", (await journal.Watcher.FailedAsync()).Message, StringComparison.Ordinal);
 
