@@ -20,6 +20,7 @@ internal static class ConfigurationReader
             ["Limits"] = limits => ReadLimits(limits, options.Limits),
             ["StateMachines"] = machines => ReadMachines(machines, options.StateMachines),
             ["BufferedInterval"] = value => options.BufferedInterval = Time(value),
+            ["CollectionPause"] = value => options.CollectionPause = Time(value),
             ["DiskProbeInterval"] = value => options.DiskProbeInterval = Time(value),
             ["ElectionTimeout"] = value => options.ElectionTimeout = Time(value),
             ["HeartbeatInterval"] = value => options.HeartbeatInterval = Time(value),

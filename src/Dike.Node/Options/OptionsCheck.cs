@@ -32,6 +32,7 @@ internal static class OptionsCheck
         ?? Range("Dike:LeaseDriftPercent", options.LeaseDriftPercent, 1, 100)
         ?? Range("Dike:BufferedInterval", options.BufferedInterval, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1))
         ?? Range("Dike:DiskProbeInterval", options.DiskProbeInterval ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromHours(1))
+        ?? Range("Dike:CollectionPause", options.CollectionPause, TimeSpan.Zero, TimeSpan.FromSeconds(1))
         ?? Machines(options.StateMachines)
         ?? Range("Dike:Client:Timeout", options.Client.Timeout, TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1))
         ?? Range("Dike:Client:MaxInFlight", options.Client.MaxInFlight, 1, 1 << 20)

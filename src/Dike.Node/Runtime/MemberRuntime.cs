@@ -215,7 +215,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
             },
             Logger = parts.Logger,
         });
-        var loop = new ShardLoop(name, shard, parts.Queue, options.HeartbeatInterval, store.Write, error => onFailed(error, error is IOException));
+        var pacer = new CollectionPacer(options.CollectionPause, new ProcessCollector());
+        var loop = new ShardLoop(name, shard, parts.Queue, options.HeartbeatInterval, pacer, store.Write, error => onFailed(error, error is IOException));
         ImmutableArray<PeerDialer> dialers =
             [.. parts.Local.Seeds.Select(seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger))];
         var patrol = new HandlerPatrol(name, running, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);

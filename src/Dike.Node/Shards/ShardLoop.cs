@@ -19,6 +19,7 @@ internal sealed class ShardLoop
     private readonly Shard _shard;
     private readonly ShardQueue _queue;
     private readonly long _intervalMs;
+    private readonly CollectionPacer _pacer;
     private readonly Func<bool, bool> _write;
     private readonly Action<Exception> _onFailed;
     private readonly Thread _thread;
@@ -34,15 +35,17 @@ internal sealed class ShardLoop
     /// <param name="shard">The groups.</param>
     /// <param name="queue">What waits for them.</param>
     /// <param name="heartbeatInterval">The length of a tick.</param>
+    /// <param name="pacer">Told of all slots that are applied.</param>
     /// <param name="write">
     /// Has the journal write what was appended; true if it did so at once, on the calling thread, which its argument asks for. Its word about the sync is an input then.
     /// </param>
     /// <param name="onFailed">Told on the thread whose turn failed; there is none after it.</param>
-    public ShardLoop(string name, Shard shard, ShardQueue queue, TimeSpan heartbeatInterval, Func<bool, bool> write, Action<Exception> onFailed)
+    public ShardLoop(string name, Shard shard, ShardQueue queue, TimeSpan heartbeatInterval, CollectionPacer pacer, Func<bool, bool> write, Action<Exception> onFailed)
     {
         _shard = shard;
         _queue = queue;
         _intervalMs = Math.Max(1, (long)heartbeatInterval.TotalMilliseconds);
+        _pacer = pacer;
         _write = write;
         _onFailed = onFailed;
         _thread = new Thread(Run) { Name = $"Dike {name}", IsBackground = true };
@@ -196,6 +199,8 @@ internal sealed class ShardLoop
             _sends.Begin();
             _write(false);
         }
+
+        _pacer.Count(slots, MonotonicClock.NowMs());
     }
 
     private void RunTurn(IReadOnlyList<ShardInput> inputs, bool isStart)

@@ -109,6 +109,17 @@ public sealed class OptionsCheckTests
     }
 
     [Fact]
+    public void Invalid_CollectionPause_NamesPathAndRange()
+    {
+        DikeNodeOptions options = Good();
+        options.CollectionPause = TimeSpan.Zero;
+        Assert.Null(OptionsCheck.Invalid(options));
+
+        options.CollectionPause = TimeSpan.FromSeconds(2);
+        Assert.Equal("Dike:CollectionPause is 00:00:02: give 00:00:00 to 00:00:01.", OptionsCheck.Invalid(options));
+    }
+
+    [Fact]
     public void Invalid_MoreTimersThanAGroupCanKeep_NamesPathAndRange()
     {
         DikeNodeOptions options = Good();

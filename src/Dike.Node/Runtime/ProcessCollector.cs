@@ -1,0 +1,31 @@
+using System.Runtime;
+using Dike.Node.Shards;
+
+namespace Dike.Node.Runtime;
+
+/// <summary>The garbage collector of this process.</summary>
+internal sealed class ProcessCollector : ICollector
+{
+    /// <inheritdoc/>
+    public long Collections => GC.CollectionCount(0);
+
+    /// <inheritdoc/>
+    public (TimeSpan Pause, bool IsThorough) Last
+    {
+        get
+        {
+            GCMemoryInfo last = GC.GetGCMemoryInfo(GCKind.Ephemeral);
+            return (last.PauseDurations[0], last.Generation > 0);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Collect()
+    {
+        // A collection would end a region in which the host has asked for none.
+        if (GCSettings.LatencyMode != GCLatencyMode.NoGCRegion)
+        {
+            GC.Collect(1, GCCollectionMode.Forced, blocking: false);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using Dike.Node.Runtime;
+using Dike.Node.Shards;
+
+namespace Dike.Node.Tests.Shards;
+
+/// <summary>Against a collector whose pauses grow with the slots since the last one, under virtual time. A slot takes 0.1 ms.</summary>
+public sealed class CollectionPacerTests : ICollector
+{
+    private const int SlotsPerTurn = 10;
+    private static readonly TimeSpan Wanted = TimeSpan.FromMilliseconds(6);
+    private readonly List<double> _pauses = [];
+    private Func<long, double> _pauseMs = static slots => slots * 0.005;
+    private double _nowMs;
+    private long _slots;
+    private int _asked;
+
+    long ICollector.Collections => _pauses.Count;
+
+    (TimeSpan Pause, bool IsThorough) ICollector.Last => (TimeSpan.FromMilliseconds(_pauses[^1]), true);
+
+    [Fact]
+    public void Count_RuntimeLetsPausesGrowLong_AllButTheFirstAreShort()
+    {
+        Run(new CollectionPacer(Wanted, this), 100_000);
+
+        Assert.Equal(30, _pauses[0], precision: 3);
+        Assert.All(_pauses.Skip(1), pause => Assert.InRange(pause, 5, 8));
+    }
+
+    [Theory]
+    [InlineData(6, 0.0009)]
+    [InlineData(0, 0.005)]
+    public void Count_PausesAreShortOrItIsTurnedOff_AsksForNone(int wantedMs, double msPerSlot)
+    {
+        _pauseMs = slots => slots * msPerSlot;
+
+        Run(new CollectionPacer(TimeSpan.FromMilliseconds(wantedMs), this), 100_000);
+
+        Assert.Equal((0, 16), (_asked, _pauses.Count));
+    }
+
+    [Fact]
+    public void Count_PausesDoNotGetShorter_TheyTakeAQuarterOfTheTimeAtMost()
+    {
+        _pauseMs = static _ => 50;
+
+        Run(new CollectionPacer(Wanted, this), 100_000);
+
+        Assert.InRange(_pauses.Sum() / _nowMs, 0.2, 0.25);
+    }
+
+    [Fact]
+    public void Count_CommandsLeaveLessBehindAgain_CeasesToAsk()
+    {
+        var pacer = new CollectionPacer(Wanted, this);
+        Run(pacer, 50_000);
+        _pauseMs = static slots => slots * 0.0001;
+        Run(pacer, 200_000);
+        int asked = _asked;
+
+        Run(pacer, 100_000);
+
+        Assert.Equal(asked, _asked);
+    }
+
+    [Fact]
+    public void Count_LongPausesAreNotTheCommands_WaitsForEnoughSlots()
+    {
+        var pacer = new CollectionPacer(Wanted, this);
+        _pauses.Add(100);
+
+        for (int slot = 0; slot <= CollectionPacer.LeastSlots; slot++)
+        {
+            Assert.Equal(0, _asked);
+            pacer.Count(1, nowMs: slot * 1000);
+        }
+
+        Assert.Equal(1, _asked);
+    }
+
+    [Fact]
+    public void Collect_ThisProcess_IsCountedAndHasAPause()
+    {
+        var collector = new ProcessCollector();
+        long before = collector.Collections;
+
+        collector.Collect();
+        collector.Collect();
+
+        Assert.InRange(collector.Collections - before, 2, long.MaxValue);
+        Assert.True(collector.Last.Pause > TimeSpan.Zero);
+    }
+
+    void ICollector.Collect()
+    {
+        _asked++;
+        Pause();
+    }
+
+    private void Run(CollectionPacer pacer, int slots)
+    {
+        for (int turn = 0; turn < slots / SlotsPerTurn; turn++)
+        {
+            pacer.Count(SlotsPerTurn, (long)_nowMs);
+            (_slots, _nowMs) = (_slots + SlotsPerTurn, _nowMs + 1);
+            if (_slots >= 6000)
+            {
+                Pause();
+            }
+        }
+    }
+
+    private void Pause()
+    {
+        _pauses.Add(_pauseMs(_slots));
+        (_slots, _nowMs) = (0, _nowMs + _pauses[^1]);
+    }
+}
