@@ -4,12 +4,15 @@ namespace Dike.Storage;
 
 /// <summary>
 /// A snapshot on its way into an <see cref="ISnapshotStore"/>, block by block, so that nobody has to hold all of it. The store lists and reads nothing of it before
-/// <see cref="Complete"/>; if it is disposed without that, or its process ends, nothing of it is there.
+/// <see cref="Complete"/>; if it is disposed without that, or its process ends, no snapshot is there.
 /// </summary>
 /// <remarks>One thread at a time. There may be several drafts at once, also of one group.</remarks>
 public interface ISnapshotDraft : IDisposable
 {
-    /// <summary>Writes a block, each once and in any order.</summary>
+    /// <summary>The blocks that it has from an earlier process and that need not be written again, in order. None in a store that keeps no drafts over a restart.</summary>
+    IReadOnlyList<int> Resumed { get; }
+
+    /// <summary>Writes a block, each once and in any order; one that is <see cref="Resumed"/> may be among them.</summary>
     /// <param name="index">Which, from 0.</param>
     /// <param name="block">Its bytes: as many as were announced for all, fewer only in the last.</param>
     /// <exception cref="DiskFullException">There is no space for it. Dispose the draft: it keeps space from others.</exception>

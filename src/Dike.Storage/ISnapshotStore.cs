@@ -15,10 +15,13 @@ public interface ISnapshotStore
     /// <summary>Begins to store a snapshot.</summary>
     /// <param name="group">Whose it is.</param>
     /// <param name="blockBytes">The length of its blocks; the last one may be shorter. 1 or more.</param>
-    /// <param name="bytes">How long its content will be, or 0 if nobody knows yet: where so much is not free, nothing is begun.</param>
+    /// <param name="snapshot">
+    /// What it will be, or null if nobody knows yet. Where its bytes are not free, nothing is begun. A store may go on with what an earlier process had written of the very same snapshot: see
+    /// <see cref="ISnapshotDraft.Resumed"/>.
+    /// </param>
     /// <returns>Where its blocks go.</returns>
     /// <exception cref="DiskFullException">There is no space for it. It can be tried again.</exception>
-    ISnapshotDraft Begin(GroupId group, int blockBytes, long bytes = 0);
+    ISnapshotDraft Begin(GroupId group, int blockBytes, SnapshotInfo? snapshot = null);
 
     /// <summary>
     /// Drops the snapshots of a group that stand behind a slot: a process that ended before its log named them has left them. If they stayed, the next one saved would push out

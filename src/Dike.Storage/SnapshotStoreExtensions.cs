@@ -17,7 +17,7 @@ public static class SnapshotStoreExtensions
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(snapshot);
         ArgumentNullException.ThrowIfNull(blocks);
-        using ISnapshotDraft draft = store.Begin(group, blocks[0].Length, snapshot.Bytes);
+        using ISnapshotDraft draft = store.Begin(group, blocks[0].Length, snapshot);
         for (int index = 0; index < blocks.Count; index++)
         {
             draft.Write(index, blocks[index].Span);

@@ -5,17 +5,40 @@ using Dike.Paxos;
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// The file of a snapshot that is not complete. It is open only during a call: a draft is forgotten where its group halts or its node ends, and must not keep the next process from deleting
-/// what is left of it. Made by <see cref="SnapshotFiles"/>.
+/// The file of a snapshot that is not complete. It is open only during a call: a draft is forgotten where its group halts or its node ends, and must not keep the next process from what is
+/// left of it. Where the snapshot is <c>known</c> beforehand, its table is written now and then with the blocks that are there, so that the next process can go on. Made by <see cref="SnapshotFiles"/>.
 /// </summary>
-internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, string path, GroupId group, int blockBytes) : ISnapshotDraft
+internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, string path, GroupId group, int blockBytes, SnapshotInfo? known) : ISnapshotDraft
 {
+    /// <summary>A crash costs so many blocks at most, and they cost one small write more.</summary>
+    public const int BlocksPerTable = 32;
+
     private readonly Dictionary<int, (int Length, ulong Checksum)> _blocks = [];
     private readonly Pace _pace = new(store.Rest);
     private readonly int _placeBytes = BlockFormat.RoundUp(blockBytes);
     private (TimeSpan Took, long EndedAt) _lastWrite;
-    private long _length;
+    private long _taken;
+    private bool _isMade;
     private bool _isOver;
+
+    public IReadOnlyList<int> Resumed { get; private set; } = [];
+
+    /// <summary>Goes on with a file. Its blocks are believed until they are read: each was synced before a table named it.</summary>
+    public static SnapshotFileDraft Resume(SnapshotFiles store, IFileSystem files, LeftDraft left)
+    {
+        SnapshotFooter footer = left.Footer;
+        var draft = new SnapshotFileDraft(store, files, left.Path, footer.Group, footer.BlockBytes, footer.Snapshot)
+        {
+            _isMade = true,
+            Resumed = [.. Enumerable.Range(0, footer.Checksums.Length).Where(index => footer.Checksums[index] != 0)],
+        };
+        foreach (int index in draft.Resumed)
+        {
+            draft.Note(index, footer.LengthOf(index), footer.Checksums[index]);
+        }
+
+        return draft;
+    }
 
     public void Write(int index, ReadOnlySpan<byte> block)
     {
@@ -23,7 +46,13 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
         RestFromLastWrite();
         long begun = Stopwatch.GetTimestamp();
         Put(block, (long)index * _placeBytes);
-        _blocks.Add(index, (block.Length, XxHash3.HashToUInt64(block)));
+        Note(index, block.Length, XxHash3.HashToUInt64(block));
+        if (known is not null && _blocks.Count % BlocksPerTable == 0)
+        {
+            PutTable(known);
+            files.SyncDirectory(Path.GetDirectoryName(path)!);
+        }
+
         _lastWrite = (Stopwatch.GetElapsedTime(begun), Stopwatch.GetTimestamp());
     }
 
@@ -41,11 +70,7 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         Invariant.Require(!_isOver && _blocks.Values.Sum(block => (long)block.Length) == snapshot.Bytes, $"{_blocks.Count} blocks of {snapshot}");
-
-        // A single block may be much shorter than announced, and takes no more place than it needs.
-        var footer = new SnapshotFooter(group, snapshot, (int)Math.Min(blockBytes, snapshot.Bytes), [.. Enumerable.Range(0, _blocks.Count).Select(index => _blocks[index].Checksum)]);
-        Put(footer.ToBytes(), footer.OffsetOf(_blocks.Count));
-        store.Adopt(path, group, snapshot, _length);
+        store.Adopt(path, group, snapshot, PutTable(snapshot));
         End();
     }
 
@@ -77,6 +102,17 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
         }
     }
 
+    /// <returns>The length of the file.</returns>
+    private long PutTable(SnapshotInfo snapshot)
+    {
+        // A single block may be much shorter than announced, and takes no more place than it needs.
+        int count = (int)((snapshot.Bytes + blockBytes - 1) / blockBytes);
+        var footer = new SnapshotFooter(group, snapshot, (int)Math.Min(blockBytes, snapshot.Bytes), [.. Enumerable.Range(0, count).Select(index => _blocks.GetValueOrDefault(index).Checksum)]);
+        byte[] table = footer.ToBytes();
+        Put(table, footer.OffsetOf(count));
+        return footer.OffsetOf(count) + table.Length;
+    }
+
     private void Put(ReadOnlySpan<byte> bytes, long offset)
     {
         using AlignedBuffer place = new(BlockFormat.RoundUp(bytes.Length));
@@ -85,7 +121,7 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
         store.RequireSpace(group, place.Span.Length);
         try
         {
-            using IStorageFile file = _length == 0 ? files.Create(path) : files.Open(path, writable: true);
+            using IStorageFile file = _isMade ? files.Open(path, writable: true) : files.Create(path);
             file.Write(place.Span, offset);
         }
         catch (IOException error) when (DiskFullException.IsCauseOf(error))
@@ -93,18 +129,24 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
             throw store.NoSpace(group, error.Message, error);
         }
 
-        SetLength(Math.Max(_length, offset + place.Span.Length));
+        _isMade = true;
+    }
+
+    private void Note(int index, int length, ulong checksum)
+    {
+        SetTaken(_taken + (_blocks.ContainsKey(index) ? 0 : BlockFormat.RoundUp(length)));
+        _blocks[index] = (length, checksum);
     }
 
     private void End()
     {
-        SetLength(0);
+        SetTaken(0);
         _isOver = true;
     }
 
-    private void SetLength(long length)
+    private void SetTaken(long bytes)
     {
-        store.NoteDraft(length - _length);
-        _length = length;
+        store.NoteDraft(bytes - _taken);
+        _taken = bytes;
     }
 }

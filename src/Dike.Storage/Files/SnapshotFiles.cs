@@ -6,7 +6,7 @@ namespace Dike.Storage;
 
 /// <summary>
 /// Snapshots as files of a data directory, one each: blocks in whole pages, then a <see cref="SnapshotFooter"/>. Written beside, synced, renamed, and the directory synced,
-/// so a name that ends in <c>.snapshot</c> stands for a whole snapshot; what a crash left beside it is deleted at the next opening. Opened by the node.
+/// so a name that ends in <c>.snapshot</c> stands for a whole snapshot; what a crash left beside it is gone on with, or deleted. Opened by the node.
 /// </summary>
 /// <remarks>Where there are hundreds of small ones, the older of them are gathered into packs, which are written in the same way: thousands of groups do not mean thousands of files.</remarks>
 public sealed class SnapshotFiles : ISnapshotStore
@@ -26,6 +26,7 @@ public sealed class SnapshotFiles : ISnapshotStore
     // Held for the index, and to open what it names: a file is deleted only when the index has ceased to name it. Never while something is written.
     private readonly Lock _gate = new();
     private readonly SnapshotIndex _index = new();
+    private readonly LeftDrafts _left;
     private long _lastPack;
     private long _drafts;
 
@@ -34,6 +35,7 @@ public sealed class SnapshotFiles : ISnapshotStore
         _directory = directory;
         _files = directory.Files;
         _path = Path.Combine(directory.Location, DirectoryName);
+        _left = new LeftDrafts(_files);
     }
 
     /// <summary>Waits for so long while a snapshot is written: for who leaves the disk to commands half of the time. By default nothing is left to them.</summary>
@@ -55,9 +57,15 @@ public sealed class SnapshotFiles : ISnapshotStore
         var store = new SnapshotFiles(directory);
         store._files.CreateDirectory(store._path);
         string[] names = [.. store._files.FileNames(store._path).Order(StringComparer.Ordinal)];
-        foreach (string leftOver in names.Where(name => name.EndsWith(Suffix + NewSuffix, StringComparison.Ordinal) || name.EndsWith(PackSuffix + NewSuffix, StringComparison.Ordinal)))
+        foreach (string leftOver in names.Where(name => name.EndsWith(PackSuffix + NewSuffix, StringComparison.Ordinal)))
         {
             store._files.Delete(Path.Combine(store._path, leftOver));
+        }
+
+        foreach (string leftOver in names.Where(name => name.EndsWith(Suffix + NewSuffix, StringComparison.Ordinal)))
+        {
+            store._left.Examine(Path.Combine(store._path, leftOver));
+            store._drafts = Math.Max(store._drafts, NumberOf(leftOver[..^(Suffix + NewSuffix).Length].Split('-')[^1]) ?? 0);
         }
 
         // Of two with one name the later counts: that of the higher pack, and a loose one before any in a pack.
@@ -78,12 +86,17 @@ public sealed class SnapshotFiles : ISnapshotStore
     }
 
     /// <inheritdoc/>
-    public ISnapshotDraft Begin(GroupId group, int blockBytes, long bytes = 0)
+    public ISnapshotDraft Begin(GroupId group, int blockBytes, SnapshotInfo? snapshot = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(blockBytes, 1);
-        RequireSpace(group, bytes);
+        if (snapshot is not null && _left.Take(group, snapshot, blockBytes) is { } left)
+        {
+            return SnapshotFileDraft.Resume(this, _files, left);
+        }
+
+        RequireSpace(group, snapshot?.Bytes ?? 0);
         string name = string.Create(CultureInfo.InvariantCulture, $"{group.Value}-{Interlocked.Increment(ref _drafts)}{Suffix}{NewSuffix}");
-        return new SnapshotFileDraft(this, _files, Path.Combine(_path, name), group, blockBytes);
+        return new SnapshotFileDraft(this, _files, Path.Combine(_path, name), group, blockBytes, snapshot);
     }
 
     /// <inheritdoc/>
@@ -169,6 +182,7 @@ public sealed class SnapshotFiles : ISnapshotStore
             Pack();
         }
 
+        _left.Overtake(group, snapshot.Slot);
         unused.ForEach(path => _files.DeleteSlowly(path, new Pace(Rest).Rest));
     }
 

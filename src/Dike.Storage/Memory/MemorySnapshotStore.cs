@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Paxos;
 
 namespace Dike.Storage;
@@ -8,11 +9,21 @@ public sealed class MemorySnapshotStore : ISnapshotStore
     private readonly Lock _gate = new();
     private readonly Dictionary<GroupId, List<(SnapshotInfo Snapshot, ReadOnlyMemory<byte>[] Blocks)>> _groups = [];
 
+    // Of each group the last draft of a known snapshot; one that was disposed has no blocks.
+    private readonly Dictionary<GroupId, Draft> _unfinished = [];
+
     /// <summary>Called before anything is written; what it throws is what happens to the write.</summary>
     internal Action Writing { get; set; } = static () => { };
 
     /// <inheritdoc/>
-    public ISnapshotDraft Begin(GroupId group, int blockBytes, long bytes = 0) => new Draft(this, group);
+    public ISnapshotDraft Begin(GroupId group, int blockBytes, SnapshotInfo? snapshot = null)
+    {
+        lock (_gate)
+        {
+            var draft = new Draft(this, group, (snapshot, blockBytes), _unfinished.GetValueOrDefault(group));
+            return snapshot is null ? draft : _unfinished[group] = draft;
+        }
+    }
 
     /// <inheritdoc/>
     public void DropBehind(GroupId group, Slot slot)
@@ -88,14 +99,26 @@ public sealed class MemorySnapshotStore : ISnapshotStore
         }
     }
 
-    private sealed class Draft(MemorySnapshotStore store, GroupId group) : ISnapshotDraft
+    private sealed class Draft : ISnapshotDraft
     {
-        private readonly SortedDictionary<int, ReadOnlyMemory<byte>> _blocks = [];
+        private readonly MemorySnapshotStore _store;
+        private readonly GroupId _group;
+        private readonly (SnapshotInfo? Snapshot, int BlockBytes) _plan;
+        private ImmutableSortedDictionary<int, ReadOnlyMemory<byte>> _blocks;
+
+        public Draft(MemorySnapshotStore store, GroupId group, (SnapshotInfo?, int) plan, Draft? earlier)
+        {
+            (_store, _group, _plan) = (store, group, plan);
+            _blocks = earlier is not null && earlier._plan == plan ? earlier._blocks : ImmutableSortedDictionary<int, ReadOnlyMemory<byte>>.Empty;
+            Resumed = [.. _blocks.Keys];
+        }
+
+        public IReadOnlyList<int> Resumed { get; }
 
         public void Write(int index, ReadOnlySpan<byte> block)
         {
-            store.Writing();
-            _blocks.Add(index, block.ToArray());
+            _store.Writing();
+            _blocks = _blocks.SetItem(index, block.ToArray());
         }
 
         public int Read(int index, Span<byte> into)
@@ -108,10 +131,10 @@ public sealed class MemorySnapshotStore : ISnapshotStore
         {
             ArgumentNullException.ThrowIfNull(snapshot);
             Invariant.Require(_blocks.Values.Sum(block => (long)block.Length) == snapshot.Bytes, $"{_blocks.Count} blocks of {snapshot}");
-            store.Writing();
-            store.Add(group, snapshot, [.. _blocks.Values]);
+            _store.Writing();
+            _store.Add(_group, snapshot, [.. _blocks.Values]);
         }
 
-        public void Dispose() => _blocks.Clear();
+        public void Dispose() => _blocks = _blocks.Clear();
     }
 }

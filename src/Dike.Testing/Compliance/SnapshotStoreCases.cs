@@ -104,7 +104,7 @@ internal static class SnapshotStoreCases
         (SnapshotInfo second, ReadOnlyMemory<byte>[] secondBlocks) = SnapshotSample.Make(20, 290, 64);
         ISnapshotStore store = open();
         using ISnapshotDraft one = store.Begin(Group, 64);
-        using ISnapshotDraft other = store.Begin(Group, 64, second.Bytes);
+        using ISnapshotDraft other = store.Begin(Group, 64, second);
         foreach (int index in new[] { 4, 0, 3, 1, 2 })
         {
             one.Write(index, firstBlocks[index].Span);
@@ -141,6 +141,30 @@ internal static class SnapshotStoreCases
 
         RequireSlots(open(), Group, 20);
         RequireBlocks(blocks, open().Read(Group, info.Slot, info.ContentHash, out _), "of the next snapshot");
+    }
+
+    public static void Resumed(Func<ISnapshotStore> open)
+    {
+        (SnapshotInfo info, ReadOnlyMemory<byte>[] blocks) = SnapshotSample.Make(20, 6400, 64);
+        (SnapshotInfo other, ReadOnlyMemory<byte>[] otherBlocks) = SnapshotSample.Make(20, 6399, 64);
+        foreach ((SnapshotInfo next, ReadOnlyMemory<byte>[] nextBlocks) in new[] { (info, blocks), (other, otherBlocks) })
+        {
+            ISnapshotDraft forgotten = open().Begin(Group, 64, info);
+            for (int index = 10; index < 80; index++)
+            {
+                forgotten.Write(index, blocks[index].Span);
+            }
+
+            using ISnapshotDraft draft = open().Begin(Group, 64, next);
+            foreach (int index in Enumerable.Range(0, nextBlocks.Length).Where(index => index == 10 || !draft.Resumed.Contains(index)))
+            {
+                draft.Write(index, nextBlocks[index].Span);
+            }
+
+            RequireBlocks(nextBlocks, Read(draft, nextBlocks.Length), $"of the draft of {next}, after one of {info} was forgotten");
+            draft.Complete(next);
+            RequireBlocks(nextBlocks, open().Read(Group, next.Slot, next.ContentHash, out _), $"of {next}");
+        }
     }
 
     public static void SameSlot(Func<ISnapshotStore> open)

@@ -18,6 +18,7 @@ public static class SnapshotStoreCompliance
         Case("Save_EndsHalfway_LeavesNothingOfIt", "a snapshot is there whole or not at all, wherever its saving ends, and those before it are", SnapshotStoreCases.EndsHalfway),
         Case("Begin_BlocksInAnyOrder_CanBeReadAndAreThereOnceComplete", "a snapshot is written block by block, several at once, and can be read before anybody else sees it", SnapshotStoreCases.Drafts),
         Case("Begin_NeverCompleted_LeavesNothingOfIt", "what is given up, or forgotten with its process, is not there and keeps nobody from the next", SnapshotStoreCases.NeverCompleted),
+        Case("Begin_AfterOneWasForgotten_ResumesOnlyItsOwnBlocks", "blocks that a draft has from an earlier process are those of the very same snapshot", SnapshotStoreCases.Resumed),
         Case("Save_SameSlotAgain_ReplacesIt", "a snapshot replaces one of the same slot", SnapshotStoreCases.SameSlot),
     ];
 

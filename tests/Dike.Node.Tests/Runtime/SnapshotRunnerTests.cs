@@ -151,7 +151,7 @@ public sealed class SnapshotRunnerTests
     /// <summary>A directory whose rights somebody has changed.</summary>
     private sealed class ClosedStore : ISnapshotStore
     {
-        public ISnapshotDraft Begin(GroupId group, int blockBytes, long bytes = 0) => throw new UnauthorizedAccessException();
+        public ISnapshotDraft Begin(GroupId group, int blockBytes, SnapshotInfo? snapshot = null) => throw new UnauthorizedAccessException();
 
         public void DropBehind(GroupId group, Slot slot) => throw new UnauthorizedAccessException();
 

@@ -25,7 +25,7 @@ public sealed class SnapshotStoreComplianceTests
     {
         private readonly MemorySnapshotStore _inner = new();
 
-        public ISnapshotDraft Begin(GroupId group, int blockBytes, long bytes = 0) => new Draft(_inner.Begin(group, blockBytes, bytes), keepsHalf: fault == 4);
+        public ISnapshotDraft Begin(GroupId group, int blockBytes, SnapshotInfo? snapshot = null) => new Draft(_inner.Begin(group, blockBytes, snapshot), keepsHalf: fault == 4);
 
         public void DropBehind(GroupId group, Slot slot)
         {
@@ -55,6 +55,8 @@ public sealed class SnapshotStoreComplianceTests
         {
             private long _bytes;
             private bool _isComplete;
+
+            public IReadOnlyList<int> Resumed => inner.Resumed;
 
             public void Write(int index, ReadOnlySpan<byte> block)
             {

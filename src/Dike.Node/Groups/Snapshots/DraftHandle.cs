@@ -9,23 +9,24 @@ namespace Dike.Node.Groups.Snapshots;
 /// full it takes in blocks and keeps nothing.
 /// </summary>
 /// <param name="blockBytes">The length of its blocks.</param>
-/// <param name="bytes">How long it will be, or 0 if nobody knows yet.</param>
-internal sealed class DraftHandle(int blockBytes, long bytes = 0)
+/// <param name="known">What it will be, or null if nobody knows yet.</param>
+internal sealed class DraftHandle(int blockBytes, SnapshotInfo? known = null)
 {
     private ISnapshotDraft? _draft;
     private DiskFullException? _failure;
     private bool _isOver;
 
     /// <summary>Writes blocks, and gives their buffers back.</summary>
-    /// <returns>Why nothing is kept of it any more, or null.</returns>
+    /// <returns>What came of it.</returns>
     /// <exception cref="IOException">They could not be written, for another reason than a full disk.</exception>
-    public DiskFullException? Write(GroupId group, ISnapshotStore store, IReadOnlyList<DraftBlock> blocks)
+    public SnapshotBlocksWritten Write(GroupId group, ISnapshotStore store, IReadOnlyList<DraftBlock> blocks)
     {
+        bool isFirst = _draft is null;
         try
         {
             if (!_isOver && blocks.Count > 0)
             {
-                _draft ??= store.Begin(group, blockBytes, bytes);
+                _draft ??= store.Begin(group, blockBytes, known);
                 foreach (DraftBlock block in blocks)
                 {
                     _draft.Write(block.Index, block.Bytes.Span);
@@ -44,7 +45,7 @@ internal sealed class DraftHandle(int blockBytes, long bytes = 0)
             block.Buffer?.Dispose();
         }
 
-        return _failure;
+        return new SnapshotBlocksWritten(this, _failure, isFirst && _draft is not null ? _draft.Resumed : []);
     }
 
     /// <summary>What it holds, once all blocks are written.</summary>

@@ -386,7 +386,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             return;
         }
 
-        _fetch.Written();
+        _fetch.Written(written.Resumed);
         Finish(outputs);
     }
 

@@ -10,7 +10,8 @@ internal abstract record SnapshotAnswer;
 /// <summary>What came of <see cref="WriteSnapshotBlocks"/>.</summary>
 /// <param name="Draft">The snapshot.</param>
 /// <param name="Failure">Why nothing is kept of it any more, or null. Who makes a snapshot goes on all the same, to know the hash of its state, and hears it again at the end.</param>
-internal sealed record SnapshotBlocksWritten(DraftHandle Draft, DiskFullException? Failure) : SnapshotAnswer;
+/// <param name="Resumed">In the first answer: the blocks that the store has from an earlier process.</param>
+internal sealed record SnapshotBlocksWritten(DraftHandle Draft, DiskFullException? Failure, IReadOnlyList<int> Resumed) : SnapshotAnswer;
 
 /// <summary>What came of <see cref="SaveSnapshot"/>.</summary>
 /// <param name="Snapshot">The snapshot.</param>

@@ -6,7 +6,7 @@ namespace Dike.Node.Groups.Snapshots;
 
 /// <summary>
 /// Fetches one snapshot from those who offer it: a bounded number of blocks under way, each verified before it goes to the store, none asked for that is there. What is verified
-/// outlives the donor that gave it; another that offers the same slot and hash goes on where it ended. Pure; owned by <see cref="GroupSnapshots"/>.
+/// outlives the donor that gave it; another that offers the same slot and hash goes on where it ended. The store may keep it over a restart, too. Pure; owned by <see cref="GroupSnapshots"/>.
 /// </summary>
 internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int window, int resendTicks)
 {
@@ -17,7 +17,7 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
     private readonly bool[] _isThere = new bool[checked((int)((info.Bytes + blockBytes - 1) / blockBytes))];
     private readonly SortedDictionary<int, (ReplicaId Donor, int Ticks)> _asked = [];
     private readonly List<ReplicaId> _donors = [];
-    private readonly DraftFeed _feed = new(new DraftHandle(blockBytes, info.Bytes));
+    private readonly DraftFeed _feed = new(new DraftHandle(blockBytes, info));
     private int _turn;
     private int _kept;
 
@@ -121,9 +121,7 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
             if (index < _isThere.Length && !_isThere[index] && block.Bytes.Length == LengthOf(index) && XxHash3.HashToUInt64(block.Bytes.Span) == block.Checksum)
             {
                 _feed.Add(new DraftBlock(index, block.Bytes));
-                _isThere[index] = true;
-                _kept++;
-                _asked.Remove(index);
+                Keep(index);
             }
 
             index++;
@@ -131,10 +129,26 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
     }
 
     /// <summary>The store has written what it was given.</summary>
-    public void Written() => _feed.Written();
+    /// <param name="resumed">Blocks that it had already.</param>
+    public void Written(IReadOnlyList<int> resumed)
+    {
+        _feed.Written();
+        foreach (int index in resumed.Where(index => !_isThere[index]))
+        {
+            Keep(index);
+        }
+    }
 
     /// <summary>Nobody wants it any more.</summary>
     public void Drop(GroupOutputs outputs) => _feed.Drop(outputs);
+
+    private void Keep(int index)
+    {
+        Invariant.Require(!_isThere[index], $"block {index} of {_isThere.Length} is there already");
+        _isThere[index] = true;
+        _kept++;
+        _asked.Remove(index);
+    }
 
     private int LengthOf(int block) => (int)Math.Min(blockBytes, info.Bytes - ((long)block * blockBytes));
 }

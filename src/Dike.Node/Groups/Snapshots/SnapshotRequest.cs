@@ -27,7 +27,7 @@ internal abstract record SnapshotRequest
 /// <param name="Blocks">The blocks.</param>
 internal sealed record WriteSnapshotBlocks(DraftHandle Draft, IReadOnlyList<DraftBlock> Blocks) : SnapshotRequest
 {
-    public override SnapshotAnswer? Run(GroupId group, ISnapshotStore store) => new SnapshotBlocksWritten(Draft, Draft.Write(group, store, Blocks));
+    public override SnapshotAnswer? Run(GroupId group, ISnapshotStore store) => Draft.Write(group, store, Blocks);
 }
 
 /// <summary>What was written of a snapshot is not wanted any more.</summary>

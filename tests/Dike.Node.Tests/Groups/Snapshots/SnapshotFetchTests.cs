@@ -107,7 +107,7 @@ public sealed class SnapshotFetchTests
         Assert.Empty(Ask());
         Assert.Equal(Window, _fetch.BlocksInMemory);
 
-        _fetch.Written();
+        _fetch.Written([]);
         Assert.Equal([(A, 3)], Ask());
     }
 
@@ -169,7 +169,7 @@ public sealed class SnapshotFetchTests
         if (!_isDiskBusy && _outputs.SnapshotRequests is [var write])
         {
             Assert.IsType<SnapshotBlocksWritten>(write.Run(Group, _store));
-            _fetch.Written();
+            _fetch.Written([]);
             _fetch.Ask(_outputs);
         }
 

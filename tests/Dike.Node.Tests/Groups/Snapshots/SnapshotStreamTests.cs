@@ -103,17 +103,7 @@ public sealed class SnapshotStreamTests
     [InlineData(true)]
     public void Fetch_EndsInTheMiddle_BeginsAnewAndIsWhole(bool isCrash)
     {
-        var harness = new GroupHarness(3, options: Options with { SnapshotEverySlots = 50 });
-        Caller caller = harness.NewCaller();
-        harness.CallLeader(caller.Command(Ledger.Add, 1, "key-0"));
-        HarnessNode laggard = harness.Nodes.First(node => !node.Core.IsLeader);
-        harness.Crash(laggard);
-        for (int key = 0; key < Keys; key++)
-        {
-            harness.CallLeader(caller.Command(Ledger.Add, 1, $"key-{key}"));
-        }
-
-        harness.RunUntil(() => harness.Leader!.Core is { IsQuiet: true, Snapshot: not null });
+        (GroupHarness harness, HarnessNode laggard) = LeaveOneBehind();
         int writes = 0;
         laggard.Snapshots.Writing = () => _ = ++writes < 10 ? 0 : throw new DiskFullException("no space");
         harness.Start(laggard);
@@ -129,6 +119,29 @@ public sealed class SnapshotStreamTests
         harness.RunUntil(() => laggard.Core.Applied == harness.Leader?.Core.Applied);
 
         Assert.NotNull(laggard.Recovered.Snapshot);
+        harness.HashOfAll();
+    }
+
+    [Fact]
+    public void Fetch_ProcessEndsInTheMiddle_GoesOnWithWhatTheStoreHas()
+    {
+        const int Before = 20;
+        (GroupHarness harness, HarnessNode laggard) = LeaveOneBehind();
+        int writes = 0;
+        laggard.Snapshots.Writing = () => laggard.HoldsSnapshotWrites = ++writes >= Before;
+        harness.Start(laggard);
+        harness.RunUntil(() => writes >= Before);
+        harness.Crash(laggard);
+
+        (writes, laggard.HoldsSnapshotWrites) = (0, false);
+        laggard.Snapshots.Writing = () => writes++;
+        harness.Start(laggard);
+        harness.RunUntil(() => laggard.Recovered.Snapshot is not null);
+
+        // What was asked for before the store's first answer is written again, and the snapshot's completion counts as a write.
+        long blocks = (laggard.Recovered.Snapshot!.Bytes + BlockBytes - 1) / BlockBytes;
+        Assert.InRange(writes, 1, blocks - Before + Options.SnapshotWindowBlocks + 1);
+        harness.RunUntil(() => laggard.Core.Applied == harness.Leader?.Core.Applied);
         harness.HashOfAll();
     }
 
@@ -181,6 +194,22 @@ public sealed class SnapshotStreamTests
             outputs.Clear();
             return blocks;
         }
+    }
+
+    private static (GroupHarness Harness, HarnessNode Laggard) LeaveOneBehind()
+    {
+        var harness = new GroupHarness(3, options: Options with { SnapshotEverySlots = 50 });
+        Caller caller = harness.NewCaller();
+        harness.CallLeader(caller.Command(Ledger.Add, 1, "key-0"));
+        HarnessNode laggard = harness.Nodes.First(node => !node.Core.IsLeader);
+        harness.Crash(laggard);
+        for (int key = 0; key < Keys; key++)
+        {
+            harness.CallLeader(caller.Command(Ledger.Add, 1, $"key-{key}"));
+        }
+
+        harness.RunUntil(() => harness.Leader!.Core is { IsQuiet: true, Snapshot: not null });
+        return (harness, laggard);
     }
 
     private void Add(int amount)
