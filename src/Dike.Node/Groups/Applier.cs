@@ -183,7 +183,6 @@ internal sealed class Applier
         // Borrowed: the entries take more memory than the payload that they are read from, and are needed only here.
         LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
         LogBatch decoded = Decode(batch, entries);
-        _runner.Enter(batch);
         ApplyEntries(batch, decoded, through, applied, outputs);
         Array.Clear(entries, 0, batch.Count);
         ArrayPool<LogEntry>.Shared.Return(entries);
@@ -191,7 +190,7 @@ internal sealed class Applier
 
     private void ApplyEntries(EntryBatch batch, LogBatch decoded, Slot through, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        bool isNew = batch.First == Applied + 1;
+        int entered = 0;
         for (int index = (int)(Applied.Value + 1 - batch.First.Value); Applied < through; index++)
         {
             Slot slot = Applied + 1;
@@ -201,14 +200,23 @@ internal sealed class Applier
                 return;
             }
 
-            if (isNew)
+            if (version != entered)
             {
-                BeginBatch(decoded.Header);
-                isNew = false;
+                Enter(batch, decoded.Header, slot, entered = version);
             }
 
             ApplyEntry(in decoded.Entries.AsSpan()[index], decoded.Header, version, slot, applied, outputs);
         }
+    }
+
+    private void Enter(EntryBatch batch, BatchHeader header, Slot slot, int version)
+    {
+        if (slot == batch.First)
+        {
+            BeginBatch(header);
+        }
+
+        _runner.Enter(new BatchStretch(batch, slot, version, LogTime, header.Seed));
     }
 
     private void BeginBatch(BatchHeader header)
@@ -266,7 +274,7 @@ internal sealed class Applier
             return;
         }
 
-        Sessions.Store(entry.CommandId, Execute(entry, header, version, slot, applied, outputs));
+        Sessions.Store(entry.CommandId, Execute(entry, timer: null, header, version, slot, applied, outputs));
     }
 
     /// <summary>Runs the command of a timer, unless it has run before or its key was forgotten. Its result is kept nowhere, because nobody can ask for it.</summary>
@@ -278,7 +286,7 @@ internal sealed class Applier
             return;
         }
 
-        StoredResult result = Execute(timer.ToCommand(_description.Group, slot, entry.Holder), header, version, slot, applied, outputs);
+        StoredResult result = Execute(timer.ToCommand(_description.Group, slot, entry.Holder), timer, header, version, slot, applied, outputs);
         if (!result.KeepsChanges && entry.Holder == _self)
         {
             string command = _type.Contract.Find(timer.Method)?.Name ?? timer.Method.ToString("x8", CultureInfo.InvariantCulture);
@@ -286,9 +294,9 @@ internal sealed class Applier
         }
     }
 
-    private StoredResult Execute(in LogEntry entry, BatchHeader header, int version, Slot slot, List<AppliedCommand> applied, GroupOutputs outputs)
+    private StoredResult Execute(in LogEntry entry, PendingTimer? timer, BatchHeader header, int version, Slot slot, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        CommandOutcome outcome = Skipped.Contains(slot) ? SkippedSlots.Outcome(slot) : _runner.Run(entry, header, version, slot, LogTime);
+        CommandOutcome outcome = Skipped.Contains(slot) ? SkippedSlots.Outcome(slot) : _runner.Run(entry, timer, header, version, slot, LogTime);
 
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
         // read again after a restart names an older boot, so nobody runs them a second time.

@@ -56,18 +56,18 @@ internal sealed class CommandRunner
         _type = type;
         _states = states;
         _timers = timers;
-        _desk = new GroupTickets(sessions, type.Contract);
         _makeContext = MakeContext;
         _scratch = new MachineCallScratch(type.Contract.HasPackables);
         _undo = new UndoPoints(type);
+        _desk = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_slot));
     }
 
     /// <inheritdoc cref="UndoPoints.Enter"/>
-    public void Enter(EntryBatch batch) => _undo.Enter(batch);
+    public void Enter(in BatchStretch stretch) => _undo.Enter(stretch);
 
-    /// <summary>Applies one command.</summary>
+    /// <summary>Applies one command: of a caller, or of <paramref name="timer"/>.</summary>
     /// <exception cref="GroupHaltedException">What happened is not a result of the command but of this process or build: other replicas may have applied it.</exception>
-    public CommandOutcome Run(in LogEntry entry, BatchHeader header, int version, Slot slot, long logTime)
+    public CommandOutcome Run(in LogEntry entry, PendingTimer? timer, BatchHeader header, int version, Slot slot, long logTime)
     {
         Invariant.Require(slot > _slot, $"slot {slot} after {_slot}");
         if (_type.Contract.Find(entry.Method) is not { IsQuery: false } method)
@@ -88,7 +88,7 @@ internal sealed class CommandRunner
         _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, slot));
         try
         {
-            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry) : RunOnExisting(ref existing, entry);
+            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry) : RunOnExisting(ref existing, entry, timer);
             if (outcome.Result.KeepsChanges)
             {
                 SetTimers();
@@ -169,7 +169,7 @@ internal sealed class CommandRunner
         return outcome;
     }
 
-    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry)
+    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, PendingTimer? timer)
     {
         UndoPoint? point = null;
         if (_type.Contract.Undo != UndoKind.Fields && (point = _undo.Get(ref kept)) is null)
@@ -200,7 +200,7 @@ internal sealed class CommandRunner
         }
         else if (_type.Contract.Undo == UndoKind.Replay)
         {
-            _undo.Add(point!, entry, _slot, _scratch.ContextIfUsed);
+            _undo.Add(point!, entry, timer, _slot);
         }
 
         return outcome;
@@ -247,7 +247,7 @@ internal sealed class CommandRunner
             object machine = _type.Import(point.Export.WrittenSpan);
             foreach (CommandPlace place in point.Commands)
             {
-                RunAgain(machine, _undo.At(place));
+                RunAgain(machine, _undo.At(_description.Group, place));
             }
 
             _undo.Undone(point, machine);
@@ -279,21 +279,17 @@ internal sealed class CommandRunner
         }
     }
 
-    private CommandContext MakeContextAgain(PastCommand command)
-    {
-        BatchSetting setting = _undo.SettingAt(command.Slot);
-        return new CommandContext(
-            _type.Contract.Name,
-            _description.Partition,
-            command.Entry.Key,
-            command.Slot.Value,
-            setting.Version,
-            setting.Time,
-            setting.Seed,
-            command.Entry.CommandId,
-            new PastTickets(command.Findings, _desk),
-            command.Findings?.TimersLeft ?? int.MaxValue);
-    }
+    private CommandContext MakeContextAgain(PastCommand command) => new(
+        _type.Contract.Name,
+        _description.Partition,
+        command.Entry.Key,
+        command.Slot.Value,
+        command.Stretch.Version,
+        new DateTimeOffset(command.Stretch.LogTime, TimeSpan.Zero),
+        command.Stretch.Seed,
+        command.Entry.CommandId,
+        new PastTickets(command.Findings, _desk),
+        command.Findings?.TimersLeft ?? int.MaxValue);
 
     private bool IsForgotten() => _scratch.ContextIfUsed is { IsForgotten: true };
 

@@ -1,13 +1,27 @@
 namespace Dike.Node.Groups;
 
 /// <summary>The open tickets of a group as its commands see them: they live in the sessions of those who wait, replicated, so every replica says the same.</summary>
+/// <param name="sessions">The sessions.</param>
+/// <param name="contract">The machine's contract.</param>
+/// <param name="findings">Where the command that runs notes what it learns here, or null.</param>
 #pragma warning disable CA1001 // As for CommandRunner: the scratch lives as long as the group.
-internal sealed class GroupTickets(SessionTable sessions, MachineContract contract) : TicketDesk
+internal sealed class GroupTickets(SessionTable sessions, MachineContract contract, Func<CommandFindings?> findings) : TicketDesk
 #pragma warning restore CA1001
 {
     private readonly MachineCallScratch _scratch = new();
 
-    public override bool IsOpen(long slot, CommandId commandId) => sessions.IsOpenTicket(slot, commandId);
+    public override bool IsOpen(long slot, CommandId commandId)
+    {
+        bool isOpen = sessions.IsOpenTicket(slot, commandId);
+        if (isOpen)
+        {
+            findings()?.OpenTickets.Add((slot, commandId));
+        }
+
+        return isOpen;
+    }
+
+    public override void RanOutOfTimers(int allowed) => findings()?.TimersLeft = allowed;
 
     public override byte[] Encode<T>(T value)
     {

@@ -1,25 +1,29 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Dike.Node.Groups.Timers;
 using Dike.Paxos;
+using Dike.Storage;
 
 namespace Dike.Node.Groups;
 
-/// <summary>A command that has succeeded: with its <see cref="BatchSetting"/>, all that its handler saw.</summary>
+/// <summary>A command that has succeeded, with all that its handler saw.</summary>
 /// <param name="Slot">Its slot.</param>
 /// <param name="Entry">The command.</param>
-/// <param name="Findings">Those of its context.</param>
-internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, CommandFindings? Findings);
+/// <param name="Stretch">What its context had in common with others.</param>
+/// <param name="Findings">What it learnt from its context.</param>
+internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, BatchStretch Stretch, CommandFindings? Findings);
 
-/// <summary>What the contexts of a batch's commands have in common, up to a change of the version.</summary>
-/// <param name="First">The slot of the first that has a context.</param>
+/// <summary>Slots of a batch that are applied one after the other under one version.</summary>
+/// <param name="Batch">The batch.</param>
+/// <param name="First">The first of them.</param>
 /// <param name="Version">The active version.</param>
-/// <param name="Time">The log time, which may be ahead of the batch's own.</param>
+/// <param name="LogTime">The log time in ticks, which may be ahead of the batch's own.</param>
 /// <param name="Seed">The seed of their random numbers.</param>
-internal readonly record struct BatchSetting(Slot First, int Version, DateTimeOffset Time, ulong Seed);
+internal readonly record struct BatchStretch(EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed);
 
 /// <summary>Where a command is among the <see cref="PastCommands"/>.</summary>
 /// <param name="Slot">The low bits of its slot.</param>
-/// <param name="Offset">Its <see cref="LogEntry.Offset"/>, or the complement of its place among those that are kept whole.</param>
+/// <param name="Offset">Its <see cref="LogEntry.Offset"/>, or the complement of its timer's place among those that have fired.</param>
 internal readonly record struct CommandPlace(int Slot, int Offset);
 
 /// <summary>
@@ -27,82 +31,73 @@ internal readonly record struct CommandPlace(int Slot, int Offset);
 /// </summary>
 internal sealed class PastCommands
 {
-    private const int TicketBytes = 32;
+    private const int FindingBytes = 32;
 
-    private readonly List<EntryBatch> _batches = [];
-    private readonly List<BatchSetting> _settings = [];
+    private readonly List<BatchStretch> _stretches = [];
 
-    // Those of which the log does not say all: they have findings, or come from a timer.
-    private readonly List<PastCommand> _whole = [];
-
-    // That of the last setting, if it is of the last batch; otherwise 0, which no context has.
-    private int _version;
+    // What the log does not say. A timer stands in a struct, because an array of a class checks the type of whatever it is given.
+    private readonly Dictionary<Slot, CommandFindings> _findings = [];
+    private ValueTuple<PendingTimer>[] _timers = [];
+    private int _timerCount;
 
     /// <summary>How many slots it spans.</summary>
-    public long Slots => _batches.Count == 0 ? 0 : _batches[^1].Last.Value + 1 - _batches[0].First.Value;
+    public long Slots => _stretches.Count == 0 ? 0 : _stretches[^1].Batch.Last.Value + 1 - _stretches[0].First.Value;
 
     /// <summary>How many bytes of arguments and tickets it keeps alive, about.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The next commands are of this batch.</summary>
-    public void Enter(EntryBatch batch)
+    /// <summary>The next commands are of this stretch.</summary>
+    public void Enter(in BatchStretch stretch)
     {
-        Invariant.Require(_batches.Count == 0 || batch.First >= _batches[^1].First, $"{batch} behind {Slots} slots");
-        _batches.Add(batch);
-        Bytes += batch.Payload.Length;
-        _version = 0;
+        Invariant.Require(_stretches.Count == 0 || stretch.First > _stretches[^1].First, $"slot {stretch.First} behind {Slots} slots");
+        _stretches.Add(stretch);
+        Bytes += stretch.Batch.Payload.Length;
     }
 
-    /// <summary>Keeps a command until <see cref="Clear"/>.</summary>
+    /// <summary>Where the command that runs at a slot notes one thing more that it has learnt.</summary>
+    public CommandFindings NoteFinding(Slot slot)
+    {
+        Invariant.Require(_stretches.Count > 0 && slot >= _stretches[^1].First, $"slot {slot} in {Slots} slots");
+        Bytes += FindingBytes;
+        return CollectionsMarshal.GetValueRefOrAddDefault(_findings, slot, out _) ??= new();
+    }
+
+    /// <summary>Keeps a timer whose command has run, until <see cref="Clear"/>. An assert here would double what that costs.</summary>
+    /// <returns>What stands for it as <see cref="CommandPlace.Offset"/>.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public CommandPlace Keep(in LogEntry entry, Slot slot, CommandContext? context) => new(
-        unchecked((int)slot.Value), entry.Offset > 0 && (context is null || (context.Version == _version && context.Findings is null)) ? entry.Offset : KeepMore(entry, slot, context));
-
-    public PastCommand At(CommandPlace place)
+    public int Keep(PendingTimer timer)
     {
-        Slot slot = _batches[0].First + unchecked(place.Slot - (int)_batches[0].First.Value);
-        int batch = CollectionsMarshal.AsSpan(_batches).BinarySearch(new Wanted(slot));
-        Invariant.Require(batch >= 0, $"slot {slot} in {Slots} slots from {_batches[0].First}");
-        return place.Offset < 0 ? _whole[~place.Offset] : new PastCommand(slot, BatchCodec.CommandAt(_batches[batch].Payload, place.Offset), null);
+        Bytes += timer.Arguments.Length;
+        int count = _timerCount++;
+        if (count == _timers.Length)
+        {
+            Array.Resize(ref _timers, Math.Max(4, 2 * count));
+        }
+
+        _timers[count].Item1 = timer;
+        return ~count;
     }
 
-    /// <summary>That of a command which had a context.</summary>
-    public BatchSetting SettingAt(Slot slot)
+    public PastCommand At(GroupId group, CommandPlace place)
     {
-        int found = CollectionsMarshal.AsSpan(_settings).BinarySearch(new Wanted(slot));
-        Invariant.Require(found != ~0, $"slot {slot} before all {_settings.Count} settings");
-        return _settings[found >= 0 ? found : ~found - 1];
+        Slot slot = _stretches[0].First + unchecked(place.Slot - (int)_stretches[0].First.Value);
+        int found = CollectionsMarshal.AsSpan(_stretches).BinarySearch(new Wanted(slot));
+        BatchStretch stretch = _stretches[found >= 0 ? found : Math.Max(0, ~found - 1)];
+        Invariant.Require(stretch.First <= slot && slot <= stretch.Batch.Last, $"slot {slot} in {Slots} slots from {_stretches[0].First}");
+        LogEntry entry = place.Offset < 0 ? _timers[~place.Offset].Item1.ToCommand(group, slot, default) : BatchCodec.CommandAt(stretch.Batch.Payload, place.Offset);
+        return new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot));
     }
 
     public void Clear()
     {
-        _batches.Clear();
-        _settings.Clear();
-        _whole.Clear();
-        (Bytes, _version) = (0, 0);
+        _stretches.Clear();
+        _findings.Clear();
+        Array.Clear(_timers, 0, _timerCount);
+        (Bytes, _timerCount) = (0, 0);
     }
 
-    private int KeepMore(in LogEntry entry, Slot slot, CommandContext? context)
+    private readonly struct Wanted(Slot slot) : IComparable<BatchStretch>
     {
-        if (context is not null && context.Version != _version)
-        {
-            _settings.Add(new BatchSetting(slot, _version = context.Version, context.Time, context.Seed));
-        }
-
-        if (entry.Offset > 0 && context?.Findings is null)
-        {
-            return entry.Offset;
-        }
-
-        _whole.Add(new PastCommand(slot, entry, context?.Findings));
-        Bytes += entry.Arguments.Length + (TicketBytes * (context?.Findings?.OpenTickets.Count ?? 0));
-        return ~(_whole.Count - 1);
-    }
-
-    private readonly struct Wanted(Slot slot) : IComparable<EntryBatch>, IComparable<BatchSetting>
-    {
-        public int CompareTo(EntryBatch? other) => slot < other!.First ? -1 : slot > other.Last ? 1 : 0;
-
-        public int CompareTo(BatchSetting other) => slot.Value.CompareTo(other.First.Value);
+        public int CompareTo(BatchStretch other) => slot.Value.CompareTo(other.First.Value);
     }
 }

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using Dike.Node.Groups.Timers;
 using Dike.Paxos;
+using Dike.Storage;
 
 namespace Dike.Node.Groups;
 
@@ -55,8 +57,8 @@ internal sealed class UndoPoints(MachineType type)
     /// <summary>Why the last export or settlement failed that did.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>The next commands are of this batch.</summary>
-    public void Enter(EntryBatch batch)
+    /// <summary>The next commands are of this stretch.</summary>
+    public void Enter(in BatchStretch stretch)
     {
         if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes)
         {
@@ -66,7 +68,7 @@ internal sealed class UndoPoints(MachineType type)
 
         if (type.Contract.Undo == UndoKind.Replay)
         {
-            _commands.Enter(batch);
+            _commands.Enter(stretch);
         }
     }
 
@@ -110,12 +112,12 @@ internal sealed class UndoPoints(MachineType type)
 
     /// <summary>A command has succeeded on the machine of a point.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void Add(UndoPoint point, in LogEntry entry, Slot slot, CommandContext? context) => point.Add(_commands.Keep(entry, slot, context));
+    public void Add(UndoPoint point, in LogEntry entry, PendingTimer? timer, Slot slot) => point.Add(new CommandPlace(unchecked((int)slot.Value), timer is null ? entry.Offset : _commands.Keep(timer)));
 
-    public PastCommand At(CommandPlace place) => _commands.At(place);
+    public PastCommand At(GroupId group, CommandPlace place) => _commands.At(group, place);
 
-    /// <inheritdoc cref="PastCommands.SettingAt"/>
-    public BatchSetting SettingAt(Slot slot) => _commands.SettingAt(slot);
+    /// <summary>Where the command that runs at a slot notes one thing more that it has learnt; null if commands never run again.</summary>
+    public CommandFindings? NoteFinding(Slot slot) => type.Contract.Undo == UndoKind.Replay ? _commands.NoteFinding(slot) : null;
 
     /// <summary>A machine was made again from a point, and takes the place of its old one.</summary>
     public void Undone(UndoPoint point, object machine)

@@ -10,6 +10,7 @@ namespace Dike;
 public sealed class CommandContext
 {
     private readonly TicketDesk? _desk;
+    private readonly ulong _seed;
     private readonly int _timersLeft;
     private List<Completion>? _completions;
     private List<TimerRequest>? _timers;
@@ -26,7 +27,7 @@ public sealed class CommandContext
         Version = version;
         Time = time;
         CommandId = commandId;
-        Seed = seed;
+        _seed = seed;
         _desk = desk;
         _timersLeft = timersLeft;
     }
@@ -62,11 +63,6 @@ public sealed class CommandContext
     public IReadOnlyList<ScheduledCall> Scheduled => [.. Timers.Select(timer => timer.Call)];
 
     internal bool IsForgotten { get; private set; }
-
-    internal ulong Seed { get; }
-
-    /// <summary>Null for most commands.</summary>
-    internal CommandFindings? Findings { get; private set; }
 
     /// <summary>The timers that this command sets, in its order.</summary>
     internal IReadOnlyList<TimerRequest> Timers => _timers ?? (IReadOnlyList<TimerRequest>)[];
@@ -216,7 +212,7 @@ public sealed class CommandContext
 
         if (Timers.Count >= _timersLeft)
         {
-            (Findings ??= new()).TimersLeft = _timersLeft;
+            _desk?.RanOutOfTimers(_timersLeft);
             throw new InvalidOperationException($"'{method.Name}' cannot be scheduled: the group has as many timers as Dike:Limits:MaxTimers allows. Wait until some have run, or raise the limit on all nodes.");
         }
 
@@ -247,23 +243,12 @@ public sealed class CommandContext
             throw new InvalidOperationException("The command has been applied: a ticket is answered by the handler, not by its reply delegate.");
         }
 
-        return ticket.Slot > 0 && FindCompletion(ticket) is null && IsOpenAtDesk(ticket.Slot, ticket.CommandId);
-    }
-
-    private bool IsOpenAtDesk(long slot, CommandId commandId)
-    {
-        bool isOpen = _desk is null || _desk.IsOpen(slot, commandId);
-        if (isOpen)
-        {
-            (Findings ??= new()).OpenTickets.Add((slot, commandId));
-        }
-
-        return isOpen;
+        return ticket.Slot > 0 && FindCompletion(ticket) is null && _desk?.IsOpen(ticket.Slot, ticket.CommandId) != false;
     }
 
     private DeterministicRandom CreateRandom()
     {
-        var random = new DeterministicRandom(Seed, (ulong)Index);
+        var random = new DeterministicRandom(_seed, (ulong)Index);
         if (_frozen)
         {
             random.Freeze();

@@ -6,6 +6,11 @@ internal abstract class TicketDesk
     /// <summary>Whether a caller may still be answered by this ticket.</summary>
     public abstract bool IsOpen(long slot, CommandId commandId);
 
+    /// <summary>The command that runs wanted to set more timers than so many.</summary>
+    public virtual void RanOutOfTimers(int allowed)
+    {
+    }
+
     /// <summary>The value as the deferring command would have written it.</summary>
     public abstract byte[] Encode<T>(T value);
 }

@@ -7,8 +7,9 @@ namespace Dike.Benchmarks.Generated;
 /// <summary>Times two small pieces of work in turns, so that both meet the same moods of the machine.</summary>
 internal static class Loops
 {
-    private const int Calls = 2_048;
-    private const int Turns = 50;
+    // So many that whatever is done only now and then is done in each turn: then the median leaves out nothing but the machine's own pauses.
+    private const int Calls = 16_384;
+    private const int Turns = 31;
 
     /// <returns>Nanoseconds and allocated bytes per call of each, their ratio, and their difference.</returns>
     public static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int size, Action own, string otherName, Action other, int callsEach = 1)
@@ -23,12 +24,14 @@ internal static class Loops
         for (int run = 0; run < options.Runs; run++)
         {
             var turns = Enumerable.Range(0, Turns).Select(_ => (Own: Time(own, callsEach), Other: Time(other, callsEach))).ToList();
-            first.Add(new() { ["ns"] = turns.Average(turn => turn.Own.Ns), ["more_ns"] = turns.Average(turn => turn.Own.Ns - turn.Other.Ns), ["alloc_bytes"] = turns.Average(turn => turn.Own.Bytes) });
-            second.Add(new() { ["ns"] = turns.Average(turn => turn.Other.Ns), ["alloc_bytes"] = turns.Average(turn => turn.Other.Bytes) });
+            first.Add(new() { ["ns"] = Median(turns.Select(turn => turn.Own.Ns)), ["more_ns"] = Median(turns.Select(turn => turn.Own.Ns - turn.Other.Ns)), ["alloc_bytes"] = turns.Average(turn => turn.Own.Bytes) });
+            second.Add(new() { ["ns"] = Median(turns.Select(turn => turn.Other.Ns)), ["alloc_bytes"] = turns.Average(turn => turn.Other.Bytes) });
         }
 
         return [.. first.Figures(metric + "_"), .. second.Figures(metric + "_"), first.RatioTo(second, "ns", metric)];
     }
+
+    private static double Median(IEnumerable<double> turns) => turns.Order().ElementAt(Turns / 2);
 
     // Not optimized by profile, which would favour whichever work came first.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Dike.Benchmarks.Figures;
 using Dike.Node.Groups;
+using Dike.Node.Groups.Timers;
 using Dike.Paxos;
 
 namespace Dike.Benchmarks.Generated;
@@ -41,16 +42,20 @@ internal static class UndoRuns
 
     public static IEnumerable<Figure> Measure(GeneratedOptions options) =>
     [
-        .. Compare(options, "undo_fields", 0, new Load(new MachineType<FlatSum>(), new FlatSum(), Plain, isInLog: true).Dispatch),
-        .. Compare(options, "undo_replay", 100, LoadOf(100).WithReplay),
-        .. Compare(options, "undo_replay_large", 10_000, LoadOf(10_000).WithReplay),
-        .. Compare(options, "undo_replay_context", 100, LoadOf(100, WithContext).WithReplay, WithContext),
-        .. Compare(options, "undo_replay_timer", 100, LoadOf(100, isInLog: false).WithReplay),
-        .. Compare(options, "undo_export", 100, LoadOf(100).WithExport),
+        .. Loops.Compare(options, "undo_fields", 0, new Load(new MachineType<FlatSum>(), new FlatSum(), Plain, isInLog: true).Dispatch, "dispatch", LoadOf(0).Dispatch, BatchSlots),
+        .. Compare(options, "undo_replay", 100, load => load.WithReplay),
+        .. Compare(options, "undo_replay_large", 10_000, load => load.WithReplay),
+        .. Compare(options, "undo_replay_context", 100, load => load.WithReplay, WithContext),
+        .. Compare(options, "undo_replay_timer", 100, load => load.WithReplay, isInLog: false),
+        .. Compare(options, "undo_export", 100, load => load.WithExport),
     ];
 
-    private static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int items, Action own, string command = Plain) =>
-        Loops.Compare(options, metric, items, own, "dispatch", LoadOf(items, command).Dispatch, BatchSlots);
+    /// <summary>Both sides use the same objects: where those lie in memory makes more of a difference than what is measured.</summary>
+    private static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int items, Func<Load, Action> own, string command = Plain, bool isInLog = true)
+    {
+        Load load = LoadOf(items, command, isInLog);
+        return Loops.Compare(options, metric, items, own(load), "dispatch", load.Dispatch, BatchSlots);
+    }
 
     private static Load LoadOf(int items, string command = Plain, bool isInLog = true)
     {
@@ -62,7 +67,7 @@ internal static class UndoRuns
     /// <param name="type">The machine's class.</param>
     /// <param name="machine">The machine.</param>
     /// <param name="command">What runs on it.</param>
-    /// <param name="isInLog">False for the command of a timer, which has to be kept whole.</param>
+    /// <param name="isInLog">False for the command of a timer, which has to be kept.</param>
     private sealed class Load(MachineType type, object machine, string command, bool isInLog)
     {
         private readonly UndoPoints _points = new(type);
@@ -74,6 +79,8 @@ internal static class UndoRuns
             Key = "key",
             Arguments = BitConverter.GetBytes(1L),
         };
+
+        private readonly PendingTimer? _timer = isInLog ? null : new(default, "key", 0, new byte[sizeof(long)]);
 
         // The same ones again and again, so that what is allocated is the undo's own.
         private readonly EntryBatch[] _batches =
@@ -93,12 +100,12 @@ internal static class UndoRuns
         public void WithReplay()
         {
             EntryBatch batch = _batches[_next++ % _batches.Length];
-            _points.Enter(batch);
+            _points.Enter(new BatchStretch(batch, batch.First, Version: 1, LogTime: 0, Seed: 0));
             for (long slot = batch.First.Value, end = slot + BatchSlots; slot < end; slot++)
             {
                 UndoPoint point = _points.Get(ref _kept)!;
                 Run();
-                _points.Add(point, _entry, new Slot(slot), _scratch.ContextIfUsed);
+                _points.Add(point, _entry, _timer, new Slot(slot));
             }
         }
 

@@ -1,4 +1,4 @@
-namespace Dike;
+namespace Dike.Node.Groups;
 
 /// <summary>What a command has learnt from its context that the log does not say. With these it does the same once more, although its tickets are answered by then and its timers set.</summary>
 internal sealed class CommandFindings
