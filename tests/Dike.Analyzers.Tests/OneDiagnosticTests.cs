@@ -25,6 +25,7 @@ public sealed class OneDiagnosticTests
     [InlineData("DIKE0014", Plain + "public class NScheduleExtensions; [StateMachine] public partial class N { [Command] public void B() { } }", null)]
     [InlineData("DIKE0013", "[StateMachine] public partial class M { [Command, Query] public int A(int n) => n; }", null)]
     [InlineData("DIKE0012", "[StateMachine] public partial class M { [Command] public void A(ReadOnlySpan<byte> n) { } }", null)]
+    [InlineData("DIKE0012", "[StateMachine] public partial class M { [Command] public ReadOnlySpan<byte> A(int n) => default; }", null)]
     [InlineData("DIKE0011", "[StateMachine] public partial class M { [Command] public async Task<int> A(int n) => n; }", "public int A")]
     [InlineData("DIKE0011", "[StateMachine] public partial class M { [Command] public async Task A(int n) => await Task.CompletedTask; }", null)]
     [InlineData("DIKE0013", "[StateMachine] public partial class M { [Command] public int A(ref int n) => n; }", "A(int n)")]

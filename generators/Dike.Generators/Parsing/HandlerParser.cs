@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Dike.Generators.Parsing;
 
-/// <summary>Turns handler shapes into models. A faulty handler becomes a stub if its signature can at least be spelled, so that its callers compile.</summary>
+/// <summary>Turns handler shapes into models. A faulty handler becomes a stub, so that its callers compile; for a type that cannot stand there it has one that takes anything.</summary>
 internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, Compilation compilation)
 {
     private readonly Dictionary<ITypeSymbol, string> _spelled = new(SymbolEqualityComparer.IncludeNullability);
@@ -27,26 +27,25 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     }
 
     /// <summary>The handlers' models, in the order given. Call after the codecs have their names.</summary>
-    public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers) => WithoutTwins([.. handlers.Where(CanBeSpelled)]).Select(ToModel);
+    public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers) => WithoutTwins([.. handlers.Where(handler => handler.Problem != HandlerProblem.DuplicateClientMethod)]).Select(ToModel);
 
     /// <summary>A stub has neither context nor <c>ref</c>, and may so come to look like another handler, which then stands for both.</summary>
-    private static IEnumerable<HandlerShape> WithoutTwins(HandlerShape[] handlers) => handlers.Where((handler, index) =>
+    private IEnumerable<HandlerShape> WithoutTwins(HandlerShape[] handlers) => handlers.Where((handler, index) =>
         handler.Problem == HandlerProblem.None || !handlers.Where((other, at) => at < index || other.Problem == HandlerProblem.None).Any(other => MayBeTwins(handler, other)));
 
     /// <summary>The type parameters of two methods are never equal, so of generic ones only the numbers are compared.</summary>
-    private static bool MayBeTwins(HandlerShape one, HandlerShape other) =>
+    private bool MayBeTwins(HandlerShape one, HandlerShape other) =>
         (one.ClientMethod, one.Method.Arity, one.WireParameters.Length) == (other.ClientMethod, other.Method.Arity, other.WireParameters.Length)
-        && (one.Method.Arity > 0 || one.WireParameters.Select(parameter => parameter.Type).SequenceEqual(other.WireParameters.Select(parameter => parameter.Type), SymbolEqualityComparer.Default));
+        && (one.Method.Arity > 0 || one.WireParameters.Select(StubTypeOf).SequenceEqual(other.WireParameters.Select(StubTypeOf), SymbolEqualityComparer.Default));
 
-    /// <summary>A result stands in a task, where no <c>ref struct</c> can.</summary>
-    private bool CanBeSpelled(HandlerShape handler) => handler.Problem switch
-    {
-        HandlerProblem.None => true,
-        HandlerProblem.DuplicateClientMethod => false,
-        _ => handler.Result is not { IsRefLikeType: true } && handler.ClientTypes.All(IsSpellable),
-    };
+    private ITypeSymbol StubTypeOf(IParameterSymbol parameter) =>
+        IsSpellable(parameter.Type) ? parameter.Type : compilation.GetSpecialType(SpecialType.System_Object).WithNullableAnnotation(NullableAnnotation.Annotated);
 
-    private bool IsSpellable(ITypeSymbol type) => type switch
+    /// <summary>A result stands in a task, where no <c>ref struct</c> can. Callers may do anything with a dynamic one.</summary>
+    private string StubResultOf(ITypeSymbol result) => !result.IsRefLikeType && IsSpellable(result) ? Spell(result) : "dynamic";
+
+    /// <summary>Whether a type can stand in a signature beside the machine.</summary>
+    public bool IsSpellable(ITypeSymbol type) => type switch
     {
         IArrayTypeSymbol array => IsSpellable(array.ElementType),
         IDynamicTypeSymbol or ITypeParameterSymbol { TypeParameterKind: TypeParameterKind.Method } => true,
@@ -73,22 +72,26 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             handler.IsQuery,
             SymbolNames.NamedArgument(handler.Attribute, "Consistency", 0),
             handler.Form,
-            handler.Result is null ? "" : Spell(handler.Result),
+            handler.Result is null ? "" : valid ? Spell(handler.Result) : StubResultOf(handler.Result),
             handler.Result is null || !valid ? "" : codecs.NameOf(handler.Result),
             valid ? SignatureOf(handler) : "",
             new(method.Parameters.Select(parameter => ToModel(parameter, valid))),
             new(Documentation.Of(method, $"{kind} <c>{wireName}</c>.", omitted)),
             Obsolescence.TextOf(handler.Obsolete),
-            method.Arity == 0 ? GenericsModel.None : TypeNames.Declare(method.TypeParameters),
+            method.Arity == 0 ? GenericsModel.None : DeclareGenerics(method),
             valid);
     }
 
+    private GenericsModel DeclareGenerics(IMethodSymbol method) => method.TypeParameters.SelectMany(parameter => parameter.ConstraintTypes).All(IsSpellable)
+        ? TypeNames.Declare(method.TypeParameters)
+        : new(TypeNames.InBrackets(method.TypeParameters), "");
+
     private ParameterModel ToModel(IParameterSymbol parameter, bool valid) => new(
         TypeNames.Identifier(parameter.Name),
-        Spell(parameter.Type),
+        Spell(valid ? parameter.Type : StubTypeOf(parameter)),
         HandlerShape.IsContext(parameter) ? "" : valid ? codecs.NameOf(parameter.Type) : "-",
         TypeNames.ExcludesNull(parameter.Type),
-        DefaultValues.Of(parameter))
+        valid || IsSpellable(parameter.Type) ? DefaultValues.Of(parameter) : parameter.HasExplicitDefaultValue ? "default" : null)
     {
         TakesNull = parameter.Type.IsReferenceType ? !TypeNames.ExcludesNull(parameter.Type) : SymbolNames.Is(parameter.Type, "System.Collections.Immutable.ImmutableArray`1"),
     };

@@ -38,7 +38,7 @@ internal static class MachineParser
             new(ContainersOf(type)),
             HeaderOf(type),
             TypeNames.ForCodec(type),
-            IsPublic(machine) ? "public" : "internal",
+            IsPublic(machine, handlerParser) ? "public" : "internal",
             new(Documentation.SummaryOf(type)),
             Obsolescence.TextOf(Obsolescence.Of(type)),
             Obsolescence.HasError(machine, book.Shapes),
@@ -148,7 +148,8 @@ internal static class MachineParser
         type is { IsStatic: false, IsValueType: false, IsGenericType: false, IsFileLocal: false } && SymbolNames.IsVisibleIn(compilation, type);
 
     /// <summary>The client is public where the machine and all types in its signatures are.</summary>
-    private static bool IsPublic(MachineShape machine) => IsPublic(machine.Type) && machine.Handlers.All(handler => handler.ClientTypes.All(IsPublic));
+    private static bool IsPublic(MachineShape machine, HandlerParser handlers) =>
+        IsPublic(machine.Type) && machine.Handlers.SelectMany(handler => handler.ClientTypes).All(type => IsPublic(type) || !handlers.IsSpellable(type));
 
     private static bool IsPublic(ITypeSymbol type) => type switch
     {
