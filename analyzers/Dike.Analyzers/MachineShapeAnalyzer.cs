@@ -22,7 +22,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
     [
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
-        DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor,
+        DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -90,6 +90,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0016_StaticState.Check(machine))
                 .Concat(DIKE0019_PrivateStateUnseen.Check(parts))
                 .Concat(DIKE0025_WireNameShared.Check(machine, names))
-                .Concat(DIKE0026_PackableNotCanonical.Check(parts));
+                .Concat(DIKE0026_PackableNotCanonical.Check(parts))
+                .Concat(DIKE0027_PackableNotBounded.Check(machine));
     }
 }

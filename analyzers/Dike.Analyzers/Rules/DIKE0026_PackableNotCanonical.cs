@@ -36,15 +36,14 @@ internal static class DIKE0026_PackableNotCanonical
         }
     }
 
-    /// <summary>Breadth first, and not without end: a generic type may be made of more and more of itself.</summary>
+    /// <summary>Breadth first, so that the path is short.</summary>
     private static (string Path, string Fault)? Find(ITypeSymbol root, string rootPath, HashSet<ITypeSymbol> seen)
     {
-        const int MostTypes = 1_000;
         var open = new Queue<(ITypeSymbol Type, string Path, int Depth)>([(root, rootPath, 0)]);
-        for (int met = 0; met < MostTypes && open.Count > 0; met++)
+        for (int met = 0; met < PackableParts.MostTypes && open.Count > 0; met++)
         {
             (ITypeSymbol type, string path, int depth) = open.Dequeue();
-            if (IsOfBaseLibrary(type) && Unordered.Contains(type.Name))
+            if (PackableParts.IsOfBaseLibrary(type) && Unordered.Contains(type.Name))
             {
                 return (path, $"in the order of its {type.Name}");
             }
@@ -54,7 +53,7 @@ internal static class DIKE0026_PackableNotCanonical
                 return (path, $"with the padding of {type.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat)}");
             }
 
-            foreach ((ITypeSymbol inner, string step) in !type.IsUnmanagedType && depth < TypeClassifier.MaxTypeDepth && seen.Add(type) ? PartsOf(type) : [])
+            foreach ((ITypeSymbol inner, string step) in !type.IsUnmanagedType && depth < TypeClassifier.MaxTypeDepth && seen.Add(type) ? PackableParts.Of(type) : [])
             {
                 open.Enqueue((inner, path + step, depth + 1));
             }
@@ -62,30 +61,4 @@ internal static class DIKE0026_PackableNotCanonical
 
         return null;
     }
-
-    private static IEnumerable<(ITypeSymbol Type, string Step)> PartsOf(ITypeSymbol type) => type switch
-    {
-        IArrayTypeSymbol array => [(array.ElementType, "")],
-        INamedTypeSymbol named when IsOfBaseLibrary(named) => named.TypeArguments.Select(argument => (argument, "")),
-        INamedTypeSymbol named when PackableShapes.Find(named) is { } shape => shape.Form == TypeForm.Union ? shape.Arguments.Select(listed => (listed, "")) : MembersOf(named),
-        _ => [],
-    };
-
-    private static IEnumerable<(ITypeSymbol Type, string Step)> MembersOf(INamedTypeSymbol type)
-    {
-        for (INamedTypeSymbol? level = type; level is not null; level = level.BaseType)
-        {
-            foreach (ISymbol member in level.GetMembers().Where(IsWritten))
-            {
-                yield return ((member as IFieldSymbol)?.Type ?? ((IPropertySymbol)member).Type, "." + member.Name);
-            }
-        }
-    }
-
-    private static bool IsWritten(ISymbol member) =>
-        member is { IsStatic: false } and (IFieldSymbol or IPropertySymbol { IsIndexer: false, GetMethod: not null })
-        && (member.DeclaredAccessibility == Accessibility.Public || SymbolNames.HasAttribute(member, "MemoryPack.MemoryPackIncludeAttribute"))
-        && !SymbolNames.HasAttribute(member, "MemoryPack.MemoryPackIgnoreAttribute");
-
-    private static bool IsOfBaseLibrary(ITypeSymbol type) => type is INamedTypeSymbol named && ObjectShapes.IsOfBaseLibrary(named);
 }

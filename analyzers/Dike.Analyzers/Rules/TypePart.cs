@@ -11,50 +11,53 @@ namespace Dike.Analyzers.Rules;
 internal sealed record TypePart(TypeShape Shape, string Path, Location Location, bool IsCompared)
 {
     /// <summary>Each type once; nothing of a member or handler that is at fault.</summary>
-    public static List<TypePart> AllOf(MachineShape machine)
+    public static List<TypePart> AllOf(MachineShape machine) => Behind(
+        machine,
+        [
+            .. machine.State.Where(member => member.Problem is null).Select(member => new Root(member.Field.Type, member.Name, member.Field.AssociatedSymbol ?? member.Field, IsCompared: true)),
+            .. machine.Snapshots.Where(snapshot => snapshot.Problem is null).Select(snapshot => new Root(snapshot.Type, "snapshot", machine.Type, IsCompared: true)),
+            .. HandlersOf(machine).Where(handler => handler.Result is not null).Select(handler => new Root(handler.Result!, "result", handler.Method, !handler.IsQuery)),
+            .. ArgumentsOf(machine),
+        ]);
+
+    /// <summary>Those that callers send, whether or not they are met elsewhere.</summary>
+    public static List<TypePart> OfArguments(MachineShape machine) => Behind(machine, ArgumentsOf(machine));
+
+    private static IEnumerable<HandlerShape> HandlersOf(MachineShape machine) => machine.Handlers.Where(handler => handler.Problem == HandlerProblem.None).OrderBy(handler => handler.IsQuery);
+
+    private static IEnumerable<Root> ArgumentsOf(MachineShape machine) =>
+        HandlersOf(machine).SelectMany(handler => handler.WireParameters).Select(parameter => new Root(parameter.Type, parameter.Name, parameter, IsCompared: false));
+
+    private static List<TypePart> Behind(MachineShape machine, IEnumerable<Root> roots)
     {
         var parts = new List<TypePart>();
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
-        foreach (StateMember member in machine.State.Where(member => member.Problem is null))
+        foreach (Root root in roots)
         {
-            Add(member.Field.Type, member.Name, member.Field.AssociatedSymbol ?? member.Field, isCompared: true);
-        }
-
-        foreach (SnapshotShape snapshot in machine.Snapshots.Where(snapshot => snapshot.Problem is null))
-        {
-            Add(snapshot.Type, "snapshot", machine.Type, isCompared: true);
-        }
-
-        HandlerShape[] handlers = [.. machine.Handlers.Where(handler => handler.Problem == HandlerProblem.None).OrderBy(handler => handler.IsQuery)];
-        foreach (HandlerShape handler in handlers.Where(handler => handler.Result is not null))
-        {
-            Add(handler.Result!, "result", handler.Method, !handler.IsQuery);
-        }
-
-        foreach (IParameterSymbol parameter in handlers.SelectMany(handler => handler.WireParameters))
-        {
-            Add(parameter.Type, parameter.Name, parameter, isCompared: false);
+            Add(root.Type, root.Path, root);
         }
 
         return parts;
 
-        void Add(ITypeSymbol type, string path, ISymbol root, bool isCompared)
+        void Add(ITypeSymbol type, string path, Root root)
         {
             if (!seen.Add(type) || machine.Types.Classify(type) is not { Form: not TypeForm.Scalar } shape)
             {
                 return;
             }
 
-            parts.Add(new TypePart(shape, path, MachineLocation.Of(machine, root), isCompared));
+            parts.Add(new TypePart(shape, path, MachineLocation.Of(machine, root.Symbol), root.IsCompared));
             for (int index = 0; index < shape.Arguments.Length; index++)
             {
-                Add(shape.Arguments[index], shape.Object is null ? path : $"{path}.{shape.Object.Members[index].Name}", root, isCompared);
+                Add(shape.Arguments[index], shape.Object is null ? path : $"{path}.{shape.Object.Members[index].Name}", root);
             }
 
             if (TypeClassifier.DeferredValueOf(type) is { } answer)
             {
-                Add(answer, path, root, isCompared);
+                Add(answer, path, root);
             }
         }
     }
+
+    private sealed record Root(ITypeSymbol Type, string Path, ISymbol Symbol, bool IsCompared);
 }
