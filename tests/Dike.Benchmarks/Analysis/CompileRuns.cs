@@ -80,8 +80,8 @@ internal sealed class CompileRuns
         double empty = Enumerable.Range(0, 3).Min(_ => _compiler.Compile([.. _always, .. Write("Empty", [""])], ""));
         for (int run = 0; run < runs; run++)
         {
-            // Whoever comes next collects the garbage of the one before.
-            foreach (((_, string[] arguments, string says), RunSet set) in run % 2 == 0 ? systems.Zip(sets) : systems.Zip(sets).Reverse())
+            // The server collects its garbage in a rhythm of its own, which a fixed order would charge to the same system again and again.
+            foreach (((_, string[] arguments, string says), RunSet set) in systems.Zip(sets).Shuffle())
             {
                 set.Add(new() { [metric] = _compiler.Compile([.. _always, .. sources, .. arguments], project == "idle" ? "" : says) - empty });
             }

@@ -29,7 +29,7 @@ internal static class GeneratedVerbs
         CommandLine.Numbers("--machines", "How many machines of 20 handlers the project has, one series each", 100, [5]),
         warmSeconds: 10,
         options => CompileRuns.Measure(options).Concat(options.Machines!.Where(_ => options.Projects!.Contains("edits")).SelectMany(machines => new EditRuns(machines).Measure(options.Edits!.Value))),
-        normalRuns: 6,
+        normalRuns: 15,
         Choice("--projects", "What is measured.", [.. CompileRuns.Projects, "edits"]),
         CommandLine.Number("--edits", "After how many keystrokes the heap is measured again", 2, 10_000, 100));
 
