@@ -4,7 +4,6 @@ using Dike.Generators.Models;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators;
 
@@ -24,20 +23,21 @@ public sealed class DikeGenerator : IIncrementalGenerator
     /// <summary>The step whose output is the models with the ids of the contract files.</summary>
     internal const string RecordedStep = "Recorded";
 
+    /// <summary>The step that says which machines go into which file.</summary>
+    internal const string FilesStep = "Files";
+
     /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context)
     {
-        IncrementalValuesProvider<MachineModel> machines = context.SyntaxProvider
-            .ForAttributeWithMetadataName(
-                KnownNames.StateMachineAttribute,
-                static (node, _) => node is ClassDeclarationSyntax or RecordDeclarationSyntax or StructDeclarationSyntax,
-                ParsedMachines.Get)
+        IncrementalValuesProvider<MachineModel> machines = context.CompilationProvider
+            .Select(ParsedMachines.Of)
+            .SelectMany(static (all, _) => all)
             .WithTrackingName(MachinesStep);
         IncrementalValueProvider<ContractSet> contracts = context.AdditionalTextsProvider
             .Where(static file => RecordedIds.IsContractFile(file.Path))
             .Select(static (file, cancellationToken) => (file.Path, file.GetText(cancellationToken)?.ToString() ?? ""))
             .Collect()
-            .Select(static (files, _) => RecordedIds.Read(files))
+            .Select(static (texts, _) => RecordedIds.Read(texts))
             .WithTrackingName(ContractsStep);
         IncrementalValueProvider<EquatableArray<string>> displaced = machines
             .Select(static (machine, _) => new ClientClaim(machine.Type, machine.Client.Namespace, machine.ClientName))
@@ -46,6 +46,7 @@ public sealed class DikeGenerator : IIncrementalGenerator
         IncrementalValuesProvider<MachineModel> recorded = machines.Combine(contracts.Combine(displaced))
             .Select(static (all, _) => RecordedIds.Apply(all.Right.Right.Contains(all.Left.Type) ? MachineParser.StepAside(all.Left) : all.Left, all.Right.Left))
             .WithTrackingName(RecordedStep);
-        context.RegisterSourceOutput(recorded, static (output, machine) => output.AddSource(machine.HintName, MachineEmitter.Emit(machine)));
+        IncrementalValuesProvider<FileModel> files = recorded.Collect().SelectMany(static (all, _) => FileModel.Of(all)).WithTrackingName(FilesStep);
+        context.RegisterSourceOutput(files, static (output, file) => output.AddSource(file.HintName, MachineEmitter.Emit(file)));
     }
 }

@@ -5,29 +5,63 @@ using Dike.Generators.Models;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators;
 
 /// <summary>
-/// The compiler asks for the model of every machine after every keystroke, and binding their signatures is most of what that costs. So a model is kept while
-/// no <see cref="Edit"/> concerns it. It lives as long as the syntax of its class, and keeps no compilation alive.
+/// Finds the machines of a project after every keystroke. A model is kept while no <see cref="Edit"/> concerns it; it lives as long as the syntax of its class, and keeps no compilation alive.
 /// </summary>
+/// <remarks>
+/// Not by <c>ForAttributeWithMetadataName</c>: that binds the attribute of every machine after every keystroke before it asks anybody, which alone takes 50 ms for a thousand of them.
+/// </remarks>
 internal static class ParsedMachines
 {
-    private static readonly ConditionalWeakTable<Compilation, Project> Projects = new();
+    private const string AttributeName = "StateMachine";
+
     private static readonly ConditionalWeakTable<SyntaxNode, StrongBox<Parsed?>> Machines = new();
 
-    public static MachineModel Get(GeneratorAttributeSyntaxContext match, CancellationToken cancellationToken)
+    public static EquatableArray<MachineModel> Of(Compilation compilation, CancellationToken cancellationToken)
     {
-        Compilation compilation = match.SemanticModel.Compilation;
-        Project project = Projects.GetValue(compilation, static key => new Project(key));
-        StrongBox<Parsed?> last = Machines.GetOrCreateValue(match.TargetNode);
-        MachineModel model = last.Value is { } before && project.Since(before.Project)?.Concerns(before.Model, match.TargetNode.SyntaxTree) == false
-            ? before.Model
-            : MachineParser.Parse(MachineShape.Of((INamedTypeSymbol)match.TargetSymbol, match.Attributes[0], compilation), compilation, cancellationToken);
-        last.Value = new Parsed(project, model);
-        return model;
+        var project = new Project(compilation);
+        FileOutline[] files = [.. compilation.SyntaxTrees.Select(FileOutline.Of)];
+
+        // Which type an alias stands for only binding can tell.
+        HashSet<string> names = [AttributeName, .. files.SelectMany(file => file.Aliases)];
+        TypeDeclarationSyntax[] marked = [.. files.SelectMany(file => file.Marked).Where(type => names.Overlaps(type.Attributes)).Select(type => type.Declaration)];
+        MachineModel?[] models = [.. marked.Select(declaration => Kept(declaration, project))];
+
+        // Binding signatures is most of what the generator costs, and the compiler waits for it with all its threads idle.
+        var options = new ParallelOptions { CancellationToken = cancellationToken, MaxDegreeOfParallelism = compilation.Options.ConcurrentBuild ? -1 : 1 };
+        Parallel.ForEach(Enumerable.Range(0, marked.Length).Where(index => models[index] is null).ToArray(), options, index =>
+        {
+            models[index] = Parse(marked[index], compilation, cancellationToken);
+            Machines.GetOrCreateValue(marked[index]).Value = models[index] is { } model ? new Parsed(project, model) : null;
+        });
+        return new(models.OfType<MachineModel>());
     }
+
+    /// <summary>The last model of a class, if it still holds.</summary>
+    private static MachineModel? Kept(TypeDeclarationSyntax declaration, Project project)
+    {
+        StrongBox<Parsed?> last = Machines.GetOrCreateValue(declaration);
+        if (last.Value is not { } before || project.Since(before.Project)?.Concerns(before.Model, declaration.SyntaxTree) != false)
+        {
+            return null;
+        }
+
+        last.Value = before with { Project = project };
+        return before.Model;
+    }
+
+    /// <summary>Null if the type is no machine, or another of its parts has the attribute that says so.</summary>
+    private static MachineModel? Parse(TypeDeclarationSyntax declaration, Compilation compilation, CancellationToken cancellationToken) =>
+        compilation.GetSemanticModel(declaration.SyntaxTree).GetDeclaredSymbol(declaration, cancellationToken) is { } type
+            && SymbolNames.FindAttribute(type, KnownNames.StateMachineAttribute) is { } attribute
+            && attribute.ApplicationSyntaxReference?.GetSyntax(cancellationToken).Parent?.Parent == declaration
+            ? MachineParser.Parse(MachineShape.Of(type, attribute, compilation), compilation, cancellationToken)
+            : null;
 
     private sealed record Parsed(Project Project, MachineModel Model);
 

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Dike.Generators.Models;
 using Dike.Generators.Tests.Consumers;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -58,6 +59,22 @@ public sealed class CachingTests
         GeneratorDriver driver = Run(Consumer.Driver().AddAdditionalTexts([file]), compilation);
         GeneratorRunResult result = Run(driver.ReplaceAdditionalText(file, new ContractFile("Counter machine | key | 1 | 1")), compilation).GetRunResult().Results.Single();
         Assert.Equal(IncrementalStepRunReason.Modified, Assert.Single(result.TrackedSteps[DikeGenerator.ContractsStep]).Outputs.Single().Reason);
+        Assert.Single(OutputReasons(result), reason => reason != IncrementalStepRunReason.Cached);
+    }
+
+    [Fact]
+    public void Run_MoreMachinesThanFiles_TheyShareFilesThatCompileAndOneIsGeneratedAgain()
+    {
+        string[] files = [.. Enumerable.Range(0, FileModel.MostFiles + 1).Select(number => $"{(number % 3 == 0 ? "" : $"namespace N{number % 3};")} [StateMachine] public partial class M{number} {{ string s = \"\"; }}")];
+        CSharpCompilation compilation = Consumer.Compile(files);
+        GeneratorDriver driver = Consumer.Driver().RunGeneratorsAndUpdateCompilation(compilation, out Compilation whole, out _, TestContext.Current.CancellationToken);
+        SyntaxTree edited = Consumer.Compile(files[^1].Replace("string s", "string t", StringComparison.Ordinal)).SyntaxTrees[^1];
+
+        GeneratorRunResult result = Run(driver, compilation.ReplaceSyntaxTree(compilation.SyntaxTrees[^1], edited)).GetRunResult().Results.Single();
+
+        Assert.DoesNotContain(whole.GetDiagnostics(TestContext.Current.CancellationToken), diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
+        Assert.Equal(files.Length, whole.GetSymbolsWithName(name => name.EndsWith("ClientExtensions", StringComparison.Ordinal), SymbolFilter.Type, TestContext.Current.CancellationToken).Count());
+        Assert.InRange(result.GeneratedSources.Length, 2, FileModel.MostFiles);
         Assert.Single(OutputReasons(result), reason => reason != IncrementalStepRunReason.Cached);
     }
 

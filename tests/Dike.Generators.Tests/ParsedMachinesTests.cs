@@ -83,6 +83,20 @@ public sealed class ParsedMachinesTests
         Assert.Equal(ModelOf(fresh), second);
     }
 
+    [Theory]
+    [InlineData("[Dike.StateMachine] partial class M;", "", 1)]
+    [InlineData("[Serializable][type: Obsolete, global::Dike.StateMachineAttribute(\"N\")] partial record M;", "", 1)]
+    [InlineData("[St\\u0061teMachine] partial class M;", "", 1)]
+    [InlineData("using Marked = Dike.StateMachineAttribute; [Marked] partial class M;", "", 1)]
+    [InlineData("namespace A { using MarkedAttribute = Dike.StateMachineAttribute; namespace B { partial interface O { [Marked] partial class M; } } }", "", 1)]
+    [InlineData("[Marked] partial class M;", "global using Marked = Dike.StateMachineAttribute;", 1)]
+    [InlineData("using Marked = System.SerializableAttribute; [Marked] partial class M;", "[StateMachine] partial class M;", 1)]
+    [InlineData("[StateMachine] partial class M;", "[StateMachine] partial class M;", 1)]
+    [InlineData("using Marked = System.SerializableAttribute; [Marked] partial class M;", "", 0)]
+    [InlineData("namespace Own; class StateMachineAttribute : Attribute; [StateMachine] partial class M;", "", 0)]
+    public void Of_AttributeHoweverItIsSpelled_FindsEachMachineOnce(string one, string other, int machines) =>
+        Assert.Equal(machines, ParsedMachines.Of(Consumer.Compile(one, other), TestContext.Current.CancellationToken).Count);
+
     [Fact]
     public void Get_OptionsOrAReferencedProjectChanged_ParsesAgain()
     {

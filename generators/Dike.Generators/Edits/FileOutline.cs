@@ -24,6 +24,7 @@ internal sealed class FileOutline
     private FileOutline(SyntaxTree tree)
     {
         _root = tree.GetCompilationUnitRoot();
+        AddAliases(_root.Usings);
         AddDeclared(_root.Members, "");
     }
 
@@ -31,6 +32,12 @@ internal sealed class FileOutline
     public List<string> Types { get; } = [];
 
     public List<string> Namespaces { get; } = [];
+
+    /// <summary>The names that its using directives give.</summary>
+    public List<string> Aliases { get; } = [];
+
+    /// <summary>Its classes and structs that have attributes, also the nested ones, with the last part of the name of each attribute.</summary>
+    public List<(TypeDeclarationSyntax Declaration, string[] Attributes)> Marked { get; } = [];
 
     /// <summary>Whether it has something that counts without being named: the language itself looks for types in <c>System</c>.</summary>
     public bool IsGlobal => _root.AttributeLists.Count > 0
@@ -80,7 +87,7 @@ internal sealed class FileOutline
     private bool MayHave(HashSet<string> names)
     {
         string text = _root.SyntaxTree.GetText().ToString();
-        return names.Concat(Escapes).Any(text.Contains) || Encoding.UTF8.GetByteCount(text) != text.Length;
+        return names.Any(text.Contains) || (text.AsSpan().IndexOfAny('\\', '&') >= 0 && Escapes.Any(text.Contains)) || Encoding.UTF8.GetByteCount(text) != text.Length;
     }
 
     private void AddDeclared(SyntaxList<MemberDeclarationSyntax> members, string outer)
@@ -91,12 +98,35 @@ internal sealed class FileOutline
             {
                 string name = $"{outer}{space.Name}.";
                 Namespaces.Add(name);
+                AddAliases(space.Usings);
                 AddDeclared(space.Members, name);
             }
             else if (((member as BaseTypeDeclarationSyntax)?.Identifier ?? (member as DelegateDeclarationSyntax)?.Identifier) is { } identifier)
             {
                 Types.Add(NameOf(identifier.ValueText));
+                AddMarked(member);
             }
+        }
+    }
+
+    private void AddAliases(SyntaxList<UsingDirectiveSyntax> directives) =>
+        Aliases.AddRange(directives.Where(directive => directive.Alias is not null).Select(directive => NameOf(directive.Alias!.Name.Identifier.ValueText)));
+
+    private void AddMarked(MemberDeclarationSyntax member)
+    {
+        if (member is not TypeDeclarationSyntax type)
+        {
+            return;
+        }
+
+        if (type is { AttributeLists.Count: > 0 } and (ClassDeclarationSyntax or RecordDeclarationSyntax or StructDeclarationSyntax))
+        {
+            Marked.Add((type, [.. type.AttributeLists.SelectMany(list => list.Attributes).Select(attribute => NameOf(attribute.Name.GetLastToken().ValueText))]));
+        }
+
+        foreach (MemberDeclarationSyntax inner in type.Members)
+        {
+            AddMarked(inner);
         }
     }
 }

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Benchmarks.Generated;
 
-/// <summary>Has the compiler find the machines as Dike's generator does, and does nothing with them: what no generator of them can go below.</summary>
+/// <summary>Has the compiler find the machines in the usual way, which Dike's generator does not take, and does nothing with them.</summary>
 internal sealed class FloorGenerator : IIncrementalGenerator
 {
     /// <summary>For how many machines it was asked to write.</summary>

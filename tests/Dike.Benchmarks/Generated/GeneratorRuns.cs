@@ -64,6 +64,8 @@ internal static class GeneratorRuns
         {Each(command => $"[MemoryPackable] public sealed partial record Do{command}(long n{command}, string text, Item item);")}
         """;
 
+    private static int MachinesIn(GeneratorRunResult result) => result.GeneratedSources.Sum(file => file.SourceText.ToString().AsSpan().Count("ClientExtensions\n"));
+
     private static string Each(Func<int, string> line) => string.Join('\n', Enumerable.Range(0, Commands).Select(line));
 
     private static OrderedDictionary<string, double> Run(IIncrementalGenerator generator, int machines, Func<int, string> source)
@@ -72,13 +74,12 @@ internal static class GeneratorRuns
         var compilation = CSharpCompilation.Create("Project", files.Select(file => CSharpSyntaxTree.ParseText(file)), References, new(OutputKind.DynamicallyLinkedLibrary));
         GeneratorDriver driver = CSharpGeneratorDriver.Create(generator);
         var measures = new OrderedDictionary<string, double>();
-        GC.Collect();
         Time("cold");
         Type("body", file: 0, "1", "12");
         Type("declaration", file: 0, "F", "Fo");
         Type("command", file: 1, "n0", "n0x");
         GeneratorRunResult result = driver.GetRunResult().Results[0];
-        int served = (generator as FloorGenerator)?.Found ?? result.GeneratedSources.Length;
+        int served = (generator as FloorGenerator)?.Found ?? (generator is DikeGenerator ? MachinesIn(result) : result.GeneratedSources.Length);
         return served >= machines && result.Diagnostics.IsEmpty ? measures : throw new BenchmarkException($"{generator} has failed: {result.Diagnostics.FirstOrDefault()}");
 
         void Type(string name, int file, string before, string after)
@@ -90,10 +91,12 @@ internal static class GeneratorRuns
 
         void Time(string name)
         {
-            (long start, long allocated) = (Stopwatch.GetTimestamp(), GC.GetAllocatedBytesForCurrentThread());
+            // Otherwise one step pays for moving what the one before has made.
+            GC.Collect();
+            (long allocated, long start) = (GC.GetTotalAllocatedBytes(precise: true), Stopwatch.GetTimestamp());
             driver = driver.RunGenerators(compilation);
             measures[name + "_ms"] = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
-            measures[name + "_mb"] = (GC.GetAllocatedBytesForCurrentThread() - allocated) / 1e6;
+            measures[name + "_mb"] = (GC.GetTotalAllocatedBytes(precise: true) - allocated) / 1e6;
         }
     }
 }
