@@ -16,7 +16,7 @@ public interface ISnapshotStore
     /// <param name="group">Whose it is.</param>
     /// <param name="blockBytes">The length of its blocks; the last one may be shorter. 1 or more.</param>
     /// <param name="snapshot">
-    /// What it will be, or null if nobody knows yet. Where its bytes are not free, nothing is begun. A store may go on with what an earlier process had written of the very same snapshot: see
+    /// What it will be, or null if nobody knows yet. Where its bytes are not free, nothing is begun anew. A store may go on with what an earlier process had written of the very same snapshot: see
     /// <see cref="ISnapshotDraft.Resumed"/>.
     /// </param>
     /// <returns>Where its blocks go.</returns>

@@ -10,7 +10,7 @@ namespace Dike.Storage.Files;
 /// </summary>
 internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, string path, GroupId group, int blockBytes, SnapshotInfo? known) : ISnapshotDraft
 {
-    /// <summary>A crash costs so many blocks at most, and they cost one small write more.</summary>
+    /// <summary>A crash costs so many blocks at most, unless it tears the table; and they cost one small write more.</summary>
     public const int BlocksPerTable = 32;
 
     private readonly Dictionary<int, (int Length, ulong Checksum)> _blocks = [];
@@ -24,10 +24,9 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
     public IReadOnlyList<int> Resumed { get; private set; } = [];
 
     /// <summary>Goes on with a file. Its blocks are believed until they are read: each was synced before a table named it.</summary>
-    public static SnapshotFileDraft Resume(SnapshotFiles store, IFileSystem files, LeftDraft left)
+    public static SnapshotFileDraft Resume(SnapshotFiles store, IFileSystem files, string path, SnapshotFooter footer)
     {
-        SnapshotFooter footer = left.Footer;
-        var draft = new SnapshotFileDraft(store, files, left.Path, footer.Group, footer.BlockBytes, footer.Snapshot)
+        var draft = new SnapshotFileDraft(store, files, path, footer.Group, footer.BlockBytes, footer.Snapshot)
         {
             _isMade = true,
             Resumed = [.. Enumerable.Range(0, footer.Checksums.Length).Where(index => footer.Checksums[index] != 0)],
@@ -46,8 +45,9 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
         RestFromLastWrite();
         long begun = Stopwatch.GetTimestamp();
         Put(block, (long)index * _placeBytes);
+        bool isNew = !_blocks.ContainsKey(index);
         Note(index, block.Length, XxHash3.HashToUInt64(block));
-        if (known is not null && _blocks.Count % BlocksPerTable == 0)
+        if (isNew && known is not null && _blocks.Count % BlocksPerTable == 0)
         {
             PutTable(known);
             files.SyncDirectory(Path.GetDirectoryName(path)!);

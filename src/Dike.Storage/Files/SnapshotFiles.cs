@@ -35,7 +35,7 @@ public sealed class SnapshotFiles : ISnapshotStore
         _directory = directory;
         _files = directory.Files;
         _path = Path.Combine(directory.Location, DirectoryName);
-        _left = new LeftDrafts(_files);
+        _left = new LeftDrafts(_files, DeleteSlowly);
     }
 
     /// <summary>Waits for so long while a snapshot is written: for who leaves the disk to commands half of the time. By default nothing is left to them.</summary>
@@ -57,7 +57,7 @@ public sealed class SnapshotFiles : ISnapshotStore
         var store = new SnapshotFiles(directory);
         store._files.CreateDirectory(store._path);
         string[] names = [.. store._files.FileNames(store._path).Order(StringComparer.Ordinal)];
-        foreach (string leftOver in names.Where(name => name.EndsWith(PackSuffix + NewSuffix, StringComparison.Ordinal)))
+        foreach (string leftOver in names.Where(name => name.EndsWith(PackSuffix + NewSuffix, StringComparison.Ordinal) || name.EndsWith(LeftDrafts.Suffix, StringComparison.Ordinal)))
         {
             store._files.Delete(Path.Combine(store._path, leftOver));
         }
@@ -65,7 +65,6 @@ public sealed class SnapshotFiles : ISnapshotStore
         foreach (string leftOver in names.Where(name => name.EndsWith(Suffix + NewSuffix, StringComparison.Ordinal)))
         {
             store._left.Examine(Path.Combine(store._path, leftOver));
-            store._drafts = Math.Max(store._drafts, NumberOf(leftOver[..^(Suffix + NewSuffix).Length].Split('-')[^1]) ?? 0);
         }
 
         // Of two with one name the later counts: that of the higher pack, and a loose one before any in a pack.
@@ -89,14 +88,14 @@ public sealed class SnapshotFiles : ISnapshotStore
     public ISnapshotDraft Begin(GroupId group, int blockBytes, SnapshotInfo? snapshot = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(blockBytes, 1);
-        if (snapshot is not null && _left.Take(group, snapshot, blockBytes) is { } left)
+        string path = Path.Combine(_path, string.Create(CultureInfo.InvariantCulture, $"{group.Value}-{Interlocked.Increment(ref _drafts)}{Suffix}{NewSuffix}"));
+        if (snapshot is not null && _left.Take(group, snapshot, blockBytes, path) is { } table)
         {
-            return SnapshotFileDraft.Resume(this, _files, left);
+            return SnapshotFileDraft.Resume(this, _files, path, table);
         }
 
         RequireSpace(group, snapshot?.Bytes ?? 0);
-        string name = string.Create(CultureInfo.InvariantCulture, $"{group.Value}-{Interlocked.Increment(ref _drafts)}{Suffix}{NewSuffix}");
-        return new SnapshotFileDraft(this, _files, Path.Combine(_path, name), group, blockBytes, snapshot);
+        return new SnapshotFileDraft(this, _files, path, group, blockBytes, snapshot);
     }
 
     /// <inheritdoc/>
@@ -183,7 +182,7 @@ public sealed class SnapshotFiles : ISnapshotStore
         }
 
         _left.Overtake(group, snapshot.Slot);
-        unused.ForEach(path => _files.DeleteSlowly(path, new Pace(Rest).Rest));
+        unused.ForEach(DeleteSlowly);
     }
 
     /// <summary>A snapshot that took the last bytes would leave none for the documents, without which no segment can be given up.</summary>
@@ -196,8 +195,12 @@ public sealed class SnapshotFiles : ISnapshotStore
         }
     }
 
-    internal DiskFullException NoSpace(GroupId group, string reason, Exception? error = null) =>
-        new($"There is no space for a snapshot of group {group} in '{_path}': {reason}. Free the disk; the next one is tried when it is due.", error);
+    /// <summary>Makes what room it can for the next one, and says why this one has none.</summary>
+    internal DiskFullException NoSpace(GroupId group, string reason, Exception? error = null)
+    {
+        _left.DropAll();
+        return new($"There is no space for a snapshot of group {group} in '{_path}': {reason}. Free the disk; the next one is tried when it is due.", error);
+    }
 
     /// <summary>A draft has grown, or is gone.</summary>
     internal void NoteDraft(long bytes) => _directory.NoteDraft(bytes);
@@ -209,6 +212,8 @@ public sealed class SnapshotFiles : ISnapshotStore
         };
 
     private static long? NumberOf(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    private void DeleteSlowly(string path) => _files.DeleteSlowly(path, new Pace(Rest).Rest);
 
     private string LoosePathOf(SnapshotName name) => Path.Combine(_path, string.Create(CultureInfo.InvariantCulture, $"{name.Group.Value}-{name.Slot.Value:d20}{Suffix}"));
 

@@ -98,6 +98,31 @@ public sealed class LeftDraftsTests
     }
 
     [Fact]
+    public void Open_NobodyHasAskedForItInAWholeRun_DeletesIt()
+    {
+        Write(Start().Begin(Group, BlockBytes, Sample.Info), Written);
+        Start();
+        _disk.SyncDirectory("/data/snapshots");
+        Assert.Single(Drafts());
+
+        Start();
+
+        Assert.Empty(Drafts());
+    }
+
+    [Fact]
+    public void Save_DiskIsFull_DeletesWhatWasLeft()
+    {
+        Write(Start().Begin(Group, BlockBytes, Sample.Info), Written);
+        SnapshotFiles store = Start();
+        _disk.IsFull = true;
+
+        Assert.Throws<DiskFullException>(() => store.Save(new GroupId(8), Sample.Info, Sample.Blocks));
+
+        Assert.Empty(Drafts());
+    }
+
+    [Fact]
     public void Read_ResumedBlockWasDamagedMeanwhile_Refuses()
     {
         Write(Start().Begin(Group, BlockBytes, Sample.Info), Written);
