@@ -8,7 +8,7 @@ using Microsoft.CodeAnalysis;
 namespace Dike.Generators;
 
 /// <summary>
-/// Generates what stands between a state machine's class and the runtime: interface, client, accessor, codecs, dispatch and contract, one file per machine.
+/// Generates what stands between a state machine's class and the runtime: interface, client, accessor, codecs, dispatch and contract.
 /// It reports nothing: a faulty class gets a stub here and its one diagnostic from the analyzers, which compile the same rules (<c>Shapes</c>).
 /// </summary>
 [Generator(LanguageNames.CSharp)]

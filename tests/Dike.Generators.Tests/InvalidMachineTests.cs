@@ -65,7 +65,7 @@ public sealed class InvalidMachineTests
     [InlineData("[Command] public Func<int> H() => () => 1;", "ResultType", "Func<int> x = await d.HAsync();")]
     [InlineData("[Command] public ReadOnlySpan<byte> H() => default;", "ResultType", "int x = (await d.HAsync()).Length;")]
     [InlineData("private enum E { A, B } [Command] private List<E> H(E e, E other = E.B) => [];", "NotAccessible", "int x = (await d.HAsync(0)).Count;")]
-    [InlineData("private class C; [Command] private void H<T>(T x) where T : C { }", "Generic", "await d.HAsync(1);")]
+    [InlineData("private class C; [Command] private void H<T>(T x, WeakReference<T>? y) where T : C { }", "Generic", "await d.HAsync(1, null);")]
     [InlineData("[Command, Query] public int H() => 1;", "CommandAndQuery", "int x = await d.HAsync();")]
     [InlineData("[Query] public void H() { }", "QueryWithoutValue", "await d.HAsync();")]
     [InlineData("[Query] public Reply<int> H() => 1;", "QueryWithoutValue", "int x = await d.HAsync();")]
@@ -81,6 +81,14 @@ public sealed class InvalidMachineTests
         Assert.All(consumer.Problems, diagnostic => Assert.Equal("CS0219", diagnostic.Id));
         HandlerShape faulty = Assert.Single(MachineOf(source).Handlers, shape => shape.Problem != HandlerProblem.None);
         Assert.Equal(problem, faulty.Problem.ToString());
+    }
+
+    /// <summary>The analyzers see the type once another generator has declared it, and have nothing to say.</summary>
+    [Fact]
+    public void Generate_HandlerWithAnUnknownType_ItsCallersDoNotCompile()
+    {
+        var consumer = Consumer.Of("[StateMachine] public partial class M { [Command] public void H(List<Later> x) { } }", "static class Usage { static Task Use(IM d) => d.HAsync(null); }");
+        Assert.Contains(consumer.Problems, diagnostic => diagnostic.Id == "CS1061");
     }
 
     /// <summary>Half-typed code is what a generator sees most.</summary>

@@ -37,7 +37,8 @@ internal static class DIKE0027_PackableNotBounded
             return (path, "contains itself");
         }
 
-        if (isOpen.ContainsKey(type) || isOpen.Count >= PackableParts.MostTypes)
+        // A struct without references is copied as it is.
+        if (type.IsUnmanagedType || isOpen.ContainsKey(type) || isOpen.Count >= PackableParts.MostTypes)
         {
             return null;
         }

@@ -27,7 +27,11 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     }
 
     /// <summary>The handlers' models, in the order given. Call after the codecs have their names.</summary>
-    public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers) => WithoutTwins([.. handlers.Where(handler => handler.Problem != HandlerProblem.DuplicateClientMethod)]).Select(ToModel);
+    public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers) => WithoutTwins([.. handlers.Where(handler => handler.Problem != HandlerProblem.DuplicateClientMethod && !handler.ClientTypes.Any(IsUnknown))]).Select(ToModel);
+
+    /// <summary>Another generator may yet declare it. Then no analyzer sees a fault, and a stub would let a build pass whose calls can only throw.</summary>
+    private static bool IsUnknown(ITypeSymbol type) =>
+        type is IArrayTypeSymbol array ? IsUnknown(array.ElementType) : type.TypeKind == TypeKind.Error || (type is INamedTypeSymbol { Arity: > 0 } named && named.TypeArguments.Any(IsUnknown));
 
     /// <summary>A stub has neither context nor <c>ref</c>, and may so come to look like another handler, which then stands for both.</summary>
     private IEnumerable<HandlerShape> WithoutTwins(HandlerShape[] handlers) => handlers.Where((handler, index) =>
@@ -35,8 +39,8 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
 
     /// <summary>The type parameters of two methods are never equal, so of generic ones only the numbers are compared.</summary>
     private bool MayBeTwins(HandlerShape one, HandlerShape other) =>
-        (one.ClientMethod, one.Method.Arity, one.WireParameters.Length) == (other.ClientMethod, other.Method.Arity, other.WireParameters.Length)
-        && (one.Method.Arity > 0 || one.WireParameters.Select(StubTypeOf).SequenceEqual(other.WireParameters.Select(StubTypeOf), SymbolEqualityComparer.Default));
+        (one.ClientMethod, ArityOf(one.Method), one.WireParameters.Length) == (other.ClientMethod, ArityOf(other.Method), other.WireParameters.Length)
+        && (ArityOf(one.Method) > 0 || one.WireParameters.Select(StubTypeOf).SequenceEqual(other.WireParameters.Select(StubTypeOf), SymbolEqualityComparer.Default));
 
     private ITypeSymbol StubTypeOf(IParameterSymbol parameter) =>
         IsSpellable(parameter.Type) ? parameter.Type : compilation.GetSpecialType(SpecialType.System_Object).WithNullableAnnotation(NullableAnnotation.Annotated);
@@ -48,7 +52,8 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     public bool IsSpellable(ITypeSymbol type) => type switch
     {
         IArrayTypeSymbol array => IsSpellable(array.ElementType),
-        IDynamicTypeSymbol or ITypeParameterSymbol { TypeParameterKind: TypeParameterKind.Method } => true,
+        IDynamicTypeSymbol => true,
+        ITypeParameterSymbol { DeclaringMethod: { } method } => ArityOf(method) > 0,
         INamedTypeSymbol { IsFileLocal: false, TypeKind: not TypeKind.Error } named =>
             SymbolNames.IsVisibleIn(compilation, type)
             && named.TypeArguments.All(IsSpellable)
@@ -78,13 +83,13 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             new(method.Parameters.Select(parameter => ToModel(parameter, valid))),
             new(Documentation.Of(method, $"{kind} <c>{wireName}</c>.", omitted)),
             Obsolescence.TextOf(handler.Obsolete),
-            method.Arity == 0 ? GenericsModel.None : DeclareGenerics(method),
+            ArityOf(method) == 0 ? GenericsModel.None : TypeNames.Declare(method.TypeParameters),
             valid);
     }
 
-    private GenericsModel DeclareGenerics(IMethodSymbol method) => method.TypeParameters.SelectMany(parameter => parameter.ConstraintTypes).All(IsSpellable)
-        ? TypeNames.Declare(method.TypeParameters)
-        : new(TypeNames.InBrackets(method.TypeParameters), "");
+    /// <summary>A stub has no type parameters if it cannot have their constraints.</summary>
+    private int ArityOf(IMethodSymbol method) => method.Arity > 0 && method.TypeParameters.SelectMany(parameter => parameter.ConstraintTypes)
+        .All(type => type is not INamedTypeSymbol named || (!named.IsFileLocal && SymbolNames.IsVisibleIn(compilation, named))) ? method.Arity : 0;
 
     private ParameterModel ToModel(IParameterSymbol parameter, bool valid) => new(
         TypeNames.Identifier(parameter.Name),

@@ -22,6 +22,7 @@ public sealed class DIKE0027Tests
     [Theory]
     [InlineData(Packable + "record P(Q One, List<Q> Others); " + Packable + "record Q(string Name); [Command] public void Put(P sent) { }")]
     [InlineData(Packable + "class P { [MemoryPack.MemoryPackIgnore] public P? Parent { get; set; } } [Command] public void Put(P sent) { }")]
+    [InlineData(Packable + "record P(V At); " + Packable + "struct V { public int X; public V Mirrored => new() { X = -X }; } [Command] public void Put(P sent) { }")]
     [InlineData("public sealed record P(List<P> Inner); [Command] public void Put(P sent) { }")]
     [InlineData(Packable + "record P(int N, P? Next); private P? held; [Query] public P? Get() => held;")]
     public Task Type_ThatIsBoundedOrNotSent_IsQuiet(string members) => Verify.MachineAsync(members);
