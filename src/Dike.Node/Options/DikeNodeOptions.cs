@@ -57,10 +57,10 @@ public sealed class DikeNodeOptions
     public TimeSpan? DiskProbeInterval { get; set; }
 
     /// <summary>
-    /// How long the garbage collector should stop the process for its young generations. Where commands make these pauses longer, as those do that change a large state, the node asks for collections earlier
-    /// than the runtime would, which takes a quarter of the time at most. Zero: it never asks. 0 to 1 s. Default: 6 ms.
+    /// How long the garbage collector should stop the process at most for its young generations. Where commands make these pauses longer, as those do that change a large state, the node asks for collections earlier
+    /// than the runtime would, which takes a quarter of the time at most. Zero: it never asks. 0 to 1 s. Default: 12 ms.
     /// </summary>
-    public TimeSpan CollectionPause { get; set; } = TimeSpan.FromMilliseconds(6);
+    public TimeSpan CollectionPause { get; set; } = TimeSpan.FromMilliseconds(12);
 
     /// <summary>The part of the groups' settings that speaks of leases.</summary>
     internal PaxosOptions Leases => new() { LeaseMs = (int)Lease.TotalMilliseconds, LeaseDriftPercent = LeaseDriftPercent };

@@ -10,12 +10,12 @@ internal sealed class ProcessCollector : ICollector
     public long Collections => GC.CollectionCount(0);
 
     /// <inheritdoc/>
-    public (TimeSpan Pause, bool IsThorough) Last
+    public (long Number, TimeSpan Pause, bool IsThorough) Last
     {
         get
         {
             GCMemoryInfo last = GC.GetGCMemoryInfo(GCKind.Ephemeral);
-            return (last.PauseDurations[0], last.Generation > 0);
+            return (last.Index, last.PauseDurations[0], last.Generation > 0);
         }
     }
 

@@ -10,6 +10,8 @@ internal sealed class GroupTable
     private readonly Dictionary<int, GroupHost> _byNumber = [];
     private readonly List<GroupHost> _ordered = [];
     private readonly List<GroupHost> _touched = [];
+    private long _noted;
+    private long _applied;
 
     /// <summary>All of them, in the order in which they were opened.</summary>
     public IReadOnlyList<GroupHost> All => _ordered;
@@ -33,9 +35,21 @@ internal sealed class GroupTable
         host.Join(this);
     }
 
+    /// <summary>The turn is about to apply what is decided.</summary>
+    /// <returns>How many slots wait for that.</returns>
+    public long NoteBacklog() => _noted = Backlog();
+
+    /// <summary>By how many slots turns have lessened their backlog since the last call.</summary>
+    public long TakeApplied()
+    {
+        (long applied, _applied) = (_applied, 0);
+        return applied;
+    }
+
     /// <summary>The turn is over.</summary>
     public void Release()
     {
+        _applied += _noted > 0 ? Math.Max(0, _noted - Backlog()) : 0;
         foreach (GroupHost host in _touched)
         {
             host.IsTouched = false;
@@ -52,4 +66,7 @@ internal sealed class GroupTable
             host.Step(step, input, now);
         }
     }
+
+    private long Backlog() =>
+        _touched.Sum(static host => host.IsHalted || host.Core.StalledReason is not null || host.Core.QuarantineReason is not null ? 0 : host.Core.Decided.Value - host.Core.Applied.Value);
 }

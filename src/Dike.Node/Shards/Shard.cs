@@ -299,7 +299,7 @@ internal sealed class Shard
 
     private void EndTurn(in Moment now, bool isTick)
     {
-        long waiting = _groups.Touched.Sum(static host => host.IsHalted || host.Core.StalledReason is not null || host.Core.QuarantineReason is not null ? 0 : host.Core.Decided.Value - host.Core.Applied.Value);
+        long waiting = _groups.NoteBacklog();
         if (waiting > 0)
         {
             // Records and messages leave first: neither the disk nor the other members need to wait until handlers have run here.

@@ -199,8 +199,6 @@ internal sealed class ShardLoop
             _sends.Begin();
             _write(false);
         }
-
-        _pacer.Count(slots, MonotonicClock.NowMs());
     }
 
     private void RunTurn(IReadOnlyList<ShardInput> inputs, bool isStart)
@@ -234,6 +232,11 @@ internal sealed class ShardLoop
         {
             // Also what a turn that broke had sent: its connections wait for that before they close.
             _sends.End();
+        }
+
+        if (_shard.Groups.TakeApplied() is > 0 and long slots)
+        {
+            _pacer.Count(slots, MonotonicClock.NowMs());
         }
     }
 }

@@ -7,34 +7,36 @@ namespace Dike.Node.Tests.Shards;
 public sealed class CollectionPacerTests : ICollector
 {
     private const int SlotsPerTurn = 10;
-    private static readonly TimeSpan Wanted = TimeSpan.FromMilliseconds(6);
+    private static readonly TimeSpan Limit = TimeSpan.FromMilliseconds(12);
     private readonly List<double> _pauses = [];
     private Func<long, double> _pauseMs = static slots => slots * 0.005;
     private double _nowMs;
     private long _slots;
     private int _asked;
+    private int _ofWholeHeap;
+    private bool _isThorough = true;
 
-    long ICollector.Collections => _pauses.Count;
+    long ICollector.Collections => _pauses.Count + _ofWholeHeap;
 
-    (TimeSpan Pause, bool IsThorough) ICollector.Last => (TimeSpan.FromMilliseconds(_pauses[^1]), true);
+    (long Number, TimeSpan Pause, bool IsThorough) ICollector.Last => (_pauses.Count, TimeSpan.FromMilliseconds(_pauses.LastOrDefault()), _isThorough);
 
     [Fact]
     public void Count_RuntimeLetsPausesGrowLong_AllButTheFirstAreShort()
     {
-        Run(new CollectionPacer(Wanted, this), 100_000);
+        Run(new CollectionPacer(Limit, this), 100_000);
 
         Assert.Equal(30, _pauses[0], precision: 3);
         Assert.All(_pauses.Skip(1), pause => Assert.InRange(pause, 5, 8));
     }
 
     [Theory]
-    [InlineData(6, 0.0009)]
+    [InlineData(12, 0.0019)]
     [InlineData(0, 0.005)]
-    public void Count_PausesAreShortOrItIsTurnedOff_AsksForNone(int wantedMs, double msPerSlot)
+    public void Count_PausesAreShortOrItIsTurnedOff_AsksForNone(int limitMs, double msPerSlot)
     {
         _pauseMs = slots => slots * msPerSlot;
 
-        Run(new CollectionPacer(TimeSpan.FromMilliseconds(wantedMs), this), 100_000);
+        Run(new CollectionPacer(TimeSpan.FromMilliseconds(limitMs), this), 100_000);
 
         Assert.Equal((0, 16), (_asked, _pauses.Count));
     }
@@ -44,7 +46,7 @@ public sealed class CollectionPacerTests : ICollector
     {
         _pauseMs = static _ => 50;
 
-        Run(new CollectionPacer(Wanted, this), 100_000);
+        Run(new CollectionPacer(Limit, this), 100_000);
 
         Assert.InRange(_pauses.Sum() / _nowMs, 0.2, 0.25);
     }
@@ -52,7 +54,7 @@ public sealed class CollectionPacerTests : ICollector
     [Fact]
     public void Count_CommandsLeaveLessBehindAgain_CeasesToAsk()
     {
-        var pacer = new CollectionPacer(Wanted, this);
+        var pacer = new CollectionPacer(Limit, this);
         Run(pacer, 50_000);
         _pauseMs = static slots => slots * 0.0001;
         Run(pacer, 200_000);
@@ -66,13 +68,48 @@ public sealed class CollectionPacerTests : ICollector
     [Fact]
     public void Count_LongPausesAreNotTheCommands_WaitsForEnoughSlots()
     {
-        var pacer = new CollectionPacer(Wanted, this);
+        var pacer = new CollectionPacer(Limit, this);
         _pauses.Add(100);
+        pacer.Count(1, nowMs: 0);
 
-        for (int slot = 0; slot <= CollectionPacer.LeastSlots; slot++)
+        for (int slot = 0; slot < CollectionPacer.LeastSlots; slot++)
         {
             Assert.Equal(0, _asked);
-            pacer.Count(1, nowMs: slot * 1000);
+            pacer.Count(1, nowMs: (slot + 1) * 1000);
+        }
+
+        Assert.Equal(1, _asked);
+    }
+
+    [Fact]
+    public void Count_HostCausesShortCollectionsAndOnesOfTheWholeHeap_AsksForNone()
+    {
+        _pauses.Add(100);
+        var pacer = new CollectionPacer(Limit, this);
+        _pauseMs = static _ => 11;
+
+        for (int round = 0; round < 10; round++)
+        {
+            _ofWholeHeap++;
+            Run(pacer, 1_000);
+            Pause();
+        }
+
+        Assert.Equal(0, _asked);
+    }
+
+    /// <summary>What they have moved is still young, and the next thorough one pays for it.</summary>
+    [Fact]
+    public void Count_RuntimeCollectsGenerationZeroAlone_ThatPutsNothingOff()
+    {
+        var pacer = new CollectionPacer(Limit, this);
+        Run(pacer, 6_010);
+        _isThorough = false;
+
+        for (int round = 0; round < 4; round++)
+        {
+            Run(pacer, 400);
+            _pauses.Add(0);
         }
 
         Assert.Equal(1, _asked);
@@ -101,8 +138,8 @@ public sealed class CollectionPacerTests : ICollector
     {
         for (int turn = 0; turn < slots / SlotsPerTurn; turn++)
         {
-            pacer.Count(SlotsPerTurn, (long)_nowMs);
             (_slots, _nowMs) = (_slots + SlotsPerTurn, _nowMs + 1);
+            pacer.Count(SlotsPerTurn, (long)_nowMs);
             if (_slots >= 6000)
             {
                 Pause();
