@@ -193,7 +193,7 @@ public sealed class UndoTests
     }
 
     [Fact]
-    public void Restart_ManySmallStatesGrowLarge_KeepsTheExportsOfFew()
+    public void Settle_ManySmallStatesGrowLarge_KeepsTheExportsOfFew()
     {
         const int Large = 100_000;
         MachineProbe probe = MachineProbe.Of(Consumer.Of("[StateMachine] public partial class M { public byte[] A = []; }").Load(), "M");
@@ -204,7 +204,7 @@ public sealed class UndoTests
             foreach (ref KeptMachine kept in machines.AsSpan())
             {
                 kept.Machine.GetType().GetField("A")!.SetValue(kept.Machine, new byte[bytes]);
-                Assert.NotNull(points.Restart(ref kept));
+                Assert.Equal(Settlement.Done, points.Settle(ref kept));
                 Assert.InRange(points.Bytes, bytes, (UndoPoints.LeastPoints + 1) * Large);
             }
         }

@@ -171,8 +171,8 @@ internal sealed class CommandRunner
 
     private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, PendingTimer? timer)
     {
-        UndoPoint? point = null;
-        if (_type.Contract.Undo != UndoKind.Fields && (point = _undo.Get(ref kept)) is null)
+        UndoKind way = _type.Contract.Undo;
+        if (way != UndoKind.Fields && !_undo.TryPrepare(ref kept))
         {
             // Something else than a command has changed it, or another build has made it. It could not be restored, so the command is not run.
             return new CommandOutcome(StoredResult.Failed(_slot, _undo.Failure!), null, null);
@@ -183,24 +183,27 @@ internal sealed class CommandRunner
         if (settlement == Settlement.Shared)
         {
             // An earlier command may have stored the same static or transient object, of which a restored replica has a copy by now. So what counts is how the command fares on an import.
-            kept.Machine = Undo(point!);
+            Undo(ref kept);
             _scratch.Prepare(_makeContext);
             outcome = RunOn(ref kept, entry, out _);
         }
 
         if (!outcome.Result.KeepsChanges)
         {
-            // Without a point the dispatch table has put the fields back.
-            kept.Machine = point is null ? kept.Machine : Undo(point);
+            // Otherwise the dispatch table has put the fields back.
+            if (way != UndoKind.Fields)
+            {
+                Undo(ref kept);
+            }
         }
         else if (IsForgotten())
         {
+            kept.Point?.Machine = null;
             _states.Drop(_key);
-            point?.Machine = null;
         }
-        else if (_type.Contract.Undo == UndoKind.Replay)
+        else if (way == UndoKind.Replay)
         {
-            _undo.Add(point!, entry, timer, _slot);
+            _undo.Add(ref kept, entry, timer, _slot);
         }
 
         return outcome;
@@ -239,19 +242,19 @@ internal sealed class CommandRunner
         }
     }
 
-    /// <returns>The machine as it was before the command.</returns>
-    private object Undo(UndoPoint point)
+    /// <summary>Puts the machine as it was before the command in the place of the key's.</summary>
+    private void Undo(ref KeptMachine kept)
     {
+        IEnumerable<PastCommand> commands = _undo.CommandsOf(kept, _description.Group);
         try
         {
-            object machine = _type.Import(point.Export.WrittenSpan);
-            foreach (CommandPlace place in point.Commands)
+            object machine = _type.Import(kept.Point!.Export.WrittenSpan);
+            foreach (PastCommand command in commands)
             {
-                RunAgain(machine, _undo.At(_description.Group, place));
+                RunAgain(machine, command);
             }
 
-            _undo.Undone(point, machine);
-            return machine;
+            _undo.Undone(ref kept, machine);
         }
         catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
         {

@@ -21,11 +21,6 @@ internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, BatchStre
 /// <param name="Seed">The seed of their random numbers.</param>
 internal readonly record struct BatchStretch(EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed);
 
-/// <summary>Where a command is among the <see cref="PastCommands"/>.</summary>
-/// <param name="Slot">The low bits of its slot.</param>
-/// <param name="Offset">Its <see cref="LogEntry.Offset"/>, or the complement of its timer's place among those that have fired.</param>
-internal readonly record struct CommandPlace(int Slot, int Offset);
-
 /// <summary>
 /// The commands of the last slots. The log is in memory anyway, so of most nothing has to be noted but where they stand in it. Owned by the <see cref="UndoPoints"/>.
 /// </summary>
@@ -34,11 +29,12 @@ internal sealed class PastCommands
     private const int FindingBytes = 32;
 
     private readonly List<BatchStretch> _stretches = [];
-
-    // What the log does not say. A timer stands in a struct, because an array of a class checks the type of whatever it is given.
     private readonly Dictionary<Slot, CommandFindings> _findings = [];
-    private ValueTuple<PendingTimer>[] _timers = [];
-    private int _timerCount;
+    private Place[] _places = [];
+    private int _count;
+
+    // In a struct, because an array of a class checks the type of whatever it is given.
+    private readonly List<ValueTuple<PendingTimer>> _timers = [];
 
     /// <summary>How many slots it spans.</summary>
     public long Slots => _stretches.Count == 0 ? 0 : _stretches[^1].Batch.Last.Value + 1 - _stretches[0].First.Value;
@@ -62,23 +58,61 @@ internal sealed class PastCommands
         return CollectionsMarshal.GetValueRefOrAddDefault(_findings, slot, out _) ??= new();
     }
 
-    /// <summary>Keeps a timer whose command has run, until <see cref="Clear"/>. An assert here would double what that costs.</summary>
-    /// <returns>What stands for it as <see cref="CommandPlace.Offset"/>.</returns>
+    /// <summary>Keeps a command until <see cref="Clear"/>. An assert here would double what that costs.</summary>
+    /// <param name="slot">Its slot.</param>
+    /// <param name="offset">Its <see cref="LogEntry.Offset"/>, unless it is that of a timer.</param>
+    /// <param name="timer">The timer whose command it is, or null.</param>
+    /// <param name="before">The number of the one before it on the same machine, or 0.</param>
+    /// <returns>Its number, from 1.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int Keep(PendingTimer timer)
+    public int Keep(Slot slot, int offset, PendingTimer? timer, int before)
     {
-        Bytes += timer.Arguments.Length;
-        int count = _timerCount++;
-        if (count == _timers.Length)
+        if (timer is not null)
         {
-            Array.Resize(ref _timers, Math.Max(4, 2 * count));
+            offset = ~_timers.Count;
+            _timers.Add(new(timer));
+            Bytes += timer.Arguments.Length;
         }
 
-        _timers[count].Item1 = timer;
-        return ~count;
+        (Place[] places, int index) = (_places, _count);
+        if ((uint)index >= (uint)places.Length)
+        {
+            places = Grow();
+        }
+
+        ref Place place = ref places[index];
+        (place.Slot, place.Offset, place.Before) = (unchecked((int)slot.Value), offset, before);
+        return _count = index + 1;
     }
 
-    public PastCommand At(GroupId group, CommandPlace place)
+    /// <summary>The commands of one machine up to the one with this number, the oldest first.</summary>
+    public IEnumerable<PastCommand> Through(int last, GroupId group)
+    {
+        Invariant.Require(last <= _count, $"command {last} of {_count}");
+        var places = new Stack<Place>();
+        for (int number = last; number > 0; number = places.Peek().Before)
+        {
+            places.Push(_places[number - 1]);
+        }
+
+        return places.Select(place => At(place, group));
+    }
+
+    public void Clear()
+    {
+        _stretches.Clear();
+        _findings.Clear();
+        _timers.Clear();
+        (Bytes, _count) = (0, 0);
+    }
+
+    private Place[] Grow()
+    {
+        Array.Resize(ref _places, Math.Max(4, 2 * _count));
+        return _places;
+    }
+
+    private PastCommand At(Place place, GroupId group)
     {
         Slot slot = _stretches[0].First + unchecked(place.Slot - (int)_stretches[0].First.Value);
         int found = CollectionsMarshal.AsSpan(_stretches).BinarySearch(new Wanted(slot));
@@ -88,13 +122,10 @@ internal sealed class PastCommands
         return new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot));
     }
 
-    public void Clear()
-    {
-        _stretches.Clear();
-        _findings.Clear();
-        Array.Clear(_timers, 0, _timerCount);
-        (Bytes, _timerCount) = (0, 0);
-    }
+    /// <param name="Slot">The low bits of a command's slot.</param>
+    /// <param name="Offset">Its <see cref="LogEntry.Offset"/>, or the complement of its timer's place among those that have fired.</param>
+    /// <param name="Before">The number of the command before it on the same machine, or 0.</param>
+    private record struct Place(int Slot, int Offset, int Before);
 
     private readonly struct Wanted(Slot slot) : IComparable<BatchStretch>
     {

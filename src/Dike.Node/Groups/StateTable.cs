@@ -6,11 +6,6 @@ using Dike.Paxos;
 
 namespace Dike.Node.Groups;
 
-/// <summary>The machine of a key.</summary>
-/// <param name="Machine">The machine.</param>
-/// <param name="Point">Its last undo point, which may be another machine's by now. Not replicated.</param>
-internal record struct KeptMachine(object Machine, UndoPoint? Point = null);
-
 /// <summary>
 /// The live machines of a group: one per key, or one for the whole partition. Replicated state, changed only while an entry is applied.
 /// A key that was never written, or was forgotten, has no machine: it is in its initial state and takes no room.

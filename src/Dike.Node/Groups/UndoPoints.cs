@@ -17,7 +17,7 @@ internal enum Settlement
 }
 
 /// <summary>
-/// The undo points of the machines that a group has changed last, and the commands since: one that succeeds pays for eight bytes. Bounded, because each point is as
+/// The undo points of the machines that a group has changed last, and the commands since: one that succeeds pays for a note of where it stands in the log. Bounded, because each point is as
 /// large as its state. Owned by the <see cref="CommandRunner"/>.
 /// </summary>
 internal sealed class UndoPoints(MachineType type)
@@ -47,6 +47,10 @@ internal sealed class UndoPoints(MachineType type)
     private readonly SharedObjects _shared = new();
     private ArrayBufferWriter<byte> _free = new();
     private PastCommands _commands = new();
+
+    // An era ends when the commands so far are given up; the stamp changes then, and whenever a point is taken from its machine.
+    private long _era;
+    private long _stamp = 1;
     private int _next;
     private bool _wasFull;
     private bool _hasUndone;
@@ -56,6 +60,8 @@ internal sealed class UndoPoints(MachineType type)
 
     /// <summary>Why the last export or settlement failed that did.</summary>
     public Exception? Failure { get; private set; }
+
+    private int MostCommands => _hasUndone ? CommandsPerPoint : MostSlots;
 
     /// <summary>The next commands are of this stretch.</summary>
     public void Enter(in BatchStretch stretch)
@@ -72,15 +78,12 @@ internal sealed class UndoPoints(MachineType type)
         }
     }
 
-    /// <summary>The point that leads to the machine as it is, with room for one more command; made now if there is none. Null if that fails.</summary>
+    /// <summary>Sees to it that a point leads to the machine as it is, with room for one more command. False if that takes an export, which fails.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public UndoPoint? Get(ref KeptMachine kept) => kept.Point is { HasRoom: true } point && point.Machine == kept.Machine ? point : Restart(ref kept);
-
-    /// <summary>Exports the machine as it is. Null if it cannot be: then the point that it had is still there.</summary>
-    public UndoPoint? Restart(ref KeptMachine kept) => TryExport(kept.Machine) ? Keep(ref kept, kept.Machine) : null;
+    public bool TryPrepare(ref KeptMachine kept) => (kept.Stamp == _stamp && kept.Room > 0) || TryRenew(ref kept);
 
     /// <summary>
-    /// The same behind a command, which must leave what an import would make: where places have an array in common, the import of the machine takes its place.
+    /// Exports the machine behind a command, which must leave what an import would make: where places have an array in common, the import of the machine takes its place.
     /// Unless that succeeds, the machine and its point stay as they are.
     /// </summary>
     public Settlement Settle(ref KeptMachine kept)
@@ -110,27 +113,36 @@ internal sealed class UndoPoints(MachineType type)
         return Settlement.Done;
     }
 
-    /// <summary>A command has succeeded on the machine of a point.</summary>
+    /// <summary>A command has succeeded on a machine that was prepared for it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void Add(UndoPoint point, in LogEntry entry, PendingTimer? timer, Slot slot) => point.Add(new CommandPlace(unchecked((int)slot.Value), timer is null ? entry.Offset : _commands.Keep(timer)));
+    public void Add(ref KeptMachine kept, in LogEntry entry, PendingTimer? timer, Slot slot)
+    {
+        kept.Last = _commands.Keep(slot, entry.Offset, timer, kept.Last);
+        kept.Room--;
+    }
 
-    public PastCommand At(GroupId group, CommandPlace place) => _commands.At(group, place);
+    /// <summary>The commands that lead from its point to a machine that was prepared, the oldest first.</summary>
+    public IEnumerable<PastCommand> CommandsOf(in KeptMachine kept, GroupId group)
+    {
+        Invariant.Require(LeadsTo(kept), $"stamp {kept.Stamp} of {_stamp}, era {kept.Point?.Era} of {_era}, room for {kept.Room}");
+        return _commands.Through(kept.Last, group);
+    }
 
     /// <summary>Where the command that runs at a slot notes one thing more that it has learnt; null if commands never run again.</summary>
     public CommandFindings? NoteFinding(Slot slot) => type.Contract.Undo == UndoKind.Replay ? _commands.NoteFinding(slot) : null;
 
     /// <summary>A machine was made again from a point, and takes the place of its old one.</summary>
-    public void Undone(UndoPoint point, object machine)
+    public void Undone(ref KeptMachine kept, object machine)
     {
-        Invariant.Require(point.HasRoom && point.Machine != machine, $"{point.Commands.Length} commands");
-        point.Machine = machine;
+        Invariant.Require(kept.Room > 0 && kept.Machine != machine, $"room for {kept.Room} commands");
+        kept.Point!.Machine = kept.Machine = machine;
 
         // Failures come in runs: the next one must not run all those commands once more.
-        point.DropCommands(CommandsPerPoint, keepsMemory: true);
+        kept.Room = kept.Last == 0 ? kept.Room : 0;
         if (!_hasUndone)
         {
             _hasUndone = true;
-            _points.ForEach(static other => other.DropCommands(CommandsPerPoint, keepsMemory: false));
+            EndEra();
         }
     }
 
@@ -147,6 +159,25 @@ internal sealed class UndoPoints(MachineType type)
         _wasFull = false;
     }
 
+    private bool LeadsTo(in KeptMachine kept) => kept is { Room: > 0, Point: { } point } && point.Machine == kept.Machine && (kept.Last == 0 || point.Era == _era);
+
+    private bool TryRenew(ref KeptMachine kept)
+    {
+        if (LeadsTo(kept))
+        {
+            (kept.Stamp, kept.Room, kept.Point!.Era) = (_stamp, Math.Min(kept.Room, MostCommands), _era);
+            return true;
+        }
+
+        bool isExported = TryExport(kept.Machine);
+        if (isExported)
+        {
+            Keep(ref kept, kept.Machine);
+        }
+
+        return isExported;
+    }
+
     private bool TryExport(object machine)
     {
         if (!type.TryExport(machine, _free, out Exception? failure))
@@ -158,7 +189,7 @@ internal sealed class UndoPoints(MachineType type)
     }
 
     /// <summary>The last export becomes the point of the key, and <paramref name="machine"/>, whose state it is, its machine.</summary>
-    private UndoPoint Keep(ref KeptMachine kept, object machine)
+    private void Keep(ref KeptMachine kept, object machine)
     {
         if (_free.Capacity > SmallBytes && _free.WrittenCount < _free.Capacity / 4)
         {
@@ -170,9 +201,8 @@ internal sealed class UndoPoints(MachineType type)
         UndoPoint point = kept.Point?.Machine == kept.Machine ? kept.Point : kept.Point = Another();
         Bytes += _free.Capacity - point.Export.Capacity;
         (kept.Machine, point.Machine, point.Export, _free) = (machine, machine, _free, point.Export);
-        point.Restart(Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, _hasUndone ? CommandsPerPoint : MostSlots));
         Trim(MostBytes, point);
-        return point;
+        (kept.Stamp, kept.Last, kept.Room, point.Era) = (_stamp, 0, Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, MostCommands), _era);
     }
 
     private UndoPoint Another()
@@ -185,6 +215,7 @@ internal sealed class UndoPoints(MachineType type)
 
         int oldest = _next % _points.Count;
         _next = oldest + 1;
+        _stamp++;
         return _points[oldest];
     }
 
@@ -195,7 +226,7 @@ internal sealed class UndoPoints(MachineType type)
             Bytes -= _points[^1].Export.Capacity;
 
             // Keys may name it for good.
-            _points[^1].DropCommands(0, keepsMemory: false);
+            _stamp++;
             (_points[^1].Machine, _points[^1].Export) = (null, new ArrayBufferWriter<byte>());
             _points.RemoveAt(_points.Count - 1);
         }
@@ -206,11 +237,8 @@ internal sealed class UndoPoints(MachineType type)
     private void DropCommands()
     {
         _commands.Clear();
-        int capacity = 0;
-        foreach (UndoPoint point in _points)
-        {
-            capacity += point.Capacity;
-            point.DropCommands(CommandsPerPoint, keepsMemory: _wasFull && capacity <= 4 * MostSlots);
-        }
+        EndEra();
     }
+
+    private void EndEra() => (_era, _stamp) = (_era + 1, _stamp + 1);
 }

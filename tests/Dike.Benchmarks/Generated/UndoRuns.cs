@@ -103,9 +103,9 @@ internal static class UndoRuns
             _points.Enter(new BatchStretch(batch, batch.First, Version: 1, LogTime: 0, Seed: 0));
             for (long slot = batch.First.Value, end = slot + BatchSlots; slot < end; slot++)
             {
-                UndoPoint point = _points.Get(ref _kept)!;
+                _points.TryPrepare(ref _kept);
                 Run();
-                _points.Add(point, _entry, _timer, new Slot(slot));
+                _points.Add(ref _kept, _entry, _timer, new Slot(slot));
             }
         }
 
@@ -113,7 +113,7 @@ internal static class UndoRuns
         {
             for (int index = 0; index < BatchSlots; index++)
             {
-                _points.Get(ref _kept);
+                _points.TryPrepare(ref _kept);
                 Run();
                 _points.Settle(ref _kept);
             }

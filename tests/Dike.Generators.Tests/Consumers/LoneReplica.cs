@@ -30,5 +30,5 @@ internal sealed class LoneReplica(MachineProbe probe)
     public string State(string key = "key") => Applier.States.Find(key) is { } machine ? Convert.ToHexString(probe.Export(machine)) : "";
 
     /// <summary>The key's machine is made anew from its export, as after a restart.</summary>
-    public void Restore(string key = "key") => Applier.States.At(key).Machine = probe.Import(Convert.FromHexString(State(key)));
+    public void Restore(string key = "key") => Applier.States.At(key) = new KeptMachine(probe.Import(Convert.FromHexString(State(key))));
 }
