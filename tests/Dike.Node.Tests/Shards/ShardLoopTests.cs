@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Dike.Node.Groups;
-using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
 using Dike.Paxos;
@@ -17,8 +16,18 @@ public sealed class ShardLoopTests : IAsyncDisposable
     private readonly MemoryLogStore _store = new();
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Collector _collector = new();
     private Func<bool, bool> _write = static _ => false;
     private ShardLoop? _loop;
+
+    /// <summary>The directory applies the entry with which its leader begins.</summary>
+    [Fact]
+    public async Task Turn_SlotsAreApplied_ThePacerLooksAtTheCollector()
+    {
+        await StartAsync();
+
+        Assert.True(SpinWait.SpinUntil(() => _collector.Looks > 1, Bound), "nobody has looked since the pacer was made");
+    }
 
     [Fact]
     public async Task Work_NobodyHasTheShard_TheTurnRunsOnTheCallersThread()
@@ -91,13 +100,26 @@ public sealed class ShardLoopTests : IAsyncDisposable
     {
         _store.Recover(static _ => { });
         _store.Start(position => _queue.Post(new PositionSynced(position)), _failed.SetResult);
-        _loop = new ShardLoop("node-0", new Shard(PlainSetup.Of(_store)), _queue, TimeSpan.FromMilliseconds(1), new CollectionPacer(TimeSpan.Zero, new ProcessCollector()), mayWrite =>
+        _loop = new ShardLoop("node-0", new Shard(PlainSetup.Of(_store)), _queue, TimeSpan.FromMilliseconds(1), new CollectionPacer(TimeSpan.FromMilliseconds(12), _collector), mayWrite =>
         {
             _started.TrySetResult();
             return _write(mayWrite);
         }, _failed.SetResult);
         _loop.Start();
         await _started.Task.WaitAsync(Bound, TestContext.Current.CancellationToken);
+    }
+
+    private sealed class Collector : ICollector
+    {
+        private int _looks;
+
+        public int Looks => Volatile.Read(ref _looks);
+
+        public long Collections => Interlocked.Increment(ref _looks);
+
+        public (long Number, TimeSpan Pause, bool IsThorough) Last => default;
+
+        public void Collect() => Assert.Fail("No pause was long.");
     }
 
     private sealed class Answers : IAnswerSink
