@@ -113,6 +113,32 @@ public sealed class UndoTests
         }
     }
 
+    [Fact]
+    public void Apply_RejectionAfterAnotherKeyHasGrownAndTakenTheRoomOfItsPoint_IsUndone()
+    {
+        const int Keys = 2 * UndoPoints.LeastPoints;
+        LoneReplica replica = ReplicaOf($$"""
+            private long count;
+            private byte[] ballast = [];
+            [Command] public long Count() => ++count;
+            [Command] public void Grow() => ballast = new byte[{{UndoPoints.MostBytes}}];
+            [Command] public Reply Fail() { count = -1; return Reply.Reject("no"); }
+            """);
+        for (int command = 0; command < 2 * Keys; command++)
+        {
+            replica.Apply("Count", [], $"key-{command % Keys}");
+        }
+
+        for (int command = 0; command <= UndoPoints.LeastCommandsPerPoint; command++)
+        {
+            replica.Apply(command == 0 ? "Grow" : "Count", [], "key-0");
+        }
+
+        replica.Apply("Fail", [], $"key-{Keys - 1}");
+
+        Assert.Equal(BitConverter.GetBytes(3L), replica.Apply("Count", [], $"key-{Keys - 1}").Value.ToArray());
+    }
+
     [Theory]
     [InlineData(0, 1_000, UndoPoints.LeastCommandsPerPoint)]
     [InlineData(UndoPoints.MostCommandBytes / 10, 60, 10)]

@@ -146,7 +146,7 @@ internal static class SnapshotStoreCases
     public static void Resumed(Func<ISnapshotStore> open)
     {
         (SnapshotInfo info, ReadOnlyMemory<byte>[] blocks) = SnapshotSample.Make(20, 6400, 64);
-        (SnapshotInfo other, ReadOnlyMemory<byte>[] otherBlocks) = SnapshotSample.Make(20, 6399, 64);
+        (SnapshotInfo other, ReadOnlyMemory<byte>[] otherBlocks) = SnapshotSample.Make(21, 6400, 64);
         foreach ((SnapshotInfo next, ReadOnlyMemory<byte>[] nextBlocks) in new[] { (info, blocks), (other, otherBlocks) })
         {
             ISnapshotDraft forgotten = open().Begin(Group, 64, info);
