@@ -33,6 +33,7 @@ public sealed class EdgesTests
     [InlineData("[Command] public int A() => [|Start.At|]; static class Start { public static readonly int At; static Start() => At = Environment.TickCount; }")]
     [InlineData("private static readonly Func<int> Clock = () => Environment.TickCount; [Command] public int A() => [|Clock|]();")]
     [InlineData("[Command] public void A() { var sum = new Sum(); [|sum += 1|]; } class Sum { public void operator +=(int n) => _ = Environment.TickCount; }")]
+    [InlineData("[Command] public void A() { _ = [|-new Sum()|]; } class Sum { public static int operator -(Sum sum) => Environment.TickCount; }")]
     [InlineData("[Command] public int A() => [|count.Late|] + [|count.Later()|]; } static class More { extension(int n) { public int Late => Environment.TickCount; } "
         + "public static int Later(this int n) => Environment.TickCount;")]
     [InlineData("[Transient] IRule rule = new Good(); partial void OnRestored(); partial void OnRestored() => rule = new Bad(); [Command] public int A() => [|rule.Of()|]; "
