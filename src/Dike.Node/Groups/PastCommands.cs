@@ -30,14 +30,14 @@ internal sealed class PastCommands
 
     private readonly List<BatchStretch> _stretches = [];
     private readonly Dictionary<Slot, CommandFindings> _findings = [];
-    private Place[] _places = [];
-    private int _count;
 
-    // In a struct, because an array of a class checks the type of whatever it is given.
-    private readonly List<ValueTuple<PendingTimer>> _timers = [];
+    // Both by slot from the first on. A timer stands in a struct, because an array of a class checks the type of whatever it is given.
+    private Place[] _places = [];
+    private ValueTuple<PendingTimer?>[] _timers = [];
+    private Slot _first;
 
     /// <summary>How many slots it spans.</summary>
-    public long Slots => _stretches.Count == 0 ? 0 : _stretches[^1].Batch.Last.Value + 1 - _stretches[0].First.Value;
+    public int Slots { get; private set; }
 
     /// <summary>How many bytes of arguments and tickets it keeps alive, about.</summary>
     public long Bytes { get; private set; }
@@ -46,8 +46,14 @@ internal sealed class PastCommands
     public void Enter(in BatchStretch stretch)
     {
         Invariant.Require(_stretches.Count == 0 || stretch.First > _stretches[^1].First, $"slot {stretch.First} behind {Slots} slots");
+        _first = _stretches.Count == 0 ? stretch.First : _first;
         _stretches.Add(stretch);
         Bytes += stretch.Batch.Payload.Length;
+        Slots = checked((int)(stretch.Batch.Last.Value + 1 - _first.Value));
+        if (Slots > _places.Length)
+        {
+            Array.Resize(ref _places, Math.Max(Slots, 2 * _places.Length));
+        }
     }
 
     /// <summary>Where the command that runs at a slot notes one thing more that it has learnt.</summary>
@@ -59,73 +65,66 @@ internal sealed class PastCommands
     }
 
     /// <summary>Keeps a command until <see cref="Clear"/>. An assert here would double what that costs.</summary>
-    /// <param name="slot">Its slot.</param>
+    /// <param name="slot">Its slot, which is of the last stretch.</param>
     /// <param name="offset">Its <see cref="LogEntry.Offset"/>, unless it is that of a timer.</param>
     /// <param name="timer">The timer whose command it is, or null.</param>
     /// <param name="before">The number of the one before it on the same machine, or 0.</param>
-    /// <returns>Its number, from 1.</returns>
+    /// <returns>Its number: that of its slot, counted from 1.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Keep(Slot slot, int offset, PendingTimer? timer, int before)
     {
+        int index = (int)(slot.Value - _first.Value);
+        _places[index] = new Place(offset, before);
         if (timer is not null)
         {
-            offset = ~_timers.Count;
-            _timers.Add(new(timer));
+            if (index >= _timers.Length)
+            {
+                Array.Resize(ref _timers, _places.Length);
+            }
+
             Bytes += timer.Arguments.Length;
+            _timers[index].Item1 = timer;
         }
 
-        (Place[] places, int index) = (_places, _count);
-        if ((uint)index >= (uint)places.Length)
-        {
-            places = Grow();
-        }
-
-        ref Place place = ref places[index];
-        (place.Slot, place.Offset, place.Before) = (unchecked((int)slot.Value), offset, before);
-        return _count = index + 1;
+        return index + 1;
     }
 
     /// <summary>The commands of one machine up to the one with this number, the oldest first.</summary>
     public IEnumerable<PastCommand> Through(int last, GroupId group)
     {
-        Invariant.Require(last <= _count, $"command {last} of {_count}");
-        var places = new Stack<Place>();
-        for (int number = last; number > 0; number = places.Peek().Before)
+        Invariant.Require(last <= Slots, $"command {last} in {Slots} slots");
+        var indexes = new Stack<int>();
+        for (int number = last; number > 0; number = _places[number - 1].Before)
         {
-            places.Push(_places[number - 1]);
+            indexes.Push(number - 1);
         }
 
-        return places.Select(place => At(place, group));
+        return indexes.Select(index => At(index, group));
     }
 
     public void Clear()
     {
+        Array.Clear(_timers, 0, Math.Min(Slots, _timers.Length));
         _stretches.Clear();
         _findings.Clear();
-        _timers.Clear();
-        (Bytes, _count) = (0, 0);
+        (Bytes, Slots) = (0, 0);
     }
 
-    private Place[] Grow()
+    private PastCommand At(int index, GroupId group)
     {
-        Array.Resize(ref _places, Math.Max(4, 2 * _count));
-        return _places;
-    }
-
-    private PastCommand At(Place place, GroupId group)
-    {
-        Slot slot = _stretches[0].First + unchecked(place.Slot - (int)_stretches[0].First.Value);
+        Slot slot = _first + index;
         int found = CollectionsMarshal.AsSpan(_stretches).BinarySearch(new Wanted(slot));
         BatchStretch stretch = _stretches[found >= 0 ? found : Math.Max(0, ~found - 1)];
-        Invariant.Require(stretch.First <= slot && slot <= stretch.Batch.Last, $"slot {slot} in {Slots} slots from {_stretches[0].First}");
-        LogEntry entry = place.Offset < 0 ? _timers[~place.Offset].Item1.ToCommand(group, slot, default) : BatchCodec.CommandAt(stretch.Batch.Payload, place.Offset);
+        Invariant.Require(stretch.First <= slot && slot <= stretch.Batch.Last, $"slot {slot} in {Slots} slots from {_first}");
+        LogEntry entry = index < _timers.Length && _timers[index].Item1 is { } timer
+            ? timer.ToCommand(group, slot, default)
+            : BatchCodec.CommandAt(stretch.Batch.Payload, _places[index].Offset);
         return new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot));
     }
 
-    /// <param name="Slot">The low bits of a command's slot.</param>
-    /// <param name="Offset">Its <see cref="LogEntry.Offset"/>, or the complement of its timer's place among those that have fired.</param>
+    /// <param name="Offset">A command's <see cref="LogEntry.Offset"/>.</param>
     /// <param name="Before">The number of the command before it on the same machine, or 0.</param>
-    private record struct Place(int Slot, int Offset, int Before);
+    private readonly record struct Place(int Offset, int Before);
 
     private readonly struct Wanted(Slot slot) : IComparable<BatchStretch>
     {

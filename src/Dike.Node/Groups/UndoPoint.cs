@@ -21,17 +21,23 @@ internal sealed class UndoPoint
 /// </summary>
 internal struct KeptMachine(object machine)
 {
+    /// <summary>More than any <see cref="Room"/>.</summary>
+    public const int StampStep = 2 * UndoPoints.MostSlots;
+
     public object Machine { get; set; } = machine;
 
     /// <summary>Its last undo point, which may be another machine's by now.</summary>
     public UndoPoint? Point { get; set; }
 
-    /// <summary>While this is the stamp of the <see cref="UndoPoints"/>, the point is its own and its commands are there.</summary>
-    public long Stamp { get; set; }
+    /// <summary>
+    /// The stamp that the <see cref="UndoPoints"/> had when the point was known to be its own, and its commands to be there, plus <see cref="Room"/>. Stamps grow by <see cref="StampStep"/>,
+    /// so one comparison tells that all of it still holds.
+    /// </summary>
+    public long Credit { get; set; }
 
     /// <summary>The number of its last command among the <see cref="PastCommands"/>; 0 if there was none since the export.</summary>
     public int Last { get; set; }
 
     /// <summary>How many more commands may follow before it is exported anew.</summary>
-    public int Room { get; set; }
+    public readonly int Room => (int)(Credit % StampStep);
 }

@@ -48,9 +48,9 @@ internal sealed class UndoPoints(MachineType type)
     private ArrayBufferWriter<byte> _free = new();
     private PastCommands _commands = new();
 
-    // An era ends when the commands so far are given up; the stamp changes then, and whenever a point is taken from its machine.
+    // An era ends when the commands so far are given up; the stamp grows then, and whenever a point is taken from its machine.
     private long _era;
-    private long _stamp = 1;
+    private long _stamp;
     private int _next;
     private bool _wasFull;
     private bool _hasUndone;
@@ -80,7 +80,7 @@ internal sealed class UndoPoints(MachineType type)
 
     /// <summary>Sees to it that a point leads to the machine as it is, with room for one more command. False if that takes an export, which fails.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public bool TryPrepare(ref KeptMachine kept) => (kept.Stamp == _stamp && kept.Room > 0) || TryRenew(ref kept);
+    public bool TryPrepare(ref KeptMachine kept) => kept.Credit > _stamp || TryRenew(ref kept);
 
     /// <summary>
     /// Exports the machine behind a command, which must leave what an import would make: where places have an array in common, the import of the machine takes its place.
@@ -118,13 +118,13 @@ internal sealed class UndoPoints(MachineType type)
     public void Add(ref KeptMachine kept, in LogEntry entry, PendingTimer? timer, Slot slot)
     {
         kept.Last = _commands.Keep(slot, entry.Offset, timer, kept.Last);
-        kept.Room--;
+        kept.Credit--;
     }
 
     /// <summary>The commands that lead from its point to a machine that was prepared, the oldest first.</summary>
     public IEnumerable<PastCommand> CommandsOf(in KeptMachine kept, GroupId group)
     {
-        Invariant.Require(LeadsTo(kept), $"stamp {kept.Stamp} of {_stamp}, era {kept.Point?.Era} of {_era}, room for {kept.Room}");
+        Invariant.Require(LeadsTo(kept), $"credit {kept.Credit} at stamp {_stamp}, era {kept.Point?.Era} of {_era}, room for {kept.Room}");
         return _commands.Through(kept.Last, group);
     }
 
@@ -138,7 +138,7 @@ internal sealed class UndoPoints(MachineType type)
         kept.Point!.Machine = kept.Machine = machine;
 
         // Failures come in runs: the next one must not run all those commands once more.
-        kept.Room = kept.Last == 0 ? kept.Room : 0;
+        kept.Credit = kept.Last == 0 ? kept.Credit : 0;
         if (!_hasUndone)
         {
             _hasUndone = true;
@@ -165,7 +165,7 @@ internal sealed class UndoPoints(MachineType type)
     {
         if (LeadsTo(kept))
         {
-            (kept.Stamp, kept.Room, kept.Point!.Era) = (_stamp, Math.Min(kept.Room, MostCommands), _era);
+            (kept.Credit, kept.Point!.Era) = (_stamp + Math.Min(kept.Room, MostCommands), _era);
             return true;
         }
 
@@ -202,7 +202,7 @@ internal sealed class UndoPoints(MachineType type)
         Bytes += _free.Capacity - point.Export.Capacity;
         (kept.Machine, point.Machine, point.Export, _free) = (machine, machine, _free, point.Export);
         Trim(MostBytes, point);
-        (kept.Stamp, kept.Last, kept.Room, point.Era) = (_stamp, 0, Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, MostCommands), _era);
+        (kept.Credit, kept.Last, point.Era) = (_stamp + Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, MostCommands), 0, _era);
     }
 
     private UndoPoint Another()
@@ -215,7 +215,7 @@ internal sealed class UndoPoints(MachineType type)
 
         int oldest = _next % _points.Count;
         _next = oldest + 1;
-        _stamp++;
+        _stamp += KeptMachine.StampStep;
         return _points[oldest];
     }
 
@@ -226,7 +226,7 @@ internal sealed class UndoPoints(MachineType type)
             Bytes -= _points[^1].Export.Capacity;
 
             // Keys may name it for good.
-            _stamp++;
+            _stamp += KeptMachine.StampStep;
             (_points[^1].Machine, _points[^1].Export) = (null, new ArrayBufferWriter<byte>());
             _points.RemoveAt(_points.Count - 1);
         }
@@ -240,5 +240,5 @@ internal sealed class UndoPoints(MachineType type)
         EndEra();
     }
 
-    private void EndEra() => (_era, _stamp) = (_era + 1, _stamp + 1);
+    private void EndEra() => (_era, _stamp) = (_era + 1, _stamp + KeptMachine.StampStep);
 }
