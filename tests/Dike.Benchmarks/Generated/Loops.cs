@@ -11,6 +11,9 @@ internal static class Loops
     private const int Calls = 16_384;
     private const int Turns = 31;
 
+    // Where a frame lies in a page changes the time of a call by several nanoseconds, and differs between the two pieces of work and from process to process. So each turn goes through all places.
+    private const int StackPlaces = 256;
+
     /// <returns>Nanoseconds and allocated bytes per call of each, their ratio, and their difference.</returns>
     public static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int size, Action own, string otherName, Action other, int callsEach = 1)
     {
@@ -33,14 +36,23 @@ internal static class Loops
 
     private static double Median(IEnumerable<double> turns) => turns.Order().ElementAt(Turns / 2);
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void Touch(Span<byte> bytes) => bytes[0] = 1;
+
     // Not optimized by profile, which would favour whichever work came first.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static (double Ns, double Bytes) Time(Action work, int callsEach)
     {
         (long allocated, long start) = (GC.GetAllocatedBytesForCurrentThread(), Stopwatch.GetTimestamp());
-        for (int call = 0; call < Calls; call += callsEach)
+        for (int place = 0; place < StackPlaces; place++)
         {
-            work();
+#pragma warning disable CA2014 // The stack is meant to grow, by one page in all.
+            Touch(stackalloc byte[16]);
+#pragma warning restore CA2014
+            for (int call = 0; call < Calls / StackPlaces; call += callsEach)
+            {
+                work();
+            }
         }
 
         return (Stopwatch.GetElapsedTime(start).TotalNanoseconds / Calls, (double)(GC.GetAllocatedBytesForCurrentThread() - allocated) / Calls);
