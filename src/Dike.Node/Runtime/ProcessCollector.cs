@@ -20,12 +20,16 @@ internal sealed class ProcessCollector : ICollector
     }
 
     /// <inheritdoc/>
-    public void Collect()
+    public TimeSpan Collect()
     {
+        TimeSpan before = GC.GetTotalPauseDuration();
+
         // A collection would end a region in which the host has asked for none.
         if (GCSettings.LatencyMode != GCLatencyMode.NoGCRegion)
         {
             GC.Collect(1, GCCollectionMode.Forced, blocking: false);
         }
+
+        return GC.GetTotalPauseDuration() - before;
     }
 }

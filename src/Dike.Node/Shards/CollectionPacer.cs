@@ -38,13 +38,16 @@ internal sealed class CollectionPacer(TimeSpan limit, ICollector collector)
         Learn(nowMs, wasAsked: false);
         if (_slots >= _budget && nowMs >= _notBeforeMs)
         {
-            collector.Collect();
+            TimeSpan pause = collector.Collect();
             Learn(nowMs, wasAsked: true);
 
             // Also where the collector has made something else of it.
             _slots = 0;
+            PutOff(nowMs, pause);
         }
     }
+
+    private void PutOff(long nowMs, TimeSpan pause) => _notBeforeMs = Math.Max(_notBeforeMs, nowMs + (long)((1 + WorkPerPause) * pause.TotalMilliseconds));
 
     private void Learn(long nowMs, bool wasAsked)
     {
@@ -69,6 +72,7 @@ internal sealed class CollectionPacer(TimeSpan limit, ICollector collector)
         }
 
         // A collection of generation 0 alone has left its survivors to a later one.
-        (_learntFrom, _slots, _notBeforeMs) = (number, isThorough ? 0 : _slots, nowMs + (long)((1 + WorkPerPause) * pause.TotalMilliseconds));
+        (_learntFrom, _slots) = (number, isThorough ? 0 : _slots);
+        PutOff(nowMs, pause);
     }
 }

@@ -9,6 +9,7 @@ internal interface ICollector
     /// <summary>The last collection of young generations: its number, how long it stopped the process, and whether it took in both of them.</summary>
     (long Number, TimeSpan Pause, bool IsThorough) Last { get; }
 
-    /// <summary>Collects both young generations.</summary>
-    void Collect();
+    /// <summary>Collects both young generations, or more if the runtime finds that due.</summary>
+    /// <returns>How long that has stopped the process.</returns>
+    TimeSpan Collect();
 }

@@ -14,6 +14,7 @@ public sealed class CollectionPacerTests : ICollector
     private long _slots;
     private int _asked;
     private int _ofWholeHeap;
+    private double? _wholeHeapMs;
     private bool _isThorough = true;
 
     long ICollector.Collections => _pauses.Count + _ofWholeHeap;
@@ -49,6 +50,16 @@ public sealed class CollectionPacerTests : ICollector
         Run(new CollectionPacer(Limit, this), 100_000);
 
         Assert.InRange(_pauses.Sum() / _nowMs, 0.2, 0.25);
+    }
+
+    [Fact]
+    public void Count_RuntimeCollectsTheWholeHeapWhenAsked_ThatTakesAQuarterOfTheTimeAtMost()
+    {
+        _wholeHeapMs = 100;
+
+        Run(new CollectionPacer(Limit, this), 100_000);
+
+        Assert.InRange(_ofWholeHeap * 100 / _nowMs, 0.2, 0.25);
     }
 
     [Fact]
@@ -121,17 +132,25 @@ public sealed class CollectionPacerTests : ICollector
         var collector = new ProcessCollector();
         long before = collector.Collections;
 
-        collector.Collect();
-        collector.Collect();
+        TimeSpan paused = collector.Collect() + collector.Collect();
 
         Assert.InRange(collector.Collections - before, 2, long.MaxValue);
-        Assert.True(collector.Last.Pause > TimeSpan.Zero);
+        Assert.True(collector.Last.Pause > TimeSpan.Zero && paused > TimeSpan.Zero);
     }
 
-    void ICollector.Collect()
+    TimeSpan ICollector.Collect()
     {
         _asked++;
-        Pause();
+        if (_wholeHeapMs is { } whole)
+        {
+            (_ofWholeHeap, _slots, _nowMs) = (_ofWholeHeap + 1, 0, _nowMs + whole);
+        }
+        else
+        {
+            Pause();
+        }
+
+        return TimeSpan.FromMilliseconds(_wholeHeapMs ?? _pauses[^1]);
     }
 
     private void Run(CollectionPacer pacer, int slots)

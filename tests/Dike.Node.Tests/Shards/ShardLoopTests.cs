@@ -119,7 +119,7 @@ public sealed class ShardLoopTests : IAsyncDisposable
 
         public (long Number, TimeSpan Pause, bool IsThorough) Last => default;
 
-        public void Collect() => Assert.Fail("No pause was long.");
+        public TimeSpan Collect() => throw new InvalidOperationException("No pause was long.");
     }
 
     private sealed class Answers : IAnswerSink
