@@ -34,6 +34,9 @@ public sealed class DataDirectory : IDisposable
     /// <summary>How much space the journal leaves for the next snapshot: as much as the largest takes, less what is written of it already.</summary>
     internal long SnapshotReserve => Math.Max(0, LargestSnapshot - Interlocked.Read(ref _draftBytes));
 
+    /// <summary>Deletes files that only save work; for who lacks space. Set when the snapshots are opened.</summary>
+    internal Action MakeRoom { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = static () => { };
+
     /// <summary>What is written of snapshots that are not complete has grown by so many bytes, or shrunk.</summary>
     internal void NoteDraft(long bytes) => Interlocked.Add(ref _draftBytes, bytes);
 

@@ -197,6 +197,9 @@ internal sealed class JournalFiles
         }
     }
 
+    /// <inheritdoc cref="DataDirectory.MakeRoom"/>
+    public void MakeRoom() => _directory.MakeRoom();
+
     /// <summary>Has the manifest say <see cref="Groups"/> now.</summary>
     public void NoteGroups() => Note(_manifest);
 

@@ -143,6 +143,11 @@ internal sealed class JournalWriter : IDisposable
             return;
         }
 
+        if (Shortage is not null)
+        {
+            _files.MakeRoom();
+        }
+
         // Snapshots and checkpoints may have made segments unnecessary since the last one was begun: with their files the disk has space enough.
         _use.Shrink();
         _segments.Prepare(_use.Start);

@@ -56,8 +56,8 @@ internal sealed class LeftDrafts(IFileSystem files, Action<string> delete)
     /// <summary>A group has a snapshot of this slot: nobody will want one that does not stand further on.</summary>
     public void Overtake(GroupId group, Slot slot) => Remove(left => left.Footer.Group == group && left.Footer.Snapshot.Slot <= slot).ForEach(left => delete(left.Path));
 
-    /// <summary>Their space is needed.</summary>
-    public void DropAll() => Remove(static _ => true).ForEach(left => delete(left.Path));
+    /// <summary>Their space is needed, now.</summary>
+    public void DropAll() => Remove(static _ => true).ForEach(left => files.Delete(left.Path));
 
     private List<LeftDraft> Remove(Func<LeftDraft, bool> isMeant)
     {

@@ -19,6 +19,7 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
     private (TimeSpan Took, long EndedAt) _lastWrite;
     private long _taken;
     private bool _isMade;
+    private bool _isNameSynced;
     private bool _isOver;
 
     public IReadOnlyList<int> Resumed { get; private set; } = [];
@@ -50,7 +51,11 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
         if (isNew && known is not null && _blocks.Count % BlocksPerTable == 0)
         {
             PutTable(known);
-            files.SyncDirectory(Path.GetDirectoryName(path)!);
+            if (!_isNameSynced)
+            {
+                files.SyncDirectory(Path.GetDirectoryName(path)!);
+                _isNameSynced = true;
+            }
         }
 
         _lastWrite = (Stopwatch.GetElapsedTime(begun), Stopwatch.GetTimestamp());

@@ -67,6 +67,8 @@ public sealed class SnapshotFiles : ISnapshotStore
             store._left.Examine(Path.Combine(store._path, leftOver));
         }
 
+        directory.MakeRoom = store._left.DropAll;
+
         // Of two with one name the later counts: that of the higher pack, and a loose one before any in a pack.
         foreach (string name in names.Where(name => name.EndsWith(PackSuffix, StringComparison.Ordinal)))
         {

@@ -34,6 +34,25 @@ public sealed class FullDiskTests
     }
 
     [Fact]
+    public async Task Shortage_PartOfAFetchWasLeft_ThatGivesWay()
+    {
+        const string Snapshots = $"{JournalOnFaultyDisk.Place}/snapshots";
+        var disk = new FaultyFileSystem();
+        await using JournalOnFaultyDisk journal = JournalOnFaultyDisk.Start(disk, Options);
+        (SnapshotInfo snapshot, ReadOnlyMemory<byte>[] blocks) = SnapshotSample.Make(20, 2 * SnapshotFileDraft.BlocksPerTable, 1);
+        ISnapshotDraft draft = SnapshotFiles.Open(journal.Directory).Begin(new GroupId(1), 1, snapshot);
+        Enumerable.Range(0, SnapshotFileDraft.BlocksPerTable).ToList().ForEach(index => draft.Write(index, blocks[index].Span));
+        SnapshotFiles.Open(journal.Directory);
+        await Until(() => IsPrepared(disk));
+        Assert.EndsWith(LeftDrafts.Suffix, Assert.Single(disk.FileNames(Snapshots)), StringComparison.Ordinal);
+
+        disk.IsFull = true;
+        await FillSegmentAsync(journal, disk);
+
+        await Until(() => disk.FileNames(Snapshots).Count == 0);
+    }
+
+    [Fact]
     public async Task Shortage_SpaceReturns_IsOverAndNothingIsLost()
     {
         var disk = new FaultyFileSystem();
