@@ -120,6 +120,7 @@ internal sealed class PauseRun(PauseOptions options, Report report)
                 .Max(call => Stopwatch.GetElapsedTime(call.Begun, call.Ended).TotalMilliseconds - snapshot.Pauses.Sum(pause => pause.MillisecondsIn(call.Begun, call.Ended))),
             ["collections"] = snapshot.Collections,
             ["longest_before_ms"] = Stopwatch.GetElapsedTime(before.Begun, before.Ended).TotalMilliseconds,
+            ["commands_s"] = calls.Count(call => call.Ended > snapshot.BegunAt && call.Ended <= snapshot.EndedAt) / Stopwatch.GetElapsedTime(snapshot.BegunAt, snapshot.EndedAt).TotalSeconds,
             ["snapshot_s"] = Stopwatch.GetElapsedTime(snapshot.BegunAt, snapshot.EndedAt).TotalSeconds,
             ["before_s"] = Stopwatch.GetElapsedTime(from, snapshot.BegunAt).TotalSeconds,
             ["snapshot_mb"] = snapshot.Bytes / 1e6,
