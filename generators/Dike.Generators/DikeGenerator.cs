@@ -47,6 +47,17 @@ public sealed class DikeGenerator : IIncrementalGenerator
             .Select(static (all, _) => RecordedIds.Apply(all.Right.Right.Contains(all.Left.Type) ? MachineParser.StepAside(all.Left) : all.Left, all.Right.Left))
             .WithTrackingName(RecordedStep);
         IncrementalValuesProvider<FileModel> files = recorded.Collect().SelectMany(static (all, _) => FileModel.Of(all)).WithTrackingName(FilesStep);
-        context.RegisterSourceOutput(files, static (output, file) => output.AddSource(file.HintName, MachineEmitter.Emit(file)));
+        context.RegisterSourceOutput(files.Select(BeginText), static (output, file) => output.AddSource(file.HintName, file.Text.Value));
+    }
+
+    /// <summary>
+    /// The compiler takes all changed files through this step before it asks for the first text, so they are written on its idle threads. It never waits for one that nobody has begun,
+    /// and a failure is thrown again where it asks.
+    /// </summary>
+    private static (string HintName, Lazy<string> Text) BeginText(FileModel file, CancellationToken cancellationToken)
+    {
+        var text = new Lazy<string>(() => MachineEmitter.Emit(file));
+        _ = Task.Run(() => text.Value, cancellationToken);
+        return (file.HintName, text);
     }
 }
