@@ -21,9 +21,10 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
     private (long Segment, long Lsn) _start = (1, 1);
     private bool _isPreparing;
     private bool _isStopping;
+    private bool _isOver;
     private Exception? _failure;
     private TaskCompletionSource _awaited = new();
-    private Task _task = Task.CompletedTask;
+    private Task? _task;
 
     /// <summary>Whether all are there: nobody has to look after them.</summary>
     public bool IsReady
@@ -69,6 +70,7 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
 
             _isPreparing = true;
             _awaited = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Monitor.Pulse(_gate);
         }
 
         if (options.PreparesAtOnce)
@@ -78,7 +80,8 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
         else
         {
             // A thread of its own: the journal waits for it, and all of the pool's may be busy with what waits for the journal.
-            _task = Task.Factory.StartNew(PrepareAll, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            // It stays, because to start one holds up all commands for a millisecond.
+            _task ??= Task.Factory.StartNew(Serve, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
     }
 
@@ -116,12 +119,18 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
         return made;
     }
 
-    /// <summary>Waits until no task is at work.</summary>
+    /// <summary>Lets the task do what it has begun, and ends it.</summary>
     /// <returns>Why the last segment could not be made, or null.</returns>
     public async Task<Exception?> CompleteAsync()
     {
+        lock (_gate)
+        {
+            _isOver = true;
+            Monitor.Pulse(_gate);
+        }
+
         _awaited.TrySetResult();
-        await _task.ConfigureAwait(false);
+        await (_task ?? Task.CompletedTask).ConfigureAwait(false);
         return _failure;
     }
 
@@ -165,6 +174,28 @@ internal sealed class SegmentSource(JournalFiles files, IEnumerable<Segment> pre
             }
 
             return null;
+        }
+    }
+
+    private void Serve()
+    {
+        while (WaitForWork())
+        {
+            PrepareAll();
+        }
+    }
+
+    /// <returns>False if there is none, and none will come.</returns>
+    private bool WaitForWork()
+    {
+        lock (_gate)
+        {
+            while (!_isPreparing && !_isOver)
+            {
+                Monitor.Wait(_gate);
+            }
+
+            return _isPreparing;
         }
     }
 
