@@ -23,35 +23,21 @@ public sealed class EntryIndex<TPlace>
     /// <param name="place">Where it is.</param>
     public void Note(in LogRecord record, TPlace place)
     {
-        if (record.Write is PromiseWrite or DecidedWrite or ConfigurationWrite)
-        {
-            return;
-        }
-
-        ImmutableArray<EntryBatch> batches = RecordFormat.BatchesOf(record.Write);
         lock (_gate)
         {
-            List<Run> runs = CollectionsMarshal.GetValueRefOrAddDefault(_groups, record.Group, out _) ??= [];
-            switch (record.Write)
-            {
-                case RepairWrite repair:
-                    Replace(runs, new Run(repair.Batch.First, repair.Batch.Last, place));
-                    return;
-                case SyncWrite sync:
-                    CutFrom(runs, sync.Keep + 1);
-                    break;
-                case SnapshotWrite snapshot:
-                    runs.RemoveRange(0, IndexBehind(runs, snapshot.Snapshot.Slot));
-                    break;
-                case CheckpointWrite { State.Snapshot: { } snapshot }:
-                    runs.RemoveRange(0, IndexBehind(runs, snapshot.Slot));
-                    break;
-            }
+            Add(record, place);
+        }
+    }
 
-            if (!batches.IsEmpty)
+    /// <summary>Notes the next records, each with its place, under one lock.</summary>
+    internal void Note(ReadOnlySpan<LogRecord> records, ReadOnlySpan<TPlace> places)
+    {
+        Invariant.Require(records.Length == places.Length, $"{records.Length} records in {places.Length} places");
+        lock (_gate)
+        {
+            for (int i = 0; i < records.Length; i++)
             {
-                CutFrom(runs, batches[0].First);
-                runs.Add(new Run(batches[0].First, batches[^1].Last, place));
+                Add(records[i], places[i]);
             }
         }
     }
@@ -86,6 +72,38 @@ public sealed class EntryIndex<TPlace>
         }
 
         return found;
+    }
+
+    private void Add(in LogRecord record, in TPlace place)
+    {
+        if (record.Write is PromiseWrite or DecidedWrite or ConfigurationWrite)
+        {
+            return;
+        }
+
+        ImmutableArray<EntryBatch> batches = RecordFormat.BatchesOf(record.Write);
+        List<Run> runs = CollectionsMarshal.GetValueRefOrAddDefault(_groups, record.Group, out _) ??= [];
+        switch (record.Write)
+        {
+            case RepairWrite repair:
+                Replace(runs, new Run(repair.Batch.First, repair.Batch.Last, place));
+                return;
+            case SyncWrite sync:
+                CutFrom(runs, sync.Keep + 1);
+                break;
+            case SnapshotWrite snapshot:
+                runs.RemoveRange(0, IndexBehind(runs, snapshot.Snapshot.Slot));
+                break;
+            case CheckpointWrite { State.Snapshot: { } snapshot }:
+                runs.RemoveRange(0, IndexBehind(runs, snapshot.Slot));
+                break;
+        }
+
+        if (!batches.IsEmpty)
+        {
+            CutFrom(runs, batches[0].First);
+            runs.Add(new Run(batches[0].First, batches[^1].Last, place));
+        }
     }
 
     private List<Run> Find(GroupId group, Slot first, Slot last)

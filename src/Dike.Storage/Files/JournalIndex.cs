@@ -11,6 +11,7 @@ internal sealed class JournalIndex(IFileSystem files)
 {
     private readonly EntryIndex<Place> _entries = new();
     private readonly Dictionary<GroupId, GroupSpan> _spans = [];
+    private readonly List<Place> _places = [];
     private Segment? _segment;
     private long _next;
     private long _lsn;
@@ -18,15 +19,22 @@ internal sealed class JournalIndex(IFileSystem files)
     /// <summary>The records that are noted from now on are those of the batch that starts with this block.</summary>
     public void Enter(Segment segment, int block, long lsn) => (_segment, _next, _lsn) = (segment, (long)block * BlockFormat.PayloadBytes, lsn);
 
-    /// <summary>The next record of the batch is synced, and takes so many bytes.</summary>
-    public void Note(in LogRecord record, int bytes)
+    /// <summary>The next records of the batch are synced, and take so many bytes each.</summary>
+    public void Note(ReadOnlySpan<LogRecord> records, ReadOnlySpan<int> lengths)
     {
-        Invariant.Require(_segment is not null && bytes >= RecordHeader.Bytes, $"a record of {bytes} bytes in {_segment}");
-        _entries.Note(record, new Place(_segment, _next, bytes));
-        _next += bytes;
-        ref GroupSpan span = ref CollectionsMarshal.GetValueRefOrAddDefault(_spans, record.Group, out bool isKnown);
-        ConfigurationId configuration = record.Write.Configuration;
-        span = new GroupSpan(record.Group, configuration.CompareTo(span.Configuration) > 0 ? configuration : span.Configuration, isKnown ? span.FirstLsn : _lsn, _lsn);
+        CollectionsMarshal.SetCount(_places, records.Length);
+        Span<Place> places = CollectionsMarshal.AsSpan(_places);
+        for (int i = 0; i < records.Length; i++)
+        {
+            Invariant.Require(_segment is not null && lengths[i] >= RecordHeader.Bytes, $"a record of {lengths[i]} bytes in {_segment}");
+            places[i] = new Place(_segment, _next, lengths[i]);
+            _next += lengths[i];
+            (GroupId group, ConfigurationId configuration) = (records[i].Group, records[i].Write.Configuration);
+            ref GroupSpan span = ref CollectionsMarshal.GetValueRefOrAddDefault(_spans, group, out bool isKnown);
+            span = new GroupSpan(group, configuration.CompareTo(span.Configuration) > 0 ? configuration : span.Configuration, isKnown ? span.FirstLsn : _lsn, _lsn);
+        }
+
+        _entries.Note(records, places);
     }
 
     /// <summary>Whose records are where, when all blocks through <paramref name="lsn"/> were noted.</summary>

@@ -43,7 +43,7 @@ internal sealed class JournalRecovery
         _visit = record =>
         {
             _use.Note(record);
-            _index.Note(record, (int)RecordFormat.Measure(record.Write));
+            _index.Note([record], [(int)RecordFormat.Measure(record.Write)]);
             visit(record);
         };
         _onBatch = onBatch;

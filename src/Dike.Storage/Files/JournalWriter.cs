@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 
 namespace Dike.Storage.Files;
@@ -114,10 +115,10 @@ internal sealed class JournalWriter : IDisposable
         _index.Enter(_segment, _nextBlock, _nextLsn);
         _nextBlock += _buffer.Blocks;
         _nextLsn += _buffer.Blocks;
-        for (int i = 0; i < records.Length; i++)
+        _index.Note(records, CollectionsMarshal.AsSpan(_lengths));
+        foreach (ref readonly LogRecord record in records)
         {
-            _use.Note(records[i]);
-            _index.Note(records[i], _lengths[i]);
+            _use.Note(record);
         }
 
         if (kind == BatchKind.Idle)
