@@ -29,6 +29,24 @@ public sealed class LeftDraftsTests
         Finish(store, draft);
     }
 
+    /// <summary>A real file has a hole between the blocks and their table, and is written without the system's cache.</summary>
+    [Fact]
+    public void Begin_SameSnapshotOnARealDisk_GoesOn()
+    {
+        using var place = new TemporaryDirectory();
+        using (DataDirectory before = DataDirectory.Open(place.Location))
+        {
+            Write(SnapshotFiles.Open(before).Begin(Group, BlockBytes, Sample.Info), Written);
+        }
+
+        using DataDirectory directory = DataDirectory.Open(place.Location);
+        SnapshotFiles store = SnapshotFiles.Open(directory);
+        using ISnapshotDraft draft = store.Begin(Group, BlockBytes, Sample.Info);
+
+        Assert.Equal(Enumerable.Range(0, Tabled), draft.Resumed);
+        Complete(store, draft);
+    }
+
     [Theory]
     [InlineData(0.0, false)]
     [InlineData(0.5, true)]
@@ -146,11 +164,16 @@ public sealed class LeftDraftsTests
         }
     }
 
-    private void Finish(SnapshotFiles store, ISnapshotDraft draft)
+    private static void Complete(SnapshotFiles store, ISnapshotDraft draft)
     {
         Write(draft, Sample.Blocks.Length);
         draft.Complete(Sample.Info);
         Assert.Equal(Sample.Blocks.Select(block => block.ToArray()), store.Read(Group, Sample.Info.Slot, Sample.Info.ContentHash, out _).Select(block => block.ToArray()));
+    }
+
+    private void Finish(SnapshotFiles store, ISnapshotDraft draft)
+    {
+        Complete(store, draft);
         Assert.Empty(Drafts());
     }
 
