@@ -219,6 +219,27 @@ public sealed class UndoTests
     }
 
     [Fact]
+    public void Apply_CommandIsNotedWhereATimerWasBefore_RunsAgainAsItself()
+    {
+        LoneReplica replica = ReplicaOf("""
+            private readonly List<int> seen = [];
+            [Command] public void Set(CommandContext context) => context.After(this, TimeSpan.Zero).Fire();
+            [Command] public void Fire() => seen.Add(1);
+            [Command] public void Do() => seen.Add(2);
+            [Command] public Reply Fail() => Reply.Reject("no");
+            """);
+        replica.Apply("Set", []);
+        replica.Apply(new BatchHeader(1, 2, Seed: 1, long.MaxValue, MaxTimers: 5), LogEntry.FireTimer(new TimerId(1, Slot.First, 0), default));
+        Assert.Equal(0, replica.Applier.Timers.Count);
+        Enumerable.Repeat("Do", UndoPoints.MostSlots).ToList().ForEach(command => replica.Apply(command, []));
+        string before = replica.State();
+
+        replica.Apply("Fail", []);
+
+        Assert.Equal(before, replica.State());
+    }
+
+    [Fact]
     public void Settle_ManySmallStatesGrowLarge_KeepsTheExportsOfFew()
     {
         const int Large = 100_000;
