@@ -9,6 +9,7 @@ namespace Dike.Storage.Files;
 internal sealed class BatchBuffer : IRecordBuffer, IDisposable
 {
     private const int KeptBytes = 4 * 1024 * 1024;
+    private const int CacheLineBytes = 64;
     private AlignedBuffer _blocks = new(64 * BlockFormat.BlockBytes);
     private int _length;
     private int _at;
@@ -58,6 +59,7 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
         }
 
         Span<byte> blocks = _blocks.Span[.._length];
+        blocks[_at..].Clear();
         int count = _length / BlockFormat.BlockBytes;
         Invariant.Require(count == Blocks);
         for (int i = 0; i < count; i++)
@@ -83,8 +85,13 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
 
         _at = needed - BlockFormat.PayloadBytes;
 
-        // All of it, in one go: the disk has just read these bytes, so each line has to come back into the cache, and between the checksums of small records that happens one at a time.
-        _blocks.Span[_length..needed].Clear();
+        // The disk has just read these bytes, so each line has to come back into the cache. Between the checksums of small records that would happen one at a time; this asks for all at once.
+        Span<byte> block = _blocks.Span[_length..needed];
+        for (int line = 0; line < block.Length; line += CacheLineBytes)
+        {
+            block[line] = 0;
+        }
+
         _length = needed;
     }
 }
