@@ -15,21 +15,7 @@ public sealed class DikeNode : IAsyncDisposable
     {
         _runtime = runtime;
         Name = options.Node.Name;
-        string[] endpoints = [.. options.Cluster.Seeds.Prepend(runtime.AdvertisedAddress).Distinct(StringComparer.Ordinal)];
-        var settings = new DikeClientOptions
-        {
-            Timeout = options.Client.Timeout,
-            MaxInFlight = options.Client.MaxInFlight,
-            MaxFrameBytes = options.Limits.MaxFrameBytes,
-            ClusterName = options.Cluster.Name,
-            ClusterId = () => runtime.ClusterId,
-        };
-        if (options.LoggerFactory is not null)
-        {
-            settings.LoggerFactory = options.LoggerFactory;
-        }
-
-        _client = DikeClient.Create(endpoints, settings);
+        _client = OwnClients.Create(options, runtime.AdvertisedAddress, () => runtime.ClusterId, options.Client.MaxInFlight);
     }
 
     /// <summary>The node's name.</summary>

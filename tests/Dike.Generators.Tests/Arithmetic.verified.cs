@@ -92,7 +92,7 @@ public interface IArithmeticPartitions : global::Dike.IKeyListing
     global::System.Collections.Generic.IAsyncEnumerable<(string Key, long Result)> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
 }
 
-/// <summary>Adds <c>dike.Arithmetic(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/>.</summary>
+/// <summary>Adds <c>dike.Arithmetic(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public static class ArithmeticClientExtensions
 {
@@ -130,6 +130,14 @@ public static class ArithmeticClientExtensions
     public static global::Samples.IArithmeticPartitions ArithmeticPartitions(
         this global::Dike.IDikeClient dike, global::Dike.DikeCallOptions? options = null) =>
         dike.Get<global::Samples.IArithmeticPartitions>(global::Samples.ArithmeticContract.PartitionsClient, "*", options);
+
+    /// <summary>The commands, on one key, as part of a transaction, of the state machine <c>Arithmetic</c>.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="ring">The ring, where the machine has several.</param>
+    /// <returns>What adds commands to the transaction.</returns>
+    public static global::Samples.IArithmeticOneWay Arithmetic(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
+        transaction.Get<global::Samples.IArithmeticOneWay>(global::Samples.ArithmeticContract.OneWayClient, key, ring);
 }
 
 /// <summary>The commands of the state machine <c>Arithmetic</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>

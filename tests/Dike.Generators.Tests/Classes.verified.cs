@@ -74,7 +74,7 @@ internal interface IRegisterPartitions
     global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.PartitionResult<(int Count, int Limit)>>> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
 }
 
-/// <summary>Adds <c>dike.Register(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/>.</summary>
+/// <summary>Adds <c>dike.Register(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 internal static class RegisterClientExtensions
 {
@@ -112,6 +112,14 @@ internal static class RegisterClientExtensions
     public static global::Shop.@event.IRegisterPartitions RegisterPartitions(
         this global::Dike.IDikeClient dike, global::Dike.DikeCallOptions? options = null) =>
         dike.Get<global::Shop.@event.IRegisterPartitions>(global::Shop.@event.RegisterContract.PartitionsClient, "*", options);
+
+    /// <summary>The commands, on one key, as part of a transaction, of the state machine <c>till-1</c>.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="ring">The ring, where the machine has several.</param>
+    /// <returns>What adds commands to the transaction.</returns>
+    public static global::Shop.@event.IRegisterOneWay Register(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
+        transaction.Get<global::Shop.@event.IRegisterOneWay>(global::Shop.@event.RegisterContract.OneWayClient, key, ring);
 }
 
 /// <summary>The commands of the state machine <c>till-1</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>

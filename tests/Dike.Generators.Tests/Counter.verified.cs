@@ -42,7 +42,7 @@ public interface ICounterPartitions : global::Dike.IKeyListing
 {
 }
 
-/// <summary>Adds <c>dike.Counter(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/>.</summary>
+/// <summary>Adds <c>dike.Counter(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public static class CounterClientExtensions
 {
@@ -80,6 +80,14 @@ public static class CounterClientExtensions
     public static global::Small.ICounterPartitions CounterPartitions(
         this global::Dike.IDikeClient dike, global::Dike.DikeCallOptions? options = null) =>
         dike.Get<global::Small.ICounterPartitions>(global::Small.CounterContract.PartitionsClient, "*", options);
+
+    /// <summary>The commands, on one key, as part of a transaction, of the state machine <c>Counter</c>.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="ring">The ring, where the machine has several.</param>
+    /// <returns>What adds commands to the transaction.</returns>
+    public static global::Small.ICounterOneWay Counter(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
+        transaction.Get<global::Small.ICounterOneWay>(global::Small.CounterContract.OneWayClient, key, ring);
 }
 
 /// <summary>The commands of the state machine <c>Counter</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>

@@ -182,7 +182,7 @@ public interface IAllPartitions : global::Dike.IKeyListing
 {
 }
 
-/// <summary>Adds <c>dike.All(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/>.</summary>
+/// <summary>Adds <c>dike.All(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public static class AllClientExtensions
 {
@@ -220,6 +220,14 @@ public static class AllClientExtensions
     public static global::IAllPartitions AllPartitions(
         this global::Dike.IDikeClient dike, global::Dike.DikeCallOptions? options = null) =>
         dike.Get<global::IAllPartitions>(global::AllContract.PartitionsClient, "*", options);
+
+    /// <summary>The commands, on one key, as part of a transaction, of the state machine <c>All</c>.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="ring">The ring, where the machine has several.</param>
+    /// <returns>What adds commands to the transaction.</returns>
+    public static global::IAllOneWay All(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
+        transaction.Get<global::IAllOneWay>(global::AllContract.OneWayClient, key, ring);
 }
 
 partial class All : global::Dike.IStateMachine<global::All>

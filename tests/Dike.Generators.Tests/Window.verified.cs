@@ -42,7 +42,7 @@ public interface IWindowPartitions : global::Dike.IKeyListing
 {
 }
 
-/// <summary>Adds <c>dike.Window(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/>.</summary>
+/// <summary>Adds <c>dike.Window(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public static class WindowClientExtensions
 {
@@ -80,6 +80,14 @@ public static class WindowClientExtensions
     public static global::Small.IWindowPartitions WindowPartitions(
         this global::Dike.IDikeClient dike, global::Dike.DikeCallOptions? options = null) =>
         dike.Get<global::Small.IWindowPartitions>(global::Small.WindowContract.PartitionsClient, "*", options);
+
+    /// <summary>The commands, on one key, as part of a transaction, of the state machine <c>Window</c>.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="ring">The ring, where the machine has several.</param>
+    /// <returns>What adds commands to the transaction.</returns>
+    public static global::Small.IWindowOneWay Window(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
+        transaction.Get<global::Small.IWindowOneWay>(global::Small.WindowContract.OneWayClient, key, ring);
 }
 
 /// <summary>The commands of the state machine <c>Window</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>

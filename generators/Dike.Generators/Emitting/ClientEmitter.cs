@@ -6,6 +6,8 @@ namespace Dike.Generators.Emitting;
 /// <summary>Emits what callers use: the interfaces, their accessors on <c>IDikeClient</c>, and the file-local client behind them.</summary>
 internal static class ClientEmitter
 {
+    private const string KeyDocumentation = "/// <param name=\"key\">1 to 512 bytes of UTF-8, no lone surrogates.</param>";
+
     public static void EmitInterfaces(CodeWriter writer, MachineModel machine)
     {
         foreach (ClientKind kind in ClientKind.Of(machine))
@@ -28,7 +30,7 @@ internal static class ClientEmitter
 
     public static void EmitAccessors(CodeWriter writer, MachineModel machine)
     {
-        writer.Line($"/// <summary>Adds <c>dike.{machine.ClientName}(key)</c> and its siblings to <see cref=\"global::Dike.IDikeClient\"/>.</summary>");
+        writer.Line($"/// <summary>Adds <c>dike.{machine.ClientName}(key)</c> and its siblings to <see cref=\"global::Dike.IDikeClient\"/> and to transactions.</summary>");
         writer.Line(GeneratedCode).Open($"{machine.Accessibility} static class {machine.ClientName}ClientExtensions");
         foreach (ClientKind kind in ClientKind.Of(machine))
         {
@@ -36,7 +38,7 @@ internal static class ClientEmitter
             writer.Line("/// <param name=\"dike\">The client of the cluster.</param>");
             if (kind.HasKey)
             {
-                writer.Line("/// <param name=\"key\">1 to 512 bytes of UTF-8, no lone surrogates.</param>");
+                writer.Line(KeyDocumentation);
             }
 
             writer.Line("/// <param name=\"options\">What to choose for calls through the result.</param>");
@@ -46,6 +48,12 @@ internal static class ClientEmitter
             writer.Line($"    dike.Get<{machine.Interface}{kind.Suffix}>({machine.ContractClass}.{kind.Suffix}Client, {(kind.HasKey ? "key" : Text("*"))}, options);").Line();
         }
 
+        writer.Line($"/// <summary>The commands, on one key, as part of a transaction, of the state machine <c>{machine.WireName}</c>.</summary>");
+        writer.Line("/// <param name=\"transaction\">The transaction.</param>").Line(KeyDocumentation);
+        writer.Line("/// <param name=\"ring\">The ring, where the machine has several.</param>");
+        EmitObsolete(writer.Line("/// <returns>What adds commands to the transaction.</returns>"), machine.Obsolete);
+        writer.Line($"public static {machine.Interface}OneWay {Escape(machine.ClientName)}(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>");
+        writer.Line($"    transaction.Get<{machine.Interface}OneWay>({machine.ContractClass}.OneWayClient, key, ring);");
         writer.Close().Line();
     }
 

@@ -81,11 +81,14 @@ internal static class Answer
 
     /// <summary>The caller's deadline ends its wait for a deferred reply, and nothing else: a retry under the same id goes on waiting.</summary>
     public static CallResult WaitEnded(CallTicket ticket) => Refusal(
-        ticket, CallStatus.Expired, Outcome.Unknown, "The command was applied and has deferred its reply; the call's deadline passed before the reply was given.");
+        ticket, CallStatus.Expired, Outcome.Unknown, "The command has deferred its reply, or waits for a transaction; the call's deadline passed before the reply was given.");
 
     public static CallResult LeadershipLost(CallTicket ticket, string? leader) => Refusal(ticket, CallStatus.LeadershipLost, Outcome.Unknown, leader ?? "");
 
     public static CallResult ContractMismatch(CallTicket ticket, string reason) => Refusal(ticket, CallStatus.ContractMismatch, Outcome.NotApplied, reason);
+
+    /// <summary>Whether a command with this result was decided and has changed nothing.</summary>
+    public static bool IsRefusal(CallStatus status) => status is CallStatus.Rejected or CallStatus.Failed or CallStatus.ContractMismatch or CallStatus.Aborted;
 
     private static byte[] TimeAsBytes(long ticks)
     {
@@ -97,12 +100,7 @@ internal static class Answer
     private static CallResult Refusal(CallTicket ticket, CallStatus status, Outcome outcome, string message) =>
         new(ticket.Correlation, status, outcome, 0, "", message, default);
 
-    private static Outcome OutcomeOf(CallStatus status) => status switch
-    {
-        CallStatus.Done => Outcome.Applied,
-        CallStatus.Rejected or CallStatus.Failed or CallStatus.ContractMismatch => Outcome.Refused,
-        CallStatus.ReplyFailed or CallStatus.NotLeader or CallStatus.NoQuorum or CallStatus.Overloaded or CallStatus.SessionExpired
-            or CallStatus.UnknownGroup or CallStatus.Expired or CallStatus.LeadershipLost or CallStatus.AlreadyAnswered or CallStatus.Deferred or CallStatus.ReplyElsewhere
-            => throw new InvalidOperationException($"{status} is not the result of an applied command"),
-    };
+    private static Outcome OutcomeOf(CallStatus status) => status == CallStatus.Done ? Outcome.Applied
+        : IsRefusal(status) ? Outcome.Refused
+        : throw new InvalidOperationException($"{status} is not the result of an applied command");
 }

@@ -6,9 +6,9 @@ using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Groups.Versions;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
@@ -20,7 +20,7 @@ namespace Dike.Node.Groups;
 internal readonly record struct AppliedCommand(CommandId CommandId, Admission Admission, StoredResult? Result);
 
 /// <summary>
-/// Turns decided batches into state: in slot order, every slot once, without gaps. Owns the replicated state of a group (log time, version, sessions, timers,
+/// Turns decided batches into state: in slot order, every slot once, without gaps. Owns the replicated state of a group (log time, version, sessions, timers, transactions,
 /// machines, result chain), which depends on the decided log and on nothing else: no clock, no option, no randomness of this process. Called by the <see cref="ApplyLoop"/>.
 /// </summary>
 internal sealed class Applier
@@ -32,6 +32,7 @@ internal sealed class Applier
     private readonly LogConfiguration _founding;
     private readonly IHandlerNotes? _notes;
     private CommandRunner _runner;
+    private TransactionRunner _transactions;
     private Slot _batch;
     private Slot _batchEnd;
 
@@ -85,6 +86,8 @@ internal sealed class Applier
     public SessionTable Sessions { get; private set; }
 
     public TimerTable Timers { get; private set; }
+
+    public TransactionTable Transactions { get; private set; }
 
     public StateTable States { get; private set; }
 
@@ -142,7 +145,7 @@ internal sealed class Applier
     public void ReleaseLog() => _runner.ReleaseLog();
 
     /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
-    [MemberNotNull(nameof(Version), nameof(Chain), nameof(Sessions), nameof(Timers), nameof(States), nameof(_runner))]
+    [MemberNotNull(nameof(Version), nameof(Chain), nameof(Sessions), nameof(Timers), nameof(Transactions), nameof(States), nameof(_runner), nameof(_transactions))]
     public void Reset()
     {
         Applied = Slot.None;
@@ -156,8 +159,9 @@ internal sealed class Applier
         Sessions = new SessionTable();
         Timers = new TimerTable();
         States = new StateTable(_type);
+        Transactions = new TransactionTable(_type.Contract.Scope);
         Passed.Clear();
-        _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes);
+        MakeRunners();
     }
 
     /// <summary>Replaces everything applied by what a snapshot gave back. Computations of this process go on.</summary>
@@ -167,22 +171,29 @@ internal sealed class Applier
         SessionTable before = Sessions;
         Reset();
         (Applied, LogTime, Configuration) = (state.Slot, state.LogTime, state.Configuration);
-        (Sessions, Timers, States) = (state.Sessions, state.Timers, state.States);
+        (Sessions, Timers, Transactions, States) = (state.Sessions, state.Timers, state.Transactions, state.States);
         Version.Restore(state.Version, state.Slot + 1);
         Chain.Restore(state.Chain);
         Skipped.Restore(state.Skipped, state.Slot);
         Schedule.Restore(state.BytesSinceDue);
         Sessions.AdoptReplies(before);
-        _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes);
+        MakeRunners();
     }
 
     private static LogConfiguration Next(StopSign stopSign) => new(stopSign.Next, stopSign.Members);
+
+    [MemberNotNull(nameof(_runner), nameof(_transactions))]
+    private void MakeRunners()
+    {
+        _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes);
+        _transactions = new TransactionRunner(this, _runner, _self);
+    }
 
     private void ApplyEntries(EntryBatch batch, Slot through, List<AppliedCommand> applied, GroupOutputs outputs)
     {
         // Borrowed: the entries take more memory than the payload that they are read from, and are needed only here.
         LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
-        LogBatch decoded = Decode(batch, entries);
+        LogBatch decoded = BatchCodec.DecodeDecided(batch, entries);
         ApplyEntries(batch, decoded, through, applied, outputs);
         Array.Clear(entries, 0, batch.Count);
         ArrayPool<LogEntry>.Shared.Return(entries);
@@ -205,7 +216,7 @@ internal sealed class Applier
                 Enter(batch, decoded.Header, slot, entered = version);
             }
 
-            ApplyEntry(in decoded.Entries.AsSpan()[index], decoded.Header, version, slot, applied, outputs);
+            ApplyEntry(in decoded.Entries.AsSpan()[index], new Occasion(decoded.Header, version, slot, LogTime), applied, outputs);
         }
     }
 
@@ -227,17 +238,18 @@ internal sealed class Applier
         Sessions.Expire(LogTime, header.SessionExpiry);
     }
 
-    private void ApplyEntry(in LogEntry entry, BatchHeader header, int version, Slot slot, List<AppliedCommand> applied, GroupOutputs outputs)
+    private void ApplyEntry(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
+        Slot slot = at.Slot;
         UInt128? stateHash = null;
         switch (entry.Kind)
         {
             case LogEntryKind.Command:
-                ApplyCommand(entry, header, version, slot, applied, outputs);
+                ApplyCommand(entry, at, applied, outputs);
                 break;
             case LogEntryKind.StateCheck:
                 Chain.Advance(slot, entry.Kind, (long)entry.Number);
-                stateHash = StateHash.Compute(LogTime, Sessions, Timers, States);
+                stateHash = StateHash.Compute(this);
                 var check = new StateCheckResult(entry.Number, slot.Value, stateHash.Value.ToString("x32", CultureInfo.InvariantCulture));
                 Checks.Add(check);
                 outputs.StateChecks.Add(check);
@@ -251,7 +263,10 @@ internal sealed class Applier
                 Skipped.Decided(new Slot(entry.SkippedSlot), slot);
                 break;
             case LogEntryKind.FireTimer:
-                ApplyTimer(entry, header, version, slot, applied, outputs);
+                ApplyTimer(entry, at, applied, outputs);
+                break;
+            case LogEntryKind.Transaction:
+                ApplyOwn(entry, at, applied, outputs);
                 break;
             case LogEntryKind.TakeSnapshot:
                 Chain.Advance(slot, entry.Kind, entry.BytesSinceDue);
@@ -264,29 +279,30 @@ internal sealed class Applier
         Pass(slot, stateHash);
     }
 
-    private void ApplyCommand(in LogEntry entry, BatchHeader header, int version, Slot slot, List<AppliedCommand> applied, GroupOutputs outputs)
+    private void ApplyCommand(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
         Admission admission = Sessions.Admit(entry.CommandId, entry.AnsweredUpTo, LogTime, out StoredResult? result);
         if (admission != Admission.Execute)
         {
-            Chain.Advance(slot, admission, null, []);
+            Chain.Advance(at.Slot, admission, null, []);
             applied.Add(new AppliedCommand(entry.CommandId, admission, result));
             return;
         }
 
-        Sessions.Store(entry.CommandId, Execute(entry, timer: null, header, version, slot, applied, outputs));
+        Sessions.Store(entry.CommandId, Execute(entry, held: null, at, applied, outputs));
     }
 
-    /// <summary>Runs the command of a timer, unless it has run before or its key was forgotten. Its result is kept nowhere, because nobody can ask for it.</summary>
-    private void ApplyTimer(in LogEntry entry, BatchHeader header, int version, Slot slot, List<AppliedCommand> applied, GroupOutputs outputs)
+    /// <summary>Runs the command of a timer, unless it has run before, or its key was forgotten or is locked. Its result is kept nowhere, because nobody can ask for it.</summary>
+    private void ApplyTimer(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        if (Timers.Take(entry.Timer, LogTime) is not { } timer)
+        Slot slot = at.Slot;
+        if ((Timers.Find(entry.Timer) is { } due && Transactions.IsLocked(due.Key)) || Timers.Take(entry.Timer, LogTime) is not { } timer)
         {
             Chain.Advance(slot, entry.Kind, 0);
             return;
         }
 
-        StoredResult result = Execute(timer.ToCommand(_description.Group, slot, entry.Holder), timer, header, version, slot, applied, outputs);
+        StoredResult result = Execute(timer.ToCommand(_description.Group, slot, entry.Holder), timer, at, applied, outputs);
         if (!result.KeepsChanges && entry.Holder == _self)
         {
             string command = _type.Contract.Find(timer.Method)?.Name ?? timer.Method.ToString("x8", CultureInfo.InvariantCulture);
@@ -294,9 +310,26 @@ internal sealed class Applier
         }
     }
 
-    private StoredResult Execute(in LogEntry entry, PendingTimer? timer, BatchHeader header, int version, Slot slot, List<AppliedCommand> applied, GroupOutputs outputs)
+    /// <summary>What a leader has proposed about transactions. A command that comes out of the queue has a slot of its own, like every other.</summary>
+    private void ApplyOwn(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        CommandOutcome outcome = Skipped.Contains(slot) ? SkippedSlots.Outcome(slot) : _runner.Run(entry, timer, header, version, slot, LogTime);
+        TransactionMessage message = TransactionRunner.MessageOf(entry, at.Slot);
+        if (message is ResumeWaiter resume && Transactions.FindWaiter(new Slot(resume.Slot)) is { } waiter && Transactions.CanRun(waiter))
+        {
+            Transactions.Remove(waiter);
+            Sessions.EndWait(waiter.CommandId, Execute(waiter.ToCommand(_description.Group, at.Slot, entry.Holder), waiter, at, applied, outputs));
+        }
+        else
+        {
+            Chain.Advance(at.Slot, entry.Kind, _transactions.Apply(message, at.Slot, applied, outputs) ? (long)message.Kind : 0);
+        }
+    }
+
+    private StoredResult Execute(in LogEntry entry, HeldCommand? held, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
+    {
+        CommandOutcome outcome = Skipped.Contains(at.Slot) ? SkippedSlots.Outcome(at.Slot)
+            : entry.Method == TransactionPart.Tag || Transactions.IsLocked(entry.Key) ? new CommandOutcome(_transactions.Run(entry, held is not null, at, applied, outputs), null, null)
+            : _runner.Run(entry, held, at);
 
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
         // read again after a restart names an older boot, so nobody runs them a second time.
@@ -310,7 +343,7 @@ internal sealed class Applier
             outputs.Replies.Add(new ReplyWork(entry.CommandId, entry.Key, _type.Contract.Name, outcome.Computation, outcome.Tail ?? ReplyTail.Empty));
         }
 
-        Chain.Advance(slot, Admission.Execute, result, outcome.Completions);
+        Chain.Advance(at.Slot, Admission.Execute, result, outcome.Completions);
         applied.Add(new AppliedCommand(entry.CommandId, Admission.Execute, result));
         CompleteTickets(outcome.Completions, applied);
         return result;
@@ -321,9 +354,7 @@ internal sealed class Applier
     {
         foreach (Completion completion in completions)
         {
-            StoredResult answer = completion.Code is { } code
-                ? StoredResult.Rejected(new Slot(completion.Slot), code, completion.Message)
-                : StoredResult.Done(new Slot(completion.Slot), completion.Value);
+            StoredResult answer = StoredResult.Of(completion);
             Sessions.Complete(completion.CommandId, answer);
             applied.Add(new AppliedCommand(completion.CommandId, Admission.Known, answer));
         }
@@ -337,25 +368,5 @@ internal sealed class Applier
         {
             Passed.Add(new Checkpoint(slot, Chain.Value, stateHash));
         }
-    }
-
-    private static LogBatch Decode(EntryBatch batch, LogEntry[] room)
-    {
-        LogBatch decoded;
-        try
-        {
-            decoded = BatchCodec.Decode(batch.Payload, room);
-        }
-        catch (InvalidFrameException exception)
-        {
-            throw new GroupHaltedException(
-                batch.First,
-                $"{exception.Message}. The batch was decided, so another build wrote it: start this node with the build that the other members run.",
-                exception);
-        }
-
-        return decoded.Entries.Count == batch.Count
-            ? decoded
-            : throw new GroupHaltedException(batch.First, $"the batch {batch} holds {decoded.Entries.Count} entries.");
     }
 }

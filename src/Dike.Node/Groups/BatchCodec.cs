@@ -24,6 +24,7 @@ namespace Dike.Node.Groups;
 ///   SkipSlot: Int64 slot
 ///   FireTimer: Int64 due | Int64 slot | Int32 ordinal | UInt64 holder's incarnation | UInt64 holder's boot
 ///   TakeSnapshot: Int64 payload bytes since a snapshot was due
+///   Transaction: UInt64 holder's incarnation | UInt64 holder's boot | Bytes message
 /// </code>
 /// Integers are little-endian, String and Bytes have a UInt32 length, as in <see cref="WireWriter"/>.
 /// </remarks>
@@ -42,6 +43,7 @@ internal static class BatchCodec
     private const int SkipSlotBytes = sizeof(byte) + sizeof(long);
     private const int FireTimerBytes = sizeof(byte) + (2 * sizeof(long)) + sizeof(int) + (2 * sizeof(ulong));
     private const int TakeSnapshotBytes = sizeof(byte) + sizeof(long);
+    private const int TransactionBytes = sizeof(byte) + (2 * sizeof(ulong)) + sizeof(uint);
 
     /// <summary>The least bytes of any entry.</summary>
     private const int MinEntryBytes = StateCheckBytes;
@@ -55,6 +57,7 @@ internal static class BatchCodec
         LogEntryKind.SkipSlot => SkipSlotBytes,
         LogEntryKind.FireTimer => FireTimerBytes,
         LogEntryKind.TakeSnapshot => TakeSnapshotBytes,
+        LogEntryKind.Transaction => TransactionBytes + entry.Arguments.Length,
     };
 
     /// <summary>
@@ -97,6 +100,7 @@ internal static class BatchCodec
                 LogEntryKind.SkipSlot => WriteSkipSlot(writer, entry),
                 LogEntryKind.FireTimer => WriteFireTimer(writer, entry),
                 LogEntryKind.TakeSnapshot => WriteTakeSnapshot(writer, entry),
+                LogEntryKind.Transaction => WriteTransaction(writer, entry),
             };
         }
 
@@ -136,12 +140,35 @@ internal static class BatchCodec
                 LogEntryKind.SkipSlot => ReadSkipSlot(ref reader),
                 LogEntryKind.FireTimer => ReadFireTimer(ref reader),
                 LogEntryKind.TakeSnapshot => ReadTakeSnapshot(ref reader),
+                LogEntryKind.Transaction => LogEntry.Transaction(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
                 _ => throw new InvalidFrameException($"entry {i} of the batch is of kind {kind}, which this build does not know"),
             };
         }
 
         reader.End();
         return new LogBatch(header, new ArraySegment<LogEntry>(entries, 0, count));
+    }
+
+    /// <summary>Reads a batch that is to be applied.</summary>
+    /// <exception cref="GroupHaltedException">This build cannot.</exception>
+    public static LogBatch DecodeDecided(EntryBatch batch, LogEntry[] room)
+    {
+        LogBatch decoded;
+        try
+        {
+            decoded = Decode(batch.Payload, room);
+        }
+        catch (InvalidFrameException exception)
+        {
+            throw new GroupHaltedException(
+                batch.First,
+                $"{exception.Message}. The batch was decided, so another build wrote it: start this node with the build that the other members run.",
+                exception);
+        }
+
+        return decoded.Entries.Count == batch.Count
+            ? decoded
+            : throw new GroupHaltedException(batch.First, $"the batch {batch} holds {decoded.Entries.Count} entries.");
     }
 
     /// <summary>Reads a command once more, by its <see cref="LogEntry.Offset"/>.</summary>
@@ -194,6 +221,14 @@ internal static class BatchCodec
     private static WireWriter WriteTakeSnapshot(WireWriter writer, in LogEntry entry)
     {
         writer.Int64(entry.BytesSinceDue);
+        return writer;
+    }
+
+    private static WireWriter WriteTransaction(WireWriter writer, in LogEntry entry)
+    {
+        writer.UInt64(entry.Holder.Incarnation);
+        writer.UInt64(entry.Holder.Boot);
+        writer.Bytes(entry.Arguments.Span);
         return writer;
     }
 

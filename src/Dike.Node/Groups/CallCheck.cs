@@ -1,3 +1,5 @@
+using Dike.Node.Groups.Transactions;
+using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
@@ -16,6 +18,11 @@ internal static class CallCheck
         if (call.Scan is { NamesMethod: false })
         {
             return null;
+        }
+
+        if (call is { Method: TransactionPart.Tag, Scan: null })
+        {
+            return MismatchOfTransaction(call, contract, options);
         }
 
         if (contract.Find(call.Method) is not { } method)
@@ -40,6 +47,34 @@ internal static class CallCheck
         }
 
         return KeyRing.Invalid(call.Key) ?? (call.IsQuery ? null : InvalidId(call));
+    }
+
+    /// <summary>The commands that a call has this group run: itself, or those of its part of a transaction.</summary>
+    public static IEnumerable<Call> CommandsOf(Call call) => call.Method != TransactionPart.Tag
+        ? [call]
+        : TransactionMessage.Decode(call.Arguments.Span).OwnSteps.Select(step => call with { Method = step.Method, Key = step.Key, Arguments = step.Arguments });
+
+    private static string? MismatchOfTransaction(Call call, MachineContract contract, GroupOptions options)
+    {
+        if (call.Arguments.Length > options.MaxCommandBytes)
+        {
+            return $"The commands of the transaction take {call.Arguments.Length} bytes, at most {options.MaxCommandBytes} are allowed.";
+        }
+
+        try
+        {
+            TransactionMessage message = TransactionMessage.Decode(call.Arguments.Span);
+            if (call.IsQuery ? message is not AskCoordinator : message is not (BeginTransaction or PreparePart or FinishPart))
+            {
+                return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
+            }
+        }
+        catch (InvalidFrameException error)
+        {
+            return $"The call has the number of transactions and is none: {error.Message}.";
+        }
+
+        return CommandsOf(call).Select(command => Mismatch(command, contract, options)).FirstOrDefault(reason => reason is not null) ?? (call.IsQuery ? null : InvalidId(call));
     }
 
     private static string? InvalidId(Call call) => call.CommandId is { SessionStart: >= 1, Sequence: >= 1 }

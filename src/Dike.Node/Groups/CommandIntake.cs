@@ -40,7 +40,7 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, Answer.Expired(ticket));
         }
-        else if (FindUnable(call) is { } unable)
+        else if (OtherBuilds.Length > 0 && FindUnable(call) is { } unable)
         {
             Give(outputs, ticket, Answer.ContractMismatch(ticket, $"It is taken once all members of the group can apply it, and {unable}."));
         }
@@ -69,16 +69,9 @@ internal sealed class CommandIntake(
         return commands.Limit(call, reader.Waiting + deliveries.Waiting);
     }
 
-    private string? FindUnable(Call call)
-    {
-        string? unable = null;
-        for (int index = 0; unable is null && index < OtherBuilds.Length; index++)
-        {
-            unable = OtherBuilds[index].Refuse(applier.Contract, applier.Contract.Find(call.Method)!, call.Arguments.Span);
-        }
-
-        return unable;
-    }
+    private string? FindUnable(Call call) => CallCheck.CommandsOf(call)
+        .SelectMany(command => OtherBuilds.Select(build => build.Refuse(applier.Contract, applier.Contract.Find(command.Method)!, command.Arguments.Span)))
+        .FirstOrDefault(unable => unable is not null);
 
     /// <summary>Answers a retry whose result is in the applied state: it is decided, so any replica may tell it.</summary>
     private bool TryAnswerFromSession(CallTicket ticket, Call call, long deadlineMs, GroupOutputs outputs)

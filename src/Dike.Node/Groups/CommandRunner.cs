@@ -42,12 +42,7 @@ internal sealed class CommandRunner
     private readonly Func<CommandContext> _makeContext;
     private string _key = "";
     private CommandId _commandId;
-    private BatchHeader _header;
-    private Slot _slot;
-    private long _logTime;
-
-    private readonly TicketDesk _desk;
-    private int _version;
+    private Occasion _at;
 
     public CommandRunner(GroupDescription description, MachineType type, StateTable states, SessionTable sessions, TimerTable timers, IHandlerNotes? notes)
     {
@@ -59,36 +54,24 @@ internal sealed class CommandRunner
         _makeContext = MakeContext;
         _scratch = new MachineCallScratch(type.Contract.HasPackables);
         _undo = new UndoPoints(type);
-        _desk = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_slot));
+        Tickets = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_at.Slot));
     }
+
+    public GroupTickets Tickets { get; }
 
     /// <inheritdoc cref="UndoPoints.Enter"/>
     public void Enter(in BatchStretch stretch) => _undo.Enter(stretch);
 
-    /// <summary>Applies one command: of a caller, or of <paramref name="timer"/>.</summary>
+    /// <summary>Applies one command: of its own entry, or one that was <paramref name="held"/>.</summary>
     /// <exception cref="GroupHaltedException">What happened is not a result of the command but of this process or build: other replicas may have applied it.</exception>
-    public CommandOutcome Run(in LogEntry entry, PendingTimer? timer, BatchHeader header, int version, Slot slot, long logTime)
+    public CommandOutcome Run(in LogEntry entry, HeldCommand? held, in Occasion at)
     {
-        Invariant.Require(slot > _slot, $"slot {slot} after {_slot}");
-        if (_type.Contract.Find(entry.Method) is not { IsQuery: false } method)
-        {
-            throw new GroupHaltedException(
-                slot,
-                $"this build of {_type.Contract.Name} has no command with the number {entry.Method:x8}. "
-                + "Start this node with the build that the other members run.");
-        }
-
-        (_key, _commandId) = (entry.Key, entry.CommandId);
-        _header = header;
-        _version = version;
-        _slot = slot;
-        _logTime = logTime;
-        _scratch.Prepare(_makeContext);
-        ref KeptMachine existing = ref _states.At(entry.Key);
-        _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, slot));
+        Invariant.Require(at.Slot > _at.Slot, $"slot {at.Slot} after {_at.Slot}");
+        Begin(entry, at);
         try
         {
-            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry) : RunOnExisting(ref existing, entry, timer);
+            ref KeptMachine existing = ref _states.At(entry.Key);
+            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry) : RunOnExisting(ref existing, entry, held);
             if (outcome.Result.KeepsChanges)
             {
                 SetTimers();
@@ -98,11 +81,30 @@ internal sealed class CommandRunner
         }
         catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)
         {
-            throw new GroupHaltedException(
-                slot,
-                $"{exception.GetType()} in {_type.Contract.Name}.{method.Name} on key '{entry.Key}' is a failure of this process, "
-                + $"not a result of the command: {exception.Message}",
-                exception);
+            throw OfTheProcess(exception, entry);
+        }
+        finally
+        {
+            _notes?.Leave();
+        }
+    }
+
+    /// <summary>Runs a command of a transaction on a machine that no key has. Nothing is undone, and what it wants done besides is left in its context.</summary>
+    /// <exception cref="GroupHaltedException">As for <see cref="Run"/>.</exception>
+    public CommandOutcome RunOnCopy(ref object machine, in LogEntry entry, in Occasion at, out CommandContext? context)
+    {
+        Invariant.Require(at.Slot >= _at.Slot, $"slot {at.Slot} after {_at.Slot}");
+        Begin(entry, at);
+        try
+        {
+            var kept = new KeptMachine(machine);
+            CommandOutcome outcome = RunOn(ref kept, entry, out _);
+            (machine, context) = (kept.Machine, _scratch.ContextIfUsed);
+            return outcome;
+        }
+        catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)
+        {
+            throw OfTheProcess(exception, entry);
         }
         finally
         {
@@ -140,23 +142,44 @@ internal sealed class CommandRunner
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
     public void ReleaseLog() => _undo.ReleaseLog();
 
+    private void Begin(in LogEntry entry, in Occasion at)
+    {
+        if (_type.Contract.Find(entry.Method) is not { IsQuery: false })
+        {
+            throw new GroupHaltedException(
+                at.Slot,
+                $"this build of {_type.Contract.Name} has no command with the number {entry.Method:x8}. "
+                + "Start this node with the build that the other members run.");
+        }
+
+        (_key, _commandId, _at) = (entry.Key, entry.CommandId, at);
+        _scratch.Prepare(_makeContext);
+        _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, at.Slot));
+    }
+
+    private GroupHaltedException OfTheProcess(Exception exception, in LogEntry entry) => new(
+        _at.Slot,
+        $"{exception.GetType()} in {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name} on key '{entry.Key}' is a failure of this process, "
+        + $"not a result of the command: {exception.Message}",
+        exception);
+
     private CommandContext MakeContext() => new(
         _type.Contract.Name,
         _description.Partition,
         _key,
-        _slot.Value,
-        _version,
-        new DateTimeOffset(_logTime, TimeSpan.Zero),
-        _header.Seed,
+        _at.Slot.Value,
+        _at.Version,
+        new DateTimeOffset(_at.LogTime, TimeSpan.Zero),
+        _at.Header.Seed,
         _commandId,
-        _desk,
-        Math.Max(0, _header.MaxTimers - _timers.Count));
+        Tickets,
+        Math.Max(0, _at.Header.MaxTimers - _timers.Count));
 
     private CommandOutcome RunOnNew(in LogEntry entry)
     {
         if (!_states.TryCreate(out object? machine, out Exception? failure))
         {
-            return new CommandOutcome(StoredResult.Failed(_slot, failure), null, null);
+            return new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
         }
 
         var kept = new KeptMachine(machine);
@@ -169,13 +192,13 @@ internal sealed class CommandRunner
         return outcome;
     }
 
-    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, PendingTimer? timer)
+    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, HeldCommand? held)
     {
         UndoKind way = _type.Contract.Undo;
         if (way != UndoKind.Fields && !_undo.TryPrepare(ref kept))
         {
             // Something else than a command has changed it, or another build has made it. It could not be restored, so the command is not run.
-            return new CommandOutcome(StoredResult.Failed(_slot, _undo.Failure!), null, null);
+            return new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null);
         }
 
         _states.BeforeChange(_key);
@@ -203,7 +226,7 @@ internal sealed class CommandRunner
         }
         else if (way == UndoKind.Replay)
         {
-            _undo.Add(ref kept, entry, timer, _slot);
+            _undo.Add(ref kept, entry, held, _at.Slot);
         }
 
         return outcome;
@@ -211,18 +234,18 @@ internal sealed class CommandRunner
 
     private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, out Settlement settlement)
     {
-        CommandOutcome outcome = Invoke(kept.Machine, entry.Method, entry.Arguments.Span, _slot, entry.Holder);
+        CommandOutcome outcome = Invoke(kept.Machine, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder);
         if (outcome.Result.Status == CallStatus.ContractMismatch && _type.Contract.Check(entry.Method, entry.Arguments.Span) == Fit.No)
         {
             // No leader proposes what its own build cannot read, so others have applied it.
             throw new GroupHaltedException(
-                _slot,
+                _at.Slot,
                 $"this build cannot read the arguments of {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name}: one with another contract has taken the command. Start this node with that build.");
         }
 
         bool mustExport = _type.Contract.Undo == UndoKind.Export && outcome.Result.KeepsChanges && !IsForgotten();
         settlement = mustExport ? _undo.Settle(ref kept) : Settlement.Done;
-        return settlement == Settlement.Done ? outcome : new CommandOutcome(StoredResult.Failed(_slot, _undo.Failure!), null, null);
+        return settlement == Settlement.Done ? outcome : new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null);
     }
 
     /// <summary>The command has succeeded, so the timers that it has set are pending from now on. If it forgets its key, all timers of the key go, those among them.</summary>
@@ -237,8 +260,7 @@ internal sealed class CommandRunner
         IReadOnlyList<TimerRequest>? wanted = _scratch.ContextIfUsed?.Timers;
         for (int ordinal = 0; ordinal < wanted?.Count; ordinal++)
         {
-            var id = new TimerId(_logTime + wanted[ordinal].Call.Delay.Ticks, _slot, ordinal);
-            _timers.Add(new PendingTimer(id, _key, wanted[ordinal].Method, wanted[ordinal].Arguments));
+            _timers.Add(PendingTimer.Of(wanted[ordinal], _key, _at, ordinal));
         }
     }
 
@@ -259,7 +281,7 @@ internal sealed class CommandRunner
         catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
         {
             throw new GroupHaltedException(
-                _slot,
+                _at.Slot,
                 $"the command failed and the state of key '{_key}' before it cannot be imported again: {failure.GetType()}: {failure.Message}",
                 failure);
         }
@@ -291,7 +313,7 @@ internal sealed class CommandRunner
         new DateTimeOffset(command.Stretch.LogTime, TimeSpan.Zero),
         command.Stretch.Seed,
         command.Entry.CommandId,
-        new PastTickets(command.Findings, _desk),
+        new PastTickets(command.Findings, Tickets),
         command.Findings?.TimersLeft ?? int.MaxValue);
 
     private bool IsForgotten() => _scratch.ContextIfUsed is { IsForgotten: true };

@@ -29,7 +29,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
         {
             foreach (CallTicket ticket in _waits.Remove(applied.CommandId))
             {
-                outputs.Answers.Add((ticket, Answer.Of(ticket, answer)));
+                AnswerOrJoin(ticket, answer, outputs);
             }
         }
 
@@ -62,8 +62,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
         }
         else
         {
-            string? holder = result is { IsComputedElsewhere: true, Reply: null } ? leadership.NodeOf(result.Holder) : null;
-            RunningReplies.AnswerOrJoin(ticket, result, holder, outputs);
+            AnswerOrJoin(ticket, result, outputs);
         }
     }
 
@@ -113,4 +112,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
         _replies.Abandon(owner);
         _waits.Abandon(owner);
     }
+
+    private void AnswerOrJoin(CallTicket ticket, StoredResult result, GroupOutputs outputs) =>
+        RunningReplies.AnswerOrJoin(ticket, result, result is { IsComputedElsewhere: true, Reply: null } ? leadership.NodeOf(result.Holder) : null, outputs);
 }

@@ -2,6 +2,7 @@ using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Groups.Versions;
 using Dike.Paxos;
 using Dike.Wire;
@@ -16,7 +17,6 @@ namespace Dike.Node.Groups;
 internal sealed class GroupCore
 {
     private readonly GroupOptions _options;
-    private readonly MachineContract _contract;
     private readonly Replica _replica;
     private readonly Applier _applier;
     private readonly ApplyLoop _loop;
@@ -31,6 +31,7 @@ internal sealed class GroupCore
     private readonly Referrals _referrals;
     private readonly Progress _progress;
     private readonly GroupOrders _orders;
+    private readonly TransactionDriver _transactions;
     private CallTicket? _submitting;
     private long _steppedAtMs;
     private bool _isInside;
@@ -53,9 +54,7 @@ internal sealed class GroupCore
         GroupOptions options,
         GroupStart start = default, RestoredState? state = null, IHandlerNotes? notes = null, InFlightBudget? node = null, ReadEntries? read = null)
     {
-        Description = description;
         _options = options;
-        _contract = machine.Contract;
         _replica = new Replica(description.Here, description.CoreMembers, recovered, options.Paxos, 1 + (long)holder.Boot);
         Members = new GroupMembers(_replica, description);
         LogConfiguration founding = LogConfiguration.Founding(_replica);
@@ -76,9 +75,10 @@ internal sealed class GroupCore
         _intake = new CommandIntake(_applier, _commands, _deliveries, _reader, _leadership, options);
         _progress = new Progress(_replica, _loop, Members, _leadership, _deliveries, _referrals, _versions, _snapshots, _reader);
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
+        _transactions = new TransactionDriver(_replica, _applier, _proposer);
     }
 
-    public GroupDescription Description { get; }
+    public GroupDescription Description => _applier.Description;
 
     /// <summary>Who belongs to the group.</summary>
     public GroupMembers Members { get; }
@@ -89,10 +89,11 @@ internal sealed class GroupCore
     public bool IsLeader => _leadership.IsLeader;
 
     /// <summary>The wire name of its machine.</summary>
-    public string Machine => _contract.Name;
+    public string Machine => _applier.Contract.Name;
 
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
-    public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing;
+    public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
+        && !_transactions.IsBusy;
 
     /// <inheritdoc cref="Proposer.HasDueTimer"/>
     public bool HasDueTimer(in Moment now) => _proposer.HasDueTimer(now);
@@ -203,7 +204,7 @@ internal sealed class GroupCore
     {
         Enter(now);
         _submitting = ticket;
-        if (CallCheck.Mismatch(call, _contract, _options) is { } reason)
+        if (CallCheck.Mismatch(call, _applier.Contract, _options) is { } reason)
         {
             outputs.Answers.Add((ticket, Answer.ContractMismatch(ticket, reason)));
         }
@@ -236,6 +237,14 @@ internal sealed class GroupCore
     {
         Enter();
         _deliveries.End(commandId, value, failure, outputs);
+        Leave();
+    }
+
+    /// <inheritdoc cref="TransactionDriver.Answered"/>
+    public void CallEnded(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
+    {
+        Enter();
+        _transactions.Answered(call, result, nowMs, outputs);
         Leave();
     }
 
@@ -315,10 +324,6 @@ internal sealed class GroupCore
         Leave(now, outputs);
     }
 
-    /// <inheritdoc cref="GroupOrders.TakeSnapshot"/>
-    public string? TakeSnapshot(bool isForced, Moment now, GroupOutputs outputs) =>
-        Obey(static (orders, forced, does) => orders.TakeSnapshot(forced, does), isForced, now, outputs);
-
     /// <summary>The clock cannot be trusted since the last turn.</summary>
     public void DropLeases()
     {
@@ -326,10 +331,6 @@ internal sealed class GroupCore
         _replica.DropLeases();
         Leave();
     }
-
-    /// <summary>Hands leadership over to the replica on <paramref name="node"/>, or to the best follower if that is null.</summary>
-    /// <returns>Why that is not possible, or null: it has begun.</returns>
-    public string? Transfer(string? node, Moment now, GroupOutputs outputs) => Obey(static (orders, to, does) => orders.Transfer(to, does), node, now, outputs);
 
     public void Tick(Moment now, GroupOutputs outputs)
     {
@@ -349,12 +350,17 @@ internal sealed class GroupCore
         Leave();
     }
 
-    /// <summary>Proposes what was gathered and applies what was decided. Timers that are due run, or wait for a later turn.</summary>
+    /// <summary>Proposes what was gathered and applies what was decided. Timers that are due run and transactions go on, or both wait for a later turn.</summary>
     public void EndTurn(Moment now, GroupOutputs outputs, bool runsTimers)
     {
         Enter(now);
         _referrals.Unproposed(_proposer.Propose(now, outputs, runsTimers), outputs);
         _progress.Absorb(now, outputs);
+        if (runsTimers && _transactions.Advance(now, outputs))
+        {
+            _progress.Absorb(now, outputs);
+        }
+
         _snapshots.EndTurn(_leadership, outputs);
         Leave();
     }

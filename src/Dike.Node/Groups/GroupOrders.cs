@@ -82,3 +82,14 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
         return node is not null && to.Id == ReplicaId.None ? $"node '{node}' has no replica of this group" : replica.Transfer(to.Id, outputs.Paxos);
     }
 }
+
+/// <summary>The orders that a node gives by itself, too.</summary>
+internal static class CommonOrders
+{
+    /// <inheritdoc cref="GroupOrders.TakeSnapshot"/>
+    public static string? TakeSnapshot(this GroupCore core, bool isForced, Moment now, GroupOutputs outputs) =>
+        core.Obey(static (orders, forced, does) => orders.TakeSnapshot(forced, does), isForced, now, outputs);
+
+    /// <inheritdoc cref="GroupOrders.Transfer"/>
+    public static string? Transfer(this GroupCore core, string? node, Moment now, GroupOutputs outputs) => core.Obey(static (orders, to, does) => orders.Transfer(to, does), node, now, outputs);
+}

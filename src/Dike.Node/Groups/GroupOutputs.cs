@@ -3,6 +3,7 @@ using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -53,12 +54,20 @@ internal sealed class GroupOutputs
     /// <summary>Scheduled commands that this process had run and that have changed nothing, for the node's log.</summary>
     public List<FailedTimer> FailedTimers { get; } = [];
 
+    /// <summary>What is to be said to other groups. <see cref="GroupCore.CallEnded"/> is told of each.</summary>
+    public List<GroupCall> Calls { get; } = [];
+
+    /// <summary>Transactions that wait for a group which does not answer, for the node's log.</summary>
+    public List<string> StuckTransactions { get; } = [];
+
     /// <summary>Why a slot was put in quarantine in this turn, for the node's log, or null.</summary>
     public string? Quarantined { get; set; }
 
     public void Clear()
     {
         FailedTimers.Clear();
+        Calls.Clear();
+        StuckTransactions.Clear();
         Quarantined = null;
         SnapshotRequests.Clear();
         SnapshotNotices.Clear();

@@ -10,9 +10,12 @@ internal sealed class GroupTickets(SessionTable sessions, MachineContract contra
 {
     private readonly MachineCallScratch _scratch = new();
 
+    /// <summary>Who was answered by earlier commands of the transaction that runs, though the sessions do not show it yet.</summary>
+    public HashSet<CommandId> Promised { get; } = [];
+
     public override bool IsOpen(long slot, CommandId commandId)
     {
-        bool isOpen = sessions.IsOpenTicket(slot, commandId);
+        bool isOpen = sessions.IsOpenTicket(slot, commandId) && !Promised.Contains(commandId);
         if (isOpen)
         {
             findings()?.OpenTickets.Add((slot, commandId));

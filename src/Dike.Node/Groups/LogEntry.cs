@@ -1,4 +1,5 @@
 using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -24,6 +25,9 @@ internal enum LogEntryKind : byte
 
     /// <summary>A snapshot is due behind this batch, on every replica: a node needs the log cut.</summary>
     TakeSnapshot = 6,
+
+    /// <summary>What a leader says by itself about a transaction, or about a command that waits for one: its arguments are a <see cref="TransactionMessage"/>.</summary>
+    Transaction = 7,
 }
 
 /// <summary>What one slot says. The fields behind <paramref name="Number"/> belong to <see cref="LogEntryKind.Command"/>.</summary>
@@ -31,7 +35,7 @@ internal enum LogEntryKind : byte
 /// <param name="Number">The number of a <see cref="LogEntryKind.StateCheck"/>; of other kinds what their properties say.</param>
 /// <param name="CommandId">Session and sequence.</param>
 /// <param name="AnsweredUpTo">All sequences of the session up to it have been answered to the caller.</param>
-/// <param name="Holder">The process that holds the caller's request; of a <see cref="LogEntryKind.FireTimer"/> the one that has proposed it. It runs the reply delegates.</param>
+/// <param name="Holder">The process that holds the caller's request; of a <see cref="LogEntryKind.FireTimer"/> or <see cref="LogEntryKind.Transaction"/> the one that has proposed it. It runs the reply delegates.</param>
 /// <param name="Method">The tag of the method.</param>
 /// <param name="Key">The key.</param>
 /// <param name="Arguments">The serialized arguments; a slice of the batch's payload.</param>
@@ -72,6 +76,10 @@ internal readonly record struct LogEntry(
     public static LogEntry FireTimer(TimerId timer, Holder holder) => new(LogEntryKind.FireTimer, (ulong)timer.Due, default, (ulong)timer.Slot.Value, holder, (uint)timer.Ordinal, "", default);
 
     public static LogEntry TakeSnapshot(long bytesSinceDue) => new(LogEntryKind.TakeSnapshot, (ulong)bytesSinceDue, default, 0, default, 0, "", default);
+
+    public static LogEntry Transaction(TransactionMessage message, Holder holder) => Transaction(holder, message.Encode());
+
+    public static LogEntry Transaction(Holder holder, ReadOnlyMemory<byte> message) => new(LogEntryKind.Transaction, 0, default, 0, holder, 0, "", message);
 
     public static LogEntry StateCheck(ulong checkId) => new(LogEntryKind.StateCheck, checkId, default, 0, default, 0, "", default);
 

@@ -42,6 +42,22 @@ internal abstract class MachineType
 
         return failure is null;
     }
+
+    /// <summary>Makes a machine from what an export gave, unless the user's code throws.</summary>
+    public bool TryImport(ReadOnlySpan<byte> state, [NotNullWhen(true)] out object? machine, [NotNullWhen(false)] out Exception? failure)
+    {
+        (machine, failure) = (null, null);
+        try
+        {
+            machine = Import(state);
+            return true;
+        }
+        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
+        {
+            failure = exception;
+            return false;
+        }
+    }
 }
 
 /// <inheritdoc/>

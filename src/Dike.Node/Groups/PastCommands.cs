@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Dike.Node.Groups.Timers;
 using Dike.Paxos;
 using Dike.Storage;
 
@@ -31,9 +30,9 @@ internal sealed class PastCommands
     private readonly List<BatchStretch> _stretches = [];
     private readonly Dictionary<Slot, CommandFindings> _findings = [];
 
-    // Both by slot from the first on. A timer stands in a struct, because an array of a class checks the type of whatever it is given.
+    // Both by slot from the first on. A held command stands in a struct, because an array of a class checks the type of whatever it is given.
     private Place[] _places = [];
-    private ValueTuple<PendingTimer?>[] _timers = [];
+    private ValueTuple<HeldCommand?>[] _held = [];
     private Slot _first;
 
     /// <summary>How many slots it spans.</summary>
@@ -66,24 +65,24 @@ internal sealed class PastCommands
 
     /// <summary>Keeps a command until <see cref="Clear"/>. An assert here would double what that costs.</summary>
     /// <param name="slot">Its slot, which is of the last stretch.</param>
-    /// <param name="offset">Its <see cref="LogEntry.Offset"/>, unless it is that of a timer.</param>
-    /// <param name="timer">The timer whose command it is, or null.</param>
+    /// <param name="offset">Its <see cref="LogEntry.Offset"/>, unless it was held.</param>
+    /// <param name="held">The command, if it does not stand in its entry.</param>
     /// <param name="before">The number of the one before it on the same machine, or 0.</param>
     /// <returns>Its number: that of its slot, counted from 1.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int Keep(Slot slot, int offset, PendingTimer? timer, int before)
+    public int Keep(Slot slot, int offset, HeldCommand? held, int before)
     {
         int index = (int)(slot.Value - _first.Value);
         _places[index] = new Place(offset, before);
-        if (timer is not null)
+        if (held is not null)
         {
-            if (index >= _timers.Length)
+            if (index >= _held.Length)
             {
-                Array.Resize(ref _timers, _places.Length);
+                Array.Resize(ref _held, _places.Length);
             }
 
-            Bytes += timer.Arguments.Length;
-            _timers[index].Item1 = timer;
+            Bytes += held.Arguments.Length;
+            _held[index].Item1 = held;
         }
 
         return index + 1;
@@ -104,7 +103,7 @@ internal sealed class PastCommands
 
     public void Clear()
     {
-        Array.Clear(_timers, 0, Math.Min(Slots, _timers.Length));
+        Array.Clear(_held, 0, Math.Min(Slots, _held.Length));
         _stretches.Clear();
         _findings.Clear();
         (Bytes, Slots) = (0, 0);
@@ -116,8 +115,8 @@ internal sealed class PastCommands
         int found = CollectionsMarshal.AsSpan(_stretches).BinarySearch(new Wanted(slot));
         BatchStretch stretch = _stretches[found >= 0 ? found : Math.Max(0, ~found - 1)];
         Invariant.Require(stretch.First <= slot && slot <= stretch.Batch.Last, $"slot {slot} in {Slots} slots from {_first}");
-        LogEntry entry = index < _timers.Length && _timers[index].Item1 is { } timer
-            ? timer.ToCommand(group, slot, default)
+        LogEntry entry = index < _held.Length && _held[index].Item1 is { } held
+            ? held.ToCommand(group, slot, default)
             : BatchCodec.CommandAt(stretch.Batch.Payload, _places[index].Offset);
         return new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot));
     }

@@ -19,6 +19,7 @@ internal sealed class PendingQueries
     // Sorted, so that answers leave in the order of arrival on every run.
     private readonly SortedDictionary<long, PendingQuery> _byReadId = [];
     private readonly Queue<long> _confirmed = new();
+    private readonly List<long> _heldBack = [];
     private long _lastReadId;
 
     public int Count => _byReadId.Count;
@@ -60,6 +61,21 @@ internal sealed class PendingQueries
 
         query = default;
         return false;
+    }
+
+    /// <summary>The query that was found last waits for a transaction, and others go in front of it.</summary>
+    public void HoldBack(long readId)
+    {
+        long first = _confirmed.Dequeue();
+        Invariant.Require(first == readId, $"read {readId}, the first is {first}");
+        _heldBack.Add(readId);
+    }
+
+    /// <summary>Those that were held back are found again.</summary>
+    public void Release()
+    {
+        _heldBack.ForEach(_confirmed.Enqueue);
+        _heldBack.Clear();
     }
 
     public bool TryRemove(long readId, out PendingQuery query) => _byReadId.Remove(readId, out query);

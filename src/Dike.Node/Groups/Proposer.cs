@@ -27,6 +27,9 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     private bool _hasTimers;
     private bool _wantsSnapshot;
 
+    /// <summary>This process.</summary>
+    public Holder Self => self;
+
     /// <summary>Hashes the state behind the commands that are gathered so far in this turn and those that come in the rest of it.</summary>
     public void AddStateCheck(ulong checkId) => _stateChecks.Add(checkId);
 
@@ -85,6 +88,19 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
         CloseBatch(now, outputs);
         return _unproposed;
+    }
+
+    /// <summary>Proposes entries that no caller waits for. Timers go first, or a key that transactions take in turns would never be free for them.</summary>
+    public void ProposeOwn(List<LogEntry> entries, Moment now, GroupOutputs outputs)
+    {
+        Invariant.Require(replica.IsLeader && _entries.Count == 0, $"{_entries.Count} entries of the turn are left");
+        RunTimers(now, outputs);
+        foreach (LogEntry entry in entries)
+        {
+            Add(entry, null, now, outputs);
+        }
+
+        CloseBatch(now, outputs);
     }
 
     /// <summary>In front of the commands of this turn, so that those of a group's first batch are applied under a version already.</summary>

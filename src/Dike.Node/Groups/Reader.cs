@@ -1,3 +1,4 @@
+using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -10,6 +11,7 @@ namespace Dike.Node.Groups;
 internal sealed class Reader(Replica replica, Applier applier, Leadership leadership)
 {
     private readonly PendingQueries _queries = new();
+    private Slot _heldBackAt;
 
     /// <summary>How many queries wait.</summary>
     public int Waiting => _queries.Count;
@@ -79,6 +81,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
         effects.ReadsRefused.Clear();
         effects.ReadsReady.Clear();
+        if (_heldBackAt != Slot.None && _heldBackAt != applier.Applied)
+        {
+            _heldBackAt = Slot.None;
+            _queries.Release();
+        }
+
         // A stopped replica answers nobody, not even who has waited since before: its state may hold a command that the group has skipped.
         while (leadership.StoppedReason is null && _queries.TryFindReady(applier.Applied, out long readId, out PendingQuery query))
         {
@@ -86,6 +94,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             if (query.DeadlineMs <= now.MonotonicMs)
             {
                 outputs.Answers.Add((query.Ticket, Answer.Expired(query.Ticket)));
+            }
+            else if (applier.Transactions.HoldsBack(query.Call, query.Through))
+            {
+                _heldBackAt = applier.Applied;
+                _queries.HoldBack(readId);
+                continue;
             }
             else
             {
@@ -108,5 +122,13 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     public void Abandon(object owner) => _queries.Abandon(owner);
 
     private void Run(CallTicket ticket, Call call, GroupOutputs outputs) =>
-        outputs.Answers.Add((ticket, Answer.Of(ticket, call.Scan is { } scan ? Scans.Run(call, scan, applier) : applier.Query(call))));
+        outputs.Answers.Add((ticket, Answer.Of(ticket, ResultOf(call))));
+
+    private StoredResult ResultOf(Call call) => call switch
+    {
+        { Scan: { } scan } => Scans.Run(call, scan, applier),
+        { Method: TransactionPart.Tag } => StoredResult.Done(
+            applier.Applied, new[] { applier.Transactions.Find(((AskCoordinator)TransactionMessage.Decode(call.Arguments.Span)).Id) is null ? (byte)0 : (byte)1 }),
+        _ => applier.Query(call),
+    };
 }

@@ -1,4 +1,5 @@
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
@@ -50,9 +51,19 @@ internal sealed class Session(SessionId id)
     public void Complete(ulong sequence, StoredResult result)
     {
         StoredResult? ticket = Find(sequence);
-        Invariant.Require(!result.IsDeferred && ticket is { IsDeferred: true }, $"sequence {sequence} of session {Id}");
+        Invariant.Require(!result.IsDeferred && ticket is { Status: CallStatus.Deferred }, $"sequence {sequence} of session {Id}");
         Invariant.Require(ticket.Slot == result.Slot, $"ticket of slot {ticket.Slot}, answer for slot {result.Slot}");
         _open.Replace(sequence, result with { Print = ticket.Print });
+    }
+
+    /// <summary>Puts what a command has come to in the place of the word that it waits, unless the caller has given that up.</summary>
+    public void EndWait(ulong sequence, StoredResult result)
+    {
+        if (Find(sequence) is { } waiting)
+        {
+            Invariant.Require(waiting.Status == CallStatus.Waiting, $"sequence {sequence} of session {Id} is {waiting.Status}");
+            _open.Replace(sequence, result with { Print = waiting.Print });
+        }
     }
 
     /// <summary>Takes over the computations of this process from a session that is thrown away.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
@@ -104,10 +105,13 @@ internal sealed class SessionTable
 
     /// <summary>Whether the command has deferred its reply at <paramref name="slot"/> and nobody has given it yet.</summary>
     public bool IsOpenTicket(long slot, CommandId commandId) =>
-        Find(commandId)?.Find(commandId.Sequence) is { IsDeferred: true } ticket && ticket.Slot == slot;
+        Find(commandId)?.Find(commandId.Sequence) is { Status: CallStatus.Deferred } ticket && ticket.Slot == slot;
 
     /// <summary>Answers an open ticket.</summary>
     public void Complete(CommandId commandId, StoredResult result) => _byId[SessionId.Of(commandId)].Value.Complete(commandId.Sequence, result);
+
+    /// <summary>Keeps what a command has come to that waited for a transaction, unless its session has expired meanwhile.</summary>
+    public void EndWait(CommandId commandId, StoredResult result) => Find(commandId)?.EndWait(commandId.Sequence, result);
 
     /// <summary>Takes over the computations of this process from a table that is thrown away.</summary>
     public void AdoptReplies(SessionTable other)

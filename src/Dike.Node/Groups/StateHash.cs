@@ -3,12 +3,13 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Transactions;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
 /// <summary>
-/// The hash of a group's whole replicated state: log time, sessions, timers and every key's exported state, in an order that depends on content alone.
+/// The hash of a group's whole replicated state: log time, sessions, timers, transactions and every key's exported state, in an order that depends on content alone.
 /// Equal states give equal hashes on every machine; replicas that applied the same slots must have equal states. Computed at once for a state check, and on the way by
 /// whoever writes or reads a snapshot; all three come to the same.
 /// </summary>
@@ -23,7 +24,7 @@ internal sealed class StateHash
         Append(horizon);
     }
 
-    /// <summary>So many items follow: sessions first, then timers, then keys.</summary>
+    /// <summary>So many items follow: sessions first, then timers, then those about transactions if there are any, then keys.</summary>
     public void Section(int items) => Append(items);
 
     /// <summary>A session, a timer, or a key and its state, as in a snapshot.</summary>
@@ -39,12 +40,13 @@ internal sealed class StateHash
     }
 
     /// <summary>The hash of a state that is there as a whole.</summary>
-    public static UInt128 Compute(long logTime, SessionTable sessions, TimerTable timers, StateTable states)
+    public static UInt128 Compute(Applier applier)
     {
+        (SessionTable sessions, TimerTable timers, StateTable states) = (applier.Sessions, applier.Timers, applier.States);
         var hash = new StateHash();
         var output = new ArrayBufferWriter<byte>(1024);
         var writer = new WireWriter(output);
-        hash.Begin(logTime, sessions.Horizon);
+        hash.Begin(applier.LogTime, sessions.Horizon);
         hash.Section(sessions.Count);
         foreach (Session session in sessions.Sorted())
         {
@@ -57,6 +59,15 @@ internal sealed class StateHash
         {
             TimerCodec.Write(writer, timer);
             Flush(hash, output);
+        }
+
+        if (TransactionCodec.CountOf(applier.Transactions) is > 0 and int items)
+        {
+            hash.Section(items);
+            foreach (ReadOnlyMemory<byte> item in TransactionCodec.ItemsOf(applier.Transactions))
+            {
+                hash.Item(item.Span);
+            }
         }
 
         hash.Section(states.Count);

@@ -53,6 +53,38 @@ internal sealed class StateTable(MachineType type)
         }
     }
 
+    /// <summary>Makes a machine with the state of another one, or in its initial state.</summary>
+    public bool TryCopy(object? original, [NotNullWhen(true)] out object? copy, [NotNullWhen(false)] out Exception? failure)
+    {
+        copy = null;
+        return original is null ? TryCreate(out copy, out failure) : TryExport(original, out ReadOnlySpan<byte> state, out failure) && type.TryImport(state, out copy, out failure);
+    }
+
+    /// <summary>Gives a key another machine, or none, whether it has one or not.</summary>
+    public void Replace(string key, object? machine)
+    {
+        bool hasOne = Find(key) is not null;
+        if (hasOne)
+        {
+            BeforeChange(key);
+        }
+
+        if (hasOne && machine is not null)
+        {
+            At(key) = new KeptMachine(machine);
+        }
+        else if (hasOne)
+        {
+            Drop(key);
+        }
+        else if (machine is not null)
+        {
+            Put(key, new KeptMachine(machine));
+        }
+
+        Invariant.Require(Find(key) == machine, $"key '{key}'");
+    }
+
     /// <summary>Makes <paramref name="machine"/> the machine of a key that has none.</summary>
     public void Put(string key, KeptMachine machine)
     {
@@ -88,17 +120,12 @@ internal sealed class StateTable(MachineType type)
     public bool TryImport(string key, ReadOnlySpan<byte> state, [NotNullWhen(false)] out Exception? failure)
     {
         Invariant.Require(!_machines.ContainsKey(Place(key)), $"key {key}");
-        try
+        if (!type.TryImport(state, out object? machine, out failure))
         {
-            Add(Place(key), new KeptMachine(type.Import(state)));
-        }
-        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
-        {
-            failure = exception;
             return false;
         }
 
-        failure = null;
+        Add(Place(key), new KeptMachine(machine));
         return true;
     }
 

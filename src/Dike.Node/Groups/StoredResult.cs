@@ -6,16 +6,16 @@ namespace Dike.Node.Groups;
 /// What a command came to, as the replicated state keeps it for retries: alike on every replica that applied the same slot. Texts that may differ between
 /// replicas (an exception's message) are not in it.
 /// </summary>
-/// <param name="Status">Done, Rejected, Failed, ContractMismatch or, until a later command has given the answer, Deferred.</param>
+/// <param name="Status">Done, Rejected, Failed, ContractMismatch, Aborted or, until a later entry has given the answer, Deferred or Waiting.</param>
 /// <param name="Slot">The slot at which it was executed.</param>
 /// <param name="Code">The rejection's code, or the type of what the handler threw; else empty.</param>
 /// <param name="Message">The rejection's message; else empty.</param>
-/// <param name="Value">The serialized value of a command that is done and has one.</param>
+/// <param name="Value">The serialized value of a command that is done and has one; of a transaction that one of its commands has refused, the name of that.</param>
 /// <param name="IsComputedElsewhere">The command is done, but its value is computed by a delegate on the process that held the request, so only that process has it.</param>
 internal sealed record StoredResult(CallStatus Status, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value, bool IsComputedElsewhere)
 {
-    /// <summary>Whether the caller waits for a later command: the session holds an open ticket.</summary>
-    public bool IsDeferred => Status == CallStatus.Deferred;
+    /// <summary>Whether the caller waits for a later entry: the session holds an open ticket, or a command that waits for a transaction.</summary>
+    public bool IsDeferred => Status is CallStatus.Deferred or CallStatus.Waiting;
 
     /// <summary>Whether what the handler did to the state is kept.</summary>
     public bool KeepsChanges => Status is CallStatus.Done or CallStatus.Deferred;
@@ -37,6 +37,14 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     public static StoredResult Computed(Dike.Paxos.Slot slot, Holder holder) => new(CallStatus.Done, slot.Value, "", "", default, true) { Holder = holder };
 
     public static StoredResult Deferred(Dike.Paxos.Slot slot) => new(CallStatus.Deferred, slot.Value, "", "", default, false);
+
+    public static StoredResult Waiting(Dike.Paxos.Slot slot) => new(CallStatus.Waiting, slot.Value, "", "", default, false);
+
+    public static StoredResult Aborted(Dike.Paxos.Slot slot, string reason) => new(CallStatus.Aborted, slot.Value, "", reason, default, false);
+
+    /// <summary>What a command has answered a ticket with.</summary>
+    public static StoredResult Of(Completion completion) =>
+        completion.Code is { } code ? Rejected(new(completion.Slot), code, completion.Message) : Done(new(completion.Slot), completion.Value);
 
     public static StoredResult Rejected(Dike.Paxos.Slot slot, string code, string? message) =>
         new(CallStatus.Rejected, slot.Value, code, message ?? "", default, false);

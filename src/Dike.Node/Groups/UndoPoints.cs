@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
-using Dike.Node.Groups.Timers;
 using Dike.Paxos;
 using Dike.Storage;
 
@@ -115,9 +114,9 @@ internal sealed class UndoPoints(MachineType type)
 
     /// <summary>A command has succeeded on a machine that was prepared for it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void Add(ref KeptMachine kept, in LogEntry entry, PendingTimer? timer, Slot slot)
+    public void Add(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, Slot slot)
     {
-        kept.Last = _commands.Keep(slot, entry.Offset, timer, kept.Last);
+        kept.Last = _commands.Keep(slot, entry.Offset, held, kept.Last);
         kept.Credit--;
     }
 

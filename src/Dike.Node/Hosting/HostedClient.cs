@@ -12,4 +12,8 @@ internal sealed class HostedClient(HostedNode hosted) : IDikeClient
     /// <inheritdoc/>
     public TClient Get<TClient>(ClientContract<TClient> contract, string key, DikeCallOptions? options = null)
         where TClient : class => Client.Get(contract, key, options);
+
+    /// <inheritdoc/>
+    public Task TransactAsync(Action<IDikeTransaction> build, DikeCallOptions? options = null, CancellationToken cancellationToken = default) =>
+        Client.TransactAsync(build, options, cancellationToken);
 }

@@ -33,11 +33,13 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private readonly DiskProbe _probe;
     private readonly ShardQueue _queue;
     private readonly HandlerPatrol _patrol;
+    private readonly GroupCaller _caller;
     private Task _links = Task.CompletedTask;
 
-    private MemberRuntime(NodeStore store, ApplyMarks marks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, ImmutableArray<PeerDialer> dialers, CancellationTokenSource replies)
+    private MemberRuntime(NodeStore store, ApplyMarks marks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupCaller caller, ImmutableArray<PeerDialer> dialers, CancellationTokenSource replies)
     {
         _patrol = patrol;
+        _caller = caller;
         _store = store;
         _marks = marks;
         _snapshots = snapshots;
@@ -164,6 +166,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     {
         Shard.Close();
         await _patrol.DisposeAsync().ConfigureAwait(false);
+        await _caller.DisposeAsync().ConfigureAwait(false);
         await _dialing.CancelAsync().ConfigureAwait(false);
         await _links.ConfigureAwait(false);
         _dialing.Dispose();
@@ -183,6 +186,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         files.Rest = snapshots.Rest;
         Roster roster = parts.Local.Roster!;
         var running = new RunningHandler();
+        var caller = new GroupCaller(parts, membership.ClusterId);
         var shard = new Shard(new ShardSetup
         {
             Identity = parts.Files.Identity,
@@ -205,6 +209,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Running = running,
             Snapshots = snapshots,
             Replies = new ReplyRunner(name, options.Services, parts.Loggers, parts.Logger, parts.Queue, replies.Token),
+            CallGroup = caller.Call,
             AddressOf = parts.Addresses.Find,
             OnMembersDecided = roster.Decided,
             Superseded = () => roster.State.Superseded,
@@ -220,7 +225,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         ImmutableArray<PeerDialer> dialers =
             [.. parts.Local.Seeds.Select(seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger))];
         var patrol = new HandlerPatrol(name, running, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);
-        return new MemberRuntime(store, marks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, dialers, replies);
+        return new MemberRuntime(store, marks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies);
     }
 
     private static GroupOptions GroupOptionsOf(DikeNodeOptions options) => new()

@@ -4,13 +4,14 @@ using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Shards;
 
 /// <summary>
-/// What a group's turn wants done outside the shard and nobody on the shard waits for: reply delegates, marks, snapshots, lines for whoever operates the node. What comes of
+/// What a group's turn wants done outside the shard and nobody on the shard waits for: reply delegates, calls to other groups, marks, snapshots, lines for whoever operates the node. What comes of
 /// it is an input of a later turn. Owned by the shard.
 /// </summary>
 internal sealed class Errands(ShardSetup setup)
@@ -23,6 +24,11 @@ internal sealed class Errands(ShardSetup setup)
         foreach (ReplyWork work in outputs.Replies)
         {
             setup.Replies.Run(host.Description.Group, work);
+        }
+
+        foreach (GroupCall call in outputs.Calls)
+        {
+            setup.CallGroup(host.Description.Group, call);
         }
 
         foreach (ApplyMark mark in outputs.Marks)
@@ -48,6 +54,16 @@ internal sealed class Errands(ShardSetup setup)
         {
             NodeMetrics.LossyRestarts.Add(1);
             NodeLog.LossyRestart(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, host.Core.Decided.Value);
+        }
+
+        Log(host, outputs);
+    }
+
+    private void Log(GroupHost host, GroupOutputs outputs)
+    {
+        foreach (string stuck in outputs.StuckTransactions)
+        {
+            NodeLog.TransactionStuck(setup.Logger, setup.Identity.Name, host.Description.Group.Value, stuck);
         }
 
         foreach (FailedTimer timer in outputs.FailedTimers)

@@ -1,6 +1,7 @@
 using Dike.Node.Groups;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Liveness;
 using Dike.Storage;
 using Dike.Wire;
@@ -79,6 +80,12 @@ internal sealed record MarkSaved(GroupId Group, ApplyMark Mark) : GroupInput(Gro
 internal sealed record SnapshotAnswered(GroupId Group, SnapshotAnswer Answer) : GroupInput(Group)
 {
     public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.SnapshotAnswered(Answer, now, outputs);
+}
+
+/// <summary>What a group had to say to another one was answered, or is not going to be.</summary>
+internal sealed record GroupCallEnded(GroupId Group, GroupCall Call, StoredResult Result) : GroupInput(Group)
+{
+    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.CallEnded(Call, Result, now.MonotonicMs, outputs);
 }
 
 /// <summary>The node will stop as planned: it hands over all that it leads, and calls <paramref name="Done"/> on the shard's thread when nothing is being handed over any more.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Node.Groups;
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Identity;
 using Dike.Node.Replies;
 using Dike.Paxos;
@@ -61,6 +62,9 @@ internal sealed record ShardSetup
     public required ISnapshotRunner Snapshots { get; init; }
 
     public required IReplyRunner Replies { get; init; }
+
+    /// <summary>Sends what one group has to say to another and returns at once; <see cref="GroupCallEnded"/> is posted in the end.</summary>
+    public Action<GroupId, GroupCall> CallGroup { get; init; } = static (_, _) => { };
 
     /// <summary>The address of a node by its name, or an empty text while unknown.</summary>
     public required Func<string, string> AddressOf { get; init; }

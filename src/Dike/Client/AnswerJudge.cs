@@ -58,7 +58,8 @@ internal static class AnswerJudge
     public static Verdict Judge(PendingCall call, Frame answer, NodeLink link) => answer switch
     {
         CallResult { Status: CallStatus.Done } => Done(call),
-        CallResult result => JudgeStatus(call, link, result.Status, result.Outcome, result.Code, result.Message, result.Slot),
+        CallResult { Outcome: Outcome.Refused } when call.Request is KeyedRequest { TakesRefusals: true } => new Verdict(VerdictKind.End),
+        CallResult result => JudgeStatus(call, link, result.Status, result.Outcome, result.Code, result.Message, result.Slot, result.Value),
         RingCreated created => JudgeStatus(call, link, created.Status, created.Outcome, created.Code, created.Message, 0),
         ReplicasCompared compared => JudgeStatus(call, link, compared.Status, Outcome.NotApplied, "", compared.Message, 0),
         SlotOrdered { Status: CallStatus.NoQuorum } elsewhere => new Verdict(VerdictKind.TryElsewhere) { Note = elsewhere.Message },
@@ -68,12 +69,13 @@ internal static class AnswerJudge
 
     private static Verdict Done(PendingCall call) => new(VerdictKind.End) { IsFromLeader = !IsStale(call) };
 
-    private static Verdict JudgeStatus(PendingCall call, NodeLink link, CallStatus status, Outcome outcome, string code, string message, long slot)
+    private static Verdict JudgeStatus(PendingCall call, NodeLink link, CallStatus status, Outcome outcome, string code, string message, long slot, ReadOnlyMemory<byte> value = default)
     {
         Exception? error = status switch
         {
-            CallStatus.Rejected => Fail.Rejected(call, code, message),
-            CallStatus.Failed => Fail.Failed(call, code, message, slot),
+            CallStatus.Rejected => Fail.Rejected(call, code, message, value),
+            CallStatus.Failed => Fail.Failed(call, code, message, slot, value),
+            CallStatus.Aborted => Fail.Aborted(call, message),
             CallStatus.ReplyFailed or CallStatus.AlreadyAnswered => Fail.ReplyLost(call, status, outcome, message),
             CallStatus.ContractMismatch => Fail.Mismatch(call, Claim(call, outcome), message, link),
             _ => null,
@@ -81,7 +83,7 @@ internal static class AnswerJudge
         return status switch
         {
             CallStatus.Done => Done(call),
-            CallStatus.Rejected or CallStatus.Failed or CallStatus.ReplyFailed or CallStatus.AlreadyAnswered or CallStatus.ContractMismatch =>
+            CallStatus.Rejected or CallStatus.Failed or CallStatus.Aborted or CallStatus.ReplyFailed or CallStatus.AlreadyAnswered or CallStatus.ContractMismatch =>
                 new Verdict(VerdictKind.End) { Error = error, IsFromLeader = status is CallStatus.Rejected && !IsStale(call) },
             CallStatus.NotLeader when message.Length > 0 =>
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"does not lead, says '{message}' does" },
@@ -94,7 +96,7 @@ internal static class AnswerJudge
             CallStatus.Expired => new Verdict(VerdictKind.AwaitDeadline) { Note = "found the deadline passed", MayBeApplied = outcome == Outcome.Unknown },
             CallStatus.Overloaded => JudgeOverload(call, message, link),
             CallStatus.SessionExpired => JudgeExpiredSession(call),
-            CallStatus.Deferred => throw new InvalidOperationException("a deferred answer is never on the wire"),
+            CallStatus.Deferred or CallStatus.Waiting => throw new InvalidOperationException("a deferred answer is never on the wire"),
         };
     }
 

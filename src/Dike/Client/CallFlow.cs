@@ -263,7 +263,7 @@ internal sealed class CallFlow(
     private bool TrySend(PendingCall call, Placement placement, TimeSpan now)
     {
         NodeLink link = placement.Link!;
-        if (call.Request is KeyedRequest { Contract: { } contract } keyed && link.Contracts?.Refuse(contract, keyed.Method, keyed.Arguments.Span) is string mismatch)
+        if (call.Request is KeyedRequest keyed && keyed.Misfit(link.Contracts) is string mismatch)
         {
             // The others may have another build: this node may even be one that they refuse.
             call.Unfit(link, mismatch, isLeader: call.Hint == link.NodeName);

@@ -26,6 +26,18 @@ internal sealed record KeyedRequest(
 
     /// <summary>Null unless it is one of the queries to all partitions or replicas.</summary>
     public Aim? Aim { get; init; }
+
+    /// <summary>The commands that a transaction is made of; null for other calls.</summary>
+    public IReadOnlyList<KeyedRequest>? Commands { get; init; }
+
+    /// <summary>Whether a refusal is an answer like any other, and no exception: one group hands on what another has said.</summary>
+    public bool TakesRefusals { get; init; }
+
+    /// <summary>Why a node with these contracts cannot take the call, or null.</summary>
+    public string? Misfit(BuildContracts? other) =>
+        other is null ? null : Contract is { } contract ? other.Refuse(contract, Method, Arguments.Span) : MisfitOfCommands(other);
+
+    private string? MisfitOfCommands(BuildContracts other) => Commands?.Select(command => command.Misfit(other)).FirstOrDefault(reason => reason is not null);
 }
 
 /// <summary>Where one of the queries to all partitions or replicas goes, and what it wants there.</summary>

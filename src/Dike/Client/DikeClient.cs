@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Dike.Client;
 using Microsoft.Extensions.Logging;
 
@@ -52,9 +53,25 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
         return contract.Create(new KeyChannel(_shell, contract.Machine, key, options));
     }
 
+    /// <inheritdoc/>
+    public Task TransactAsync(Action<IDikeTransaction> build, DikeCallOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(build);
+        return new TransactionBuilder(_shell, options).RunAsync(build, cancellationToken);
+    }
+
+    /// <inheritdoc cref="IDikeClient.TransactAsync(Func{IDikeTransaction, Task}, DikeCallOptions, CancellationToken)"/>
+    [Obsolete(Fail.AsynchronousTransaction, error: true)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task TransactAsync(Func<IDikeTransaction, Task> build, DikeCallOptions? options = null, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException(Fail.AsynchronousTransaction);
+
     /// <summary>Closes the connections. Calls in flight end with <see cref="DikeCanceledException"/>.</summary>
     /// <returns>A task that ends when all connections are closed.</returns>
     public ValueTask DisposeAsync() => _shell.DisposeAsync();
+
+    /// <summary>Sends a call that no generated client makes.</summary>
+    internal Task<Wire.Frame> CallAsync(CallRequest request) => _shell.CallAsync(request, CancellationToken.None);
 
     /// <summary>A client that connects with its first call: for a node's own client, which is there before the node listens.</summary>
     internal static DikeClient Create(IReadOnlyList<string> endpoints, DikeClientOptions? options)

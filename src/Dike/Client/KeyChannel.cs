@@ -52,6 +52,9 @@ internal sealed class KeyChannel : ICallChannel
         _nextCommandId = options?.CommandId;
     }
 
+    /// <summary>Takes the commands that are not waited for, instead of their being sent; null outside a transaction.</summary>
+    public TransactionBuilder? Transaction { get; init; }
+
     public IRingChannel Ring => new RingChannel(_shell, this);
 
     /// <exception cref="ContractMismatchException">The bytes are no such value.</exception>

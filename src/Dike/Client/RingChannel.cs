@@ -16,14 +16,32 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
     private static readonly MethodContract Listing = new(0, "Keys", IsQuery: true, Consistency.Linearizable, "");
     private static readonly Counter<long> Lost = new Meter("Dike").CreateCounter<long>("dike.calls.oneway.lost", "{call}", "One-way commands that were not applied, or are not known to be.");
 
-    public void SendOneWay<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode) =>
-        _ = CountLossAsync(shell.CallAsync(RequestOf(method, arguments, encode), CancellationToken.None));
+    /// <summary>The ring of a call, as a node sees it now.</summary>
+    public static async Task<RingRoute> RingAsync(ClientShell shell, KeyedRequest request, CancellationToken cancellationToken)
+    {
+        await shell.CallAsync(new RingRequest(request.Ring, request.Machine) { Timeout = request.Timeout }, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = shell.Ring(request.Ring) ?? throw Fail.NoRing(request.Ring, request.Machine, shell.Settings.ClusterName);
+        return ring.Machine == request.Machine ? ring : throw Fail.RingOfOtherMachine(ring, request.Machine);
+    }
+
+    public void SendOneWay<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode)
+    {
+        KeyedRequest request = RequestOf(method, arguments, encode);
+        if (channel.Transaction is { } transaction)
+        {
+            transaction.Add(request);
+        }
+        else
+        {
+            _ = CountLossAsync(shell.CallAsync(request, CancellationToken.None));
+        }
+    }
 
     public async Task<IReadOnlyList<ReplicaResult<TResult>>> ReadReplicasAsync<TArguments, TResult>(
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
     {
         KeyedRequest request = RequestOf(method, arguments, encode) with { Consistency = Consistency.Stale, MaxStaleness = TimeSpan.Zero };
-        RingRoute ring = await RingAsync(request, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
         CallResult atLeader = await AskAsync(ListingRequest() with { Consistency = Consistency.Linearizable }, new Aim(new Scan(ScanKind.Count), null, null), cancellationToken).ConfigureAwait(false);
         return await Task.WhenAll(ring.Partitions[ring.PartitionOf(request.Key)].Members.Select(ReadAsync)).ConfigureAwait(false);
 
@@ -46,7 +64,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
     {
         KeyedRequest request = RequestOf(method, arguments, encode);
-        RingRoute ring = await RingAsync(request, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
         return await AskAllAsync(request, ring, null, value => KeyChannel.DecodeValue(method, value.Span, decode), cancellationToken).ToListAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
@@ -65,7 +83,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
     public async Task<long> CountAsync(CancellationToken cancellationToken = default)
     {
         KeyedRequest request = ListingRequest();
-        RingRoute ring = await RingAsync(request, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
         var errors = new SortedDictionary<int, DikeException>();
         long count = 0;
         await foreach (PartitionResult<long> one in AskAllAsync(request, ring, new Scan(ScanKind.Count), value => new WireReader(value.Span).Int64(), cancellationToken).ConfigureAwait(false))
@@ -107,16 +125,9 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
         }
     }
 
-    private async Task<RingRoute> RingAsync(KeyedRequest request, CancellationToken cancellationToken)
-    {
-        await shell.CallAsync(new RingRequest(request.Ring, request.Machine) { Timeout = request.Timeout }, cancellationToken).ConfigureAwait(false);
-        RingRoute ring = shell.Ring(request.Ring) ?? throw Fail.NoRing(request.Ring, request.Machine, shell.Settings.ClusterName);
-        return ring.Machine == request.Machine ? ring : throw Fail.RingOfOtherMachine(ring, request.Machine);
-    }
-
     private async IAsyncEnumerable<T> ScanAsync<T>(KeyedRequest request, Scan scan, Func<string, byte[], T> itemOf, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        RingRoute ring = await RingAsync(request, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
         var errors = new SortedDictionary<int, DikeException>();
         await foreach (PartitionResult<Page<T>> first in AskAllAsync(request, ring, scan, ReadPage, cancellationToken).ConfigureAwait(false))
         {

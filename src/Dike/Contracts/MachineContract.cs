@@ -33,6 +33,10 @@ public sealed class MachineContract
         Hash = hash;
         Methods = methods;
         _byTag = methods.ToFrozenDictionary(method => method.Tag);
+        if (Find(Wire.TransactionPart.Tag) is { } reserved)
+        {
+            throw new ArgumentException($"The wire name of {name}.{reserved.Name} has the number 0, which is that of transactions. Give it another one.", nameof(methods));
+        }
     }
 
     /// <summary>The wire name of the machine.</summary>

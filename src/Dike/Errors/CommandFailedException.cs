@@ -3,13 +3,13 @@ namespace Dike;
 /// <summary>The handler threw, alike on every replica; the state is as it was before.</summary>
 public sealed class CommandFailedException : DikeException
 {
-    internal CommandFailedException(string failureType, string failureMessage, long slot, CommandId commandId)
+    internal CommandFailedException(string failureType, string failureMessage, long slot, CommandId commandId, string? subject = null)
         : base(
             DikeErrorCode.CommandFailed,
             Outcome.Refused,
             false,
             commandId,
-            $"The handler threw {failureType} at slot {slot}: {failureMessage} The state is unchanged.")
+            $"{subject ?? "The handler"} threw {failureType} at slot {slot}: {failureMessage} The state is unchanged.")
     {
         FailureType = failureType;
         FailureMessage = failureMessage;

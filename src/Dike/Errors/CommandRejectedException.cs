@@ -3,13 +3,13 @@ namespace Dike;
 /// <summary>The handler refused the command; the state is as it was before.</summary>
 public sealed class CommandRejectedException : DikeException
 {
-    internal CommandRejectedException(string rejectionCode, string? rejectionMessage, CommandId commandId)
+    internal CommandRejectedException(string rejectionCode, string? rejectionMessage, CommandId commandId, string? subject = null)
         : base(
             DikeErrorCode.CommandRejected,
             Outcome.Refused,
             false,
             commandId,
-            rejectionMessage is null ? $"The command was rejected: {rejectionCode}." : $"The command was rejected: {rejectionCode} ({rejectionMessage}).")
+            $"{subject ?? "The command"} was rejected: {rejectionCode}{(rejectionMessage is null ? "" : $" ({rejectionMessage})")}.")
     {
         RejectionCode = rejectionCode;
         RejectionMessage = rejectionMessage;

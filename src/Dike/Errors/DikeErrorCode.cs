@@ -44,4 +44,7 @@ public enum DikeErrorCode
 
     /// <summary>Some partitions could not be read for a query to all of them.</summary>
     PartitionsFailed = 14,
+
+    /// <summary>A transaction was given up, or a command found no room to wait for one.</summary>
+    Aborted = 15,
 }

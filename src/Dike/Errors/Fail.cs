@@ -12,6 +12,8 @@ namespace Dike;
 /// </summary>
 internal static class Fail
 {
+    public const string AsynchronousTransaction = "The commands of a transaction are named by a synchronous delegate. Await what they need before calling TransactAsync.";
+
     private const int ShownKeyCharacters = 16;
 
     // Nodes do not say yet how long; a few batches later there is room again in practice.
@@ -67,10 +69,18 @@ internal static class Fail
         call.CommandId,
         RetryAfter);
 
-    public static CommandRejectedException Rejected(PendingCall call, string code, string message) =>
-        new(code, message.Length == 0 ? null : message, call.CommandId);
+    public static CommandRejectedException Rejected(PendingCall call, string code, string message, ReadOnlyMemory<byte> culprit) =>
+        new(code, message.Length == 0 ? null : message, call.CommandId, Subject(culprit));
 
-    public static CommandFailedException Failed(PendingCall call, string type, string message, long slot) => new(type, message, slot, call.CommandId);
+    public static CommandFailedException Failed(PendingCall call, string type, string message, long slot, ReadOnlyMemory<byte> culprit) =>
+        new(type, message, slot, call.CommandId, Subject(culprit));
+
+    public static DikeAbortedException Aborted(PendingCall call, string message) =>
+        new($"{Name(call)} was aborted{Detail(message)}. {Words(Outcome.Refused)} Send it again as a new call.", call.CommandId);
+
+    public static InvalidOperationException NoRoomInTransaction(KeyedRequest command, bool isClosed) => new(
+        $"{command.Machine}.{command.Method.Name} is no part of the transaction: "
+        + (isClosed ? "its delegate has returned. Name all commands before that." : $"it has {TransactionStep.MaxCount} commands, which is the limit. Make several of it."));
 
     public static ReplyFailedException ReplyLost(PendingCall call, CallStatus status, Outcome outcome, string message) => new(
         status == CallStatus.AlreadyAnswered
@@ -215,8 +225,12 @@ internal static class Fail
         return shown == key.Length ? key : $"{key[..shown]}…";
     }
 
+    /// <summary>The refusal of a transaction has as its value which command it was.</summary>
+    private static string? Subject(ReadOnlyMemory<byte> culprit) => culprit.IsEmpty ? null : $"Nothing of the transaction was applied. {Encoding.UTF8.GetString(culprit.Span)}";
+
     private static string Name(PendingCall call) => call.Request switch
     {
+        KeyedRequest { Method.Tag: TransactionPart.Tag, Aim: null } keyed => $"The transaction with key '{ShortKey(keyed.Key)}' in ring '{keyed.Ring}'",
         KeyedRequest { Aim.Partition: int partition } keyed => $"Query {keyed.Machine}.{keyed.Method.Name} of partition {partition} in ring '{keyed.Ring}'",
         KeyedRequest keyed =>
             $"{(keyed.Method.IsQuery ? "Query" : "Command")} {keyed.Machine}.{keyed.Method.Name} of key '{ShortKey(keyed.Key)}' in ring '{keyed.Ring}'",

@@ -47,6 +47,12 @@ internal enum CallStatus : byte
 
     /// <summary>Applied, and the node that <see cref="CallResult.Message"/> names has the value or computes it: a retry under the same id gets it there.</summary>
     ReplyElsewhere = 15,
+
+    /// <summary>Decided and not applied, for a reason that passes: a transaction was given up, or there was no room to wait for one.</summary>
+    Aborted = 16,
+
+    /// <summary>Decided, and waits for a lock or for the decision of its transaction. In the replicated state only, like <see cref="Deferred"/>.</summary>
+    Waiting = 17,
 }
 
 /// <summary>The answer to a <see cref="Call"/>.</summary>
@@ -67,7 +73,7 @@ internal sealed record CallResult(
     /// <summary>Why a status and an outcome from the wire are nonsense, or null.</summary>
     public static string? InvalidStatus(CallStatus status, Outcome outcome)
     {
-        if (status is < CallStatus.Done or CallStatus.Deferred or > CallStatus.ReplyElsewhere)
+        if (status is < CallStatus.Done or CallStatus.Deferred or > CallStatus.Aborted)
         {
             return $"the status {(byte)status} is unknown";
         }

@@ -36,7 +36,7 @@ public interface IMPartitions : global::Dike.IKeyListing
 {
 }
 
-/// <summary>Adds <c>dike.M(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/>.</summary>
+/// <summary>Adds <c>dike.M(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
 public static class MClientExtensions
 {
@@ -74,6 +74,14 @@ public static class MClientExtensions
     public static global::IMPartitions MPartitions(
         this global::Dike.IDikeClient dike, global::Dike.DikeCallOptions? options = null) =>
         dike.Get<global::IMPartitions>(global::MContract.PartitionsClient, "*", options);
+
+    /// <summary>The commands, on one key, as part of a transaction, of the state machine <c>M</c>.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="key">1 to 512 bytes of UTF-8, no lone surrogates.</param>
+    /// <param name="ring">The ring, where the machine has several.</param>
+    /// <returns>What adds commands to the transaction.</returns>
+    public static global::IMOneWay M(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
+        transaction.Get<global::IMOneWay>(global::MContract.OneWayClient, key, ring);
 }
 
 partial class M : global::Dike.IStateMachine<global::M>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Dike.Node.Groups;
 using Dike.Paxos;
 using Dike.Storage;
@@ -79,11 +80,11 @@ public sealed class ApplierTests
         StoredResult result = _applied[^1].Result!;
         Assert.Equal("", result.Message);
         Assert.Equal("thrown after a change", result.LocalMessage);
-        UInt128 hash = StateHash.Compute(_applier.LogTime, _applier.Sessions, _applier.Timers, _applier.States);
-        SessionTable sessions = new();
-        sessions.Admit(Id(1), 0, _applier.LogTime, out _);
-        sessions.Store(Id(1), result with { LocalMessage = "in another language" });
-        Assert.Equal(hash, StateHash.Compute(_applier.LogTime, sessions, _applier.Timers, _applier.States));
+        UInt128 hash = StateHash.Compute(_applier);
+        Session session = _applier.Sessions.Find(Id(1))!;
+        MemoryMarshal.GetReference(session.Open).Result = result with { LocalMessage = "in another language" };
+        Assert.Equal("in another language", session.Find(1)!.LocalMessage);
+        Assert.Equal(hash, StateHash.Compute(_applier));
     }
 
     [Fact]
@@ -169,7 +170,7 @@ public sealed class ApplierTests
         {
             Apply(_caller.Command(Ledger.Add, 1, key), _caller.Command(Ledger.AddThenThrow, 100, key), _caller.Command(Ledger.AddThenReject, 100, key));
             Apply(_caller.Command(Ledger.Append, 5, key));
-            StateHash.Compute(_applier.LogTime, _applier.Sessions, _applier.Timers, _applier.States);
+            StateHash.Compute(_applier);
             Apply(_caller.Command(Ledger.AddThenThrow, 100, key));
         }
 
@@ -193,7 +194,7 @@ public sealed class ApplierTests
 
         Assert.Equal((CallStatus.Failed, "System.NotSupportedException"), (_applied[^2].Result!.Status, _applied[^2].Result!.Code));
         Assert.Equal(CallStatus.Done, _applied[^1].Result!.Status);
-        Assert.NotEqual(default, StateHash.Compute(_applier.LogTime, _applier.Sessions, _applier.Timers, _applier.States));
+        Assert.NotEqual(default, StateHash.Compute(_applier));
     }
 
     [Fact]

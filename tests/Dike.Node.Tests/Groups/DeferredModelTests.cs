@@ -70,7 +70,7 @@ public sealed class DeferredModelTests
         }
 
         Assert.True(applier.Chain.Value == twin.Chain.Value, $"seed {seed}: the chains differ");
-        Assert.Equal(StateHash.Compute(applier.LogTime, applier.Sessions, applier.Timers, applier.States), StateHash.Compute(twin.LogTime, twin.Sessions, twin.Timers, twin.States));
+        Assert.Equal(StateHash.Compute(applier), StateHash.Compute(twin));
 
         (CommandId Id, string Method, long Item) Next()
         {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
@@ -22,7 +23,7 @@ internal sealed class GroupHarness
     private ulong _lastCaller;
     private ulong _lastCheck;
 
-    public GroupHarness(int nodes, int seed = 1, GroupOptions? options = null, MachineType? machine = null)
+    public GroupHarness(int nodes, int seed = 1, GroupOptions? options = null, MachineType? machine = null, int group = 1)
     {
         Seed = seed;
         _random = new Random(seed);
@@ -31,7 +32,7 @@ internal sealed class GroupHarness
             new GroupMember(new ReplicaId((uint)i), (ushort)(nodes - i + 1), string.Create(CultureInfo.InvariantCulture, $"node-{i}"), (ulong)i + 99))];
         Nodes = [.. members.Select((member, index) => new HarnessNode(
             this,
-            new GroupDescription(new GroupId(1), "ledger", 7, [.. members], member.Replica),
+            new GroupDescription(new GroupId(group), "ledger", 7, [.. members], member.Replica),
             machine ?? new MachineType<Ledger>(),
             options ?? new GroupOptions(),
             index))];
@@ -54,6 +55,11 @@ internal sealed class GroupHarness
 
     /// <summary>Delegates that were started, ever.</summary>
     public int DelegatesStarted => _delegates.Count;
+
+    /// <summary>What is to be said to other groups, and nobody has taken yet.</summary>
+    public List<(HarnessNode Node, GroupCall Call)> Calls { get; } = [];
+
+    public List<string> StuckTransactions { get; } = [];
 
     public List<StateCheckResult> StateChecks { get; } = [];
 
@@ -134,6 +140,8 @@ internal sealed class GroupHarness
             ((Attempt)ticket.Owner).Answer(result);
         }
 
+        Calls.AddRange(outputs.Calls.Select(call => (node, call)));
+        StuckTransactions.AddRange(outputs.StuckTransactions);
         foreach (ReplyWork work in outputs.Replies)
         {
             Assert.True(_delegates.Add(work.CommandId), $"seed {Seed}: the delegate of {work.CommandId} was started twice");

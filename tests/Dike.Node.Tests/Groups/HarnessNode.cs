@@ -3,6 +3,7 @@ using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Groups.Versions;
 using Dike.Paxos;
 using Dike.Storage;
@@ -96,13 +97,16 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     /// <summary>What this node's wall clock says more than virtual time.</summary>
     public TimeSpan ClockSkew { get; set; }
 
+    /// <summary>What the last start found in its snapshot, or null.</summary>
+    public (int Prepared, int Waiters)? Restored { get; private set; }
+
     public void Start()
     {
         Boot++;
         RecoveredState recovered = Recovered;
-        _core = new GroupCore(
-            description, Machine, new Holder((ulong)Index + 100, Boot), recovered, Options, new GroupStart(IsUnclean, Mark) { Refutation = Refutation },
-            SnapshotRecovery.Load(Snapshots, description.Group, recovered.Snapshot, Machine));
+        RestoredState? state = SnapshotRecovery.Load(Snapshots, description.Group, recovered.Snapshot, Machine);
+        Restored = state is null ? null : (state.Transactions.Prepared.Count, state.Transactions.Waiters.Count);
+        _core = new GroupCore(description, Machine, new Holder((ulong)Index + 100, Boot), recovered, Options, new GroupStart(IsUnclean, Mark) { Refutation = Refutation }, state);
         IsUnclean = true;
         Act((core, now) => core.Start(now, _outputs));
     }
@@ -174,6 +178,8 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
 
     public void ReplyComputed(CommandId id, byte[]? value, string? failure) =>
         Act((core, _) => core.ReplyComputed(id, value is null ? default(ReadOnlyMemory<byte>?) : value, failure, _outputs));
+
+    public void CallEnded(GroupCall call, StoredResult result) => Act((core, now) => core.CallEnded(call, result, now.MonotonicMs, _outputs));
 
     public void Submit(params Attempt[] attempts) => Act((core, now) =>
     {

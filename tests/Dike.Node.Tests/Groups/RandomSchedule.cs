@@ -14,8 +14,6 @@ internal sealed class RandomSchedule
     private readonly Random _random;
     private readonly List<Client> _clients = [];
     private long _lastToken;
-    // Apart from the numbers the harness uses for its own checks.
-    private ulong _lastCheck = 1_000_000;
     private long _acknowledged;
 
     public RandomSchedule(int seed)
@@ -41,89 +39,19 @@ internal sealed class RandomSchedule
 
     public void Run()
     {
+        var faults = new RandomFaults(Harness, _random);
         for (int step = 0; step < Steps; step++)
         {
-            Act();
+            faults.Act();
             foreach (Client client in _clients)
             {
                 Drive(client);
             }
         }
 
-        Heal();
+        faults.Heal();
         Check();
     }
-
-    private void Act()
-    {
-        HarnessNode node = Harness.Nodes[_random.Next(Harness.Nodes.Length)];
-        switch (_random.Next(100))
-        {
-            case < 45:
-                Harness.Network.DeliverOne(_random.Next);
-                break;
-            case < 48:
-                Harness.Network.DeliverOne(_random.Next, isRepeated: true);
-                break;
-            case < 49 when Harness.Network.Sent.Count > 0:
-                Harness.Network.Deliver(Harness.Network.Sent[_random.Next(Harness.Network.Sent.Count)]);
-                break;
-            case < 75:
-                Up(node)?.Sync();
-                break;
-            case < 92:
-                Harness.NowMs += 10;
-                Up(node)?.Tick();
-                break;
-            case < 94:
-                Fault(node);
-                break;
-            case < 97:
-                Repair(node);
-                break;
-            case < 98:
-                Up(node)?.RequestStateCheck(++_lastCheck);
-                break;
-            default:
-                Harness.RunDelegates();
-                break;
-        }
-    }
-
-    private void Fault(HarnessNode node)
-    {
-        HarnessNode other = Harness.Nodes[_random.Next(Harness.Nodes.Length)];
-        switch (_random.Next(4))
-        {
-            case 0 when other != node:
-                Harness.Network.Cut(node.Id, other.Id);
-                break;
-            case < 3 when Harness.Leader is { } leader:
-                Harness.Isolate(leader, unnoticed: _random.Next(2) == 0);
-                break;
-            default:
-                if (node.IsUp)
-                {
-                    Harness.Crash(node);
-                }
-
-                break;
-        }
-    }
-
-    private void Repair(HarnessNode node)
-    {
-        if (!node.IsUp)
-        {
-            Harness.Start(node);
-        }
-        else
-        {
-            Harness.HealAll();
-        }
-    }
-
-    private static HarnessNode? Up(HarnessNode node) => node.IsUp ? node : null;
 
     /// <summary>A client keeps one command or query at a time, sends it again anywhere when it is impatient, and takes the first answer that ends it.</summary>
     private void Drive(Client client)
@@ -140,7 +68,7 @@ internal sealed class RandomSchedule
                 Begin(client);
             }
         }
-        else if (_random.Next(client.Attempts.Count == 0 ? 2 : 60) == 0 && Up(Harness.Nodes[_random.Next(Harness.Nodes.Length)]) is { } node)
+        else if (_random.Next(client.Attempts.Count == 0 ? 2 : 60) == 0 && Harness.Nodes[_random.Next(Harness.Nodes.Length)] is { IsUp: true } node)
         {
             var attempt = new Attempt(client.Call);
             client.Attempts.Add(attempt);
@@ -186,17 +114,6 @@ internal sealed class RandomSchedule
         }
 
         client.Call = null;
-    }
-
-    private void Heal()
-    {
-        foreach (HarnessNode node in Harness.Nodes.Where(node => !node.IsUp))
-        {
-            Harness.Start(node);
-        }
-
-        Harness.HealAll();
-        Harness.HashOfAll();
     }
 
     private void Check()

@@ -1,3 +1,4 @@
+using Dike.Node.Groups;
 using Dike.Node.Tests.Groups;
 using Dike.Storage;
 using Dike.Wire;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;

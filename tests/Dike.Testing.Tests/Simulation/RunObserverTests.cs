@@ -1,3 +1,4 @@
+using Dike.Node.Groups;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;

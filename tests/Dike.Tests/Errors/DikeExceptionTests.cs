@@ -20,6 +20,7 @@ public sealed class DikeExceptionTests
         (new DikeStorageException("m", Id), DikeErrorCode.Storage, Outcome.NotApplied),
         (new DikeNotFoundException("m", Id), DikeErrorCode.NotFound, Outcome.NotApplied),
         (new PartitionsFailedException("m", new Dictionary<int, DikeException> { [0] = new DikeUnavailableException("m", CommandId.None) }), DikeErrorCode.PartitionsFailed, Outcome.NotApplied),
+        (new DikeAbortedException("m", Id), DikeErrorCode.Aborted, Outcome.Refused),
     ];
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class FrameInvalidTests
         (Command with { MaxStalenessMs = 5, IsQuery = true, CommandId = default, AnsweredUpTo = 0 }, "belongs to stale queries only"),
         (Result with { Status = 0 }, "status 0 is unknown"),
         (Result with { Status = (CallStatus)14 }, "status 14 is unknown"),
-        (Result with { Status = (CallStatus)16 }, "status 16 is unknown"),
+        (Result with { Status = (CallStatus)17 }, "status 17 is unknown"),
         (Result with { Outcome = (Outcome)4 }, "outcome 4 is unknown"),
         (Result with { Slot = -1 }, "slot -1"),
         (Result with { Code = "" }, "has no code"),

@@ -1,6 +1,8 @@
 using System.Globalization;
+using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Groups.Poison;
 
@@ -12,16 +14,28 @@ internal static class SlotText
     public static LogEntry? EntryAt(EntryBatch batch, Slot slot) =>
         batch.Kind == EntryKind.Commands ? BatchCodec.Decode(batch.Payload).Entries[(int)(slot.Value - batch.First.Value)] : null;
 
+    /// <summary>Whether handlers may run for an entry: only such a one can be skipped.</summary>
+    public static bool RunsHandlers(LogEntry? entry) => entry switch
+    {
+        { Kind: LogEntryKind.Command, Method: TransactionPart.Tag } message => !TransactionMessage.Decode(message.Arguments.Span).OwnSteps.IsEmpty,
+        _ => entry is { Kind: LogEntryKind.Command or LogEntryKind.FireTimer } || Resumed(entry) is not null,
+    };
+
     /// <summary>For a command its machine, method and key, and its id or that a timer runs it.</summary>
     public static string Describe(EntryBatch batch, LogEntry? entry, Applier applier)
     {
         if (entry is { Kind: LogEntryKind.Command } command)
         {
-            return $"{NameOf(applier.Contract, command.Method)} on key '{command.Key}' ({command.CommandId})";
+            return $"{NameOf(applier.Contract, command.Method, command.Key, command.Arguments)} ({command.CommandId})";
+        }
+
+        if (Resumed(entry) is { } since && applier.Transactions.FindWaiter(since) is { } waiter)
+        {
+            return $"{NameOf(applier.Contract, waiter.Method, waiter.Key, waiter.Arguments)} ({waiter.CommandId}), which has waited for a lock";
         }
 
         return entry is { Kind: LogEntryKind.FireTimer } due && applier.Timers.Find(due.Timer) is { } timer
-            ? $"{NameOf(applier.Contract, timer.Method)} on key '{timer.Key}', run by a timer"
+            ? $"{NameOf(applier.Contract, timer.Method, timer.Key, default)}, run by a timer"
             : $"the entry of kind {entry?.Kind.ToString() ?? batch.Kind.ToString()}";
     }
 
@@ -34,5 +48,12 @@ internal static class SlotText
             + $"If something else has killed the process, have it tried again: 'dike retry {place}'. A replica does so once by itself when another member shows that it has applied it.";
     }
 
-    private static string NameOf(MachineContract machine, uint method) => $"{machine.Name}.{machine.Find(method)?.Name ?? method.ToString("x8", CultureInfo.InvariantCulture)}";
+    private static Slot? Resumed(LogEntry? entry) =>
+        entry is { Kind: LogEntryKind.Transaction } own && TransactionMessage.Decode(own.Arguments.Span) is ResumeWaiter resume ? new Slot(resume.Slot) : null;
+
+    private static string NameOf(MachineContract machine, uint method, string key, ReadOnlyMemory<byte> arguments) => method != TransactionPart.Tag
+        ? $"{machine.Name}.{machine.Find(method)?.Name ?? method.ToString("x8", CultureInfo.InvariantCulture)} on key '{key}'"
+        : TransactionMessage.Decode(arguments.Span).OwnSteps is { IsEmpty: false } steps
+            ? $"a transaction with {string.Join(", ", steps.Select(step => NameOf(machine, step.Method, step.Key, default)))}"
+            : "the decision of a transaction";
 }

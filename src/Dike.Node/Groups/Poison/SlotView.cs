@@ -38,7 +38,7 @@ internal readonly record struct SlotView(bool IsSkipped, bool IsQuarantined, str
         {
             LogEntry? entry = SlotText.EntryAt(batch, slot);
             string holds = SlotText.Describe(batch, entry, loop.Applier);
-            return view with { Holds = holds, Obstacle = entry is { Kind: LogEntryKind.Command or LogEntryKind.FireTimer } ? null : $"Slot {slot} holds {holds}, no command." };
+            return view with { Holds = holds, Obstacle = SlotText.RunsHandlers(entry) ? null : $"Slot {slot} holds {holds}, no command." };
         }
         catch (InvalidFrameException error)
         {

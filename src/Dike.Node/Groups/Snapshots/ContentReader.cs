@@ -20,6 +20,9 @@ internal sealed class ContentReader(SnapshotContent content)
     private int _offset;
     private int _length;
 
+    // The number of the next section, if it has been read.
+    private ushort? _section;
+
     public void Begin()
     {
         ReadOnlySpan<byte> magic = Take(SnapshotWriter.Magic.Length);
@@ -32,16 +35,20 @@ internal sealed class ContentReader(SnapshotContent content)
         }
     }
 
+    /// <summary>Whether this section comes next.</summary>
+    public bool IsNext(SnapshotSection section) => (_section ??= BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)))) == (ushort)section;
+
     /// <summary>The number of items of the section that must come next.</summary>
     public int Section(SnapshotSection expected)
     {
-        ushort number = BinaryPrimitives.ReadUInt16LittleEndian(Take(sizeof(ushort)));
-        if (number != (ushort)expected)
+        if (!IsNext(expected))
         {
+            ushort number = _section!.Value;
             string known = Enum.IsDefined((SnapshotSection)number) ? ((SnapshotSection)number).ToString() : "which this build does not know";
             throw new InvalidFrameException($"section {number} ({known}) stands where {expected} is expected");
         }
 
+        _section = null;
         uint items = BinaryPrimitives.ReadUInt32LittleEndian(Take(sizeof(uint)));
         return items * (ulong)sizeof(uint) <= (ulong)_remaining
             ? (int)items

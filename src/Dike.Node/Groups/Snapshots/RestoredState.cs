@@ -1,4 +1,5 @@
 using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups.Snapshots;
@@ -13,6 +14,7 @@ namespace Dike.Node.Groups.Snapshots;
 /// <param name="Skipped">The slots whose commands count as rejected.</param>
 /// <param name="Sessions">The sessions.</param>
 /// <param name="Timers">The timers.</param>
+/// <param name="Transactions">The prepared transactions, and what waits for them.</param>
 /// <param name="States">The machines.</param>
 /// <param name="Hash">The <see cref="StateHash"/> of it.</param>
 internal sealed record RestoredState(
@@ -25,5 +27,6 @@ internal sealed record RestoredState(
     IReadOnlyList<Slot> Skipped,
     SessionTable Sessions,
     TimerTable Timers,
+    TransactionTable Transactions,
     StateTable States,
     UInt128 Hash);

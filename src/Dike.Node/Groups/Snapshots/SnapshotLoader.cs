@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Transport;
 using Dike.Wire;
@@ -45,9 +46,10 @@ internal static class SnapshotLoader
         var hash = new StateHash();
         SessionTable sessions = ReadSessions(reader, logTime, hash);
         TimerTable timers = ReadTimers(reader, info.Slot, hash);
+        TransactionTable transactions = ReadTransactions(reader, type, hash);
         StateTable states = ReadStates(reader, type, hash);
         reader.End();
-        return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, sessions, timers, states, hash.End());
+        return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, sessions, timers, transactions, states, hash.End());
     }
 
     private static (LogConfiguration Configuration, long LogTime, long BytesSinceDue) ReadHeader(ReadOnlySpan<byte> item, SnapshotInfo info, int group, MachineType type)
@@ -150,6 +152,26 @@ internal static class SnapshotLoader
         }
 
         return timers;
+    }
+
+    private static TransactionTable ReadTransactions(ContentReader content, MachineType type, StateHash hash)
+    {
+        var table = new TransactionTable(type.Contract.Scope);
+        if (!content.IsNext(SnapshotSection.Transactions))
+        {
+            return table;
+        }
+
+        int count = content.Section(SnapshotSection.Transactions);
+        hash.Section(count);
+        for (int left = count; left > 0; left--)
+        {
+            ReadOnlySpan<byte> item = content.Item();
+            hash.Item(item);
+            TransactionCodec.Read(item, table, type);
+        }
+
+        return table;
     }
 
     private static StateTable ReadStates(ContentReader content, MachineType type, StateHash hash)

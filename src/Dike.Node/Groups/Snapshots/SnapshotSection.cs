@@ -1,7 +1,7 @@
 namespace Dike.Node.Groups.Snapshots;
 
 /// <summary>
-/// The sections of a snapshot's content, in this order, each exactly once. Ordinals of a format on disk and on the wire: never reused. A section that a build does not
+/// The sections of a snapshot's content, in this order, each exactly once unless it says otherwise. Ordinals of a format on disk and on the wire: never reused. A section that a build does not
 /// know is refused, not skipped: it would be state that this replica lacks and the others have.
 /// </summary>
 internal enum SnapshotSection : ushort
@@ -26,6 +26,9 @@ internal enum SnapshotSection : ushort
 
     /// <summary>One item per timer whose command has not run yet, in the order of their turns.</summary>
     Timers = 8,
+
+    /// <summary>Prepared transactions, the queue behind their locks, and tombstones. Left out where there are none, so that groups without transactions have the snapshots that they had before those.</summary>
+    Transactions = 9,
 
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -55,6 +56,7 @@ internal sealed class SnapshotWriter
         _cutter.Append(Magic);
         WriteHeader(applier, group, machine, bytesSinceDue);
         WriteSmallSections(applier);
+        WriteTransactions(applier.Transactions);
         _hash.Section(_keys);
         Begin(SnapshotSection.States, _keys);
         _states.Capture = this;
@@ -206,6 +208,23 @@ internal sealed class SnapshotWriter
         {
             TimerCodec.Write(_writer, timer);
             _hash.Item(_item.WrittenSpan);
+            EndItem();
+        }
+    }
+
+    private void WriteTransactions(TransactionTable table)
+    {
+        if (TransactionCodec.CountOf(table) is not (> 0 and int items))
+        {
+            return;
+        }
+
+        _hash.Section(items);
+        Begin(SnapshotSection.Transactions, items);
+        foreach (ReadOnlyMemory<byte> item in TransactionCodec.ItemsOf(table))
+        {
+            _writer.Raw(item.Span);
+            _hash.Item(item.Span);
             EndItem();
         }
     }

@@ -17,12 +17,12 @@ internal sealed class TimerPlan(Replica replica, Applier applier)
     /// <summary>Whether this replica leads and a timer is due in an entry of <paramref name="logTime"/>.</summary>
     public bool IsDue(long logTime) => replica.IsLeader && applier.Timers.NextDue <= logTime;
 
-    /// <summary>The timers to be run by entries of <paramref name="logTime"/>.</summary>
+    /// <summary>The timers to be run by entries of <paramref name="logTime"/>. Those of a locked key stay where they are: the transaction may forget it.</summary>
     public IReadOnlyList<TimerId> Next(long logTime)
     {
         // Until what was proposed is applied, the table does not show what is left to be done.
         bool isUnderWay = _proposedThrough > applier.Applied && _epoch == replica.Promised;
-        return isUnderWay || !IsDue(logTime) ? [] : [.. applier.Timers.DueAt(logTime).Take(MostAtOnce)];
+        return isUnderWay || !IsDue(logTime) ? [] : [.. applier.Timers.DueAt(logTime).Where(id => !applier.Transactions.IsLocked(applier.Timers.Find(id)!.Key)).Take(MostAtOnce)];
     }
 
     /// <summary>Entries that run timers have got slots, the last of them this one.</summary>

@@ -47,7 +47,7 @@ public sealed class RestoreEquivalenceTests
                 Applier restored = Make(isShared);
                 SnapshotContent content = Write(whole, 1);
                 RestoredState state = SnapshotLoader.Load(content, 1, Machine(isShared));
-                Assert.Equal(StateHash.Compute(whole.LogTime, whole.Sessions, whole.Timers, whole.States), state.Hash);
+                Assert.Equal(StateHash.Compute(whole), state.Hash);
                 restored.Restore(state);
                 Assert.Equal(Describe(whole), Describe(restored));
                 Assert.Equal(content.Info, Write(restored, int.MaxValue).Info);
@@ -158,7 +158,7 @@ public sealed class RestoreEquivalenceTests
 
     private static RestoredState Load(SnapshotInfo info, byte[] bytes) => SnapshotLoader.Load(Content(info, bytes), 1, Machine(false));
 
-    private static SnapshotContent Content(SnapshotInfo info, byte[] bytes) => new(info, BlockBytes, (index, into) =>
+    internal static SnapshotContent Content(SnapshotInfo info, byte[] bytes) => new(info, BlockBytes, (index, into) =>
     {
         ReadOnlySpan<byte> rest = bytes.AsSpan(Math.Min(index * BlockBytes, bytes.Length));
         ReadOnlySpan<byte> block = rest[..Math.Min(BlockBytes, rest.Length)];
@@ -204,10 +204,10 @@ public sealed class RestoreEquivalenceTests
 
     /// <summary>What a state check at the last applied slot tells the others: a snapshot of that slot must tell the same.</summary>
     private static Checkpoint CheckpointOf(Applier applier) =>
-        new(applier.Applied, applier.Chain.Value, StateHash.Compute(applier.LogTime, applier.Sessions, applier.Timers, applier.States));
+        new(applier.Applied, applier.Chain.Value, StateHash.Compute(applier));
 
     private static string Describe(Applier applier) =>
-        $"{applier.Applied} {applier.LogTime} {applier.Version.Number} {applier.Chain.Value:x32} {StateHash.Compute(applier.LogTime, applier.Sessions, applier.Timers, applier.States):x32} "
+        $"{applier.Applied} {applier.LogTime} {applier.Version.Number} {applier.Chain.Value:x32} {StateHash.Compute(applier):x32} "
         + $"{applier.Schedule.BytesSince} {applier.Sessions.Horizon}";
 
     private static void Apply(Applier applier, Log log, Step step)

@@ -1,0 +1,112 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using Dike.Node.Groups.Timers;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups.Transactions;
+
+/// <summary>
+/// Runs the commands of one part of a transaction on copies of their keys, each on what the one before has left, and gathers all that they do. Nothing of the group changes. Made by the
+/// <see cref="TransactionRunner"/> for one part.
+/// </summary>
+/// <param name="applier">The group's state.</param>
+/// <param name="runner">Runs handlers.</param>
+/// <param name="at">Where in the log.</param>
+/// <param name="commandId">The id under which the caller has sent the transaction.</param>
+/// <param name="isHolder">Whether this process runs the delegates of their replies.</param>
+internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion at, CommandId commandId, bool isHolder)
+{
+    // Odd, so that no two commands of one slot get the same random numbers.
+    private const ulong SeedStep = 0x9E37_79B9_7F4A_7C15;
+
+    private readonly SortedDictionary<string, KeyChange> _changes = new(StringComparer.Ordinal);
+    private readonly List<PendingTimer> _timers = [];
+    private readonly List<(CommandId, StoredResult)> _answers = [];
+    private readonly List<ReplyWork> _replies = [];
+    private int _timersSet;
+
+    /// <summary>Runs them, once.</summary>
+    /// <param name="steps">The commands.</param>
+    /// <param name="effects">What they do if all succeed.</param>
+    /// <param name="refusal">Otherwise what the first came to that did not, with its name as the value.</param>
+    /// <param name="outputs">Takes the delegates of a rejection.</param>
+    /// <exception cref="GroupHaltedException">As for any command.</exception>
+    public bool TryRun(ImmutableArray<TransactionStep> steps, [NotNullWhen(true)] out TransactionEffects? effects, [NotNullWhen(false)] out StoredResult? refusal, GroupOutputs outputs)
+    {
+        Invariant.Require(_changes.Count == 0 && !steps.IsEmpty, $"{steps.Length} commands behind {_changes.Count} changes");
+        (effects, refusal) = (null, null);
+        for (int index = 0; index < steps.Length && refusal is null; index++)
+        {
+            refusal = Run(steps[index], index, outputs) is { } result ? result with { Value = NameOf(steps[index]) } : null;
+        }
+
+        runner.Tickets.Promised.Clear();
+        if (refusal is null)
+        {
+            effects = new TransactionEffects([.. _changes.Values], [.. _timers], [.. _answers]) { Replies = [.. _replies] };
+        }
+
+        return refusal is null;
+    }
+
+    /// <returns>Why the command refuses the transaction, or null.</returns>
+    private StoredResult? Run(TransactionStep step, int index, GroupOutputs outputs)
+    {
+        string place = applier.Transactions.PlaceOf(step.Key);
+        KeyChange? before = _changes.GetValueOrDefault(place);
+        object? machine = before?.Machine;
+        if (machine is null && !applier.States.TryCopy(before is null ? applier.States.Find(place) : null, out machine, out Exception? failure))
+        {
+            return StoredResult.Failed(at.Slot, failure);
+        }
+
+        BatchHeader header = at.Header with { Seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index)), MaxTimers = at.Header.MaxTimers - _timers.Count };
+        var entry = new LogEntry(LogEntryKind.Command, 0, commandId, 0, default, step.Method, step.Key, step.Arguments);
+        CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, at with { Header = header }, out CommandContext? context);
+        ReplyWork[] replies = isHolder && outcome.Tail is { Then.Length: > 0 } tail ? [new ReplyWork(commandId, step.Key, applier.Contract.Name, null, tail)] : [];
+        if (!outcome.Result.KeepsChanges)
+        {
+            outputs.Replies.AddRange(replies);
+            return outcome.Result;
+        }
+
+        if (outcome.Result.IsDeferred || outcome.Result.IsComputedElsewhere)
+        {
+            return StoredResult.Failed(at.Slot, new NotSupportedException("Its reply is deferred or computed by a delegate, and in a transaction nobody waits for one. Send it by itself."));
+        }
+
+        _replies.AddRange(replies);
+        return Keep(step.Key, machine, before, context);
+    }
+
+    private StoredResult? Keep(string key, object machine, KeyChange? before, CommandContext? context)
+    {
+        bool isForgotten = context is { IsForgotten: true };
+        ReadOnlySpan<byte> state = [];
+        if (!isForgotten && !applier.States.TryExport(machine, out state, out Exception? failure))
+        {
+            return StoredResult.Failed(at.Slot, failure);
+        }
+
+        string place = applier.Transactions.PlaceOf(key);
+        bool dropsTimers = isForgotten && applier.Contract.Scope == StateScope.Key;
+        _changes[place] = new KeyChange(place, isForgotten ? null : machine, state.ToArray(), dropsTimers || before is { DropsTimers: true });
+        foreach (TimerRequest timer in context?.Timers ?? [])
+        {
+            _timers.Add(PendingTimer.Of(timer, key, at, _timersSet++));
+        }
+
+        _timers.RemoveAll(timer => dropsTimers && timer.Key == key);
+        foreach (Completion completion in context?.Completions ?? [])
+        {
+            _answers.Add((completion.CommandId, StoredResult.Of(completion)));
+            runner.Tickets.Promised.Add(completion.CommandId);
+        }
+
+        return null;
+    }
+
+    private byte[] NameOf(TransactionStep step) => Encoding.UTF8.GetBytes($"{applier.Contract.Name}.{applier.Contract.Find(step.Method)?.Name} of key '{Fail.ShortKey(step.Key)}'");
+}

@@ -1,0 +1,79 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using Dike.Wire;
+
+namespace Dike.Client;
+
+/// <summary>
+/// Makes one command of the commands of a transaction, and sends it to the first of their groups, which coordinates. That one is routed, repeated and applied once like any other.
+/// </summary>
+internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? options) : IDikeTransaction
+{
+    private readonly List<KeyedRequest> _commands = [];
+    private bool _isClosed;
+
+    public TClient Get<TClient>(ClientContract<TClient> contract, string key, string? ring = null)
+        where TClient : class
+    {
+        ArgumentNullException.ThrowIfNull(contract);
+        var own = new DikeCallOptions { Timeout = options?.Timeout, CommandId = options?.CommandId, Ring = ring ?? options?.Ring };
+        return contract.Create(new KeyChannel(shell, contract.Machine, key, own) { Transaction = this });
+    }
+
+    /// <exception cref="InvalidOperationException">It is sent already, or has as many commands as it may.</exception>
+    public void Add(KeyedRequest command)
+    {
+        if (_isClosed || _commands.Count == TransactionStep.MaxCount)
+        {
+            throw Fail.NoRoomInTransaction(command, _isClosed);
+        }
+
+        _commands.Add(command);
+    }
+
+    public async Task RunAsync(Action<IDikeTransaction> build, CancellationToken cancellationToken)
+    {
+        try
+        {
+            build(this);
+        }
+        finally
+        {
+            _isClosed = true;
+        }
+
+        // All transactions take the groups in the order of their numbers, so none can wait for one that waits for it.
+        var byGroup = new SortedDictionary<int, List<KeyedRequest>>();
+        foreach (KeyedRequest command in _commands)
+        {
+            RingRoute ring = shell.Ring(command.Ring) is { } known && known.Machine == command.Machine
+                ? known
+                : await RingChannel.RingAsync(shell, command, cancellationToken).ConfigureAwait(false);
+            int group = ring.Partitions[ring.PartitionOf(command.Key)].Group;
+            byGroup.TryAdd(group, []);
+            byGroup[group].Add(command);
+        }
+
+        if (byGroup.Count > 0)
+        {
+            await shell.CallAsync(RequestOf([.. byGroup.Values.Select(PartOf)]), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private static TransactionPart PartOf(List<KeyedRequest> commands) => new(
+        new GroupAddress(commands[0].Ring, commands[0].Machine, commands[0].Key), [.. commands.Select(command => new TransactionStep(command.Method.Tag, command.Key, command.Arguments))]);
+
+    private KeyedRequest RequestOf(ImmutableArray<TransactionPart> parts)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        writer.Byte((byte)TransactionMessageKind.Begin);
+        TransactionPart.WriteAll(writer, parts);
+        GroupAddress first = parts[0].Address;
+        return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, output.WrittenMemory, options?.CommandId)
+        {
+            Timeout = _commands[0].Timeout,
+            Commands = _commands,
+        };
+    }
+}
