@@ -135,6 +135,6 @@ internal static partial class NodeLog
     [LoggerMessage(2501, LogLevel.Warning, "Node {Node}: {Machine}.{Command} on key '{Key}', which a timer has run at slot {Slot} of group {Group}, has changed nothing and does not run again. {Reason}")]
     public static partial void TimerFailed(ILogger logger, string node, string machine, string command, string key, Slot slot, int group, string reason);
 
-    [LoggerMessage(2502, LogLevel.Warning, "Node {Node}, group {Group}: {Reason}. Commands and linearizable queries on those keys wait. See that a majority of that group's members runs.")]
+    [LoggerMessage(2502, LogLevel.Warning, "Node {Node}, group {Group}: {Reason}. Commands and queries on those keys wait. See that a majority of that group's members runs.")]
     public static partial void TransactionStuck(ILogger logger, string node, int group, string reason);
 }

@@ -314,7 +314,7 @@ internal sealed class Applier
     private void ApplyOwn(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
         TransactionMessage message = TransactionRunner.MessageOf(entry, at.Slot);
-        if (message is ResumeWaiter resume && Transactions.FindWaiter(new Slot(resume.Slot)) is { } waiter && Transactions.CanRun(waiter))
+        if (message is ResumeWaiter resume && Transactions.FindWaiter(new Slot(resume.Slot)) is { } waiter && Transactions.CanRun(waiter, LogTime))
         {
             Transactions.Remove(waiter);
             Sessions.EndWait(waiter.CommandId, Execute(waiter.ToCommand(_description.Group, at.Slot, entry.Holder), waiter, at, applied, outputs));
@@ -327,8 +327,8 @@ internal sealed class Applier
 
     private StoredResult Execute(in LogEntry entry, HeldCommand? held, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        CommandOutcome outcome = Skipped.Contains(at.Slot) ? SkippedSlots.Outcome(at.Slot)
-            : entry.Method == TransactionPart.Tag || Transactions.IsLocked(entry.Key) ? new CommandOutcome(_transactions.Run(entry, held is not null, at, applied, outputs), null, null)
+        CommandOutcome outcome = Skipped.Contains(at.Slot) ? _transactions.Skip(entry, at.Slot)
+            : entry.Method == TransactionPart.Tag || Transactions.IsLocked(entry.Key) ? new CommandOutcome(_transactions.Run(entry, held as Waiter, at, applied, outputs), null, null)
             : _runner.Run(entry, held, at);
 
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log

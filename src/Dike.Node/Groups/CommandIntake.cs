@@ -1,3 +1,4 @@
+using Dike.Node.Groups.Transactions;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
@@ -48,7 +49,7 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, shortage.IsPassing ? Answer.NoQuorum(ticket, shortage.Reason) : Answer.Overloaded(ticket, shortage.Reason));
         }
-        else if ((ticket.Budget?.Limit(call.Arguments.Length) ?? Limit(call)) is { } limit)
+        else if ((ticket.Budget?.Limit(call.Arguments.Length) ?? Limit(call)) is { } limit && !FreesKeys(call))
         {
             Give(outputs, ticket, Answer.Overloaded(ticket, limit));
         }
@@ -68,6 +69,10 @@ internal sealed class CommandIntake(
 
         return commands.Limit(call, reader.Waiting + deliveries.Waiting);
     }
+
+    /// <summary>What fills the limits may be waiting for just this.</summary>
+    private bool FreesKeys(Call call) =>
+        call.Method == TransactionPart.Tag && TransactionMessage.Decode(call.Arguments.Span) is FinishPart finish && applier.Transactions.Find(finish.Id) is not null;
 
     private string? FindUnable(Call call) => CallCheck.CommandsOf(call)
         .SelectMany(command => OtherBuilds.Select(build => build.Refuse(applier.Contract, applier.Contract.Find(command.Method)!, command.Arguments.Span)))

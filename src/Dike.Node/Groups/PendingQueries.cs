@@ -93,6 +93,7 @@ internal sealed class PendingQueries
             _byReadId.Remove(pair.Key);
         }
 
+        _heldBack.RemoveAll(readId => !_byReadId.ContainsKey(readId));
         return [.. removed.Select(pair => pair.Value)];
     }
 }

@@ -57,13 +57,16 @@ internal sealed class Session(SessionId id)
     }
 
     /// <summary>Puts what a command has come to in the place of the word that it waits, unless the caller has given that up.</summary>
-    public void EndWait(ulong sequence, StoredResult result)
+    /// <returns>What is kept now, or null.</returns>
+    public StoredResult? EndWait(ulong sequence, StoredResult result)
     {
         if (Find(sequence) is { } waiting)
         {
             Invariant.Require(waiting.Status == CallStatus.Waiting, $"sequence {sequence} of session {Id} is {waiting.Status}");
             _open.Replace(sequence, result with { Print = waiting.Print });
         }
+
+        return Find(sequence);
     }
 
     /// <summary>Takes over the computations of this process from a session that is thrown away.</summary>

@@ -111,7 +111,8 @@ internal sealed class SessionTable
     public void Complete(CommandId commandId, StoredResult result) => _byId[SessionId.Of(commandId)].Value.Complete(commandId.Sequence, result);
 
     /// <summary>Keeps what a command has come to that waited for a transaction, unless its session has expired meanwhile.</summary>
-    public void EndWait(CommandId commandId, StoredResult result) => Find(commandId)?.EndWait(commandId.Sequence, result);
+    /// <returns>What is kept now, or null.</returns>
+    public StoredResult? EndWait(CommandId commandId, StoredResult result) => Find(commandId)?.EndWait(commandId.Sequence, result);
 
     /// <summary>Takes over the computations of this process from a table that is thrown away.</summary>
     public void AdoptReplies(SessionTable other)

@@ -29,7 +29,8 @@ internal sealed class GroupCaller(NodeParts parts, Guid clusterId) : IAsyncDispo
         {
             var request = new KeyedRequest(call.To.Ring, call.To.Machine, call.Method, Consistency.Linearizable, call.To.Key, call.Message.Encode(), null)
             {
-                Timeout = parts.Options.Client.Timeout,
+                // Half of a caller's, who then hears that its transaction was aborted, and not that nobody knows.
+                Timeout = parts.Options.Client.Timeout / 2,
                 TakesRefusals = true,
             };
             var answer = (CallResult)await _client.CallAsync(request).ConfigureAwait(false);

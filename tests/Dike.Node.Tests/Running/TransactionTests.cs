@@ -74,10 +74,11 @@ public sealed class TransactionTests
     [Fact]
     public async Task Transact_AGroupHasHalted_IsAbortedAndTheOtherKeyIsFree()
     {
-        await using TestCluster cluster = await StartAsync(1, TimeSpan.FromSeconds(1));
+        await using TestCluster cluster = await StartAsync(1);
         await using DikeClient dike = await DikeClient.ConnectAsync(cluster.Addresses, new DikeClientOptions { Timeout = TestCluster.Bound });
         await dike.Admin.CreateRingAsync("Tally", 1, 1);
-        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Tally("k").ExhaustAsync());
+        dike.TallyOneWay("k").Exhaust();
+        await Eventually.TrueAsync(() => cluster.Logs[0].Count(2400) > 0, "the halt");
 
         DikeAbortedException error = await Assert.ThrowsAsync<DikeAbortedException>(() => dike.TransactAsync(tx => { tx.Account("alice").Deposit(1); tx.Tally("k").Add(1); }));
 
@@ -147,13 +148,12 @@ public sealed class TransactionTests
         }
     }
 
-    private static async Task<TestCluster> StartAsync(int nodes, TimeSpan? timeout = null)
+    private static async Task<TestCluster> StartAsync(int nodes)
     {
         TestCluster cluster = await TestCluster.StartAsync(nodes, (_, options) =>
         {
             options.StateMachines.Add<Account>();
             options.SnapshotEverySlots = 32;
-            options.Client.Timeout = timeout ?? options.Client.Timeout;
         });
         await cluster.Client.Admin.CreateRingAsync("Account", 4, nodes);
         return cluster;

@@ -39,7 +39,14 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
         (effects, refusal) = (null, null);
         for (int index = 0; index < steps.Length && refusal is null; index++)
         {
-            refusal = Run(steps[index], index, outputs) is { } result ? result with { Value = NameOf(steps[index]) } : null;
+            try
+            {
+                refusal = Run(steps[index], index, outputs) is { } result ? result with { Value = Encoding.UTF8.GetBytes(NameOf(steps[index])) } : null;
+            }
+            catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not GroupHaltedException)
+            {
+                throw new GroupHaltedException(at.Slot, $"{error.GetType()} while the state was copied for {NameOf(steps[index])} is a failure of this process, not a result: {error.Message}", error);
+            }
         }
 
         runner.Tickets.Promised.Clear();
@@ -62,7 +69,7 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
             return StoredResult.Failed(at.Slot, failure);
         }
 
-        BatchHeader header = at.Header with { Seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index)), MaxTimers = at.Header.MaxTimers - _timers.Count };
+        BatchHeader header = at.Header with { Seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index)), MaxTimers = at.Header.MaxTimers - applier.Transactions.Timers - _timers.Count };
         var entry = new LogEntry(LogEntryKind.Command, 0, commandId, 0, default, step.Method, step.Key, step.Arguments);
         CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, at with { Header = header }, out CommandContext? context);
         ReplyWork[] replies = isHolder && outcome.Tail is { Then.Length: > 0 } tail ? [new ReplyWork(commandId, step.Key, applier.Contract.Name, null, tail)] : [];
@@ -108,5 +115,5 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
         return null;
     }
 
-    private byte[] NameOf(TransactionStep step) => Encoding.UTF8.GetBytes($"{applier.Contract.Name}.{applier.Contract.Find(step.Method)?.Name} of key '{Fail.ShortKey(step.Key)}'");
+    private string NameOf(TransactionStep step) => $"{applier.Contract.Name}.{applier.Contract.Find(step.Method)?.Name} of key '{Fail.ShortKey(step.Key)}'";
 }

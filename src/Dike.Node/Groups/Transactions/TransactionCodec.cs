@@ -42,7 +42,7 @@ internal static class TransactionCodec
                 table.Add(fits ? transaction : throw new InvalidFrameException($"the transaction {transaction.Id} or one of its keys is there twice"));
                 break;
             case ItemKind.Waiter:
-                var waiter = new Waiter(new Slot(reader.Int64()), ReadCommandId(ref reader), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
+                var waiter = new Waiter(new Slot(reader.Int64()), reader.Int64(), ReadCommandId(ref reader), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
                 if (table.FindWaiter(waiter.Slot) is not null || !table.TryAdd(waiter))
                 {
                     throw new InvalidFrameException($"the command that waits since slot {waiter.Slot} is there twice, or one too many");
@@ -104,6 +104,7 @@ internal static class TransactionCodec
     private static void Write(WireWriter writer, Waiter waiter)
     {
         writer.Int64(waiter.Slot.Value);
+        writer.Int64(waiter.Since);
         Write(writer, waiter.CommandId);
         writer.String(waiter.Key);
         writer.UInt32(waiter.Method);

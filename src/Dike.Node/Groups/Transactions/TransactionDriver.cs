@@ -115,7 +115,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
             }
         }
 
-        return Propose(_resumedThrough <= applier.Applied ? NextWaiters(table) : [], now, outputs);
+        return Propose(_resumedThrough <= applier.Applied ? NextWaiters(table, applier.LogTime) : [], now, outputs);
     }
 
     /// <summary>The coordinator asks one group after the other: if it asked all at once, two transactions could each get a key that the other needs.</summary>
@@ -172,19 +172,19 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     /// <summary>
     /// Who may run, in the order of the queue. A transaction must not pass anybody who wants one of its keys, and nobody behind it gets those. A plain command locks nothing, so it goes in front of all.
     /// </summary>
-    private static List<Waiter> NextWaiters(TransactionTable table)
+    private static List<Waiter> NextWaiters(TransactionTable table, long logTime)
     {
-        List<Waiter> next = [.. table.Waiters.Where(waiter => waiter.Message is null && table.CanRun(waiter))];
+        List<Waiter> next = [.. table.Waiters.Where(waiter => waiter.Message is null && table.CanRun(waiter, logTime))];
         var claimed = new HashSet<string>(StringComparer.Ordinal);
         foreach (Waiter waiter in table.Waiters.Where(waiter => waiter.Message is not null))
         {
-            if (waiter.Message is PreparePart part && table.HasSeen(part.Id))
+            if (table.NeedsNoKey(waiter, logTime))
             {
                 next.Add(waiter);
                 continue;
             }
 
-            if (table.CanRun(waiter) && !waiter.Keys.Any(key => claimed.Contains(table.PlaceOf(key))))
+            if (table.CanRun(waiter, logTime) && !waiter.Keys.Any(key => claimed.Contains(table.PlaceOf(key))))
             {
                 next.Add(waiter);
             }

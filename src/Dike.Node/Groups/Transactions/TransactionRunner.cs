@@ -1,3 +1,4 @@
+using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
 using Dike.Transport;
@@ -29,11 +30,11 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
 
     /// <summary>What a command comes to that is about a transaction, or on a locked key.</summary>
     /// <param name="entry">The command.</param>
-    /// <param name="hasWaited">Whether it comes out of the queue.</param>
+    /// <param name="waiter">The same, if it comes out of the queue.</param>
     /// <param name="at">Where in the log.</param>
     /// <param name="applied">Takes what other commands come to by it.</param>
     /// <param name="outputs">What is to be done.</param>
-    public StoredResult Run(in LogEntry entry, bool hasWaited, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
+    public StoredResult Run(in LogEntry entry, Waiter? waiter, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
         TransactionMessage? message = entry.Method == TransactionPart.Tag ? MessageOf(entry, at.Slot) : null;
         switch (message)
@@ -45,9 +46,11 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
                 return StoredResult.Aborted(at.Slot, "two of its parts belong to one group");
             case PreparePart part when Table.HasSeen(part.Id):
                 return Table.Find(part.Id) is null ? StoredResult.Aborted(at.Slot, "it is over") : StoredResult.Done(at.Slot, default);
+            case BeginTransaction when waiter?.IsOverdue(at.LogTime) == true:
+                return StoredResult.Aborted(at.Slot, "it has waited too long for keys that other transactions hold");
             case null:
-            case BeginTransaction or PreparePart when !hasWaited && message.OwnSteps.Any(step => Table.IsContended(step.Key)):
-                return Table.TryAdd(new Waiter(at.Slot, entry.CommandId, entry.Key, entry.Method, entry.Arguments.ToArray()))
+            case BeginTransaction or PreparePart when waiter is null && message.OwnSteps.Any(step => Table.IsContended(step.Key)):
+                return Table.TryAdd(new Waiter(at.Slot, at.LogTime, entry.CommandId, entry.Key, entry.Method, entry.Arguments.ToArray()))
                     ? StoredResult.Waiting(at.Slot)
                     : StoredResult.Aborted(at.Slot, $"a transaction holds its key, and the queue of group {applier.Description.Group} is full");
             case BeginTransaction { Parts.Length: > 1 } or PreparePart when Table.Prepared.Count >= TransactionTable.MostPrepared:
@@ -59,6 +62,17 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
             default:
                 throw new GroupHaltedException(at.Slot, $"a command holds a message of kind {message.Kind}. Start this node with the build that the other members run.");
         }
+    }
+
+    /// <summary>What a command comes to that an operator has skipped. A part of a transaction stays refused: each new leader of its coordinator asks for it again, and it would end processes again.</summary>
+    public CommandOutcome Skip(in LogEntry entry, Slot slot)
+    {
+        if (entry.Method == TransactionPart.Tag && MessageOf(entry, slot) is PreparePart part)
+        {
+            Table.Tombstones.Add(part.Id);
+        }
+
+        return SkippedSlots.Outcome(slot);
     }
 
     /// <summary>Applies what a leader has proposed by itself, unless that has a command run.</summary>
@@ -77,8 +91,11 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
 
                 // A failure keeps the slot at which its handler threw.
                 StoredResult result = decision.Result with { Slot = decision.Result.Status == CallStatus.Failed ? decision.Result.Slot : slot.Value };
-                applier.Sessions.EndWait(transaction.CommandId, result);
-                applied.Add(new AppliedCommand(transaction.CommandId, Admission.Known, result));
+                if (applier.Sessions.EndWait(transaction.CommandId, result) is { } kept)
+                {
+                    applied.Add(new AppliedCommand(transaction.CommandId, Admission.Known, kept));
+                }
+
                 return true;
             case ForgetTransaction forget when Table.Find(forget.Id) is { Effects: null } committed:
                 Table.Remove(committed);

@@ -15,6 +15,9 @@ internal sealed class TransactionTable(StateScope scope)
     /// <summary>The most bytes of arguments in the queue, unless one waits alone.</summary>
     public const int MostWaitingBytes = 16 << 20;
 
+    /// <summary>How long a transaction waits for the keys of its first group, in log time. With the wait for a vote it is less than a caller's default timeout.</summary>
+    public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(2);
+
     private readonly SortedDictionary<TransactionId, PreparedTransaction> _prepared = [];
     private readonly Dictionary<string, PreparedTransaction> _locks = new(StringComparer.Ordinal);
     private readonly SortedDictionary<Slot, Waiter> _waiters = [];
@@ -30,6 +33,9 @@ internal sealed class TransactionTable(StateScope scope)
 
     /// <summary>In the order of their slots.</summary>
     public IReadOnlyCollection<Waiter> Waiters => _waiters.Values;
+
+    /// <summary>How many timers their commits would set.</summary>
+    public int Timers { get; private set; }
 
     /// <summary>Whether a leader has nothing to do about it.</summary>
     public bool IsIdle => _prepared.Count == 0 && _waiters.Count == 0;
@@ -49,7 +55,10 @@ internal sealed class TransactionTable(StateScope scope)
     /// <summary>Whether it has been prepared or is over, so that a request to prepare it runs nothing and needs no key.</summary>
     public bool HasSeen(TransactionId id) => _prepared.ContainsKey(id) || Tombstones.Contains(id);
 
-    public bool CanRun(Waiter waiter) => (waiter.Message is PreparePart part && HasSeen(part.Id)) || !waiter.Keys.Any(IsLocked);
+    /// <summary>Whether a waiter is only answered when its turn comes, and runs nothing.</summary>
+    public bool NeedsNoKey(Waiter waiter, long logTime) => waiter.IsOverdue(logTime) || (waiter.Message is PreparePart part && HasSeen(part.Id));
+
+    public bool CanRun(Waiter waiter, long logTime) => NeedsNoKey(waiter, logTime) || !waiter.Keys.Any(IsLocked);
 
     /// <summary>
     /// Whether a query must wait, because a transaction may be committed, and even answered, that has not changed its keys here yet. One that was prepared behind the query's read index got its vote after the
@@ -76,6 +85,7 @@ internal sealed class TransactionTable(StateScope scope)
             isNew &= _locks.TryAdd(change.Key, transaction);
         }
 
+        Timers += transaction.Effects?.Timers.Length ?? 0;
         Invariant.Require(isNew, $"transaction {transaction.Id} or one of its keys is there already");
     }
 
@@ -88,6 +98,7 @@ internal sealed class TransactionTable(StateScope scope)
             wasThere &= _locks.Remove(change.Key);
         }
 
+        Timers -= transaction.Effects?.Timers.Length ?? 0;
         Invariant.Require(wasThere, $"transaction {transaction.Id} or one of its locks is missing");
     }
 

@@ -73,6 +73,28 @@ public sealed class TransactionApplyTests
         Assert.Single(Table.Prepared);
     }
 
+    /// <summary>Told without the print of its command, a repetition would hear that its id is another's, and that it was not applied.</summary>
+    [Fact]
+    public void Decide_TheSessionHasExpired_CommitsAndTellsNobody()
+    {
+        Send(Begin(Step(Ledger.Append, "1a", 7), Step(Ledger.Append, "2a", 7)));
+        _passed = TimeSpan.FromHours(2);
+
+        Propose(new DecideTransaction(Table.Prepared.Single().Id, StoredResult.Done(Slot.None, default)));
+
+        Assert.Single(_applied);
+        Assert.Equal([7], State("1a").Tokens);
+    }
+
+    [Fact]
+    public void Prepare_ItsSlotIsSkipped_ARepetitionDoesNotRunEither()
+    {
+        _applier.Skipped.Learn(Slot.First, new Slot(9), Slot.None);
+        PreparePart part = Part(First, Step(Ledger.Exhaust, "1a", 7));
+
+        Assert.Equal([CallStatus.Rejected, CallStatus.Aborted], [Send(part).Status, Send(part).Status]);
+    }
+
     [Fact]
     public void Resume_TooEarlyAndTooOften_RunsOnceAndCanBeUndoneLater()
     {
@@ -161,8 +183,12 @@ public sealed class TransactionApplyTests
     }
 
     [Fact]
-    public void Begin_MoreTimersThanTheGroupMayHave_Fails() =>
-        Assert.Equal([CallStatus.Failed, CallStatus.Done], ((int[])[4, 3]).Select(count => Send(Begin([.. Enumerable.Repeat(Step(Ledger.AppendLater, "1a", 1), count)])).Status));
+    public void Begin_MoreTimersThanTheGroupMayHaveWithThosePrepared_Fails()
+    {
+        Send(Part(First, Step(Ledger.AppendLater, "1b", 1)));
+
+        Assert.Equal([CallStatus.Failed, CallStatus.Done], ((int[])[3, 2]).Select(count => Send(Begin([.. Enumerable.Repeat(Step(Ledger.AppendLater, "1a", 1), count)])).Status));
+    }
 
     [Theory]
     [InlineData(true)]

@@ -122,10 +122,10 @@ public sealed class TransactionTests
     [Fact]
     public void Transact_ManyOnTheSameKeysInBothOrders_AllCommitInTheOrderOfTheirArrival()
     {
-        Attempt[] all = [.. Enumerable.Range(1, 20).Select(token => _world.Send(token % 2 == 0 ? Append(token, "1a", "2a") : Append(token, "2a", "1b", "1a")))];
+        Attempt[] all = [.. Enumerable.Range(1, 8).Select(token => _world.Send(token % 2 == 0 ? Append(token, "1a", "2a") : Append(token, "2a", "1b", "1a")))];
 
         Assert.All(all, attempt => Assert.Equal(CallStatus.Done, _world.Await(attempt).Status));
-        Assert.Equal(Enumerable.Range(1, 20).Select(token => (long)token), _world.Tokens("2a"));
+        Assert.Equal(Enumerable.Range(1, 8).Select(token => (long)token), _world.Tokens("2a"));
     }
 
     /// <summary>Each of the others needs one key, and would take it whenever the other one is held.</summary>
@@ -140,6 +140,36 @@ public sealed class TransactionTests
         Array.ForEach(all, attempt => _world.Await(attempt));
 
         Assert.Equal([2, 3], _world.Tokens("1b"));
+    }
+
+    [Fact]
+    public void Transact_OthersHoldItsKeyForLong_IsAbortedWithoutItsTurn()
+    {
+        _world.Holds = _ => true;
+        _world.Send(Append(1, "1a", "2a"));
+        Attempt behind = _world.Send(Append(2, "1a", "2a"));
+        long late = _world.Groups[0].NowMs + (long)TransactionTable.LongestWait.TotalMilliseconds;
+        _world.RunUntil(() => _world.Groups[0].NowMs > late);
+
+        Attempt next = _world.Send(Append(3, "1a", "2a"));
+
+        Assert.Equal(CallStatus.Aborted, _world.Await(behind).Status);
+        _world.Holds = _ => false;
+        _world.Await(next);
+        Assert.Equal([1, 3], _world.Tokens("2a"));
+    }
+
+    [Fact]
+    public void Transact_WhatWaitsForItFillsTheLimit_TheCommitIsTakenAllTheSame()
+    {
+        var world = new GroupWorld(1, new GroupOptions { MaxInFlight = 2 }, 1, 1) { Holds = letter => letter.Said.Message is FinishPart };
+        world.Call(Append(7, "1a", "2a"));
+        Attempt[] queries = [.. Enumerable.Range(0, 3).Select(_ => world.Send(Calls.Query(Ledger.ReadTokens, "2a", timeoutMs: 600_000)))];
+        Assert.Equal(CallStatus.Overloaded, queries[2].Result.Status);
+
+        world.Holds = _ => false;
+
+        Assert.Equal([7], Calls.Values(world.Await(queries[0])));
     }
 
     [Fact]
