@@ -81,13 +81,31 @@ public sealed class EntryIndex<TPlace>
             return;
         }
 
-        ImmutableArray<EntryBatch> batches = RecordFormat.BatchesOf(record.Write);
         List<Run> runs = CollectionsMarshal.GetValueRefOrAddDefault(_groups, record.Group, out _) ??= [];
-        switch (record.Write)
+        if (record.Write is RepairWrite repair)
         {
-            case RepairWrite repair:
-                Replace(runs, new Run(repair.Batch.First, repair.Batch.Last, place));
-                return;
+            Replace(runs, new Run(repair.Batch.First, repair.Batch.Last, place));
+            return;
+        }
+
+        if (record.Write is not AcceptWrite)
+        {
+            Cut(runs, record.Write);
+        }
+
+        ImmutableArray<EntryBatch> batches = RecordFormat.BatchesOf(record.Write);
+        if (!batches.IsEmpty)
+        {
+            CutFrom(runs, batches[0].First);
+            CollectionsMarshal.SetCount(runs, runs.Count + 1);
+            CollectionsMarshal.AsSpan(runs)[^1] = new Run(batches[0].First, batches[^1].Last, place);
+        }
+    }
+
+    private static void Cut(List<Run> runs, LogWrite write)
+    {
+        switch (write)
+        {
             case SyncWrite sync:
                 CutFrom(runs, sync.Keep + 1);
                 break;
@@ -97,12 +115,6 @@ public sealed class EntryIndex<TPlace>
             case CheckpointWrite { State.Snapshot: { } snapshot }:
                 runs.RemoveRange(0, IndexBehind(runs, snapshot.Slot));
                 break;
-        }
-
-        if (!batches.IsEmpty)
-        {
-            CutFrom(runs, batches[0].First);
-            runs.Add(new Run(batches[0].First, batches[^1].Last, place));
         }
     }
 
@@ -117,17 +129,18 @@ public sealed class EntryIndex<TPlace>
 
     private static void CutFrom(List<Run> runs, Slot first)
     {
-        while (runs.Count > 0 && runs[^1].Last >= first)
+        Span<Run> kept = CollectionsMarshal.AsSpan(runs);
+        while (!kept.IsEmpty && kept[^1].First >= first)
         {
-            if (runs[^1].First >= first)
-            {
-                runs.RemoveAt(runs.Count - 1);
-            }
-            else
-            {
-                runs[^1] = runs[^1] with { Last = new Slot(first.Value - 1) };
-            }
+            kept = kept[..^1];
         }
+
+        if (!kept.IsEmpty && kept[^1].Last >= first)
+        {
+            kept[^1] = kept[^1] with { Last = new Slot(first.Value - 1) };
+        }
+
+        CollectionsMarshal.SetCount(runs, kept.Length);
     }
 
     /// <summary>One batch has another place; those around it stay where they are. The record that held it may be gone already.</summary>

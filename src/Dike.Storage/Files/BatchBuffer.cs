@@ -48,6 +48,17 @@ internal sealed class BatchBuffer : IRecordBuffer, IDisposable
         }
     }
 
+    public Span<byte> Take(long bytes)
+    {
+        if (bytes > _length - _at)
+        {
+            return [];
+        }
+
+        (_at, _payload) = (_at + (int)bytes, _payload + bytes);
+        return _blocks.Span[(_at - (int)bytes).._at];
+    }
+
     /// <summary>Completes headers and checksums.</summary>
     /// <param name="first">The header of the batch's first block; index, count and used bytes are filled in here.</param>
     /// <returns>The blocks; valid until the next <see cref="Clear"/>.</returns>

@@ -9,7 +9,7 @@ namespace Dike.Storage.Files;
 /// <param name="Configuration">The highest configuration that they speak of.</param>
 /// <param name="FirstLsn">The first block of the first batch with one.</param>
 /// <param name="LastLsn">The first block of the last batch with one.</param>
-internal readonly record struct GroupSpan(GroupId Group, ConfigurationId Configuration, long FirstLsn, long LastLsn);
+internal record struct GroupSpan(GroupId Group, ConfigurationId Configuration, long FirstLsn, long LastLsn);
 
 /// <summary>
 /// Whose records the journal's blocks hold, kept apart from them: a record whose header is lost cannot say that. A part of the <see cref="JournalManifest"/>, so it costs no write of its own

@@ -213,7 +213,7 @@ internal sealed class JournalFiles
         _manifest = manifest;
     }
 
-    private static string SegmentPath(string path, long number) =>
+    public static string SegmentPath(string path, long number) =>
         Path.Combine(path, number.ToString("D10", CultureInfo.InvariantCulture) + Suffix);
 
     private static IEnumerable<long> Numbers(IFileSystem files, string path) =>

@@ -12,26 +12,32 @@ internal sealed class JournalIndex(IFileSystem files)
     private readonly EntryIndex<Place> _entries = new();
     private readonly Dictionary<GroupId, GroupSpan> _spans = [];
     private readonly List<Place> _places = [];
-    private Segment? _segment;
+    private string _directory = "";
+    private long _segment;
     private long _next;
     private long _lsn;
 
     /// <summary>The records that are noted from now on are those of the batch that starts with this block.</summary>
-    public void Enter(Segment segment, int block, long lsn) => (_segment, _next, _lsn) = (segment, (long)block * BlockFormat.PayloadBytes, lsn);
+    public void Enter(Segment segment, int block, long lsn)
+    {
+        _directory = _segment == 0 ? Path.GetDirectoryName(segment.Path)! : _directory;
+        (_segment, _next, _lsn) = (segment.Header.Number, (long)block * BlockFormat.PayloadBytes, lsn);
+    }
 
     /// <summary>The next records of the batch are synced, and take so many bytes each.</summary>
     public void Note(ReadOnlySpan<LogRecord> records, ReadOnlySpan<int> lengths)
     {
         CollectionsMarshal.SetCount(_places, records.Length);
         Span<Place> places = CollectionsMarshal.AsSpan(_places);
+        Invariant.Require(_segment > 0 && lengths.Length == records.Length, $"{records.Length} records with {lengths.Length} lengths in segment {_segment}");
         for (int i = 0; i < records.Length; i++)
         {
-            Invariant.Require(_segment is not null && lengths[i] >= RecordHeader.Bytes, $"a record of {lengths[i]} bytes in {_segment}");
             places[i] = new Place(_segment, _next, lengths[i]);
             _next += lengths[i];
             (GroupId group, ConfigurationId configuration) = (records[i].Group, records[i].Write.Configuration);
             ref GroupSpan span = ref CollectionsMarshal.GetValueRefOrAddDefault(_spans, group, out bool isKnown);
-            span = new GroupSpan(group, configuration.CompareTo(span.Configuration) > 0 ? configuration : span.Configuration, isKnown ? span.FirstLsn : _lsn, _lsn);
+            span.Configuration = configuration.CompareTo(span.Configuration) > 0 ? configuration : span.Configuration;
+            (span.Group, span.FirstLsn, span.LastLsn) = (group, isKnown ? span.FirstLsn : _lsn, _lsn);
         }
 
         _entries.Note(records, places);
@@ -47,20 +53,20 @@ internal sealed class JournalIndex(IFileSystem files)
     /// <inheritdoc cref="ILogStore.Read"/>
     public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last)
     {
-        using var reader = new Reader(files, group);
+        using var reader = new Reader(files, _directory, group);
         return _entries.Read(group, first, last, reader.Read);
     }
 
-    /// <param name="Segment">The record's segment.</param>
+    /// <param name="Segment">The number of the record's segment: with a reference in it, the collector would have to go through every place.</param>
     /// <param name="At">Where it starts, if the payloads of all blocks of the segment stood behind each other.</param>
     /// <param name="Bytes">How many it takes.</param>
-    private readonly record struct Place(Segment Segment, long At, int Bytes);
+    private readonly record struct Place(long Segment, long At, int Bytes);
 
     /// <summary>Reads parts of records one after the other. Most follow each other in one file, so it keeps the blocks that it read last.</summary>
-    private sealed class Reader(IFileSystem files, GroupId group) : IDisposable
+    private sealed class Reader(IFileSystem files, string directory, GroupId group) : IDisposable
     {
         private readonly byte[] _blocks = new byte[16 * BlockFormat.BlockBytes];
-        private Segment? _segment;
+        private long _segment;
         private IStorageFile? _file;
         private long _firstBlock;
         private int _count;
@@ -93,15 +99,15 @@ internal sealed class JournalIndex(IFileSystem files)
             return true;
         }
 
-        private bool Open(Segment segment)
+        private bool Open(long segment)
         {
-            if (!ReferenceEquals(segment, _segment))
+            if (segment != _segment)
             {
                 Dispose();
                 (_segment, _file, _count) = (segment, null, 0);
                 try
                 {
-                    _file = files.Open(segment.Path, writable: false);
+                    _file = files.Open(JournalFiles.SegmentPath(directory, segment), writable: false);
                 }
                 catch (FileNotFoundException)
                 {

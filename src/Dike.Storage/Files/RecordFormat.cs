@@ -53,20 +53,21 @@ internal static class RecordFormat
         ImmutableArray<EntryBatch> batches = BatchesOf(record.Write);
         byte[] description = DescriptionFormat.ToBytes(record.Write);
         int length = RecordHeader.Bytes + OutlineBytes(batches, description);
-        Front room = default;
-        Span<byte> front = length <= ShortFront ? room[..length] : new byte[length];
-        WriteOutline(front[RecordHeader.Bytes..], batches, description);
-        RecordHeader header = HeaderOf(record, batches, front[RecordHeader.Bytes..]);
-        header.Write(front[..RecordHeader.Bytes]);
-        buffer.Append(front);
-        foreach (EntryBatch batch in batches)
+        Span<byte> whole = buffer.Take(RoundUp(length + PayloadBytes(batches)));
+        if (whole.IsEmpty)
         {
-            // Written down as it is, it would look whole to the next start.
-            Invariant.Require(batch is { Lost: null, Released: null }, $"{batch} of group {record.Group} is to be written");
-            buffer.Append(batch.Payload.Span);
+            WriteInPieces(record, batches, description, length, buffer);
+            return;
         }
 
-        buffer.Append(Padding[..(int)(RoundUp(header.PayloadBytes) - header.PayloadBytes)]);
+        // Zeros first: the padding is the end of the last word.
+        whole[^Alignment..].Clear();
+        WriteFront(whole[..length], record, batches, description);
+        foreach (EntryBatch batch in batches)
+        {
+            batch.Payload.Span.CopyTo(whole[length..]);
+            length += batch.Payload.Length;
+        }
     }
 
     /// <summary>Reads the record at <paramref name="offset"/>; its payloads may be slices of <paramref name="bytes"/>.</summary>
@@ -122,6 +123,35 @@ internal static class RecordFormat
         return null;
     }
 
+    private static void WriteInPieces(in LogRecord record, ImmutableArray<EntryBatch> batches, byte[] description, int length, IRecordBuffer buffer)
+    {
+        Front room = default;
+        Span<byte> front = length <= ShortFront ? room[..length] : new byte[length];
+        WriteFront(front, record, batches, description);
+        buffer.Append(front);
+        foreach (EntryBatch batch in batches)
+        {
+            buffer.Append(batch.Payload.Span);
+        }
+
+        long bytes = length + PayloadBytes(batches);
+        buffer.Append(Padding[..(int)(RoundUp(bytes) - bytes)]);
+    }
+
+    /// <summary>Header and outline.</summary>
+    private static void WriteFront(Span<byte> front, in LogRecord record, ImmutableArray<EntryBatch> batches, byte[] description)
+    {
+        foreach (EntryBatch batch in batches)
+        {
+            // Written down as it is, it would look whole to the next start.
+            Invariant.Require(batch is { Lost: null, Released: null }, $"{batch} of group {record.Group} is to be written");
+        }
+
+        WriteOutline(front[RecordHeader.Bytes..], batches, description);
+        HeaderOf(record, batches, front[RecordHeader.Bytes..]).Write(front[..RecordHeader.Bytes]);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static RecordHeader HeaderOf(in LogRecord record, ImmutableArray<EntryBatch> batches, ReadOnlySpan<byte> outline)
     {
         (RecordKind kind, Ballot ballot, Slot first) = record.Write switch
@@ -135,7 +165,7 @@ internal static class RecordFormat
             SnapshotWrite write => (RecordKind.Snapshot, Ballot.None, write.Snapshot.Slot),
             CheckpointWrite write => (RecordKind.Checkpoint, write.State.Promised, batches.IsEmpty ? Slot.First : batches[0].First),
             RepairWrite write => (RecordKind.Repair, Ballot.None, write.Batch.First),
-            _ => throw new ArgumentException($"{record.Write.GetType()} is no known write.", nameof(record)),
+            _ => throw Unknown(record),
         };
         Slot last = kind is RecordKind.Decided or RecordKind.Snapshot ? first : batches.IsEmpty ? new Slot(first.Value - 1) : batches[^1].Last;
         return new RecordHeader(
@@ -151,6 +181,8 @@ internal static class RecordFormat
             batches.Length,
             outline.Length);
     }
+
+    private static ArgumentException Unknown(in LogRecord record) => new($"{record.Write.GetType()} is no known write.", nameof(record));
 
     private static string? Read(in RecordHeader header, ReadOnlySpan<byte> outline, ReadOnlyMemory<byte> payloads, bool mayLack, out LogWrite? write, out bool isLoss)
     {
@@ -202,9 +234,11 @@ internal static class RecordFormat
     };
 
     /// <summary>The entries that a record holds.</summary>
-    public static ImmutableArray<EntryBatch> BatchesOf(LogWrite write) => write switch
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static ImmutableArray<EntryBatch> BatchesOf(LogWrite write) => write is AcceptWrite accept ? accept.Batches : BatchesOfOther(write);
+
+    private static ImmutableArray<EntryBatch> BatchesOfOther(LogWrite write) => write switch
     {
-        AcceptWrite accept => accept.Batches,
         SyncWrite sync => sync.Batches,
         LearnWrite learn => learn.Batches,
         CheckpointWrite checkpoint => [.. checkpoint.State.Log],
@@ -222,7 +256,10 @@ internal static class RecordFormat
             into = into[BatchLine.Bytes..];
         }
 
-        description.CopyTo(into);
+        if (description.Length > 0)
+        {
+            description.CopyTo(into);
+        }
     }
 
     private static long PayloadBytes(ImmutableArray<EntryBatch> batches)
