@@ -94,11 +94,6 @@ internal static class PartEmitter
 
     private static void EmitCase(CodeWriter writer, MachineModel machine, HandlerModel handler, Dictionary<string, CodecModel> codecs)
     {
-        if (handler.WireParameters.Any(parameter => codecs[parameter.Codec].HoldsReferences))
-        {
-            writer.Line($"{machine.CodecClass}.FenceLengths(ref call.Arguments);");
-        }
-
         var arguments = new List<string>();
         foreach (ParameterModel parameter in handler.Parameters)
         {

@@ -7,7 +7,6 @@ internal static class SupportEmitter
     [
         ("RequireValue", RequireValue),
         ("RequireSnapshot", RequireSnapshot),
-        ("FenceLengths", FenceLengths),
         ("WriteText", WriteText),
         ("ReadText", ReadText),
         ("WriteSorted", WriteSorted),
@@ -69,55 +68,6 @@ internal static class SupportEmitter
             value is not null
                 ? value
                 : throw new global::MemoryPack.MemoryPackSerializationException("The snapshot of '" + machine + "' is null, and the type in its ISnapshotState does not allow that.");
-        """;
-
-    private const string FenceLengths = """
-        /// <summary>
-        /// MemoryPack's ReadString overflows at the lengths int.MinValue to int.MinValue + 3, and then reads on in memory without asking how much is left. So wherever their bytes stand, the
-        /// arguments are cut behind them: all other reading goes on in the next piece, and that one finds a fence, which it refuses as the number of characters.
-        /// </summary>
-        internal static void FenceLengths(ref {Reader} reader)
-        {
-            reader.GetRemainingSource(out global::System.ReadOnlySpan<byte> rest, out _);
-            Fenced first = null, last = null;
-            for (int end = 1, found; end < rest.Length && (found = global::System.MemoryExtensions.IndexOf(rest.Slice(end), Fenced.HighBytes)) >= 0;)
-            {
-                end += found + 3;
-                if (rest[end - 4] <= 3)
-                {
-                    last = new Fenced(rest.Slice(0, end), last);
-                    first ??= last;
-                    rest = rest.Slice(end);
-                    end = 1;
-                }
-            }
-
-            if (first is not null)
-            {
-                first.Whole = new global::System.Buffers.ReadOnlySequence<byte>(first, 0, new Fenced(rest, last), rest.Length);
-                reader = new {Reader}(in first.Whole, reader.OptionalState);
-            }
-        }
-
-        private sealed class Fenced : global::System.Buffers.ReadOnlySequenceSegment<byte>
-        {
-            internal global::System.Buffers.ReadOnlySequence<byte> Whole;
-
-            internal Fenced(global::System.ReadOnlySpan<byte> piece, Fenced before)
-            {
-                byte[] bytes = new byte[piece.Length + sizeof(int)];
-                piece.CopyTo(bytes);
-                global::System.Runtime.InteropServices.MemoryMarshal.Write(new global::System.Span<byte>(bytes, piece.Length, sizeof(int)), int.MaxValue);
-                this.Memory = new global::System.ReadOnlyMemory<byte>(bytes, 0, piece.Length);
-                if (before is not null)
-                {
-                    this.RunningIndex = before.RunningIndex + before.Memory.Length;
-                    before.Next = this;
-                }
-            }
-
-            internal static global::System.ReadOnlySpan<byte> HighBytes => new byte[] { 0x00, 0x00, 0x80 };
-        }
         """;
 
     private const string WriteText = """

@@ -27,10 +27,6 @@ internal static class PackableShapes
         return hasMethods ? TypeShape.Of(type, TypeForm.Packable) : TypeShape.Unsupported(type, "MemoryPack makes no methods for a type that is marked so");
     }
 
-    /// <summary>Whether its bytes say how long each member is: it is marked <c>VersionTolerant</c>, or <c>CircularReference</c>, which implies that.</summary>
-    public static bool IsVersionTolerant(ITypeSymbol type) =>
-        SymbolNames.FindAttribute(type, KnownNames.MemoryPackable)?.ConstructorArguments.Any(argument => argument is { Type.Name: "GenerateType", Value: > 0 and <= LastWithMethods }) == true;
-
     /// <summary>The order of tags, not that of the attributes: the source's order decides nothing.</summary>
     private static TypeShape? FindUnion(INamedTypeSymbol type)
     {

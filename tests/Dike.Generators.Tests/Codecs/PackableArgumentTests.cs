@@ -4,7 +4,7 @@ using MemoryPack;
 
 namespace Dike.Generators.Tests.Codecs;
 
-/// <summary>Four lengths of a text overflow in MemoryPack, which then reads beyond the bytes that it has. The same four bytes are ordinary data elsewhere.</summary>
+/// <summary>Lengths at which MemoryPack before 1.22 read beyond the bytes that it had. The same bytes are ordinary data elsewhere.</summary>
 public sealed class PackableArgumentTests
 {
     private static readonly MachineProbe Probe = MachineProbe.Of(
@@ -20,7 +20,15 @@ public sealed class PackableArgumentTests
                 public static void Deserialize(ref MemoryPackReader reader, scoped ref Note? value) => value = new(reader.ReadUnmanaged<int>(), reader.ReadUnmanagedArray<byte>(), reader.ReadString());
             }
 
-            [StateMachine] public partial class M { [Command] public (long, List<Note>, int) Echo(long first, List<Note> notes, int last = 1) => (first, notes, last); }
+            [MemoryPackable(GenerateType.VersionTolerant)]
+            public sealed record Tolerant : IMemoryPackable<Tolerant>
+            {
+                public static void RegisterFormatter() { }
+                public static void Serialize<T>(ref MemoryPackWriter<T> writer, scoped ref Tolerant? value) where T : System.Buffers.IBufferWriter<byte> => writer.WriteVarInt(0);
+                public static void Deserialize(ref MemoryPackReader reader, scoped ref Tolerant? value) { reader.Advance(reader.ReadVarIntInt32()); value = new(); }
+            }
+
+            [StateMachine] public partial class M { [Command] public void Skip(Tolerant one, byte next) { } [Command] public (long, List<Note>, int) Echo(long first, List<Note> notes, int last = 1) => (first, notes, last); }
             """).Load(),
         "M");
 
@@ -42,6 +50,10 @@ public sealed class PackableArgumentTests
     [InlineData("0000008000000080" + "01000000" + "00000080" + "FFFFFFFF" + "FEFFFFFF0100000061" + "00000080")]
     [InlineData("0100000000000000" + "02000000" + "00000000" + "06000000800000008001" + "00000000" + "03000080" + "00000000" + "FFFFFFFF" + "05000000")]
     public void Invoke_TheSameBytesAsData_Arrive(string arguments) => Assert.Equal(arguments, Echo(arguments));
+
+    /// <summary>One byte back, the length itself would be read again as the next argument.</summary>
+    [Fact]
+    public void Invoke_NegativeLengthOfAMemberToSkip_Refused() => Assert.Throws<MemoryPackSerializationException>(() => Probe.Invoke(Probe.Create(), WireNames.TagOf("Skip"), [0xFF]));
 
     private static string Echo(string arguments) => Convert.ToHexString(Probe.Invoke(Probe.Create(), WireNames.TagOf("Echo"), Convert.FromHexString(arguments)).Value);
 }
