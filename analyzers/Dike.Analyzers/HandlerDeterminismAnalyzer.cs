@@ -64,7 +64,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     {
         KnownTypes types = engine.Types;
         var isUndoCostly = new Lazy<bool>(() =>
-            types.MachineAttribute(machine) is { } attribute && MachineShape.Of(machine, attribute, engine.Compilation) is { Problem: MachineProblem.None } shape && UndoKinds.Of(shape) != UndoKind.Fields);
+            types.MachineAttribute(machine) is { } attribute && MachineShape.Of(machine, attribute, engine.Compilation) is { Problem: MachineProblem.None } shape && UndoKinds.Of(shape, engine.Compilation) != UndoKind.Fields);
         var options = new CheckOptions(settings.GetOptions(file));
         ISymbol[] roots = [.. machine.GetMembers().Where(types.IsRoot).Select(root => root.Definition()).Where(root => root.Locations[0].SourceTree == file)];
         IEnumerable<Diagnostic> ofRoots = roots.SelectMany(root => Check(root, new RootCheck(engine, root, options), isUndoCostly)).Concat(roots.Length > 0 ? DIKE0008_FaultySetting.Check(machine, file, options) : []);

@@ -84,6 +84,18 @@ public sealed class ParsedMachinesTests
     }
 
     [Theory]
+    [InlineData("namespace Far; record Heir() : Shop.Item(1);")]
+    [InlineData("using Base = Shop.Item; file record Heir() : Base(1);")]
+    [InlineData("class Outer { struct Inner { record Heir() : global::Shop.Item(1), IDisposable { public void Dispose() { } } } }")]
+    public void Get_AClassOfTheStateGetsAnHeirAndLosesIt_TheWayToUndoFollows(string heir)
+    {
+        CSharpCompilation without = Consumer.Compile("[StateMachine] public partial class M { Shop.Box? box; }", "namespace Shop; public record Box(Item Item); public record Item(int X);", "");
+        CSharpCompilation with = without.ReplaceSyntaxTree(without.SyntaxTrees[^1], Consumer.Compile(heir).SyntaxTrees[^1]);
+
+        Assert.Equal([Models.UndoKind.Fields, Models.UndoKind.Export, Models.UndoKind.Fields], new[] { without, with, without }.Select(compilation => ModelOf(compilation).Undo));
+    }
+
+    [Theory]
     [InlineData("[Dike.StateMachine] partial class M;", "", 1)]
     [InlineData("[Serializable][type: Obsolete, global::Dike.StateMachineAttribute(\"N\")] partial record M;", "", 1)]
     [InlineData("[St\\u0061teMachine] partial class M;", "", 1)]

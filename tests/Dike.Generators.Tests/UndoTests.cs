@@ -51,10 +51,21 @@ public sealed class UndoTests
     [InlineData("public Dictionary<string, int> A = [];", "Export")]
     [InlineData("public readonly List<HashSet<int>> A = [];", "Export")]
     [InlineData("public DateTime A;", "Export")]
-    [InlineData("public R? A; public record R(int X);", "Export")]
+    [InlineData("public R? A; public record R(int X);", "Fields")]
+    [InlineData("public readonly Dictionary<string, R> A = []; public record R(string X);", "Replay")]
+    [InlineData("public R<int>? A; public record R<T>(T X); public record More() : global::M.R<int>(1);", "Export")]
     [InlineData("public readonly R A = new([]); public sealed record R(List<R> More);", "Export")]
     public void Generate_State_GetsTheCheapestWayThatIsSafe(string members, string kind) =>
         Assert.Contains($"UndoKind.{kind},", Consumer.Of($"[StateMachine] public partial class M {{ {members} }}").SingleFile(), StringComparison.Ordinal);
+
+    [Fact]
+    public void Generate_ClassOfAnotherAssemblyThatIsNotSealed_IsExported()
+    {
+        Microsoft.CodeAnalysis.Compilation library = Consumer.Compile("public record R(int X);").WithAssemblyName("Library");
+        Microsoft.CodeAnalysis.Compilation own = Consumer.Compile("[StateMachine] public partial class M { public R? A; }").AddReferences(library.ToMetadataReference());
+
+        Assert.Equal(Models.UndoKind.Export, ParsedMachines.Of(own, TestContext.Current.CancellationToken).Single().Undo);
+    }
 
     /// <summary>The twin starts from an export before each command, so it never runs one again.</summary>
     [Theory]

@@ -29,6 +29,11 @@ internal sealed class Edit
         _files = now;
         _changedTypes = [.. changed.SelectMany(file => file.Types)];
         _clients = [.. _changedTypes.SelectMany(ClientNames.ClientsOf).Select(FileOutline.NameOf)];
+
+        // A class that gets its first heir, or loses its last, is undone in another way, although nothing that names it has changed.
+        HashSet<string> bases = [.. gone.SelectMany(BaseNames.Of)];
+        bases.SymmetricExceptWith(come.SelectMany(BaseNames.Of));
+        _changedTypes.UnionWith(bases.Select(FileOutline.NameOf));
         _concerned = new(FindConcerned);
 
         // A namespace can hide a type.

@@ -19,7 +19,7 @@ internal static class MachineParser
         handlerParser.AddCodecs(machine.Handlers);
         bool valid = machine.Problem == MachineProblem.None;
         StateMember[] state = valid ? [.. machine.State] : [];
-        UndoKind undo = valid ? UndoKinds.Of(machine) : UndoKind.Export;
+        UndoKind undo = valid ? UndoKinds.Of(machine, compilation) : UndoKind.Export;
         AddState(book, state, undo);
         SnapshotShape? snapshot = valid ? machine.Snapshots.FirstOrDefault() : null;
         if (snapshot is not null)

@@ -10,18 +10,18 @@ namespace Dike.Generators.Parsing;
 /// Finds the cheapest way to undo a command that the types of a state allow. Handlers are not looked at: whatever they do, the way that is chosen takes it back.
 /// Commands may run again on an import only if that is in every respect what was exported: so nothing may be left out of it, and nothing that can change may be reached in two ways.
 /// </summary>
-internal sealed class UndoKinds(TypeClassifier types)
+internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
 {
     private readonly Dictionary<ITypeSymbol, UndoKind> _known = new(SymbolEqualityComparer.Default);
 
-    public static UndoKind Of(MachineShape machine)
+    public static UndoKind Of(MachineShape machine, Compilation compilation)
     {
         if (!machine.Snapshots.IsEmpty || machine.HasOtherFields || machine.State.Any(member => RunsCode(member.Field.AssociatedSymbol)))
         {
             return UndoKind.Export;
         }
 
-        var kinds = new UndoKinds(machine.Types);
+        var kinds = new UndoKinds(machine.Types, compilation);
         IFieldSymbol[] changing = [.. machine.State.Select(member => member.Field).Where(field => kinds.Of(field) != UndoKind.Fields)];
         return changing.Length > 1 && kinds.ByWhatTheyHold(changing).Any(alike => alike.Count() > 1 && MayShare(machine.Type, alike))
             ? UndoKind.Export
@@ -38,7 +38,7 @@ internal sealed class UndoKinds(TypeClassifier types)
         && (property.AccessorList is null || property.Modifiers.Any(SyntaxKind.PartialKeyword) || property.AccessorList.Accessors.Any(one => one.Body is not null || one.ExpressionBody is not null)));
 
     /// <summary>What one level allows: <see cref="UndoKind.Export"/> if some of its values cannot be written, <see cref="UndoKind.Fields"/> if none can change once a field holds it.</summary>
-    private static UndoKind OfLevel(TypeShape shape) => shape.Form switch
+    private UndoKind OfLevel(TypeShape shape) => shape.Form switch
     {
         TypeForm.Scalar => shape.Scalar == "DateTime" ? UndoKind.Export : UndoKind.Fields,
         TypeForm.Enum or TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair or TypeForm.ImmutableArray or TypeForm.ImmutableList => UndoKind.Fields,
@@ -48,7 +48,7 @@ internal sealed class UndoKinds(TypeClassifier types)
     };
 
     /// <summary>A struct is copied with the field that holds it. Of a class of another assembly not all fields can be seen, and a transient one may hold anything.</summary>
-    private static UndoKind OfObject(INamedTypeSymbol type, ObjectShape shape)
+    private UndoKind OfObject(INamedTypeSymbol type, ObjectShape shape)
     {
         IFieldSymbol[] fields = [.. MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic)];
         bool isAllSeen = HasNoHeirs(type) && fields.Length == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty);
@@ -57,11 +57,11 @@ internal sealed class UndoKinds(TypeClassifier types)
             : UndoKind.Replay;
     }
 
-    /// <summary>What derives from a private class stands in the type around it.</summary>
-    private static bool HasNoHeirs(INamedTypeSymbol type) => type.IsSealed || (type.DeclaredAccessibility == Accessibility.Private && !HasHeirIn(type.ContainingType, type.OriginalDefinition));
-
-    private static bool HasHeirIn(INamedTypeSymbol container, INamedTypeSymbol type) =>
-        container.GetTypeMembers().Any(nested => SymbolEqualityComparer.Default.Equals(nested.BaseType?.OriginalDefinition, type) || HasHeirIn(nested, type));
+    /// <summary>
+    /// Other assemblies may derive from a class of the machine's own, but no handler can come by such an object: they cannot be referenced from here, and arguments are read as their declared class.
+    /// </summary>
+    private bool HasNoHeirs(INamedTypeSymbol type) => type.IsSealed
+        || (SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, compilation.Assembly) && !compilation.SyntaxTrees.Any(file => BaseNames.Of(file).Contains(type.Name)));
 
     /// <summary>
     /// Fields of different classes never hold one object, for none of these classes derives from another. But arrays can be cast and lie under a memory, and behind an interface may be anything.
