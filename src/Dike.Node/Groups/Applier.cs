@@ -284,6 +284,7 @@ internal sealed class Applier
         Admission admission = Sessions.Admit(entry.CommandId, entry.AnsweredUpTo, LogTime, out StoredResult? result);
         if (admission != Admission.Execute)
         {
+            _runner.Pass(at.Slot);
             Chain.Advance(at.Slot, admission, null, []);
             applied.Add(new AppliedCommand(entry.CommandId, admission, result));
             return;
@@ -327,9 +328,8 @@ internal sealed class Applier
 
     private StoredResult Execute(in LogEntry entry, HeldCommand? held, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        CommandOutcome outcome = Skipped.Contains(at.Slot) ? _transactions.Skip(entry, at.Slot)
-            : entry.Method == TransactionPart.Tag || Transactions.IsLocked(entry.Key) ? new CommandOutcome(_transactions.Run(entry, held as Waiter, at, applied, outputs), null, null)
-            : _runner.Run(entry, held, at);
+        bool runsNow = !Skipped.Contains(at.Slot) && entry.Method != TransactionPart.Tag && !Transactions.IsLocked(entry.Key);
+        CommandOutcome outcome = runsNow ? _runner.Run(entry, held, at) : PassOver(entry, held as Waiter, at, applied, outputs);
 
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
         // read again after a restart names an older boot, so nobody runs them a second time.
@@ -347,6 +347,13 @@ internal sealed class Applier
         applied.Add(new AppliedCommand(entry.CommandId, Admission.Execute, result));
         CompleteTickets(outcome.Completions, applied);
         return result;
+    }
+
+    /// <summary>A command that is skipped, waits for a lock, or is about a transaction.</summary>
+    private CommandOutcome PassOver(in LogEntry entry, Waiter? waiter, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
+    {
+        _runner.Pass(at.Slot);
+        return Skipped.Contains(at.Slot) ? _transactions.Skip(entry, at.Slot) : new CommandOutcome(_transactions.Run(entry, waiter, at, applied, outputs), null, null);
     }
 
     /// <summary>Answers what the command has answered, now that it has succeeded: behind its own result, and in the order in which it gave the answers.</summary>

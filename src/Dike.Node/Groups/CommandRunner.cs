@@ -139,6 +139,9 @@ internal sealed class CommandRunner
         }
     }
 
+    /// <inheritdoc cref="UndoPoints.Pass"/>
+    public void Pass(Slot slot) => _undo.Pass(slot);
+
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
     public void ReleaseLog() => _undo.ReleaseLog();
 
@@ -267,7 +270,7 @@ internal sealed class CommandRunner
     /// <summary>Puts the machine as it was before the command in the place of the key's.</summary>
     private void Undo(ref KeptMachine kept)
     {
-        IEnumerable<PastCommand> commands = _undo.CommandsOf(kept, _description.Group);
+        IEnumerable<PastCommand> commands = _undo.CommandsOf(kept, _key, _at.Slot, _description.Group);
         try
         {
             object machine = _type.Import(kept.Point!.Export.WrittenSpan);

@@ -21,7 +21,7 @@ internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, BatchStre
 internal readonly record struct BatchStretch(EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed);
 
 /// <summary>
-/// The commands of the last slots. The log is in memory anyway, so of most nothing has to be noted but where they stand in it. Owned by the <see cref="UndoPoints"/>.
+/// The commands of the last slots. The log is in memory anyway, so of most nothing has to be noted, or only where they stand in it. Owned by the <see cref="UndoPoints"/>.
 /// </summary>
 internal sealed class PastCommands
 {
@@ -29,6 +29,7 @@ internal sealed class PastCommands
 
     private readonly List<BatchStretch> _stretches = [];
     private readonly Dictionary<Slot, CommandFindings> _findings = [];
+    private readonly HashSet<Slot> _passed = [];
 
     // Both by slot from the first on. A held command stands in a struct, because an array of a class checks the type of whatever it is given.
     private Place[] _places = [];
@@ -63,32 +64,63 @@ internal sealed class PastCommands
         return CollectionsMarshal.GetValueRefOrAddDefault(_findings, slot, out _) ??= new();
     }
 
-    /// <summary>Keeps a command until <see cref="Clear"/>. An assert here would double what that costs.</summary>
+    /// <summary>Notes where a command stands, so that it need not be searched for. An assert here would double what that costs.</summary>
     /// <param name="slot">Its slot, which is of the last stretch.</param>
     /// <param name="offset">Its <see cref="LogEntry.Offset"/>, unless it was held.</param>
-    /// <param name="held">The command, if it does not stand in its entry.</param>
     /// <param name="before">The number of the one before it on the same machine, or 0.</param>
     /// <returns>Its number: that of its slot, counted from 1.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int Keep(Slot slot, int offset, HeldCommand? held, int before)
+    public int Link(Slot slot, int offset, int before)
     {
-        int index = (int)(slot.Value - _first.Value);
+        int index = IndexOf(slot);
         _places[index] = new Place(offset, before);
-        if (held is not null)
-        {
-            if (index >= _held.Length)
-            {
-                Array.Resize(ref _held, _places.Length);
-            }
-
-            Bytes += held.Arguments.Length;
-            _held[index].Item1 = held;
-        }
-
         return index + 1;
     }
 
-    /// <summary>The commands of one machine up to the one with this number, the oldest first.</summary>
+    /// <summary>Keeps a command that has run at a slot of the last stretch and does not stand in its entry.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Hold(Slot slot, HeldCommand held)
+    {
+        int index = IndexOf(slot);
+        if ((uint)index >= (uint)_held.Length)
+        {
+            Array.Resize(ref _held, _places.Length);
+        }
+
+        Bytes += held.Arguments.Length;
+        _held[index].Item1 = held;
+    }
+
+    /// <summary>The command in the entry of a slot has not run there: a search must pass it over.</summary>
+    public void Pass(Slot slot)
+    {
+        Invariant.Require(_stretches.Count > 0 && slot >= _stretches[^1].First, $"slot {slot} in {Slots} slots");
+        _passed.Add(slot);
+    }
+
+    /// <summary>The last so many commands in front of a slot whose keys are those of one machine, the oldest first. None of them may have failed.</summary>
+    public IEnumerable<PastCommand> Search(int count, Slot end, Predicate<string> isOfMachine, GroupId group)
+    {
+        var found = new Stack<PastCommand>();
+        for (int at = _stretches.Count - 1; at >= 0 && found.Count < count; end = _stretches[at--].First)
+        {
+            BatchStretch stretch = _stretches[at];
+            ArraySegment<LogEntry> entries = BatchCodec.Decode(stretch.Batch.Payload).Entries;
+            for (var slot = new Slot(Math.Min(end.Value - 1, stretch.Batch.Last.Value)); slot >= stretch.First && found.Count < count; slot = new Slot(slot.Value - 1))
+            {
+                LogEntry entry = HeldAt(slot, group) ?? entries[(int)(slot.Value - stretch.Batch.First.Value)];
+                if (entry.Kind == LogEntryKind.Command && !_passed.Contains(slot) && isOfMachine(entry.Key))
+                {
+                    found.Push(new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot)));
+                }
+            }
+        }
+
+        Invariant.Require(found.Count == count, $"{found.Count} of {count} commands in {Slots} slots from {_first}");
+        return found;
+    }
+
+    /// <summary>The commands of one machine that were linked, up to the one with this number, the oldest first.</summary>
     public IEnumerable<PastCommand> Through(int last, GroupId group)
     {
         Invariant.Require(last <= Slots, $"command {last} in {Slots} slots");
@@ -106,8 +138,14 @@ internal sealed class PastCommands
         Array.Clear(_held, 0, Math.Min(Slots, _held.Length));
         _stretches.Clear();
         _findings.Clear();
+        _passed.Clear();
         (Bytes, Slots) = (0, 0);
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int IndexOf(Slot slot) => (int)(slot.Value - _first.Value);
+
+    private LogEntry? HeldAt(Slot slot, GroupId group) => IndexOf(slot) < _held.Length ? _held[IndexOf(slot)].Item1?.ToCommand(group, slot, default) : null;
 
     private PastCommand At(int index, GroupId group)
     {
@@ -115,9 +153,7 @@ internal sealed class PastCommands
         int found = CollectionsMarshal.AsSpan(_stretches).BinarySearch(new Wanted(slot));
         BatchStretch stretch = _stretches[found >= 0 ? found : Math.Max(0, ~found - 1)];
         Invariant.Require(stretch.First <= slot && slot <= stretch.Batch.Last, $"slot {slot} in {Slots} slots from {_first}");
-        LogEntry entry = index < _held.Length && _held[index].Item1 is { } held
-            ? held.ToCommand(group, slot, default)
-            : BatchCodec.CommandAt(stretch.Batch.Payload, _places[index].Offset);
+        LogEntry entry = HeldAt(slot, group) ?? BatchCodec.CommandAt(stretch.Batch.Payload, _places[index].Offset);
         return new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot));
     }
 

@@ -12,6 +12,9 @@ internal sealed class UndoPoint
 
     public ArrayBufferWriter<byte> Export { get; set; } = new();
 
+    /// <summary>The <see cref="KeptMachine.Room"/> of its machine at the export.</summary>
+    public int Room { get; set; }
+
     /// <summary>The era of the <see cref="UndoPoints"/> in which the commands since the export have run.</summary>
     public long Era { get; set; }
 }
@@ -35,7 +38,7 @@ internal struct KeptMachine(object machine)
     /// </summary>
     public long Credit { get; set; }
 
-    /// <summary>The number of its last command among the <see cref="PastCommands"/>; 0 if there was none since the export.</summary>
+    /// <summary>The number of its last command among the <see cref="PastCommands"/>; 0 if there was none since the export, negative while those are not linked.</summary>
     public int Last { get; set; }
 
     /// <summary>How many more commands may follow before it is exported anew.</summary>

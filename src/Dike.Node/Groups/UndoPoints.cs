@@ -16,8 +16,8 @@ internal enum Settlement
 }
 
 /// <summary>
-/// The undo points of the machines that a group has changed last, and the commands since: one that succeeds pays for a note of where it stands in the log. Bounded, because each point is as
-/// large as its state. Owned by the <see cref="CommandRunner"/>.
+/// The undo points of the machines that a group has changed last, and the commands since: until the group's first undo, which searches the log, one that succeeds is only counted; from then on it pays for a note of where
+/// it stands there. Bounded, because each point is as large as its state. Owned by the <see cref="CommandRunner"/>.
 /// </summary>
 internal sealed class UndoPoints(MachineType type)
 {
@@ -116,15 +116,30 @@ internal sealed class UndoPoints(MachineType type)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, Slot slot)
     {
-        kept.Last = _commands.Keep(slot, entry.Offset, held, kept.Last);
+        kept.Last = _hasUndone ? _commands.Link(slot, entry.Offset, kept.Last) : -1;
         kept.Credit--;
+        if (held is not null)
+        {
+            _commands.Hold(slot, held);
+        }
     }
 
-    /// <summary>The commands that lead from its point to a machine that was prepared, the oldest first.</summary>
-    public IEnumerable<PastCommand> CommandsOf(in KeptMachine kept, GroupId group)
+    /// <summary>The command of a slot is decided and does not run there.</summary>
+    public void Pass(Slot slot)
+    {
+        if (!_hasUndone && type.Contract.Undo == UndoKind.Replay)
+        {
+            _commands.Pass(slot);
+        }
+    }
+
+    /// <summary>The commands that lead from its point to the machine of a key that was prepared for the command of a slot, the oldest first.</summary>
+    public IEnumerable<PastCommand> CommandsOf(in KeptMachine kept, string key, Slot slot, GroupId group)
     {
         Invariant.Require(LeadsTo(kept), $"credit {kept.Credit} at stamp {_stamp}, era {kept.Point?.Era} of {_era}, room for {kept.Room}");
-        return _commands.Through(kept.Last, group);
+        return kept.Last >= 0
+            ? _commands.Through(kept.Last, group)
+            : _commands.Search(kept.Point!.Room - kept.Room, slot, other => other == key || type.Contract.Scope == StateScope.Partition, group);
     }
 
     /// <summary>Where the command that runs at a slot notes one thing more that it has learnt; null if commands never run again.</summary>
@@ -201,7 +216,8 @@ internal sealed class UndoPoints(MachineType type)
         Bytes += _free.Capacity - point.Export.Capacity;
         (kept.Machine, point.Machine, point.Export, _free) = (machine, machine, _free, point.Export);
         Trim(MostBytes, point);
-        (kept.Credit, kept.Last, point.Era) = (_stamp + Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, MostCommands), 0, _era);
+        point.Room = Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, MostCommands);
+        (kept.Credit, kept.Last, point.Era) = (_stamp + point.Room, 0, _era);
     }
 
     private UndoPoint Another()

@@ -47,6 +47,7 @@ internal static class UndoRuns
         .. Compare(options, "undo_replay_large", 10_000, load => load.WithReplay),
         .. Compare(options, "undo_replay_context", 100, load => load.WithReplay, WithContext),
         .. Compare(options, "undo_replay_timer", 100, load => load.WithReplay, isInLog: false),
+        .. Compare(options, "undo_replay_after_failure", 100, load => load.AfterFailure().WithReplay),
         .. Compare(options, "undo_export", 100, load => load.WithExport),
     ];
 
@@ -107,6 +108,14 @@ internal static class UndoRuns
                 Run();
                 _points.Add(ref _kept, _entry, _timer, new Slot(slot));
             }
+        }
+
+        /// <summary>A group that has had to undo a command notes more of the next ones.</summary>
+        public Load AfterFailure()
+        {
+            _points.TryPrepare(ref _kept);
+            _points.Undone(ref _kept, type.Import(_kept.Point!.Export.WrittenSpan));
+            return this;
         }
 
         public void WithExport()

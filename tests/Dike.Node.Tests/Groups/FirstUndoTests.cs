@@ -1,0 +1,112 @@
+using Dike.Node.Groups;
+using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Transactions;
+using Dike.Node.Tests.Groups.Transactions;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Tests.Groups;
+
+/// <summary>A state that is undone by running its commands again, and shows each that runs once too often, too rarely or out of turn.</summary>
+internal abstract class Trail
+{
+    private readonly List<long> _steps = [.. new long[200]];
+
+    [Command]
+    public Reply Walk(long step, CommandContext context)
+    {
+        _steps.Add(step ^ context.Index ^ context.Random.NextInt64());
+        return step < 0 ? Reply.Reject("lost") : Reply.Done;
+    }
+}
+
+[StateMachine]
+internal sealed partial class OwnTrail : Trail;
+
+[StateMachine(Scope = StateScope.Partition)]
+internal sealed partial class SharedTrail : Trail;
+
+/// <summary>Until a group's first undo nothing is noted of commands that succeed, so that one has to find them among all else that a log holds.</summary>
+public sealed class FirstUndoTests
+{
+    private static readonly long Start = TimeSpan.FromDays(1).Ticks;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Apply_TheFirstFailureBehindRepetitionsSkipsTimersAndLocks_LeavesTheStateAsItWas(bool isShared)
+    {
+        for (int seed = 1; seed <= 200; seed++)
+        {
+            var log = new Log(isShared ? new MachineType<SharedTrail>() : new MachineType<OwnTrail>(), new Random(seed));
+            log.Apply(log.Walk("1a", 1));
+            for (int batches = seed % 40; batches > 0; batches--)
+            {
+                log.ApplyAny();
+            }
+
+            byte[] before = log.State("1a");
+
+            Assert.Equal(CallStatus.Rejected, log.Apply(log.Walk("1a", -1)).Status);
+            Assert.True(before.SequenceEqual(log.State("1a")), $"seed {seed}");
+        }
+    }
+
+    private sealed class Log(MachineType type, Random random)
+    {
+        private readonly Applier _applier = new(new GroupDescription(new GroupId(1), "trail", 0, [], new ReplicaId(1)), type, default);
+        private readonly Caller _caller = new(Start, 1);
+        private readonly uint _walk = type.Contract.Methods.Single().Tag;
+
+        public LogEntry Walk(string key, long step) => LogEntry.Command(_caller.Command(_walk, step, key), default);
+
+        public byte[] State(string key) => _applier.States.TryExport(_applier.States.Find(key)!, out ReadOnlySpan<byte> state, out Exception? failure) ? state.ToArray() : throw failure;
+
+        public void ApplyAny()
+        {
+            string key = random.Next(2) == 0 ? "1a" : "1b";
+            (LogEntry walk, Slot next) = (Walk(key, random.Next()), _applier.Applied + 1);
+            switch (random.Next(5))
+            {
+                case 0:
+                    Apply(walk, LogEntry.StateCheck(1), walk, Walk("1a", 2));
+                    break;
+                case 1:
+                    _applier.Skipped.Learn(next + 1, next + 9, _applier.Applied);
+                    Apply(Walk("1a", 3), walk);
+                    break;
+                case 2:
+                    var timer = new PendingTimer(new TimerId(0, next, 0), key, _walk, Calls.Arguments(4));
+                    _applier.Timers.Add(timer);
+                    Apply(LogEntry.FireTimer(timer.Id, default), LogEntry.FireTimer(timer.Id, default), walk);
+                    break;
+                case 3:
+                    var id = new TransactionId(9, 1, next.Value);
+                    Apply(
+                        LogEntry.Command(_caller.Send(new PreparePart(id, id, default, Transact.AddressOf("9a"), [Transact.Step(_walk, key, 5)]), key), default),
+                        walk,
+                        LogEntry.Command(_caller.Send(new FinishPart(id, id, random.Next(4) == 0), key), default),
+                        LogEntry.Transaction(new ResumeWaiter(next.Value + 1), default));
+                    break;
+                default:
+                    _applier.Apply(new EntryBatch(next, 1, EntryKind.EpochStart, default), [], new GroupOutputs());
+                    break;
+            }
+        }
+
+        /// <summary>In two goes, as where a mark is waited for.</summary>
+        public StoredResult Apply(params LogEntry[] entries)
+        {
+            var batch = new EntryBatch(_applier.Applied + 1, entries.Length, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, Start, (ulong)random.Next(), long.MaxValue, 9), entries));
+            var applied = new List<AppliedCommand>();
+            foreach (Slot through in new[] { batch.First + random.Next(entries.Length), batch.Last }.Distinct())
+            {
+                _applier.Apply(batch, through, applied, new GroupOutputs());
+            }
+
+            Assert.Equal(UndoKind.Replay, type.Contract.Undo);
+            return applied[^1].Result!;
+        }
+    }
+}
