@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Libraries;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -105,6 +106,26 @@ public sealed class LibraryTests
     [InlineData(FactsGenerator.WithMachines, "[StateMachine] partial class M;", true)]
     public void Facts_AreWrittenOnlyWhereTheBuildAsks(string symbol, string machine, bool areWritten) =>
         Assert.Equal(areWritten, WithFacts(Library(Helpers + machine), symbol).Assembly.GetAttributes().Any());
+
+    [Theory]
+    [InlineData(FactsGenerator.WithMachines, 0, true)]
+    [InlineData(FactsGenerator.WithMachines, 1, false)]
+    [InlineData(FactsGenerator.Always, 1, true)]
+    public void Facts_OfALargeLibraryThatHasNotAsked_AreThoseOfItsMachinesAndTheirData(string symbol, int tooMany, bool hasHelpers)
+    {
+        string helpers = string.Concat(Enumerable.Range(0, FactsGenerator.MostUnasked - 3 + tooMany).Select(number => $"public static int F{number}() => 1;"));
+        CSharpCompilation library = Library($$"""
+            public static class Rules { {{helpers}} }
+            public class Kept { public int G() => 1; }
+            public class Sent { public int G() => 1; }
+            public abstract class Base { private Kept? kept; protected int G() => 1; [Command] public void Put(Sent sent) { } }
+            [StateMachine] public partial class M : Base;
+            """);
+
+        ILookup<string, string> facts = Facts.Of(WithFacts(library, symbol).Assembly);
+
+        Assert.Equal([hasHelpers, true, true, true], ((string[])["M:Rules.F0", "M:Kept.G", "M:Sent.G", "M:Base.G"]).Select(facts.Contains));
+    }
 
     private static CSharpCompilation Library(string source) => AnalyzerRun.Compile(Verify.WithUsings(source)).WithAssemblyName("Library");
 
