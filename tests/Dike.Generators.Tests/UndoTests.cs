@@ -53,6 +53,8 @@ public sealed class UndoTests
     [InlineData("public DateTime A;", "Export")]
     [InlineData("public R? A; public record R(int X);", "Fields")]
     [InlineData("public readonly Dictionary<string, R> A = []; public record R(string X);", "Replay")]
+    [InlineData("public R? A; public partial record R(int X);", "Export")]
+    [InlineData("public R? A; [Serializable] public record R(int X);", "Export")]
     [InlineData("public R<int>? A; public record R<T>(T X); public record More() : global::M.R<int>(1);", "Export")]
     [InlineData("public readonly R A = new([]); public sealed record R(List<R> More);", "Export")]
     public void Generate_State_GetsTheCheapestWayThatIsSafe(string members, string kind) =>

@@ -36,7 +36,7 @@ internal sealed class LibraryShelf(Compilation compilation)
     private static bool IsMadeByCompiler(ISymbol member) =>
         member is IMethodSymbol method && (method is { IsImplicitlyDeclared: true, ContainingType.IsValueType: true } || SymbolNames.HasAttribute(method, "System.Runtime.CompilerServices.CompilerGeneratedAttribute"));
 
-    /// <summary>In an editor a referenced project is a compilation. It is asked what its build would write down, so that both say the same.</summary>
+    /// <summary>In an editor a referenced project is a compilation. It is asked what its build writes down with all facts.</summary>
     private static string? OfProject(DeterminismEngine project, ISymbol member)
     {
         ISymbol? own = member.IsOf(project.Compilation)

@@ -58,10 +58,15 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
     }
 
     /// <summary>
-    /// Other assemblies may derive from a class of the machine's own, but no handler can come by such an object: they cannot be referenced from here, and arguments are read as their declared class.
+    /// Other assemblies may derive from a class of the machine's own, but they cannot be referenced from here, and arguments are read as their declared class. A handler would need reflection
+    /// or a static that can change to come by such an object, and the analyzers refuse both.
     /// </summary>
     private bool HasNoHeirs(INamedTypeSymbol type) => type.IsSealed
-        || (SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, compilation.Assembly) && !compilation.SyntaxTrees.Any(file => BaseNames.Of(file).Contains(type.Name)));
+        || (SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, compilation.Assembly) && !InvitesGenerators(type) && !compilation.SyntaxTrees.Any(file => BaseNames.Of(file).Contains(type.Name)));
+
+    /// <summary>What other generators write cannot be seen from here, and some write heirs: of a class that is marked for them, or partial.</summary>
+    private static bool InvitesGenerators(INamedTypeSymbol type) => type.DeclaringSyntaxReferences.Any(
+        reference => reference.GetSyntax() is TypeDeclarationSyntax declared && (declared.AttributeLists.Count > 0 || declared.Modifiers.Any(SyntaxKind.PartialKeyword)));
 
     /// <summary>
     /// Fields of different classes never hold one object, for none of these classes derives from another. But arrays can be cast and lie under a memory, and behind an interface may be anything.

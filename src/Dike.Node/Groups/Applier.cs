@@ -216,7 +216,9 @@ internal sealed class Applier
                 Enter(batch, decoded.Header, slot, entered = version);
             }
 
-            ApplyEntry(in decoded.Entries.AsSpan()[index], new Occasion(decoded.Header, version, slot, LogTime), applied, outputs);
+            // Nothing may keep a prepared transaction from setting its timers, so they count from its vote on.
+            BatchHeader header = decoded.Header with { MaxTimers = decoded.Header.MaxTimers - Transactions.Timers };
+            ApplyEntry(in decoded.Entries.AsSpan()[index], new Occasion(header, version, slot, LogTime), applied, outputs);
         }
     }
 

@@ -69,7 +69,7 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
             return StoredResult.Failed(at.Slot, failure);
         }
 
-        BatchHeader header = at.Header with { Seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index)), MaxTimers = at.Header.MaxTimers - applier.Transactions.Timers - _timers.Count };
+        BatchHeader header = at.Header with { Seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index)), MaxTimers = at.Header.MaxTimers - _timers.Count };
         var entry = new LogEntry(LogEntryKind.Command, 0, commandId, 0, default, step.Method, step.Key, step.Arguments);
         CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, at with { Header = header }, out CommandContext? context);
         ReplyWork[] replies = isHolder && outcome.Tail is { Then.Length: > 0 } tail ? [new ReplyWork(commandId, step.Key, applier.Contract.Name, null, tail)] : [];

@@ -115,7 +115,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
             }
         }
 
-        return Propose(_resumedThrough <= applier.Applied ? NextWaiters(table, applier.LogTime) : [], now, outputs);
+        return Propose(_resumedThrough <= applier.Applied ? NextWaiters(table, Math.Max(applier.LogTime, now.UtcTicks)) : [], now, outputs);
     }
 
     /// <summary>The coordinator asks one group after the other: if it asked all at once, two transactions could each get a key that the other needs.</summary>

@@ -188,6 +188,7 @@ public sealed class TransactionApplyTests
         Send(Part(First, Step(Ledger.AppendLater, "1b", 1)));
 
         Assert.Equal([CallStatus.Failed, CallStatus.Done], ((int[])[3, 2]).Select(count => Send(Begin([.. Enumerable.Repeat(Step(Ledger.AppendLater, "1a", 1), count)])).Status));
+        Assert.Equal(CallStatus.Failed, Apply(LogEntry.Command(_caller.Command(Ledger.AppendLater, 1, "1c"), Self)).Status);
     }
 
     [Theory]

@@ -148,12 +148,11 @@ public sealed class TransactionTests
         _world.Holds = _ => true;
         _world.Send(Append(1, "1a", "2a"));
         Attempt behind = _world.Send(Append(2, "1a", "2a"));
-        long late = _world.Groups[0].NowMs + (long)TransactionTable.LongestWait.TotalMilliseconds;
-        _world.RunUntil(() => _world.Groups[0].NowMs > late);
-
-        Attempt next = _world.Send(Append(3, "1a", "2a"));
+        long sent = _world.Groups[0].NowMs;
 
         Assert.Equal(CallStatus.Aborted, _world.Await(behind).Status);
+        Assert.InRange(_world.Groups[0].NowMs - sent, 2_000, 2_200);
+        Attempt next = _world.Send(Append(3, "1a", "2a"));
         _world.Holds = _ => false;
         _world.Await(next);
         Assert.Equal([1, 3], _world.Tokens("2a"));
