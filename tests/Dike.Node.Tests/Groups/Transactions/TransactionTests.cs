@@ -55,6 +55,19 @@ public sealed class TransactionTests
     }
 
     [Fact]
+    public void Transact_ALaterOneOfTheSameGroupsIsFinishedFirst_TheEarlierCommitsToo()
+    {
+        _world.Holds = letter => letter.Call.Key == "2a";
+        Attempt earlier = _world.Send(Append(1, "1a", "2a"));
+        _world.Call(Append(2, "1b", "2b"));
+        Assert.Equal([2], _world.Tokens("2b"));
+
+        _world.Holds = _ => false;
+
+        Assert.Equal(CallStatus.Done, _world.Await(earlier).Status);
+    }
+
+    [Fact]
     public void Transact_TheAbortIsLost_TheParticipantAsks()
     {
         _world.Loses = letter => letter.Said.Message is FinishPart;
