@@ -90,7 +90,7 @@ internal sealed class CommandRunner
     }
 
     /// <summary>Runs a command of a transaction on a machine that no key has. Nothing is undone, and what it wants done besides is left in its context.</summary>
-    /// <exception cref="GroupHaltedException">As for <see cref="Run"/>.</exception>
+    /// <remarks>A failure of the process is left to the caller, which may meet the same while it copies the machine.</remarks>
     public CommandOutcome RunOnCopy(ref object machine, in LogEntry entry, in Occasion at, out CommandContext? context)
     {
         Invariant.Require(at.Slot >= _at.Slot, $"slot {at.Slot} after {_at.Slot}");
@@ -101,10 +101,6 @@ internal sealed class CommandRunner
             CommandOutcome outcome = RunOn(ref kept, entry, out _);
             (machine, context) = (kept.Machine, _scratch.ContextIfUsed);
             return outcome;
-        }
-        catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)
-        {
-            throw OfTheProcess(exception, entry);
         }
         finally
         {

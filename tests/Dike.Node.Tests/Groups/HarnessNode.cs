@@ -66,6 +66,9 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     /// <summary>While false, what the others tell at a checkpoint is lost on its way here.</summary>
     public bool HearsReports { get; set; } = true;
 
+    /// <summary>While false, its group is told that the disks are full.</summary>
+    public bool HasSpace { get; set; } = true;
+
     /// <summary>While true, <see cref="Sync"/> does nothing.</summary>
     public bool HoldsSync { get; set; }
 
@@ -244,7 +247,7 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     {
         GroupCore core = Core;
         input(core, harness.Now(this));
-        core.EndTurn(harness.Now(this), _outputs, runsTimers: true);
+        core.EndTurn(harness.Now(this), _outputs, runsTimers: HasSpace);
         _unsynced.AddRange(_outputs.Paxos.Writes);
         _waiting.AddRange(_outputs.Paxos.SendsAfterSync);
         foreach (Send send in _outputs.Paxos.SendsNow)

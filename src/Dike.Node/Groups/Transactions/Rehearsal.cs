@@ -45,7 +45,7 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
             }
             catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not GroupHaltedException)
             {
-                throw new GroupHaltedException(at.Slot, $"{error.GetType()} while the state was copied for {NameOf(steps[index])} is a failure of this process, not a result: {error.Message}", error);
+                throw new GroupHaltedException(at.Slot, $"{error.GetType()} in {NameOf(steps[index])}, as part of a transaction, is a failure of this process, not a result: {error.Message}", error);
             }
         }
 

@@ -295,6 +295,11 @@ public sealed class TransactionApplyTests
         Assert.Equal(all.Select(message => message.Encode().ToArray()), BatchCodec.Decode(payload).Entries.Select(entry => TransactionMessage.Decode(entry.Arguments.Span).Encode().ToArray()));
     }
 
+    /// <summary>Others may have had the stack for it, so it is no vote.</summary>
+    [Fact]
+    public void Prepare_TheProcessFails_HaltsTheGroupAndNamesTheCommand() => Assert.Contains(
+        "Ledger.Exhaust of key '1a'", Assert.Throws<GroupHaltedException>(() => Send(Part(First, Step(Ledger.Exhaust, "1a", 1)))).Message, StringComparison.Ordinal);
+
     [Fact]
     public void Apply_AMessageOfAnotherBuild_Halts() =>
         Assert.Contains("kind 99", Assert.Throws<GroupHaltedException>(() => Apply(LogEntry.Transaction(Self, new byte[] { 99 }))).Message, StringComparison.Ordinal);

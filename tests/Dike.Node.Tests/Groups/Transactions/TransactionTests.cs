@@ -68,6 +68,23 @@ public sealed class TransactionTests
     }
 
     [Fact]
+    public void Transact_TheDisksOfTheCoordinatorAreFull_ItLogsNothingUntilThereIsSpace()
+    {
+        _world.Holds = _ => true;
+        Attempt transaction = _world.Send(Append(7, "1a", "2a"));
+        _world.RunUntil(() => _world.Letters.Count > 0);
+        HarnessNode leader = _world.Groups[0].Leader!;
+        (Paxos.Slot before, leader.HasSpace, _world.Holds) = (leader.Core.Decided, false, _ => false);
+
+        _world.RunUntil(() => _world.Letters.Any(letter => letter is { Said.Message: AskCoordinator, HasEnded: true }));
+        Assert.Equal((before, false), (leader.Core.Decided, transaction.IsAnswered));
+
+        leader.HasSpace = true;
+        Assert.Equal(CallStatus.Done, _world.Await(transaction).Status);
+        Assert.Equal([7], _world.Tokens("2a"));
+    }
+
+    [Fact]
     public void Transact_TheAbortIsLost_TheParticipantAsks()
     {
         _world.Loses = letter => letter.Said.Message is FinishPart;
