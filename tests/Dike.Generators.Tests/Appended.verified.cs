@@ -435,17 +435,21 @@ file static class MCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (string item in value)
         {
             WriteString(ref entries, item);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteHashSetOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.HashSet<string> value)
@@ -715,31 +719,6 @@ file static class MCodec
 
         // What has bytes in UTF-8 is never written so.
         return value != global::System.Text.Encoding.UTF8.GetString(global::System.Text.Encoding.UTF8.GetBytes(value)) ? value : throw Malformed("UTF-16 text");
-    }
-
-    internal static void WriteSorted(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<byte> buffer, global::System.Collections.Generic.List<int> ends)
-    {
-        byte[] bytes = buffer.ToArray();
-        WriteNumber(ref writer, ends.Count);
-        foreach ((int start, int length, int _) in SortEntries(bytes, ends))
-        {
-            WriteBytes(ref writer, new global::System.ReadOnlySpan<byte>(bytes, start, length));
-        }
-    }
-
-    internal static (int Start, int Length, int Index)[] SortEntries(byte[] bytes, global::System.Collections.Generic.List<int> ends)
-    {
-        var entries = new (int Start, int Length, int Index)[ends.Count];
-        for (int index = 0, start = 0; index < entries.Length; index++)
-        {
-            entries[index] = (start, ends[index] - start, index);
-            start = ends[index];
-        }
-
-        global::System.Array.Sort(entries, (left, right) => global::System.MemoryExtensions.SequenceCompareTo(
-            new global::System.ReadOnlySpan<byte>(bytes, left.Start, left.Length),
-            new global::System.ReadOnlySpan<byte>(bytes, right.Start, right.Length)));
-        return entries;
     }
 
     internal static void RequireComparer(object actual, object expected, string type)

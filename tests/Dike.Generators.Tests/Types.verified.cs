@@ -1283,18 +1283,22 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.Collections.Generic.KeyValuePair<global::System.DateOnly, decimal?> item in value)
         {
             WriteDateOnly(ref entries, item.Key);
             WriteNullableOfDecimal(ref entries, item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteDictionaryOfDateOnlyAndNullableOfDecimal(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<global::System.DateOnly, decimal?> value)
@@ -1363,18 +1367,22 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.Collections.Generic.KeyValuePair<global::System.Guid, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>>> item in value)
         {
             WriteGuid(ref entries, item.Key);
             WriteHashSetOfTupleOfInt32AndString(ref entries, item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<global::System.Guid, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>>> value)
@@ -1447,24 +1455,23 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         var values = new global::System.Collections.Generic.List<global::Shapes.Figure>();
         foreach (global::System.Collections.Generic.KeyValuePair<int, global::Shapes.Figure> item in value)
         {
             WriteInt32(ref entries, item.Key);
             values.Add(item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        byte[] keys = buffer.WrittenSpan.ToArray();
-        WriteNumber(ref writer, ends.Count);
-        foreach ((int start, int length, int index) in SortEntries(keys, ends))
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
         {
-            WriteBytes(ref writer, new global::System.ReadOnlySpan<byte>(keys, start, length));
-            WriteFigure(ref writer, values[index]);
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+            WriteFigure(ref writer, values[sorted.IndexAt(rank)]);
         }
     }
 
@@ -1538,18 +1545,22 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.Collections.Generic.KeyValuePair<int, global::System.Collections.Generic.List<string>> item in value)
         {
             WriteInt32(ref entries, item.Key);
             WriteListOfString(ref entries, item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteDictionaryOfInt32AndListOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<int, global::System.Collections.Generic.List<string>> value)
@@ -1622,18 +1633,22 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.Collections.Generic.KeyValuePair<global::Shapes.Point, global::Shapes.Person> item in value)
         {
             WritePoint(ref entries, item.Key);
             WritePerson_2(ref entries, item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteDictionaryOfPointAndPerson(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person> value)
@@ -1702,18 +1717,22 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.Collections.Generic.KeyValuePair<string, int> item in value)
         {
             WriteString(ref entries, item.Key);
             WriteInt32(ref entries, item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<string, int> value)
@@ -1889,18 +1908,22 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.Collections.Generic.KeyValuePair<string, int> item in value)
         {
             WriteString(ref entries, item.Key);
             WriteInt32(ref entries, item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteFrozenDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Frozen.FrozenDictionary<string, int> value)
@@ -1958,17 +1981,21 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (int item in value)
         {
             WriteInt32(ref entries, item);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteFrozenSetOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Frozen.FrozenSet<int> value)
@@ -2024,17 +2051,21 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (string item in value)
         {
             WriteString(ref entries, item);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteFrozenSetOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Frozen.FrozenSet<string> value)
@@ -2114,19 +2145,23 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
+        using var sorted = global::Dike.SortedEntries.Rent();
         using var references = global::MemoryPack.MemoryPackWriterOptionalStatePool.Rent(writer.Options);
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, references);
-        var ends = new global::System.Collections.Generic.List<int>();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, references);
         foreach (global::Shapes.Circle item in value)
         {
             WriteCircle(ref entries, item);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
         RequireNoReferences(references, "System.Collections.Generic.HashSet<Shapes.Circle>");
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteHashSetOfCircle(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.HashSet<global::Shapes.Circle> value)
@@ -2197,17 +2232,21 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (int item in value)
         {
             WriteInt32(ref entries, item);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteHashSetOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.HashSet<int> value)
@@ -2274,17 +2313,21 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.ValueTuple<int, string> item in value)
         {
             WriteTupleOfInt32AndString(ref entries, item);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteHashSetOfTupleOfInt32AndString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>> value)
@@ -2494,18 +2537,22 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.Collections.Generic.KeyValuePair<string, int> item in value)
         {
             WriteString(ref entries, item.Key);
             WriteInt32(ref entries, item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteImmutableDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Immutable.ImmutableDictionary<string, int> value)
@@ -2563,17 +2610,21 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (string item in value)
         {
             WriteString(ref entries, item);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteImmutableHashSetOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Immutable.ImmutableHashSet<string> value)
@@ -2704,18 +2755,22 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.Collections.Generic.KeyValuePair<int, string> item in value)
         {
             WriteInt32(ref entries, item.Key);
             WriteString(ref entries, item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteImmutableSortedDictionaryOfInt32AndString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Immutable.ImmutableSortedDictionary<int, string> value)
@@ -2773,17 +2828,21 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (int item in value)
         {
             WriteInt32(ref entries, item);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteImmutableSortedSetOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Immutable.ImmutableSortedSet<int> value)
@@ -3592,18 +3651,22 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (global::System.Collections.Generic.KeyValuePair<int, bool> item in value)
         {
             WriteInt32(ref entries, item.Key);
             WriteBoolean(ref entries, item.Value);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteSortedDictionaryOfInt32AndBoolean(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.SortedDictionary<int, bool> value)
@@ -3672,17 +3735,21 @@ file static class AllCodec
             return;
         }
 
-        var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();
-        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref buffer, writer.OptionalState);
-        var ends = new global::System.Collections.Generic.List<int>();
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
         foreach (string item in value)
         {
             WriteString(ref entries, item);
-            ends.Add(entries.WrittenCount);
+            sorted.End(entries.WrittenCount);
         }
 
         entries.Flush();
-        WriteSorted(ref writer, buffer.WrittenSpan, ends);
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
     }
 
     internal static void WriteSortedSetOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.SortedSet<string> value)
@@ -4166,31 +4233,6 @@ file static class AllCodec
 
         // What has bytes in UTF-8 is never written so.
         return value != global::System.Text.Encoding.UTF8.GetString(global::System.Text.Encoding.UTF8.GetBytes(value)) ? value : throw Malformed("UTF-16 text");
-    }
-
-    internal static void WriteSorted(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlySpan<byte> buffer, global::System.Collections.Generic.List<int> ends)
-    {
-        byte[] bytes = buffer.ToArray();
-        WriteNumber(ref writer, ends.Count);
-        foreach ((int start, int length, int _) in SortEntries(bytes, ends))
-        {
-            WriteBytes(ref writer, new global::System.ReadOnlySpan<byte>(bytes, start, length));
-        }
-    }
-
-    internal static (int Start, int Length, int Index)[] SortEntries(byte[] bytes, global::System.Collections.Generic.List<int> ends)
-    {
-        var entries = new (int Start, int Length, int Index)[ends.Count];
-        for (int index = 0, start = 0; index < entries.Length; index++)
-        {
-            entries[index] = (start, ends[index] - start, index);
-            start = ends[index];
-        }
-
-        global::System.Array.Sort(entries, (left, right) => global::System.MemoryExtensions.SequenceCompareTo(
-            new global::System.ReadOnlySpan<byte>(bytes, left.Start, left.Length),
-            new global::System.ReadOnlySpan<byte>(bytes, right.Start, right.Length)));
-        return entries;
     }
 
     internal static void RequireNoReferences(global::MemoryPack.MemoryPackWriterOptionalState references, string type)

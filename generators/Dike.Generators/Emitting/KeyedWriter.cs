@@ -39,14 +39,13 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
         bool isValueLate = !_isSet && emitter.Part(codec, 1).HoldsReferences;
         var write = new CodeWriter();
         emitter.EmitAbsence(write, codec, "value is null");
-        write.Line("var buffer = new global::System.Buffers.ArrayBufferWriter<byte>();");
+        write.Line("using var sorted = global::Dike.SortedEntries.Rent();");
         if (_key.HoldsReferences)
         {
             write.Line("using var references = global::MemoryPack.MemoryPackWriterOptionalStatePool.Rent(writer.Options);");
         }
 
-        write.Line($"var entries = new {Writer}(ref buffer, {(_key.HoldsReferences ? "references" : "writer.OptionalState")});");
-        write.Line($"var ends = new {Lists}.List<int>();");
+        write.Line($"var entries = new {Writer}(ref sorted.Buffer, {(_key.HoldsReferences ? "references" : "writer.OptionalState")});");
         if (isValueLate)
         {
             write.Line($"var values = new {Lists}.List<{emitter.Part(codec, 1).Type}>();");
@@ -59,32 +58,21 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
             write.Line(isValueLate ? "values.Add(item.Value);" : emitter.WritePart(codec, 1, "item.Value", "entries"));
         }
 
-        write.Line("ends.Add(entries.WrittenCount);").Close().Line();
+        write.Line("sorted.End(entries.WrittenCount);").Close().Line();
         write.Line("entries.Flush();");
         if (_key.HoldsReferences)
         {
             write.Line(emitter.Shared(codec, $"RequireNoReferences(references, {Text(codec.ContractType)});"));
         }
 
+        write.Line("sorted.Sort();").Line(emitter.WriteNumber(codec, "sorted.Count"));
+        write.Open("for (int rank = 0; rank < sorted.Count; rank++)").Line(emitter.Shared(codec, "WriteBytes(ref writer, sorted.BytesAt(rank));"));
         if (isValueLate)
         {
-            EmitLateValues(write);
-        }
-        else
-        {
-            write.Line(emitter.Shared(codec, "WriteSorted(ref writer, buffer.WrittenSpan, ends);"));
+            write.Line(emitter.WritePart(codec, 1, "values[sorted.IndexAt(rank)]"));
         }
 
-        return write.ToBody();
-    }
-
-    private void EmitLateValues(CodeWriter write)
-    {
-        write.Line("byte[] keys = buffer.WrittenSpan.ToArray();");
-        write.Line(emitter.WriteNumber(codec, "ends.Count"));
-        write.Open($"foreach ((int start, int length, int index) in {emitter.Shared(codec, "SortEntries(keys, ends)")})");
-        write.Line(emitter.Shared(codec, "WriteBytes(ref writer, new global::System.ReadOnlySpan<byte>(keys, start, length));"));
-        write.Line(emitter.WritePart(codec, 1, "values[index]")).Close();
+        return write.Close().ToBody();
     }
 
     /// <summary>

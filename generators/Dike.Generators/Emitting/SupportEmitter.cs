@@ -9,8 +9,6 @@ internal static class SupportEmitter
         ("RequireSnapshot", RequireSnapshot),
         ("WriteText", WriteText),
         ("ReadText", ReadText),
-        ("WriteSorted", WriteSorted),
-        ("SortEntries", SortEntries),
         ("RequireNoReferences", RequireNoReferences),
         ("RequireComparer", RequireComparer),
         ("RequireDepth", RequireDepth),
@@ -119,35 +117,6 @@ internal static class SupportEmitter
 
             // What has bytes in UTF-8 is never written so.
             return value != global::System.Text.Encoding.UTF8.GetString(global::System.Text.Encoding.UTF8.GetBytes(value)) ? value : throw Malformed("UTF-16 text");
-        }
-        """;
-
-    private const string WriteSorted = """
-        internal static void WriteSorted(ref {Writer} writer, global::System.ReadOnlySpan<byte> buffer, global::System.Collections.Generic.List<int> ends)
-        {
-            byte[] bytes = buffer.ToArray();
-            WriteNumber(ref writer, ends.Count);
-            foreach ((int start, int length, int _) in SortEntries(bytes, ends))
-            {
-                WriteBytes(ref writer, new global::System.ReadOnlySpan<byte>(bytes, start, length));
-            }
-        }
-        """;
-
-    private const string SortEntries = """
-        internal static (int Start, int Length, int Index)[] SortEntries(byte[] bytes, global::System.Collections.Generic.List<int> ends)
-        {
-            var entries = new (int Start, int Length, int Index)[ends.Count];
-            for (int index = 0, start = 0; index < entries.Length; index++)
-            {
-                entries[index] = (start, ends[index] - start, index);
-                start = ends[index];
-            }
-
-            global::System.Array.Sort(entries, (left, right) => global::System.MemoryExtensions.SequenceCompareTo(
-                new global::System.ReadOnlySpan<byte>(bytes, left.Start, left.Length),
-                new global::System.ReadOnlySpan<byte>(bytes, right.Start, right.Length)));
-            return entries;
         }
         """;
 

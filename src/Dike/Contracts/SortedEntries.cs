@@ -1,0 +1,73 @@
+using System.Buffers;
+using System.ComponentModel;
+
+namespace Dike;
+
+/// <summary>
+/// Puts the encoded entries of a set or dictionary into the order of their bytes. For generated code, which rents one for each such collection that it writes and disposes of it on the
+/// same thread; a thread keeps its buffers, so that to write a state allocates nothing.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class SortedEntries : IDisposable
+{
+    /// <summary>A thread does not keep larger buffers: one large state would make those of all threads large.</summary>
+    private const int KeptBytes = 1 << 20;
+
+    [ThreadStatic]
+    private static SortedEntries? s_free;
+
+    private readonly List<(int Start, int Length, int Index)> _entries = [];
+    private readonly Comparison<(int Start, int Length, int Index)> _byBytes;
+    private ArrayBufferWriter<byte> _buffer = new();
+    private SortedEntries? _next;
+    private int _end;
+
+    private SortedEntries() => _byBytes = (left, right) => _buffer.WrittenSpan.Slice(left.Start, left.Length).SequenceCompareTo(_buffer.WrittenSpan.Slice(right.Start, right.Length));
+
+    /// <summary>Where the entries are written, one behind the other.</summary>
+    public ref ArrayBufferWriter<byte> Buffer => ref _buffer;
+
+    /// <summary>How many entries have ended.</summary>
+    public int Count => _entries.Count;
+
+    /// <summary>Gives one without entries.</summary>
+    /// <returns>It belongs to the caller until that disposes of it.</returns>
+    public static SortedEntries Rent()
+    {
+        SortedEntries rented = s_free ?? new SortedEntries();
+        (s_free, rented._next) = (rented._next, null);
+        return rented;
+    }
+
+    /// <summary>One more entry is complete.</summary>
+    /// <param name="end">How many bytes all entries have so far.</param>
+    public void End(int end)
+    {
+        _entries.Add((_end, end - _end, _entries.Count));
+        _end = end;
+    }
+
+    /// <summary>Sorts the entries, which must all be in the <see cref="Buffer"/> by now.</summary>
+    public void Sort() => _entries.Sort(_byBytes);
+
+    /// <summary>The bytes of an entry.</summary>
+    /// <param name="rank">Its place in the order, from 0 to below <see cref="Count"/>.</param>
+    /// <returns>Valid until this is disposed of.</returns>
+    public ReadOnlySpan<byte> BytesAt(int rank) => _buffer.WrittenSpan.Slice(_entries[rank].Start, _entries[rank].Length);
+
+    /// <summary>Which entry has a place in the order.</summary>
+    /// <param name="rank">The place, from 0 to below <see cref="Count"/>.</param>
+    /// <returns>How many were written before it.</returns>
+    public int IndexAt(int rank) => _entries[rank].Index;
+
+    /// <summary>Gives it back to the thread. Call it once.</summary>
+    public void Dispose()
+    {
+        if (_buffer.Capacity <= KeptBytes && _entries.Count <= KeptBytes / 16)
+        {
+            _buffer.ResetWrittenCount();
+            _entries.Clear();
+            (_end, _next, s_free) = (0, s_free, this);
+        }
+    }
+}
