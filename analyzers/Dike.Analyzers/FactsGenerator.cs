@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Libraries;
 using Dike.Generators.Shapes;
@@ -37,19 +36,17 @@ public sealed class FactsGenerator : IIncrementalGenerator
 
     private static string? Write(Compilation compilation, CancellationToken cancellation)
     {
-        string[] symbols = [.. compilation.SyntaxTrees.Take(1).SelectMany(tree => tree.Options.PreprocessorSymbolNames)];
-        if ((symbols.Contains(Always) ? KnownTypes.TryCreate(compilation) : symbols.Contains(WithMachines) ? KnownTypes.IfMachinesIn(compilation) : null) is null)
+        if ((compilation.Defines(Always) ? KnownTypes.TryCreate(compilation) : compilation.Defines(WithMachines) ? KnownTypes.IfMachinesIn(compilation) : null) is null)
         {
             return null;
         }
 
-        // The analysis of nulls changes no fact, and is half of what it takes to bind a body.
-        compilation = compilation.WithOptions(((CSharpCompilationOptions)compilation.Options).WithNullableContextOptions(NullableContextOptions.Disable));
-        DeterminismEngine engine = new DeterminismEngine(compilation, KnownTypes.TryCreate(compilation)!).With(cancellation);
+        DeterminismEngine engine = DeterminismEngine.ForGenerator(compilation, cancellation);
+        compilation = engine.Compilation;
         bool hasFriends = SymbolNames.HasAttribute(compilation.Assembly, "System.Runtime.CompilerServices.InternalsVisibleToAttribute");
         (INamedTypeSymbol Type, ISymbol[] Members)[] all =
             [.. compilation.Assembly.GlobalNamespace.AllTypes().Where(type => type.TypeKind is not (TypeKind.Enum or TypeKind.Delegate)).Select(type => (type, CallableOf(type, engine.Types, hasFriends)))];
-        if (!symbols.Contains(Always) && all.Sum(one => one.Members.Count(member => !member.IsImplicitlyDeclared)) > MostUnasked)
+        if (!compilation.Defines(Always) && all.Sum(one => one.Members.Count(member => !member.IsImplicitlyDeclared)) > MostUnasked)
         {
             all = [.. all.Where(one => engine.Types.IsPartOfMachine(one.Type) || engine.States.IsData(one.Type))];
         }

@@ -113,7 +113,7 @@ public sealed class UndoTests
             """);
         var random = new Random(keys);
         long[] hashes = new long[keys];
-        for (int command = 1; command <= 4 * UndoPoints.MostSlots; command++)
+        for (int command = 1; command <= 4 * UndoPoints.MostLinkedSlots; command++)
         {
             (int key, byte n) = (random.Next(keys), (byte)(random.Next(commandsPerFailure) == 0 ? 0 : random.Next(1, 256)));
             StoredResult result = replica.Apply("Do", [n], $"key-{key}");
@@ -142,7 +142,7 @@ public sealed class UndoTests
             replica.Apply("Count", [], $"key-{command % Keys}");
         }
 
-        for (int command = 0; command <= UndoPoints.LeastCommandsPerPoint; command++)
+        for (int command = 0; command <= 2 * UndoPoints.LeastCommandsPerPoint; command++)
         {
             replica.Apply(command == 0 ? "Grow" : "Count", [], "key-0");
         }

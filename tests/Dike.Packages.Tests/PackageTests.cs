@@ -71,6 +71,21 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
+    public async Task Commands_InAnOptimizedBuildAlone_AreProven()
+    {
+        string project = feed.MakeProject("Store", "Dike", "<PropertyGroup><EmitCompilerGeneratedFiles>true</EmitCompilerGeneratedFiles></PropertyGroup>");
+        await File.WriteAllTextAsync(
+            Path.Combine(project, "Blobs.cs"),
+            "namespace Store; [Dike.StateMachine] internal sealed partial class Blobs { private readonly System.Collections.Generic.List<byte[]> _all = []; [Dike.Command] public void Put(byte[] one) => _all.Add(one); }",
+            TestContext.Current.CancellationToken);
+
+        await feed.DotnetAsync(project, 0, Build);
+        Assert.Empty(Directory.GetFiles(project, "DikeProofs.g.cs", SearchOption.AllDirectories));
+        await feed.DotnetAsync(project, 0, [.. Build, "-c", "Release"]);
+        Assert.Contains("// Put", await File.ReadAllTextAsync(Directory.GetFiles(project, "DikeProofs.g.cs", SearchOption.AllDirectories).Single(), TestContext.Current.CancellationToken), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Helpers_InAnotherProject_AreKnownByTheirFacts()
     {
         string rules = feed.MakeProject("Rules", "Dike", "<PropertyGroup><DikeFacts>true</DikeFacts></PropertyGroup>");

@@ -4,6 +4,7 @@ using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Libraries;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Analyzers.Engine;
 
@@ -47,6 +48,13 @@ internal sealed class DeterminismEngine
 
     /// <summary>Of the action that asks; looked at before each body.</summary>
     public CancellationToken Cancellation { get; private set; }
+
+    /// <summary>An engine on a copy of a compilation that references Dike. The analysis of nulls changes no answer, and is half of what it takes to bind a body.</summary>
+    public static DeterminismEngine ForGenerator(Compilation compilation, CancellationToken cancellation)
+    {
+        compilation = compilation.WithOptions(((CSharpCompilationOptions)compilation.Options).WithNullableContextOptions(NullableContextOptions.Disable));
+        return new DeterminismEngine(compilation, KnownTypes.TryCreate(compilation)!) { Cancellation = cancellation };
+    }
 
     /// <summary>The same knowledge for one action: an editor cancels one and goes on with others.</summary>
     public DeterminismEngine With(CancellationToken cancellation)

@@ -16,7 +16,7 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
 
     public static UndoKind Of(MachineShape machine, Compilation compilation)
     {
-        if (!machine.Snapshots.IsEmpty || machine.HasOtherFields || machine.State.Any(member => RunsCode(member.Field.AssociatedSymbol)))
+        if (machine.HasOtherFields || RunsOwnCode(machine))
         {
             return UndoKind.Export;
         }
@@ -27,6 +27,15 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
             ? UndoKind.Export
             : changing.Select(kinds.Of).Append(UndoKind.Fields).Min();
     }
+
+    /// <summary>Whether the machine's export or import runs code of its own, apart from constructor and <c>OnRestored</c>.</summary>
+    public static bool RunsOwnCode(MachineShape machine) => !machine.Snapshots.IsEmpty || machine.State.Any(member => RunsCode(member.Field.AssociatedSymbol));
+
+    /// <summary>Whether an object of exactly this type is its members and no more. Of a class of another assembly not all fields can be seen, and a transient one may hold anything.</summary>
+    public static bool IsAllSeen(INamedTypeSymbol type, ObjectShape shape) =>
+        FieldsOf(type).Count() == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty) && !shape.Members.Any(member => RunsCode(member.Symbol));
+
+    private static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic);
 
     /// <summary>An initializer cannot name another field; a constructor or a handler can.</summary>
     private static bool MayShare(INamedTypeSymbol machine, IEnumerable<IFieldSymbol> fields) =>
@@ -47,21 +56,16 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
         _ => UndoKind.Replay,
     };
 
-    /// <summary>A struct is copied with the field that holds it. Of a class of another assembly not all fields can be seen, and a transient one may hold anything.</summary>
-    private UndoKind OfObject(INamedTypeSymbol type, ObjectShape shape)
-    {
-        IFieldSymbol[] fields = [.. MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic)];
-        bool isAllSeen = HasNoHeirs(type) && fields.Length == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty);
-        return !isAllSeen || shape.Members.Any(member => RunsCode(member.Symbol)) ? UndoKind.Export
-            : type.IsValueType || fields.All(field => field.IsReadOnly) ? UndoKind.Fields
-            : UndoKind.Replay;
-    }
+    /// <summary>A struct is copied with the field that holds it.</summary>
+    private UndoKind OfObject(INamedTypeSymbol type, ObjectShape shape) => !HasNoHeirs(type) || !IsAllSeen(type, shape) ? UndoKind.Export
+        : type.IsValueType || FieldsOf(type).All(field => field.IsReadOnly) ? UndoKind.Fields
+        : UndoKind.Replay;
 
     /// <summary>
     /// Other assemblies may derive from a class of the machine's own, but they cannot be referenced from here, and arguments are read as their declared class. A handler would need reflection
     /// or a static that can change to come by such an object, and the analyzers refuse both.
     /// </summary>
-    private bool HasNoHeirs(INamedTypeSymbol type) => type.IsSealed
+    public bool HasNoHeirs(INamedTypeSymbol type) => type.IsSealed
         || (SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, compilation.Assembly) && !InvitesGenerators(type) && !compilation.SyntaxTrees.Any(file => BaseNames.Of(file).Contains(type.Name)));
 
     /// <summary>What other generators write cannot be seen from here, and some write heirs: of a class that is marked for them, or partial.</summary>

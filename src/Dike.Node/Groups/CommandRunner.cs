@@ -21,7 +21,7 @@ internal readonly record struct CommandOutcome(StoredResult Result, ReplyTail? T
 /// for each command that is to be executed, and for queries, which must not change anything.
 /// </summary>
 /// <remarks>
-/// A handler may throw or reject after it has changed its fields. That is undone in the cheapest way that the types of the state allow, see <see cref="UndoKind"/>. A key without a state
+/// A handler may throw or reject after it has changed its fields. That is undone in the cheapest way that the types of the state or a proof allow, see <see cref="UndoKind"/>. A key without a state
 /// has none to restore: its new machine is dropped. A command fails as well if the state that it leaves cannot be
 /// exported: that state could be neither undone nor saved, so every later command on the key would fail, and the group would never have a snapshot again.
 /// So does one that leaves in two places what can change, see <see cref="SharedObjects"/>.
@@ -53,7 +53,7 @@ internal sealed class CommandRunner
         _timers = timers;
         _makeContext = MakeContext;
         _scratch = new MachineCallScratch(type.Contract.HasPackables);
-        _undo = new UndoPoints(type);
+        _undo = states.Points = new UndoPoints(type);
         Tickets = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_at.Slot));
     }
 
@@ -67,11 +67,11 @@ internal sealed class CommandRunner
     public CommandOutcome Run(in LogEntry entry, HeldCommand? held, in Occasion at)
     {
         Invariant.Require(at.Slot > _at.Slot, $"slot {at.Slot} after {_at.Slot}");
-        Begin(entry, at);
+        UndoKind way = Begin(entry, at);
         try
         {
             ref KeptMachine existing = ref _states.At(entry.Key);
-            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry) : RunOnExisting(ref existing, entry, held);
+            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry) : RunOnExisting(ref existing, entry, held, way);
             if (outcome.Result.KeepsChanges)
             {
                 SetTimers();
@@ -98,7 +98,7 @@ internal sealed class CommandRunner
         try
         {
             var kept = new KeptMachine(machine);
-            CommandOutcome outcome = RunOn(ref kept, entry, out _);
+            CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _);
             (machine, context) = (kept.Machine, _scratch.ContextIfUsed);
             return outcome;
         }
@@ -141,9 +141,10 @@ internal sealed class CommandRunner
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
     public void ReleaseLog() => _undo.ReleaseLog();
 
-    private void Begin(in LogEntry entry, in Occasion at)
+    /// <returns>How the command is undone.</returns>
+    private UndoKind Begin(in LogEntry entry, in Occasion at)
     {
-        if (_type.Contract.Find(entry.Method) is not { IsQuery: false })
+        if (!_type.TryFindCommand(entry.Method, out UndoKind way))
         {
             throw new GroupHaltedException(
                 at.Slot,
@@ -154,6 +155,7 @@ internal sealed class CommandRunner
         (_key, _commandId, _at) = (entry.Key, entry.CommandId, at);
         _scratch.Prepare(_makeContext);
         _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, at.Slot));
+        return way;
     }
 
     private GroupHaltedException OfTheProcess(Exception exception, in LogEntry entry) => new(
@@ -181,8 +183,9 @@ internal sealed class CommandRunner
             return new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
         }
 
+        // A proof starts from a state that has been checked, and what a constructor makes has not.
         var kept = new KeptMachine(machine);
-        CommandOutcome outcome = RunOn(ref kept, entry, out _);
+        CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _);
         if (outcome.Result.KeepsChanges && !IsForgotten())
         {
             _states.Put(_key, kept);
@@ -191,23 +194,23 @@ internal sealed class CommandRunner
         return outcome;
     }
 
-    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, HeldCommand? held)
+    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, UndoKind way)
     {
-        UndoKind way = _type.Contract.Undo;
+        // In this order, because what a snapshot exports serves as an undo point.
+        _states.BeforeChange(_key);
         if (way != UndoKind.Fields && !_undo.TryPrepare(ref kept))
         {
             // Something else than a command has changed it, or another build has made it. It could not be restored, so the command is not run.
-            return new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null);
+            return kept.Last == 0 ? new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null) : throw FoundTooLate();
         }
 
-        _states.BeforeChange(_key);
-        CommandOutcome outcome = RunOn(ref kept, entry, out Settlement settlement);
+        CommandOutcome outcome = RunOn(ref kept, entry, way, out Settlement settlement);
         if (settlement == Settlement.Shared)
         {
             // An earlier command may have stored the same static or transient object, of which a restored replica has a copy by now. So what counts is how the command fares on an import.
             Undo(ref kept);
             _scratch.Prepare(_makeContext);
-            outcome = RunOn(ref kept, entry, out _);
+            outcome = RunOn(ref kept, entry, way, out _);
         }
 
         if (!outcome.Result.KeepsChanges)
@@ -231,7 +234,14 @@ internal sealed class CommandRunner
         return outcome;
     }
 
-    private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, out Settlement settlement)
+    /// <summary>Replicas export at different slots. To fail the command at which this one has noticed would let them differ.</summary>
+    private GroupHaltedException FoundTooLate() => new(
+        _at.Slot,
+        $"commands that were not checked have left a state of key '{_key}' that cannot be restored: {_undo.Failure!.Message} Neither its types nor the proofs of the build allow that: "
+        + "look for an heir that a generator writes, for reflection, or for a query or reply delegate that changes the state.",
+        _undo.Failure);
+
+    private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, UndoKind way, out Settlement settlement)
     {
         CommandOutcome outcome = Invoke(kept.Machine, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder);
         if (outcome.Result.Status == CallStatus.ContractMismatch && _type.Contract.Check(entry.Method, entry.Arguments.Span) == Fit.No)
@@ -242,7 +252,7 @@ internal sealed class CommandRunner
                 $"this build cannot read the arguments of {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name}: one with another contract has taken the command. Start this node with that build.");
         }
 
-        bool mustExport = _type.Contract.Undo == UndoKind.Export && outcome.Result.KeepsChanges && !IsForgotten();
+        bool mustExport = way == UndoKind.Export && outcome.Result.KeepsChanges && !IsForgotten();
         settlement = mustExport ? _undo.Settle(ref kept) : Settlement.Done;
         return settlement == Settlement.Done ? outcome : new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null);
     }

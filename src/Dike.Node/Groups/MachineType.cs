@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
 using MemoryPack;
 
@@ -7,7 +8,18 @@ namespace Dike.Node.Groups;
 /// <summary>A registered state-machine class, without its type parameter: what the apply loop needs to run it.</summary>
 internal abstract class MachineType
 {
+    private FrozenDictionary<uint, UndoKind>? _commands;
+
     public abstract MachineContract Contract { get; }
+
+    /// <summary>Whether some command is undone by running others again.</summary>
+    public bool Replays => Contract.Undo == UndoKind.Replay || ProvenCommands.Length > 0;
+
+    /// <inheritdoc cref="IStateMachine{TSelf}.ProvenCommands"/>
+    protected virtual uint[] ProvenCommands => [];
+
+    /// <summary>How a command is undone; false if this build has none of that number.</summary>
+    public bool TryFindCommand(uint tag, out UndoKind way) => (_commands ??= WaysOfCommands()).TryGetValue(tag, out way);
 
     public abstract object Create();
 
@@ -58,6 +70,9 @@ internal abstract class MachineType
             return false;
         }
     }
+
+    private FrozenDictionary<uint, UndoKind> WaysOfCommands() =>
+        Contract.Methods.Where(method => !method.IsQuery).ToFrozenDictionary(method => method.Tag, method => ProvenCommands.Contains(method.Tag) ? UndoKind.Replay : Contract.Undo);
 }
 
 /// <inheritdoc/>
@@ -65,6 +80,8 @@ internal sealed class MachineType<T> : MachineType
     where T : class, IStateMachine<T>
 {
     public override MachineContract Contract { get; } = T.Contract;
+
+    protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
 
     public override object Create() => T.Create();
 

@@ -31,9 +31,12 @@ internal sealed class PastCommands
     private readonly Dictionary<Slot, CommandFindings> _findings = [];
     private readonly HashSet<Slot> _passed = [];
 
-    // Both by slot from the first on. A held command stands in a struct, because an array of a class checks the type of whatever it is given.
+    // By slot from the first on.
     private Place[] _places = [];
-    private ValueTuple<HeldCommand?>[] _held = [];
+
+    // In the order of their slots.
+    private Held[] _held = [];
+    private int _heldCount;
     private Slot _first;
 
     /// <summary>How many slots it spans.</summary>
@@ -43,13 +46,22 @@ internal sealed class PastCommands
     public long Bytes { get; private set; }
 
     /// <summary>The next commands are of this stretch.</summary>
-    public void Enter(in BatchStretch stretch)
+    public void Enter(in BatchStretch stretch, bool areLinked)
     {
         Invariant.Require(_stretches.Count == 0 || stretch.First > _stretches[^1].First, $"slot {stretch.First} behind {Slots} slots");
         _first = _stretches.Count == 0 ? stretch.First : _first;
         _stretches.Add(stretch);
         Bytes += stretch.Batch.Payload.Length;
         Slots = checked((int)(stretch.Batch.Last.Value + 1 - _first.Value));
+        if (areLinked)
+        {
+            MakeRoomForLinks();
+        }
+    }
+
+    /// <summary>Commands of the last stretch may be linked from now on.</summary>
+    public void MakeRoomForLinks()
+    {
         if (Slots > _places.Length)
         {
             Array.Resize(ref _places, Math.Max(Slots, 2 * _places.Length));
@@ -81,14 +93,13 @@ internal sealed class PastCommands
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Hold(Slot slot, HeldCommand held)
     {
-        int index = IndexOf(slot);
-        if ((uint)index >= (uint)_held.Length)
+        if (_heldCount == _held.Length)
         {
-            Array.Resize(ref _held, _places.Length);
+            Array.Resize(ref _held, Math.Max(4, 2 * _heldCount));
         }
 
         Bytes += held.Arguments.Length;
-        _held[index].Item1 = held;
+        _held[_heldCount++] = new Held(slot, held);
     }
 
     /// <summary>The command in the entry of a slot has not run there: a search must pass it over.</summary>
@@ -124,28 +135,29 @@ internal sealed class PastCommands
     public IEnumerable<PastCommand> Through(int last, GroupId group)
     {
         Invariant.Require(last <= Slots, $"command {last} in {Slots} slots");
-        var indexes = new Stack<int>();
+        var found = new Stack<PastCommand>();
         for (int number = last; number > 0; number = _places[number - 1].Before)
         {
-            indexes.Push(number - 1);
+            found.Push(At(number - 1, group));
         }
 
-        return indexes.Select(index => At(index, group));
+        return found;
     }
 
     public void Clear()
     {
-        Array.Clear(_held, 0, Math.Min(Slots, _held.Length));
+        Array.Clear(_held, 0, _heldCount);
         _stretches.Clear();
         _findings.Clear();
         _passed.Clear();
-        (Bytes, Slots) = (0, 0);
+        (Bytes, Slots, _heldCount) = (0, 0, 0);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int IndexOf(Slot slot) => (int)(slot.Value - _first.Value);
 
-    private LogEntry? HeldAt(Slot slot, GroupId group) => IndexOf(slot) < _held.Length ? _held[IndexOf(slot)].Item1?.ToCommand(group, slot, default) : null;
+    private LogEntry? HeldAt(Slot slot, GroupId group) =>
+        _held.AsSpan(0, _heldCount).BinarySearch(new Wanted(slot)) is >= 0 and int found ? _held[found].Command.ToCommand(group, slot, default) : null;
 
     private PastCommand At(int index, GroupId group)
     {
@@ -161,8 +173,12 @@ internal sealed class PastCommands
     /// <param name="Before">The number of the command before it on the same machine, or 0.</param>
     private readonly record struct Place(int Offset, int Before);
 
-    private readonly struct Wanted(Slot slot) : IComparable<BatchStretch>
+    private readonly record struct Held(Slot Slot, HeldCommand Command);
+
+    private readonly struct Wanted(Slot slot) : IComparable<BatchStretch>, IComparable<Held>
     {
+        public int CompareTo(Held other) => slot.Value.CompareTo(other.Slot.Value);
+
         public int CompareTo(BatchStretch other) => slot.Value.CompareTo(other.First.Value);
     }
 }

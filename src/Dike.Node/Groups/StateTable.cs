@@ -27,6 +27,9 @@ internal sealed class StateTable(MachineType type)
     /// <summary>The snapshot that is being written of an earlier state, or null.</summary>
     public SnapshotWriter? Capture { get; set; }
 
+    /// <summary>The undo points of these machines, once commands run on them.</summary>
+    public UndoPoints? Points { get; set; }
+
     /// <summary>The key's machine is about to run a command.</summary>
     public void BeforeChange(string key) => Capture?.BeforeChange(Place(key));
 
@@ -114,6 +117,19 @@ internal sealed class StateTable(MachineType type)
         bool isExported = type.TryExport(machine, _export, out failure);
         state = isExported ? _export.WrittenSpan : default;
         return isExported;
+    }
+
+    /// <summary>The same for a snapshot of a key that has a machine. The next command would take another export, unless its undo point gets this one.</summary>
+    public bool TryCapture(string key, out ReadOnlySpan<byte> state, [NotNullWhen(false)] out Exception? failure)
+    {
+        ref KeptMachine kept = ref At(key);
+        if (!TryExport(kept.Machine, out state, out failure))
+        {
+            return false;
+        }
+
+        Points?.Adopt(ref kept, state);
+        return true;
     }
 
     /// <summary>Makes a machine from what an export gave, and makes it the key's.</summary>

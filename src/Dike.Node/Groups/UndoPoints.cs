@@ -28,8 +28,12 @@ internal sealed class UndoPoints(MachineType type)
     public const int MostPoints = 1_024;
     public const int MostBytes = 512 << 10;
 
-    /// <summary>The points begin anew with the first batch behind so many slots, or behind commands of so many more bytes than the exports have.</summary>
-    public const int MostSlots = 16_384;
+    /// <summary>
+    /// The points begin anew with the first batch behind so many slots, or behind commands of so many more bytes than the exports have. Until the first undo that is more than lie between two
+    /// snapshots, whose exports cost nothing more.
+    /// </summary>
+    public const int MostSlots = 131_072;
+    public const int MostLinkedSlots = 16_384;
     public const int MostCommandBytes = 4 << 20;
 
     /// <summary>How many are run again for one undo at most, while others wait. Only the first undo of a group may take more: until then a large state is exported more rarely.</summary>
@@ -39,9 +43,13 @@ internal sealed class UndoPoints(MachineType type)
     public const int LeastCommandsPerPoint = 64;
     private const int ExportBytesPerCommand = 2;
 
+    /// <summary>Until the first undo. A byte of a dictionary takes up to ten nanoseconds to export, so a command pays about one.</summary>
+    private const int CommandsPerExportByte = 8;
+
     /// <summary>A buffer above this size is not kept for a much smaller state: one large key would in time make all of them large.</summary>
     private const int SmallBytes = 64 << 10;
 
+    private readonly bool _replays = type.Replays;
     private readonly List<UndoPoint> _points = [];
     private readonly SharedObjects _shared = new();
     private ArrayBufferWriter<byte> _free = new();
@@ -65,19 +73,19 @@ internal sealed class UndoPoints(MachineType type)
     /// <summary>The next commands are of this stretch.</summary>
     public void Enter(in BatchStretch stretch)
     {
-        if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes)
+        if (_commands.Slots >= (_hasUndone ? MostLinkedSlots : MostSlots) || _commands.Bytes > MostCommandBytes + Bytes)
         {
             _wasFull = true;
             DropCommands();
         }
 
-        if (type.Contract.Undo == UndoKind.Replay)
+        if (_replays)
         {
-            _commands.Enter(stretch);
+            _commands.Enter(stretch, _hasUndone);
         }
     }
 
-    /// <summary>Sees to it that a point leads to the machine as it is, with room for one more command. False if that takes an export, which fails.</summary>
+    /// <summary>Sees to it that a point leads to the machine as it is, with room for one more command. False if that takes an export, which fails or finds what a proof has ruled out.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryPrepare(ref KeptMachine kept) => kept.Credit > _stamp || TryRenew(ref kept);
 
@@ -92,24 +100,24 @@ internal sealed class UndoPoints(MachineType type)
             return Settlement.NotExported;
         }
 
-        object machine;
-        try
+        if (Parted(kept.Machine, mayCopy: true) is not { } machine)
         {
-            type.Visit(kept.Machine, _shared);
-            machine = _shared.NeedsCopies ? type.Import(_free.WrittenSpan) : kept.Machine;
-        }
-        catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
-        {
-            Failure = failure;
             return Settlement.Shared;
-        }
-        finally
-        {
-            _shared.Clear();
         }
 
         Keep(ref kept, machine);
         return Settlement.Done;
+    }
+
+    /// <summary>Somebody else has just exported a machine. If that has a point, this is its next one.</summary>
+    public void Adopt(ref KeptMachine kept, ReadOnlySpan<byte> state)
+    {
+        if (kept.Last != 0 && kept.Point?.Machine == kept.Machine)
+        {
+            _free.ResetWrittenCount();
+            _free.Write(state);
+            Keep(ref kept, kept.Machine);
+        }
     }
 
     /// <summary>A command has succeeded on a machine that was prepared for it.</summary>
@@ -127,7 +135,7 @@ internal sealed class UndoPoints(MachineType type)
     /// <summary>The command of a slot is decided and does not run there.</summary>
     public void Pass(Slot slot)
     {
-        if (!_hasUndone && type.Contract.Undo == UndoKind.Replay)
+        if (!_hasUndone && _replays)
         {
             _commands.Pass(slot);
         }
@@ -143,7 +151,7 @@ internal sealed class UndoPoints(MachineType type)
     }
 
     /// <summary>Where the command that runs at a slot notes one thing more that it has learnt; null if commands never run again.</summary>
-    public CommandFindings? NoteFinding(Slot slot) => type.Contract.Undo == UndoKind.Replay ? _commands.NoteFinding(slot) : null;
+    public CommandFindings? NoteFinding(Slot slot) => _replays ? _commands.NoteFinding(slot) : null;
 
     /// <summary>A machine was made again from a point, and takes the place of its old one.</summary>
     public void Undone(ref KeptMachine kept, object machine)
@@ -156,15 +164,25 @@ internal sealed class UndoPoints(MachineType type)
         if (!_hasUndone)
         {
             _hasUndone = true;
+            _commands.MakeRoomForLinks();
             EndEra();
+        }
+
+        // Without proofs this would be an import of the state as it is now, and what a restore rebuilds must not depend on where the point was.
+        if (kept.Last != 0 && type.Contract.Undo == UndoKind.Export)
+        {
+            _free.ResetWrittenCount();
+            type.Export(machine, ref _free);
+            Keep(ref kept, type.Import(_free.WrittenSpan));
         }
     }
 
     /// <summary>The log so far is about to be cut: nothing of it is held here any more. Unless the group is busy, it gives up its memory, too.</summary>
     public void ReleaseLog()
     {
+        bool isBusy = _wasFull || _commands.Slots >= MostLinkedSlots;
         DropCommands();
-        if (!_wasFull)
+        if (!isBusy)
         {
             _commands = new PastCommands();
             Trim(0, null);
@@ -183,13 +201,32 @@ internal sealed class UndoPoints(MachineType type)
             return true;
         }
 
-        bool isExported = TryExport(kept.Machine);
-        if (isExported)
+        bool isSound = TryExport(kept.Machine) && (kept.Last == 0 || Parted(kept.Machine, mayCopy: false) is not null);
+        if (isSound)
         {
             Keep(ref kept, kept.Machine);
         }
 
-        return isExported;
+        return isSound;
+    }
+
+    /// <summary>The machine that was just exported if it has nothing in two places, or else its import where copies may mend that; null where they may not.</summary>
+    private object? Parted(object machine, bool mayCopy)
+    {
+        try
+        {
+            type.Visit(machine, _shared);
+            return !_shared.NeedsCopies ? machine : mayCopy ? type.Import(_free.WrittenSpan) : throw new InvalidOperationException("An array is in two places of the state, or a list is a view.");
+        }
+        catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
+        {
+            Failure = failure;
+            return null;
+        }
+        finally
+        {
+            _shared.Clear();
+        }
     }
 
     private bool TryExport(object machine)
@@ -216,7 +253,8 @@ internal sealed class UndoPoints(MachineType type)
         Bytes += _free.Capacity - point.Export.Capacity;
         (kept.Machine, point.Machine, point.Export, _free) = (machine, machine, _free, point.Export);
         Trim(MostBytes, point);
-        point.Room = Math.Clamp(point.Export.WrittenCount / ExportBytesPerCommand, LeastCommandsPerPoint, MostCommands);
+        long bytes = point.Export.WrittenCount;
+        point.Room = (int)Math.Clamp(_hasUndone ? bytes / ExportBytesPerCommand : bytes * CommandsPerExportByte, LeastCommandsPerPoint, MostCommands);
         (kept.Credit, kept.Last, point.Era) = (_stamp + point.Room, 0, _era);
     }
 

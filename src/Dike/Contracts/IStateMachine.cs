@@ -16,6 +16,13 @@ public interface IStateMachine<TSelf>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static abstract MachineContract Contract { get; }
 
+    /// <summary>
+    /// Where the <see cref="MachineContract.Undo"/> is <see cref="UndoKind.Export"/>: the numbers of the commands behind which that export could find nothing, as the compiler has proven.
+    /// They are undone by <see cref="UndoKind.Replay"/>. Builds may differ in them.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual uint[] ProvenCommands => [];
+
     /// <summary>Makes a machine in its initial state.</summary>
     /// <returns>The machine.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -8,7 +8,7 @@ namespace Dike.Benchmarks.Generated;
 internal static class Loops
 {
     // So many that whatever is done only now and then is done in each turn: then the median leaves out nothing but the machine's own pauses.
-    private const int Calls = 16_384;
+    private const int Calls = 65_536;
     private const int Turns = 31;
 
     // Where a frame lies in a page changes the time of a call by several nanoseconds, and differs between the two pieces of work and from process to process. So each turn goes through all places.

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 using Dike.Benchmarks.Figures;
 using Dike.Node.Groups;
@@ -33,6 +34,29 @@ internal sealed partial class ListSum
     public long AddWithContext(long n, CommandContext context) => _sum += n + context.Index;
 }
 
+/// <summary>Objects that change inside a dictionary: by its types this is exported behind each command, unless that is proven needless.</summary>
+[StateMachine]
+internal sealed partial class AccountSum
+{
+    public Dictionary<long, Account> Accounts { get; } = [];
+
+    [Command]
+    public long Add(long n)
+    {
+        if (!Accounts.TryGetValue(n, out Account? account))
+        {
+            Accounts[n] = account = new Account();
+        }
+
+        return account.Balance += n;
+    }
+
+    internal sealed class Account
+    {
+        public long Balance { get; set; }
+    }
+}
+
 /// <summary>What a command that succeeds pays for each <see cref="UndoKind"/>: dispatch of a batch with the steps that a group adds to it, against dispatch alone.</summary>
 internal static class UndoRuns
 {
@@ -48,14 +72,25 @@ internal static class UndoRuns
         .. Compare(options, "undo_replay_context", 100, load => load.WithReplay, WithContext),
         .. Compare(options, "undo_replay_timer", 100, load => load.WithReplay, isInLog: false),
         .. Compare(options, "undo_replay_after_failure", 100, load => load.AfterFailure().WithReplay),
+        .. Compare(options, "undo_proven", 100, load => load.WithReplay, AccountsOf(100)),
+        .. Compare(options, "undo_proven_large", 10_000, load => load.WithReplay, AccountsOf(10_000)),
+        .. Compare(options, "undo_proven_after_failure", 100, load => load.AfterFailure().WithReplay, AccountsOf(100)),
         .. Compare(options, "undo_export", 100, load => load.WithExport),
+        .. Compare(options, "undo_export_accounts", 10, load => load.WithExport, AccountsOf(10)),
     ];
 
     /// <summary>Both sides use the same objects: where those lie in memory makes more of a difference than what is measured.</summary>
-    private static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int items, Func<Load, Action> own, string command = Plain, bool isInLog = true)
+    private static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int items, Func<Load, Action> own, string command = Plain, bool isInLog = true) =>
+        Compare(options, metric, items, own, LoadOf(items, command, isInLog));
+
+    private static IEnumerable<Figure> Compare(GeneratedOptions options, string metric, int items, Func<Load, Action> own, Load load) =>
+        Loops.Compare(options, metric, items, own(load), "dispatch", load.Dispatch, BatchSlots);
+
+    private static Load AccountsOf(int accounts)
     {
-        Load load = LoadOf(items, command, isInLog);
-        return Loops.Compare(options, metric, items, own(load), "dispatch", load.Dispatch, BatchSlots);
+        (var type, var machine) = (new MachineType<AccountSum>(), new AccountSum());
+        Enumerable.Range(0, accounts).ToList().ForEach(account => machine.Add(account));
+        return type.Replays ? new Load(type, machine, Plain, isInLog: true) : throw new BenchmarkException($"This build has no proof of {nameof(AccountSum)}.{Plain}.");
     }
 
     private static Load LoadOf(int items, string command = Plain, bool isInLog = true)
@@ -85,7 +120,10 @@ internal static class UndoRuns
 
         // The same ones again and again, so that what is allocated is the undo's own.
         private readonly EntryBatch[] _batches =
-            [.. Enumerable.Range(0, UndoPoints.MostSlots / BatchSlots).Select(index => new EntryBatch(Slot.First + (index * BatchSlots), BatchSlots, EntryKind.Commands, new byte[1]))];
+            [.. Enumerable.Range(0, new GroupOptions().SnapshotEverySlots / BatchSlots).Select(index => new EntryBatch(Slot.First + (index * BatchSlots), BatchSlots, EntryKind.Commands, new byte[1]))];
+
+        // What a snapshot exports in any case. Only its size counts here.
+        private readonly ArrayBufferWriter<byte> _snapshot = ExportOf(type, machine);
 
         private KeptMachine _kept = new(machine);
         private int _next;
@@ -100,7 +138,14 @@ internal static class UndoRuns
 
         public void WithReplay()
         {
-            EntryBatch batch = _batches[_next++ % _batches.Length];
+            if (_next == _batches.Length)
+            {
+                _next = 0;
+                _points.ReleaseLog();
+                _points.Adopt(ref _kept, _snapshot.WrittenSpan);
+            }
+
+            EntryBatch batch = _batches[_next++];
             _points.Enter(new BatchStretch(batch, batch.First, Version: 1, LogTime: 0, Seed: 0));
             for (long slot = batch.First.Value, end = slot + BatchSlots; slot < end; slot++)
             {
@@ -126,6 +171,13 @@ internal static class UndoRuns
                 Run();
                 _points.Settle(ref _kept);
             }
+        }
+
+        private static ArrayBufferWriter<byte> ExportOf(MachineType type, object machine)
+        {
+            var export = new ArrayBufferWriter<byte>();
+            type.Export(machine, ref export);
+            return export;
         }
 
         private static MachineCallScratch NewScratch()

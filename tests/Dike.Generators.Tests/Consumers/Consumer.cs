@@ -1,3 +1,5 @@
+extern alias Analysis;
+
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.Loader;
@@ -6,6 +8,7 @@ using MemoryPack;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Emit;
+using ProofGenerator = Analysis::Dike.Analyzers.ProofGenerator;
 
 namespace Dike.Generators.Tests.Consumers;
 
@@ -50,7 +53,7 @@ internal sealed class Consumer
 
     /// <summary>The generated files by hint name.</summary>
     public IReadOnlyDictionary<string, string> Files =>
-        Result.Results.Single().GeneratedSources.ToDictionary(source => source.HintName, source => source.SourceText.ToString());
+        Result.Results.SelectMany(result => result.GeneratedSources).ToDictionary(source => source.HintName, source => source.SourceText.ToString());
 
     public static CSharpCompilation Compile(params string[] sources)
     {
@@ -73,13 +76,23 @@ internal sealed class Consumer
     public static Consumer Of(params string[] sources) => Recorded("", sources);
 
     /// <summary>A project with these lines in its contract file.</summary>
-    public static Consumer Recorded(string contracts, params string[] sources)
+    public static Consumer Recorded(string contracts, params string[] sources) => Run(Driver().AddAdditionalTexts([new ContractFile(contracts)]), Compile(sources));
+
+    /// <summary>The project as an optimized build has it, which proves commands.</summary>
+    public static Consumer Proving(CSharpCompilation project)
     {
-        GeneratorDriver driver = Driver().AddAdditionalTexts([new ContractFile(contracts)]).RunGeneratorsAndUpdateCompilation(
-            Compile(sources), out Compilation output, out ImmutableArray<Diagnostic> reported, TestContext.Current.CancellationToken);
+        CSharpParseOptions options = ParseOptions.WithPreprocessorSymbols(ProofGenerator.Symbol);
+        return Run(
+            Driver().AddGenerators([new ProofGenerator().AsSourceGenerator()]).WithUpdatedParseOptions(options),
+            project.RemoveAllSyntaxTrees().AddSyntaxTrees(project.SyntaxTrees.Select(tree => CSharpSyntaxTree.ParseText(tree.GetText(), options, tree.FilePath))));
+    }
+
+    private static Consumer Run(GeneratorDriver driver, CSharpCompilation project)
+    {
+        driver = driver.RunGeneratorsAndUpdateCompilation(project, out Compilation output, out ImmutableArray<Diagnostic> reported, TestContext.Current.CancellationToken);
         Assert.Empty(reported);
         GeneratorDriverRunResult result = driver.GetRunResult();
-        Assert.Null(result.Results.Single().Exception);
+        Assert.All(result.Results, one => Assert.Null(one.Exception));
         return new Consumer(result, (CSharpCompilation)output);
     }
 

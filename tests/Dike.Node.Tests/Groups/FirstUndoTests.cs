@@ -1,4 +1,5 @@
 using Dike.Node.Groups;
+using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Tests.Groups.Transactions;
@@ -35,7 +36,7 @@ public sealed class FirstUndoTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Apply_TheFirstFailureBehindRepetitionsSkipsTimersAndLocks_LeavesTheStateAsItWas(bool isShared)
+    public void Apply_TheFirstFailureBehindRepetitionsSkipsTimersLocksAndSnapshots_LeavesTheStateAsItWas(bool isShared)
     {
         for (int seed = 1; seed <= 200; seed++)
         {
@@ -55,7 +56,9 @@ public sealed class FirstUndoTests
 
     private sealed class Log(MachineType type, Random random)
     {
-        private readonly Applier _applier = new(new GroupDescription(new GroupId(1), "trail", 0, [], new ReplicaId(1)), type, default);
+        private readonly Applier _applier = new(
+            new GroupDescription(new GroupId(1), "trail", 0, [], new ReplicaId(1)), type, default, founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node-1", 5)]));
+
         private readonly Caller _caller = new(Start, 1);
         private readonly uint _walk = type.Contract.Methods.Single().Tag;
 
@@ -67,7 +70,7 @@ public sealed class FirstUndoTests
         {
             string key = random.Next(2) == 0 ? "1a" : "1b";
             (LogEntry walk, Slot next) = (Walk(key, random.Next()), _applier.Applied + 1);
-            switch (random.Next(5))
+            switch (random.Next(6))
             {
                 case 0:
                     Apply(walk, LogEntry.StateCheck(1), walk, Walk("1a", 2));
@@ -89,9 +92,24 @@ public sealed class FirstUndoTests
                         LogEntry.Command(_caller.Send(new FinishPart(id, id, random.Next(4) == 0), key), default),
                         LogEntry.Transaction(new ResumeWaiter(next.Value + 1), default));
                     break;
+                case 4:
+                    Snapshot();
+                    break;
                 default:
                     _applier.Apply(new EntryBatch(next, 1, EntryKind.EpochStart, default), [], new GroupOutputs());
                     break;
+            }
+        }
+
+        /// <summary>Its keys are written at once, or when they next change; either export becomes an undo point.</summary>
+        private void Snapshot()
+        {
+            _applier.States.Capture?.Detach();
+            var writer = new SnapshotWriter(_applier, 1, "trail", 0, 4_096);
+            _applier.ReleaseLog();
+            if (random.Next(2) == 0)
+            {
+                writer.Continue(int.MaxValue);
             }
         }
 

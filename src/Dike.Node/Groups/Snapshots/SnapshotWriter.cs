@@ -253,7 +253,7 @@ internal sealed class SnapshotWriter
 
     private bool TryExport(string key, out ReadOnlySpan<byte> state)
     {
-        if (!_states.TryExport(_states.Find(key)!, out state, out Exception? failure))
+        if (!_states.TryCapture(key, out state, out Exception? failure))
         {
             Failure = $"The state of key '{key}' cannot be exported: {failure.GetType()}: {failure.Message}. There is no snapshot of slot {_slot}, and the log is not cut.";
         }

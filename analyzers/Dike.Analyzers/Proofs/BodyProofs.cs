@@ -1,0 +1,93 @@
+using Dike.Analyzers.Engine;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Proofs;
+
+/// <summary>The proofs of all bodies for one state, each made once, and what is a flaw in any body. Used by one thread.</summary>
+/// <param name="engine">The engine.</param>
+/// <param name="state">The state.</param>
+/// <param name="isSetUp">Whether the bodies make or restore a machine: they may touch everything, for no undo passes over them.</param>
+internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, bool isSetUp)
+{
+    /// <summary>How many operations may be walked inside each other, over all calls: the walk uses the stack.</summary>
+    public const int MostDepth = 200;
+
+    private readonly Dictionary<ISymbol, BodyProof?> _proofs = new(SymbolEqualityComparer.Default);
+    private readonly HashSet<ISymbol> _assumedIdle = new(SymbolEqualityComparer.Default);
+
+    public DeterminismEngine Engine => engine;
+
+    public StateGraph State => state;
+
+    public ForeignCode Foreign { get; } = new(state);
+
+    public int Depth { get; set; }
+
+    /// <summary>Whether all that a member does can be read here. The generated methods that schedule a command only write its arguments.</summary>
+    public bool HasBody(ISymbol member) => member.IsOf(engine.Compilation) && !member.IsNestedFunction() && !IsSchedule(member)
+        && member.Definition() is not (IMethodSymbol { IsExtern: true } or IMethodSymbol { IsPartialDefinition: true } or IPropertySymbol { IsPartialDefinition: true });
+
+    public BodyProof Of(ISymbol member)
+    {
+        member = member.Definition();
+        if (_proofs.TryGetValue(member, out BodyProof? known))
+        {
+            _assumedIdle.UnionWith(known is null ? [member] : []);
+            return known ?? BodyProof.Idle;
+        }
+
+        _proofs.Add(member, null);
+        BodyProof proof = new OwnershipWalk(this, member).Run();
+        return _proofs[member] = proof is { Flaw: null, Stored.Parameters: not 0 } && _assumedIdle.Contains(member) ? proof with { Flaw = new Flaw(null, Flaws.Borrowed) } : proof;
+    }
+
+    /// <summary>What a constructor runs before its body.</summary>
+    public IEnumerable<IOperation> InitializersOf(ISymbol member) => member is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor && !ConstructorSteps.IsCopyConstructor(constructor)
+        && !member.DeclaringSyntaxReferences.Any(one => one.GetSyntax() is ConstructorDeclarationSyntax { Initializer: { } next } && next.IsKind(SyntaxKind.ThisConstructorInitializer))
+        ? member.ContainingType.GetMembers().Where(own => own is { IsStatic: false } and (IFieldSymbol or IPropertySymbol)).SelectMany(own => engine.BodyOf(own))
+        : [];
+
+    /// <summary>Why an operation by itself may spoil the state, or may do something else when it runs again on an import; null if it cannot.</summary>
+    public string? FlawOf(IOperation operation)
+    {
+        ISymbol? used = operation.Symbol() ?? OperatorOf(operation);
+        return operation switch
+        {
+            { Type: IPointerTypeSymbol or IFunctionPointerTypeSymbol or IDynamicTypeSymbol } or IBranchOperation { BranchKind: BranchKind.GoTo } => Flaws.Unseen,
+            IInvalidOperation => IsSchedule(operation) ? null : Flaws.Unseen,
+            _ when !isSetUp && state.IsOpaque(operation.Type) => Flaws.Opaque,
+            ITypeParameterObjectCreationOperation when state.WatchesAny => Flaws.Unwritable,
+            IObjectCreationOperation or ICollectionExpressionOperation when operation.Type is { } made && (state.IsHeir(made) || LacksComparer(operation, made)) => Flaws.Unwritable,
+            _ when used is null or ILocalSymbol or IParameterSymbol || used.IsNestedFunction() || IsSchedule(used) => null,
+            _ when !isSetUp && state.IsLeftOut(used) => Flaws.Transient,
+            _ when used is IMethodSymbol method && engine.Types.IsReplyCode(method) => Flaws.Unseen,
+            _ when used.IsStatic && used.IsStored() && !used.IsFixed() && (state.IsUnique(operation.Type) || state.HoldsWatched(operation.Type)) => Flaws.Static,
+            _ when HasBody(used) || used.ContainingType.IsAnonymousType => null,
+            IMethodReferenceOperation { Method: var method } when ForeignCode.Stores(method) && method.Parameters.Any(one => state.IsUnique(one.Type)) => Flaws.Borrowed,
+            _ => Foreign.Flaw(used, operation),
+        };
+    }
+
+    private static IMethodSymbol? OperatorOf(IOperation operation) => operation switch
+    {
+        IConversionOperation conversion => conversion.OperatorMethod,
+        IBinaryOperation binary => binary.OperatorMethod,
+        IUnaryOperation unary => unary.OperatorMethod,
+        ICompoundAssignmentOperation compound => compound.OperatorMethod,
+        IIncrementOrDecrementOperation increment => increment.OperatorMethod,
+        _ => null,
+    };
+
+    private static bool IsSchedule(ISymbol member) =>
+        member is IMethodSymbol { IsExtensionMethod: true } method && method.Parameters[0].Type.Is(KnownNames.ScheduleOfT) && SymbolNames.HasAttribute(method.ContainingType, KnownNames.GeneratedCode);
+
+    /// <summary>A generator does not see what another one writes, so to it these calls do not compile.</summary>
+    private static bool IsSchedule(IOperation invalid) => ((invalid.Syntax as InvocationExpressionSyntax)?.Expression ?? invalid.Syntax) is MemberAccessExpressionSyntax call
+        && invalid.SemanticModel.GetTypeInfo(call.Expression).Type.Is(KnownNames.ScheduleOfT);
+
+    private bool LacksComparer(IOperation operation, ITypeSymbol made) => operation is ICollectionExpressionOperation && state.IsWatched(made) && !Foreign.HasRightDefault(made);
+}

@@ -1,0 +1,73 @@
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Dike.Generators.Models;
+using Dike.Generators.Parsing;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Proofs;
+
+/// <summary>A command of a state that is exported and checked behind each command that is not proven.</summary>
+/// <param name="Handler">The command.</param>
+/// <param name="Method">What runs for it.</param>
+/// <param name="Flaw">Why it is not proven, with the way there; null if it is.</param>
+internal sealed record CommandProof(HandlerShape Handler, IMethodSymbol Method, Finding? Flaw);
+
+/// <summary>
+/// Proves of commands that they cannot fail the check behind them: given a state that can be written and has nothing in two places, they leave such a one, and do the same on an import of it.
+/// A node leaves the check out for these, so a proof changes what a command costs and never what it comes to. In doubt there is no proof.
+/// </summary>
+internal static class CommandProofs
+{
+    /// <summary>Empty for a machine that is faulty, or whose types need no check.</summary>
+    public static IEnumerable<CommandProof> Of(MachineShape machine, DeterminismEngine engine)
+    {
+        if (machine.Problem != MachineProblem.None || UndoKinds.Of(machine, engine.Compilation) != UndoKind.Export)
+        {
+            return [];
+        }
+
+        var state = new StateGraph(machine, engine.Compilation);
+        (BodyProofs setUp, BodyProofs bodies) = (new(engine, state, isSetUp: true), new(engine, state, isSetUp: false));
+        Finding? ofAll = UndoKinds.RunsOwnCode(machine)
+            ? Say(new Flaw(null, Flaws.OwnExport))
+            : machine.Type.GetMembers().OfType<IMethodSymbol>().Where(method => method is { MethodKind: MethodKind.Constructor, Parameters.IsEmpty: true } || KnownTypes.IsOnRestored(method))
+                .Select(root => Find(root, setUp) is { } flaw ? flaw with { Steps = flaw.Steps.Insert(0, new Step(root, null)) } : null).FirstOrDefault(flaw => flaw is not null);
+        return
+        [
+            .. from handler in machine.Handlers
+               where handler is { IsQuery: false, Problem: HandlerProblem.None }
+               let method = Implementations.Running(handler.Method, machine.Type)!
+               select new CommandProof(handler, method, ofAll ?? Find(method, bodies) ?? OfArguments(method, bodies)),
+        ];
+    }
+
+    private static Finding Say(Flaw flaw) => new(Fault.Unknown, Verdict.Info, flaw.Why, [new Step(null, flaw.Site)]);
+
+    /// <summary>Arguments were just read, so they are owned and can be written, unless it was other code that read them.</summary>
+    private static Finding? OfArguments(IMethodSymbol method, BodyProofs bodies) =>
+        method.Parameters.Any(parameter => bodies.Of(method).Stored.Needs(parameter) && bodies.State.HoldsOpaque(parameter.Type)) ? Say(new Flaw(null, Flaws.Opaque)) : null;
+
+    private static Finding? Find(IMethodSymbol root, BodyProofs bodies)
+    {
+        var reached = new Exploration(bodies.Engine, Callee.Of(root), CheckOptions.Defaults, link => link.Target.Member.IsOf(bodies.Engine.Compilation) && (link.Target.Member.IsNestedFunction() || bodies.HasBody(link.Target.Member)));
+
+        // Callees first, so that few walks wait for each other. Initializers and local functions are walked with what they stand in.
+        (Visit Visit, CallNode Node)[] walked = [.. reached.Visits.Where(pair => pair.Visit.Callee.Member is IMethodSymbol or { IsStatic: true } && !pair.Visit.Callee.Member.IsNestedFunction())];
+        Enumerable.Reverse(walked).ToList().ForEach(pair => bodies.Of(pair.Visit.Callee.Member));
+        IEnumerable<Finding> inBodies = from pair in walked let flaw = bodies.Of(pair.Visit.Callee.Member).Flaw where flaw is not null select pair.Visit.Lead(Say(flaw));
+        IEnumerable<Finding> inCalls = from pair in reached.Visits from link in pair.Node.Links let why = FlawOf(link, bodies) where why is not null select pair.Visit.Lead(Say(new Flaw(link.Edge.Site, why)));
+        IEnumerable<Finding> hidden = reached.Findings.Where(finding => finding.Fault is Fault.Reflection or Fault.Dynamic or Fault.Unsafe or Fault.Memory or Fault.Json).Select(finding => finding with { Advice = Flaws.Unseen });
+        return inBodies.Concat(inCalls).Concat(hidden).FirstOrDefault() ?? (reached.Cut is null ? null : Say(new Flaw(null, Flaws.Unseen)));
+    }
+
+    /// <summary>A walk knows what it passes only to the very method that a call names.</summary>
+    private static string? FlawOf(Link link, BodyProofs bodies) => link switch
+    {
+        _ when link.Edge.IsReply || link.Target.Member is not IMethodSymbol || link.Target.Member.IsNestedFunction() => null,
+        _ when !bodies.HasBody(link.Target.Member) => link.Edge.Call is null || link.Edge.Dispatch != Dispatch.Direct ? bodies.Foreign.Flaw(link.Target.Member, null) : null,
+        { Edge: { Call: IInvocationOperation or IObjectCreationOperation, Target: var named } } when named.Definition().IsSame(link.Target.Member) => null,
+        _ => bodies.Of(link.Target.Member).Stored.Parameters == 0 ? null : Flaws.Borrowed,
+    };
+}

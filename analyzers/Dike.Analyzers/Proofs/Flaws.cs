@@ -1,0 +1,16 @@
+namespace Dike.Analyzers.Proofs;
+
+/// <summary>Why a command is not proven, as its author reads it.</summary>
+internal static class Flaws
+{
+    public const string Borrowed = "it stores what may be in another place, too; store a new object, an argument or what was just taken out, and each once";
+    public const string Items = "it may copy items that can change; add them one by one";
+    public const string Reference = "it hands on a reference to a place of the state; pass a local, and assign that";
+    public const string Foreign = "code whose source is not here gets something that it could store into; pass values";
+    public const string Unwritable = "it may make a value that cannot be written: a local time, an object of a derived class, a collection with a comparer of its own";
+    public const string Opaque = "it touches a type that is [MemoryPackable], contains itself, or has accessors, transient members or keys that can change";
+    public const string Transient = "it touches a [Transient] member";
+    public const string OwnExport = "code of the machine's own takes part in its export";
+    public const string Static = "it reads a static member that can be assigned";
+    public const string Unseen = "what this does cannot be followed";
+}

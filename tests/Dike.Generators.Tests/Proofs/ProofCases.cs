@@ -1,0 +1,186 @@
+namespace Dike.Generators.Tests.Proofs;
+
+/// <summary>Bodies of a command <c>Do(byte n, byte[] bytes, Order sent, CommandContext context)</c> on one state, with further members behind a <c>|||</c>.</summary>
+internal static class ProofCases
+{
+    public const string Types = """
+        public sealed class Order { public int Amount { get; set; } public List<int> Notes { get; set; } = []; public void Grow() => Amount++; }
+        public sealed record Box(int Size, List<int> Items);
+        public record Shape(int Sides);
+        public sealed record Circle() : Shape(0);
+        public sealed class Tree { public Tree? Next { get; set; } }
+        public sealed class Picky { public int Value { get => field < 0 ? throw new InvalidOperationException() : field; set; } }
+        public struct Pair { public List<int>? Items; }
+        public interface IHolder { Order? Held { get; set; } }
+        public sealed class Holder : IHolder { public Order? Held { get; set; } }
+        """;
+
+    public const string State = """
+        public readonly Dictionary<int, Order> Orders = [];
+        public readonly List<Order> Open = [];
+        public readonly Queue<Order> Waiting = [];
+        public readonly Dictionary<int, byte[]> Blobs = [];
+        public readonly Dictionary<int, HashSet<string>> Tags = [];
+        public readonly List<Box> Boxes = [];
+        public readonly Holder Holder = new();
+        public readonly Picky Picky = new();
+        public Order Current = new();
+        public Order?[] Slots = new Order?[4];
+        public (int, Order?) Tuple;
+        public Pair Pair;
+        public Tree? Tree;
+        public Shape Shape = new(3);
+        public DateTime When;
+        public ReadOnlyMemory<byte> Raw;
+        public IReadOnlyList<int> View = [];
+        public ImmutableDictionary<string, int> Fixed = ImmutableDictionary<string, int>.Empty;
+        public SortedSet<string> Names = new(StringComparer.Ordinal);
+        [Transient] public int Cached;
+        partial void OnRestored() => Cached = Current.Amount;
+        """;
+
+    /// <summary>What people write, and a node need not check.</summary>
+    public static readonly string[] Proven =
+    [
+        "Current.Amount += n;",
+        "Orders[n] = new Order { Amount = n, Notes = [n] };",
+        "Orders[n] = sent;",
+        "Orders.TryAdd(n, new() { Notes = { n } });",
+        "if (!Orders.TryGetValue(n, out Order? o)) Orders[n] = o = new(); o.Grow();",
+        "if (!Orders.TryGetValue(n, out Order? o)) { o = new(); Orders.Add(n, o); } o.Notes.Add(n);",
+        "if (!Orders.TryGetValue(n, out Order? o)) o = Orders[n] = new(); o.Grow();",
+        "Order o = System.Runtime.InteropServices.CollectionsMarshal.GetValueRefOrAddDefault(Orders, n, out _) ??= new(); o.Grow();",
+        "var o = new Order(); o.Grow(); Open.Add(o); o.Grow();",
+        "var o = new Order(); if (n > 1) Open.Add(o); else Waiting.Enqueue(o);",
+        "var o = new Order(); if (n > 1) { Open.Add(o); return; } Waiting.Enqueue(o);",
+        "Order o; if (n > 1) o = new(); else o = sent; Open.Add(o);",
+        "for (int i = 0; i < n; i++) { var o = new Order(); Open.Add(o); }",
+        "if (Orders.Remove(n, out Order? o)) Open.Add(o);",
+        "if (n > 0 && Waiting.TryDequeue(out Order? o)) Orders[n] = o;",
+        "while (Waiting.TryDequeue(out Order? o)) Open.Add(o);",
+        "if (Waiting.Count > 0) Current = Waiting.Dequeue();",
+        "Blobs[n] = bytes;",
+        "Blobs[n] = bytes.ToArray(); Blobs[9] = [.. bytes]; Blobs[8] = new byte[n]; Blobs[7] = System.Text.Encoding.UTF8.GetBytes(\"a\"); Raw = bytes;",
+        "Array.Fill(bytes, n); bytes.AsSpan().Reverse(); Current.Notes.AddRange([1, 2]); Current.Notes = [.. Current.Notes.Where(one => one > n)];",
+        "if (!Tags.TryGetValue(n, out var tags)) Tags[n] = tags = new(StringComparer.Ordinal); tags.Add(\"a\");",
+        "Tags[n] = [\"a\"]; Tags[9] = Tags[n].ToHashSet();",
+        "Boxes.Add(new Box(n, [n])); Boxes[0] = Boxes[0] with { Items = [] };",
+        "Open.RemoveAll(o => o.Amount > n); Open.Sort((a, b) => a.Amount - b.Amount); foreach (Order o in Orders.Values.Where(o => o.Amount < 9).ToList()) o.Grow();",
+        "var seen = new Stack<Order>(); foreach (Order o in Open) seen.Push(o); Current.Amount = seen.Count;",
+        "Open.Add(Make(n)); ||| private static Order Make(int n) { var o = new Order(); o.Amount = n; return o; }",
+        "Keep(Same(sent)); ||| private void Keep(Order o) => Open.Add(o); private static Order Same(Order o) => o;",
+        "if (TryFind(n, out Order? o)) o!.Grow(); ||| private bool TryFind(int n, out Order? o) => Orders.TryGetValue(n, out o);",
+        "Put(Orders, n, sent); ||| private static void Put<T>(Dictionary<int, T> all, int key, T value) => all[key] = value;",
+        "Slots[n % 4] = n > 1 ? new() : null; Tuple = (n, new Order()); Pair.Items ??= []; Holder.Held = n switch { 0 => sent, _ => new() };",
+        "When = context.Time.UtcDateTime.AddDays(n).Date; When = new DateTime(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc) + TimeSpan.FromDays(When.Day);",
+        "Shape = Shape with { Sides = n }; Shape = new Shape(Shape.Sides + 1);",
+        "Fixed = Fixed.SetItem($\"{n}\", n).Remove(\"0\"); Names = new(Names, StringComparer.Ordinal) { \"a\" }; View = new int[n];",
+        "context.After(this, TimeSpan.FromDays(1)).Do(n, bytes, Current); Current.Grow();",
+        "Current.Amount = Down(n, Current); ||| private static int Down(int n, Order o) => n == 0 ? o.Amount : Down(n - 1, o) + 1;",
+        "try { Open.Add(sent); } catch (InvalidOperationException) { Current.Grow(); }",
+    ];
+
+    /// <summary>Each really leaves, at some time, a state that fails the check or is mended by it.</summary>
+    public static readonly string[] Spoiling =
+    [
+        "Open.Add(Current);",
+        "Orders[n] = Current;",
+        "Open.Add(sent); Waiting.Enqueue(sent);",
+        "Order other = sent; Open.Add(other); Waiting.Enqueue(sent);",
+        "Open.Add(Current = sent);",
+        "Orders[1] = Orders[2] = new();",
+        "Order o; Open.Add(o = new()); Waiting.Enqueue(o);",
+        "for (int i = 0; i < 2; i++) Open.Add(sent);",
+        "var o = new Order(); int i = 0; while (i++ < 2) Open.Add(o);",
+        "var o = new Order(); foreach (Order one in Open.ToArray()) o = one; Waiting.Enqueue(o);",
+        "Order o = Current; foreach (int one in Array.Empty<int>()) o = new(); Open.Add(o);",
+        "Order o = Current; if (n > 1) o = new(); Open.Add(o);",
+        "Order o = Current; _ = n > 1 && (o = new()).Amount == 0; Open.Add(o);",
+        "Order o = Current; System.Diagnostics.Debug.Assert((o = new()).Amount == 0); Open.Add(o);",
+        "var o = new Order(); if (n > 1) Open.Add(o); Waiting.Enqueue(o);",
+        "var o = new Order(); switch (n) { case 1: Open.Add(o); if (n > 0) break; o = new(); break; } Waiting.Enqueue(o);",
+        "var o = new Order(); try { if (n > 0) { Open.Add(o); return; } } finally { Waiting.Enqueue(o); }",
+        "var o = new Order(); try { if (n > 0) { Open.Add(o); throw new FormatException(); } } catch (FormatException) { } Waiting.Enqueue(o);",
+        "int i = 0; again: Open.Add(sent); if (i++ == 0) goto again;",
+        "var o = new Order(); Swap(); Open.Add(o); void Swap() => o = Current;",
+        "Order o = null!; Action swap = () => o = Current; o = new(); swap(); Open.Add(o);",
+        "Order o = new(); ref Order same = ref o; o = new(); same = Current; Open.Add(o);",
+        "var o = new Order(); Set(ref o); Open.Add(o); ||| private void Set(ref Order o) => o = Current;",
+        "var o = new Order(); (o, _) = (Current, 1); Open.Add(o);",
+        "Order? o = null; o ??= Current; Open.Add(o);",
+        "Action add = () => Open.Add(sent); add(); add();",
+        "Add(); Add(); void Add() => Open.Add(sent);",
+        "var all = Twice(sent); _ = all.Count() + all.Count(); ||| private IEnumerable<int> Twice(Order o) { Open.Add(o); yield return 1; }",
+        "Keep(Current); ||| private void Keep(Order o) => Open.Add(o);",
+        "Keep(sent, sent); ||| private void Keep(Order a, Order b) { Open.Add(a); Waiting.Enqueue(b); }",
+        "Open.Add(Same(Current)); ||| private static Order Same(Order o) => o;",
+        "Open.Add(Keep(sent)); ||| private Order Keep(Order o) { Waiting.Enqueue(o); return o; }",
+        "Keep(1, new()); ||| private void Keep(int depth, Order o) { if (depth > 0) Keep(0, Current); else Open.Add(o); }",
+        "Action<Order> keep = Keep; keep(Current); ||| private void Keep(Order o) => Open.Add(o);",
+        "Action<Order> keep = Open.Add; keep(Current);",
+        "IKeeper keeper = new Keeper(); keeper.Keep(this, Current); ||| private interface IKeeper { void Keep(M m, Order o); } private sealed class Keeper : IKeeper { public void Keep(M m, Order o) => m.Open.Add(o); }",
+        "First = Current; ||| private Order First { set => Orders[0] = value; }",
+        "((IHolder)Holder).Held = Current;",
+        "((ICollection<Order>)Open).Add(Current);",
+        "((System.Collections.IList)Open).Add(Current);",
+        "object?[] all = Slots; all[0] = Current;",
+        "Slots.SetValue(Current, 0);",
+        "Array.Fill(Slots, sent);",
+        "Slots.AsSpan().Fill(sent);",
+        "Slots.AsSpan()[0] = Current;",
+        "Open.Take(4).ToList().CopyTo(Slots!);",
+        "ImmutableArray.Create<Order?>(Current).CopyTo(Slots);",
+        "new Order?[] { Current }.CopyTo(Slots, 0);",
+        "Open.AddRange(Orders.Values);",
+        "ref Order? slot = ref Slots[0]; slot = Current;",
+        "Find(out Slots[0]); ||| private void Find(out Order? o) => o = Current;",
+        "Slot() = Current; ||| private ref Order? Slot() => ref Slots[0];",
+        "(Slots[0], Slots[1]) = (sent, sent);",
+        "Tuple = (1, Current);",
+        "Tuple.Item2 = Current;",
+        "Slots = [Current];",
+        "Slots = [.. Open];",
+        "Slots = Open.ToArray();",
+        "Slots = new[] { sent, sent };",
+        "Open.Add(new() { Notes = Current.Notes });",
+        "Open.Add(n > 1 ? new() : Current);",
+        "Open.Add(Holder.Held ?? Current);",
+        "Open.Add(n switch { 0 => new(), _ => Current });",
+        "Boxes.Add(new Box(1, Current.Notes));",
+        "Boxes.Add(new(1, [])); Boxes.Add(Boxes[0] with { Size = 2 });",
+        "Pair = new() { Items = [] }; Pair copy = Pair; Current.Notes = copy.Items;",
+        "Open.Add(new Queue<Order>([Current]).Dequeue());",
+        "if (Waiting.TryPeek(out Order? o)) Open.Add(o);",
+        "if (Current is { } o) Open.Add(o);",
+        "Open.Add(Spare); Open.Add(Spare); ||| private static readonly Order Spare = new();",
+        "Blobs[1] = bytes; Blobs[2] = bytes;",
+        "Blobs[1] = bytes; Raw = bytes;",
+        "Blobs[1] = bytes; Raw = new ReadOnlyMemory<byte>(bytes);",
+        "View = Current.Notes.AsReadOnly();",
+        "View = [1, 2];",
+        "Tags[n] = new(StringComparer.OrdinalIgnoreCase);",
+        "Tags[n] = Names.ToHashSet(StringComparer.OrdinalIgnoreCase);",
+        "Names = [];",
+        "Names = new();",
+        "Fixed = Fixed.WithComparers(StringComparer.OrdinalIgnoreCase);",
+        "Fixed = ImmutableDictionary.CreateBuilder<string, int>(StringComparer.OrdinalIgnoreCase).ToImmutable();",
+        "Fixed = Other; ||| private static readonly ImmutableDictionary<string, int> Other = ImmutableDictionary.Create<string, int>(StringComparer.OrdinalIgnoreCase);",
+        "When = context.Time.LocalDateTime;",
+        "When = DateTime.SpecifyKind(When, (DateTimeKind)n);",
+        "When = (DateTime)Convert.ChangeType(\"2020-01-01T00:00:00Z\", typeof(DateTime), null);",
+        "Shape = new Circle();",
+        "Shape = Make<Circle>(); ||| private static T Make<T>() where T : new() => new();",
+        "Shape = Activator.CreateInstance<Circle>();",
+        "Shape = new Lazy<Circle>().Value;",
+        "for (int i = 0; i < 70; i++) Tree = new Tree { Next = Tree };",
+        "Picky.Value = -1;",
+        "typeof(Holder).GetProperty(\"Held\")!.SetValue(Holder, Current);",
+        "dynamic all = Open; all.Add(Current);",
+    ];
+
+    public static string Members(string text)
+    {
+        string[] parts = text.Split("|||");
+        return $"[Command] public void Do(byte n, byte[] bytes, Order sent, CommandContext context) {{ {parts[0]} }}\n{parts.ElementAtOrDefault(1)}";
+    }
+}

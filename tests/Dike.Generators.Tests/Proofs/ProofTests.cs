@@ -1,0 +1,230 @@
+using System.Buffers;
+using System.Reflection;
+using Dike.Generators.Shapes;
+using Dike.Generators.Tests.Consumers;
+using Dike.Node.Groups;
+using Dike.Wire;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Generators.Tests.Proofs;
+
+/// <summary>Which commands are proven, and that a build with proofs comes to the same as one without.</summary>
+public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTests.Builds>
+{
+    /// <summary>A byte array of one item, and an order of 7 without notes.</summary>
+    private static readonly byte[] Sent = [1, 0, 0, 0, 5, 2, 7, 0, 0, 0, 0, 0, 0, 0];
+
+    public static TheoryData<string> Proven { get; } = [.. ProofCases.Proven];
+
+    public static TheoryData<string> Spoiling { get; } = [.. ProofCases.Spoiling];
+
+    [Theory]
+    [MemberData(nameof(Proven))]
+    public void Command_ThatPeopleWrite_IsProvenAndComesToTheSame(string body)
+    {
+        MachineProbe probe = builds.Of(body);
+        Assert.True(IsProven(probe, "Do"));
+        (LoneReplica replica, LoneReplica twin) = (new(probe), new(probe, new WithoutProofs(probe.Type)));
+        var random = new Random(1);
+        for (int step = 0; step < 400; step++)
+        {
+            string command = random.Next(100) switch { < 2 when step > 100 => "Fail", < 4 when step > 100 => "Share", < 8 => "Tell", < 16 => "Fill", _ => "Do" };
+            byte[] arguments = command == "Do" ? [(byte)random.Next(4), .. Sent] : [];
+            (StoredResult own, StoredResult other) = (replica.Apply(command, arguments), twin.Apply(command, arguments));
+
+            Assert.Equal((other.Status, Convert.ToHexString(other.Value.Span), twin.State()), (own.Status, Convert.ToHexString(own.Value.Span), replica.State()));
+            Assert.True(command != "Do" || own.Status == CallStatus.Done, own.Message);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Spoiling))]
+    public void Command_ThatSpoilsTheState_IsNotProven(string body)
+    {
+        MachineProbe probe = builds.Of(body);
+        Assert.Equal((true, false), (IsProven(probe, "Fill"), IsProven(probe, "Do")));
+
+        // The check throws the machine away, whether it fails the command or makes copies.
+        var replica = new LoneReplica(probe);
+        replica.Apply("Fill", []);
+        object first = replica.Applier.States.Find("key")!;
+        Assert.All(Enumerable.Range(0, 4), n => Assert.NotEqual(CallStatus.ContractMismatch, replica.Apply("Do", [(byte)n, .. Sent]).Status));
+        Assert.NotSame(first, replica.Applier.States.Find("key"));
+    }
+
+    [Theory]
+    [InlineData("[Transient] public int B; [Command] public void Do() => A[0].X = B;", false)]
+    [InlineData("[Transient] public int B; [Command] public void Do() => A[0].X++;", true)]
+    [InlineData("public int B { get => field + 1; set; } [Command] public void Do() { }", false)]
+    [InlineData("public C? B; partial void OnRestored() => B = A[0]; [Command] public void Do() { }", false)]
+    [InlineData("public C B, D; public M() => B = D = new(); [Command] public void Do() { }", false)]
+    [InlineData("public HashSet<string> B = new(StringComparer.OrdinalIgnoreCase); [Command] public void Do() => B = [];", false)]
+    [InlineData("public readonly HashSet<string> B = new(StringComparer.OrdinalIgnoreCase); [Command] public void Do() => B.Add(\"a\");", true)]
+    [InlineData("public readonly HashSet<C> B = []; [Command] public void Do() => B.Add(new());", false)]
+    [InlineData("public static C? S; [Command] public void Do() => S!.X++;", false)]
+    [InlineData("public sealed record T(int X, T? Next); public sealed record U(T Deep); public U? B; [Command] public void Do(U u) => B = u;", false)]
+    [InlineData("public DateTime B; [Command] public Reply Do() => Reply.Done.Then(reply => Console.WriteLine(DateTime.Now));", true)]
+    public void Command_OfAnotherState_IsProvenUnlessARestoreMayDiffer(string members, bool isProven) =>
+        Assert.Equal(isProven, IsProven(Build($"public sealed class C {{ public int X; }} public readonly List<C> A = []; {members}"), "Do"));
+
+    [Theory]
+    [InlineData("A[n] = new Lib.Item(\"a\"); A[n] = A[n] with { Name = \"b\" }; B.Count += Lib.Tools.Twice(n);", true)]
+    [InlineData("B.Items = [n];", true)]
+    [InlineData("B.Items = C;", false)]
+    [InlineData("Lib.Tools.Put(B, C);", false)]
+    [InlineData("B.Take(C);", false)]
+    [InlineData("B = new Lib.Bag(C);", false)]
+    [InlineData("A[n] = Lib.Tools.Make();", false)]
+    [InlineData("A[n] = new Lib.Special();", false)]
+    public void Command_WithTypesAndCodeOfALibrary_IsJudgedByTheirSignatures(string body, bool isProven)
+    {
+        using var image = new MemoryStream();
+        Consumer.Compile("""
+            namespace Lib;
+            public record Item(string Name);
+            public sealed record Special() : Item("");
+            public sealed class Bag { public Bag() { } public Bag(List<int> all) => Items = all; public int Count { get; set; } public List<int> Items { get; set; } = []; public void Take(List<int> all) => Items = all; }
+            public static class Tools { public static int Twice(int n) => 2 * n; public static void Put(Bag bag, List<int> all) => bag.Items = all; public static Item Make() => new Special(); }
+            """).WithAssemblyName("Lib").Emit(image, cancellationToken: TestContext.Current.CancellationToken);
+        Consumer consumer = Consumer.Proving(Consumer.Compile($$"""
+            [StateMachine] public partial class M { public readonly Dictionary<int, Lib.Item> A = []; public Lib.Bag B = null!; public List<int> C = []; [Command] public void Do(int n) { {{body}} } }
+            """).AddReferences(MetadataReference.CreateFromImage(image.ToArray())));
+
+        consumer.AssertClean();
+        Assert.Equal(isProven, consumer.Files.ContainsKey("DikeProofs.g.cs"));
+    }
+
+    [Fact]
+    public void Generate_NestedMachineWithABaseClass_NamesWhatItsOverridesAllow()
+    {
+        Consumer consumer = Consumer.Proving(Consumer.Compile("""
+            namespace Shop.@event;
+            public abstract class Base { protected readonly List<int[]> rows = []; [Command] public virtual void Add(int[] row) => rows.Add(row); [Command("wipe")] public void Clear() => rows.Clear(); }
+            public static partial class Outer { [StateMachine] public partial class M : Base { public override void Add(int[] row) { base.Add(row); base.Add(row); } } }
+            """));
+
+        consumer.AssertClean();
+        Assert.Equal(
+            $$"""
+            // <auto-generated/>
+            #pragma warning disable
+
+            namespace Shop.@event
+            {
+                partial class Outer
+                {
+                    partial class M
+                    {
+                        static uint[] global::Dike.IStateMachine<global::Shop.@event.Outer.M>.ProvenCommands =>
+                        [
+                            {{WireNames.TagOf("wipe")}}, // wipe
+                        ];
+                    }
+                }
+            }
+
+            """,
+            consumer.Files["DikeProofs.g.cs"]);
+    }
+
+    [Fact]
+    public void Generate_CodeNestedDeeperThanAStack_IsNotProven()
+    {
+        string calls = string.Concat(Enumerable.Range(0, 1_500).Select(step => $"private int[] Step{step}() => {(step == 1_499 ? "[]" : $"Step{step + 1}()")};\n"));
+
+        MachineProbe probe = Build($"public readonly List<int[]> A = []; {calls} [Command] public void Chain() => A.Add(Step0()); [Command] public int Sum(int n) => n{string.Concat(Enumerable.Repeat(" + n", 5_000))};");
+
+        Assert.Equal((true, false), (IsProven(probe, "Chain"), IsProven(probe, "Sum")));
+    }
+
+    /// <summary>A query may not change the state, so nothing checks behind it.</summary>
+    [Theory]
+    [InlineData("A.Add(A[0])", "two places")]
+    [InlineData("When = DateTime.Now", "Local")]
+    public void Apply_StateSpoiledBehindCommandsThatWereNotChecked_HaltsInsteadOfFailingOneOfThem(string spoil, string says)
+    {
+        MachineProbe probe = Build($"public readonly List<List<int>> A = [[]]; public DateTime When; [Command] public void Do() {{ }} public void Spoil() => {spoil};");
+        var replica = new LoneReplica(probe);
+        replica.Apply("Do", []);
+        object machine = replica.Applier.States.Find("key")!;
+        machine.GetType().GetMethod("Spoil")!.Invoke(machine, null);
+
+        GroupHaltedException halt = Assert.Throws<GroupHaltedException>(() => Enumerable.Range(0, 1_000).ToList().ForEach(_ => Assert.Equal(CallStatus.Done, replica.Apply("Do", []).Status)));
+
+        Assert.Contains(says, halt.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Apply_TheFirstCommandOfAKey_IsCheckedAlthoughItIsProven()
+    {
+        MachineProbe probe = Build("public sealed class C { public int X { get => field == 0 ? throw new FormatException() : field; set; } } public C A = new(); [Command] public void Do() { }");
+
+        Assert.Equal((true, CallStatus.Failed), (IsProven(probe, "Do"), new LoneReplica(probe).Apply("Do", []).Status));
+    }
+
+    [Fact]
+    public void Apply_ProvenCommands_ExportNothingThatASnapshotHas()
+    {
+        MachineProbe probe = Build("""
+            public sealed class C { public static int Exports; public int X { get { Exports++; return field; } set; } }
+            public readonly C A = new();
+            public readonly List<byte[]> B = [new byte[1000]];
+            [Command] public void Do() => B[0][0]++;
+            [Command] public int Tell() => C.Exports;
+            """);
+        var replica = new LoneReplica(probe);
+        Enumerable.Range(0, 2_000).ToList().ForEach(_ => replica.Apply("Do", []));
+        Assert.Equal(1, BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span));
+
+        replica.Applier.ReleaseLog();
+        Assert.True(replica.Applier.States.TryCapture("key", out _, out _));
+        Enumerable.Range(0, 2_000).ToList().ForEach(_ => replica.Apply("Do", []));
+
+        Assert.Equal(2, BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span));
+    }
+
+    private static MachineProbe Build(string members) => MachineProbe.Of(Consumer.Proving(Consumer.Compile($"[StateMachine] public partial class M {{ {members} }}")).Load(), "M");
+
+    private static bool IsProven(MachineProbe probe, string command)
+    {
+        Assert.Equal((UndoKind.Export, true), (probe.Contract.Undo, probe.Type.TryFindCommand(WireNames.TagOf(command), out UndoKind way)));
+        return way == UndoKind.Replay;
+    }
+
+    /// <summary>A machine for each case, all compiled at once.</summary>
+    public sealed class Builds
+    {
+        private const string Others = """
+            [Command] public void Fill() { Open.Add(new()); Waiting.Enqueue(new()); Orders[Open.Count % 4] = new(); }
+            [Command] public Reply Fail() { Current.Amount = -1; Open.Clear(); return Reply.Reject("no"); }
+            [Command] public void Share() => Open.Add(Current);
+            [Command] public int Tell() => Cached;
+            """;
+
+        private static readonly string[] Cases = [.. ProofCases.Proven, .. ProofCases.Spoiling];
+
+        private readonly Assembly _assembly = Consumer.Proving(Consumer.Compile(
+        [
+            ProofCases.Types,
+            .. Cases.Select((text, number) => $"[StateMachine] public partial class M{number} {{ {ProofCases.State} {Others} {ProofCases.Members(text).Replace("(M m", $"(M{number} m", StringComparison.Ordinal)} }}"),
+        ])).Load();
+
+        internal MachineProbe Of(string text) => MachineProbe.Of(_assembly, $"M{Array.IndexOf(Cases, text)}");
+    }
+
+    /// <summary>The same class as a build without proofs has it.</summary>
+    private sealed class WithoutProofs(MachineType inner) : MachineType
+    {
+        public override MachineContract Contract => inner.Contract;
+
+        public override object Create() => inner.Create();
+
+        public override void Invoke(object machine, ref MachineCall call) => inner.Invoke(machine, ref call);
+
+        public override void Export(object machine, ref ArrayBufferWriter<byte> output) => inner.Export(machine, ref output);
+
+        public override object Import(ReadOnlySpan<byte> state) => inner.Import(state);
+
+        public override void Visit(object machine, SharedObjects shared) => inner.Visit(machine, shared);
+    }
+}
