@@ -34,7 +34,8 @@ internal static class Formatting
     };
 
     public static bool NeedsCulture(IOperation? value, ITypeSymbol type, string format, BodyCollector body) =>
-        NeedsCulture(type, format) && !(value is not null && IsWhole(type) && IsDigitsAlone(format) && new Signs(body.Engine).IsNeverNegative(value));
+        NeedsCulture(type, format) && !(value is not null && IsWhole(type.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T ? type.Parts()[0] : type)
+            && IsDigitsAlone(format) && new Signs(body.Engine).IsNeverNegative(value));
 
     /// <summary>A hole of an interpolated string, or a sum of texts.</summary>
     public static void Add(IOperation operation, BodyCollector body)

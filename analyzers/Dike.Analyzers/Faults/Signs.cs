@@ -10,7 +10,7 @@ internal sealed class Signs
 {
     private static readonly HashSet<string> Counts =
     [
-        "Count", "LongCount", "Length", "LongLength", "Abs", "Year", "Month", "Day", "DayOfYear", "DayNumber", "Hour", "Minute", "Second", "Millisecond", "UtcTicks", "Index", "Partition", "Version",
+        "Count", "LongCount", "Length", "LongLength", "Abs", "Year", "Month", "Day", "DayOfYear", "DaysInMonth", "DayNumber", "Hour", "Minute", "Second", "Millisecond", "UtcTicks", "Index", "Partition", "Version",
     ];
 
     private readonly DeterminismEngine _engine;
