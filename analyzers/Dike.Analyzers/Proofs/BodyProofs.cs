@@ -61,9 +61,15 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
             IInvalidOperation => IsSchedule(operation) ? null : Flaws.Unseen,
             _ when !isSetUp && state.IsOpaque(operation.Type) => Flaws.Opaque,
             ITypeParameterObjectCreationOperation when state.WatchesAny => Flaws.Unwritable,
-            IObjectCreationOperation or ICollectionExpressionOperation when operation.Type is { } made && (state.IsHeir(made) || LacksComparer(operation, made)) => Flaws.Unwritable,
+            ICollectionExpressionOperation { Type: { } made } when state.IsWatched(made) && !Foreign.HasRightDefault(made) => Flaws.Unwritable,
+            _ when !operation.IsThis() && state.HoldsHeir(operation.Type) => Flaws.Unwritable,
+            _ when !isSetUp && Foreign.ComparesByChance(operation) => Flaws.Identity,
+
+            // Operators that convert its items are not to be seen.
+            IConversionOperation { Conversion.IsIdentity: false, Operand: not ITupleOperation } conversion when conversion.GetConversion().IsTupleConversion || IsOfTuples(conversion) => Flaws.Unseen,
             _ when used is null or ILocalSymbol or IParameterSymbol || used.IsNestedFunction() || IsSchedule(used) => null,
-            _ when !isSetUp && state.IsLeftOut(used) => Flaws.Transient,
+            _ when FlawOfTouching(used) is { } why => why,
+            _ when used is IMethodSymbol { MethodKind: MethodKind.Constructor, IsImplicitlyDeclared: true } copy && ConstructorSteps.IsCopyConstructor(copy) && state.IsUnique(copy.ContainingType) => Flaws.Borrowed,
             _ when used is IMethodSymbol method && engine.Types.IsReplyCode(method) => Flaws.Unseen,
             _ when used.IsStatic && used.IsStored() && !used.IsFixed() && (state.IsUnique(operation.Type) || state.HoldsWatched(operation.Type)) => Flaws.Static,
             _ when HasBody(used) || used.ContainingType.IsAnonymousType => null,
@@ -71,6 +77,14 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
             _ => Foreign.Flaw(used, operation),
         };
     }
+
+    /// <summary>The same for a member, however it is reached.</summary>
+    public string? FlawOfTouching(ISymbol member) => isSetUp ? null
+        : state.IsLeftOut((member as IMethodSymbol)?.AssociatedSymbol ?? member) ? Flaws.Transient
+        : !member.IsStatic && state.IsOpaque(member.ContainingType) ? Flaws.Opaque
+        : null;
+
+    private static bool IsOfTuples(IConversionOperation conversion) => conversion.Conversion.IsNullable && conversion.Type.Parts().Any(part => part.IsTupleType && !conversion.Operand.Type.Mentions(part));
 
     private static IMethodSymbol? OperatorOf(IOperation operation) => operation switch
     {
@@ -88,6 +102,4 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
     /// <summary>A generator does not see what another one writes, so to it these calls do not compile.</summary>
     private static bool IsSchedule(IOperation invalid) => ((invalid.Syntax as InvocationExpressionSyntax)?.Expression ?? invalid.Syntax) is MemberAccessExpressionSyntax call
         && invalid.SemanticModel.GetTypeInfo(call.Expression).Type.Is(KnownNames.ScheduleOfT);
-
-    private bool LacksComparer(IOperation operation, ITypeSymbol made) => operation is ICollectionExpressionOperation && state.IsWatched(made) && !Foreign.HasRightDefault(made);
 }

@@ -30,10 +30,12 @@ internal static class CommandProofs
 
         var state = new StateGraph(machine, engine.Compilation);
         (BodyProofs setUp, BodyProofs bodies) = (new(engine, state, isSetUp: true), new(engine, state, isSetUp: false));
-        Finding? ofAll = UndoKinds.RunsOwnCode(machine)
-            ? Say(new Flaw(null, Flaws.OwnExport))
-            : machine.Type.GetMembers().OfType<IMethodSymbol>().Where(method => method is { MethodKind: MethodKind.Constructor, Parameters.IsEmpty: true } || KnownTypes.IsOnRestored(method))
-                .Select(root => Find(root, setUp) is { } flaw ? flaw with { Steps = flaw.Steps.Insert(0, new Step(root, null)) } : null).FirstOrDefault(flaw => flaw is not null);
+
+        // An import runs all of these.
+        IEnumerable<IMethodSymbol> restoring = machine.Type.GetMembers().OfType<IMethodSymbol>()
+            .Where(method => method is { MethodKind: MethodKind.Constructor, Parameters.IsEmpty: true } || KnownTypes.IsOnRestored(method))
+            .Concat(state.Shapes.Select(shape => shape.Object?.Constructor).OfType<IMethodSymbol>().Where(setUp.HasBody));
+        Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport)) : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque)) : FindInAny(restoring, setUp);
         return
         [
             .. from handler in machine.Handlers
@@ -45,9 +47,21 @@ internal static class CommandProofs
 
     private static Finding Say(Flaw flaw) => new(Fault.Unknown, Verdict.Info, flaw.Why, [new Step(null, flaw.Site)]);
 
-    /// <summary>Arguments were just read, so they are owned and can be written, unless it was other code that read them.</summary>
-    private static Finding? OfArguments(IMethodSymbol method, BodyProofs bodies) =>
-        method.Parameters.Any(parameter => bodies.Of(method).Stored.Needs(parameter) && bodies.State.HoldsOpaque(parameter.Type)) ? Say(new Flaw(null, Flaws.Opaque)) : null;
+    /// <summary>Arguments were just read, so they are owned and can be written, as far as the constructors that have made them are proven, too.</summary>
+    private static Finding? OfArguments(IMethodSymbol method, BodyProofs bodies)
+    {
+        StateGraph state = bodies.State;
+        IParameterSymbol[] stored = [.. method.Parameters.Where(parameter => bodies.Of(method).Stored.Needs(parameter))];
+        TypeShape[] made = [.. state.Below(method.Parameters.Where(parameter => !HandlerShape.IsContext(parameter)).Select(parameter => parameter.Type)).Where(shape => !shape.Type.IsOfFramework())];
+        bool isUnseen = stored.Any(parameter => state.HoldsOpaque(parameter.Type))
+            || state.Below(stored.Select(parameter => parameter.Type)).Any(shape => shape.Object is not null && !bodies.HasBody(shape.Type) && shape.Arguments.Any(state.IsUnique))
+            || (state.WatchesAny && made.Any(shape => shape.Form is TypeForm.Packable or TypeForm.Union || (shape.Object is { } members
+                && (bodies.HasBody(shape.Type) ? !UndoKinds.IsAllSeen((INamedTypeSymbol)shape.Type, members) : shape.Arguments.Any(state.HoldsWatched)))));
+        return isUnseen ? Say(new Flaw(null, Flaws.Arguments)) : FindInAny(made.Select(shape => shape.Object?.Constructor).OfType<IMethodSymbol>().Where(bodies.HasBody), bodies);
+    }
+
+    private static Finding? FindInAny(IEnumerable<IMethodSymbol> roots, BodyProofs bodies) =>
+        roots.Select(root => Find(root, bodies) is { } flaw ? flaw with { Steps = flaw.Steps.Insert(0, new Step(root, null)) } : null).FirstOrDefault(flaw => flaw is not null);
 
     private static Finding? Find(IMethodSymbol root, BodyProofs bodies)
     {
@@ -66,6 +80,7 @@ internal static class CommandProofs
     private static string? FlawOf(Link link, BodyProofs bodies) => link switch
     {
         _ when link.Edge.IsReply || link.Target.Member is not IMethodSymbol || link.Target.Member.IsNestedFunction() => null,
+        _ when bodies.FlawOfTouching(link.Target.Member) is { } why => why,
         _ when !bodies.HasBody(link.Target.Member) => link.Edge.Call is null || link.Edge.Dispatch != Dispatch.Direct ? bodies.Foreign.Flaw(link.Target.Member, null) : null,
         { Edge: { Call: IInvocationOperation or IObjectCreationOperation, Target: var named } } when named.Definition().IsSame(link.Target.Member) => null,
         _ => bodies.Of(link.Target.Member).Stored.Parameters == 0 ? null : Flaws.Borrowed,

@@ -10,6 +10,8 @@ internal static class Flaws
     public const string Unwritable = "it may make a value that cannot be written: a local time, an object of a derived class, a collection with a comparer of its own";
     public const string Opaque = "it touches a type that is [MemoryPackable], contains itself, or has accessors, transient members or keys that can change";
     public const string Transient = "it touches a [Transient] member";
+    public const string Identity = "it compares objects that cannot change by their identity, which a restore does not keep; compare their members";
+    public const string Arguments = "code that is not followed makes a part of its arguments; copy the values that the state needs";
     public const string OwnExport = "code of the machine's own takes part in its export";
     public const string Static = "it reads a static member that can be assigned";
     public const string Unseen = "what this does cannot be followed";

@@ -1,4 +1,5 @@
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Faults;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -23,6 +24,12 @@ internal sealed class ForeignCode(StateGraph state)
 
     private static readonly HashSet<string> Copying =
         ["ToArray", "ToList", "ToHashSet", "ToDictionary", "GetRange", "FindAll", "ConvertAll", "GetBytes", "ToByteArray", "ToCharArray", "Split", "HashData", "FromBase64String", "FromHexString"];
+
+    private static readonly HashSet<string> Comparing =
+    [
+        "Contains", "ContainsKey", "ContainsValue", "TryGetValue", "Remove", "IndexOf", "LastIndexOf", "Replace", "Equals", "SequenceEqual", "ToHashSet", "ToDictionary",
+        "ToLookup", "GroupBy", "Join", "Distinct", "DistinctBy", "Except", "ExceptBy", "Intersect", "IntersectBy", "Union", "UnionBy",
+    ];
 
     /// <summary>Of the generic types outside the collections, those that only pass on what they were given.</summary>
     private static readonly HashSet<string> Carriers =
@@ -80,6 +87,17 @@ internal sealed class ForeignCode(StateGraph state)
         return isWritable ? null : Flaws.Unwritable;
     }
 
+    /// <summary>Whether it compares what is one object on a replica that never stopped, and may be two on an import.</summary>
+    public bool ComparesByChance(IOperation operation) => operation switch
+    {
+        IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals } test =>
+            !test.LeftOperand.IsNull() && !test.RightOperand.IsNull() && state.IsEqualByChance(test.LeftOperand.Unconverted().Type),
+        IInvocationOperation { TargetMethod: { Name: nameof(ReferenceEquals), ContainingType.SpecialType: SpecialType.System_Object } } => true,
+        IInvocationOperation { TargetMethod: var method } call when Comparing.Contains(method.Name) && (method.IsOfFramework() || method.IsImplicitlyDeclared) =>
+            state.IsEqualByChance(method.Name is "Equals" or "ContainsValue" ? call.Arguments.FirstOrDefault()?.Value.Unconverted().Type : FrameworkCalls.KeyOf(method)),
+        _ => false,
+    };
+
     /// <summary>Whether a collection that gets no comparer has the one that an import gives it: only texts are sorted in another way.</summary>
     public bool HasRightDefault(ITypeSymbol collection) =>
         !CollectionForms.IsSorted(state.ShapeOf(collection).Form) || collection.Parts()[0] is { SpecialType: not SpecialType.System_String } and not ITypeParameterSymbol;
@@ -96,7 +114,7 @@ internal sealed class ForeignCode(StateGraph state)
     private static bool IsCarrier(ISymbol member) =>
         IsOfCollections(member) || Carriers.Contains(member.ContainingType.Name) || SymbolNames.NameOf(member.ContainingNamespace) is "System.Linq" or "Dike";
 
-    private static bool IsNoLocalTime(ISymbol member, IOperation? use) => member.ContainingType.Name is "DateTime" or "DateTimeOffset" or "DateOnly"
+    private static bool IsNoLocalTime(ISymbol member, IOperation? use) => use is not IMethodReferenceOperation && member.ContainingType.Name is "DateTime" or "DateTimeOffset" or "DateOnly"
         && (KeepingKind.Contains(member.Name) || member.Name is ".ctor" or "SpecifyKind" or "ToDateTime" || member.Name.StartsWith("Add", StringComparison.Ordinal))
         && use.Given(nameof(DateTimeKind)) is null or { ConstantValue.Value: (int)DateTimeKind.Utc or (int)DateTimeKind.Unspecified };
 
@@ -115,7 +133,7 @@ internal sealed class ForeignCode(StateGraph state)
 
     /// <summary>A constructor makes an object of its own class, whatever heirs that has.</summary>
     private bool MayMakeWatched(ISymbol member, ITypeSymbol? result, IParameterSymbol[] parameters) => state.WatchesAny && member is not { Name: ".ctor", ContainingType: { SpecialType: SpecialType.System_Object } or { IsAbstract: true } }
-        && ((member.Name == ".ctor" && state.ShapeOf(result!) is { Form: TypeForm.Object } made ? state.IsHeir(made.Type) || made.Arguments.Any(state.HoldsWatched) : MayHoldWatched(result))
+        && ((member.Name == ".ctor" && state.ShapeOf(result!) is { Form: TypeForm.Object } made ? state.HoldsHeir(made.Type) || made.Arguments.Any(state.HoldsWatched) : MayHoldWatched(result))
             || parameters.Any(one => (one.RefKind is RefKind.Ref or RefKind.Out && MayHoldWatched(one.Type)) || (state.IsUnique(one.Type) && state.HoldsWatched(one.Type))));
 
     /// <summary>Also after a cast.</summary>
@@ -142,7 +160,7 @@ internal sealed class ForeignCode(StateGraph state)
         return IsOnObject(member) && !isChosen
             ? member.ContainingType.OriginalDefinition.IsSame(result.OriginalDefinition)
             : use is IInvocationOperation or IObjectCreationOperation or IFieldReferenceOperation or IPropertyReferenceOperation
-                && comparers.All(one => one.IsNull() || one.Unconverted().Symbol() is { Name: "Ordinal", ContainingType.Name: "StringComparer" } ordinal && ordinal.IsOfFramework())
+                && use.Given("Builder") is null && comparers.All(one => one.IsNull() || one.Unconverted().Symbol() is { Name: "Ordinal", ContainingType.Name: "StringComparer" } ordinal && ordinal.IsOfFramework())
                 && (HasRightDefault(result) || use.Given("IComparer") is not null);
     }
 }

@@ -9,7 +9,7 @@ namespace Dike.Analyzers.Proofs;
 /// Which locals and parameters own their value, at the place to which a walk through a body in the order of its source has come. Ownership is lost for good where it is handed on; where it
 /// is won by an assignment, it lasts only to the end of what may be left early or passed over.
 /// </summary>
-internal sealed class OwnedVariables(BodyLocator bodies)
+internal sealed class OwnedVariables(ISymbol member, BodyLocator bodies)
 {
     private readonly List<ISymbol> _changed = [];
     private Dictionary<ISymbol, Claim> _owned = new(SymbolEqualityComparer.Default);
@@ -34,7 +34,7 @@ internal sealed class OwnedVariables(BodyLocator bodies)
     public Claim? Take(IOperation reference)
     {
         ISymbol variable = reference.Symbol()!;
-        Claim? claim = _owned.TryGetValue(variable, out Claim held) && bodies.UsesOf(variable, reference).All(use => IsInSight(use, reference)) ? held : null;
+        Claim? claim = _owned.TryGetValue(variable, out Claim held) && IsOfItsFunction(variable, reference) && bodies.UsesOf(variable, reference).All(use => IsInSight(use, reference)) ? held : null;
         Assign(variable, null);
         return claim;
     }
@@ -75,6 +75,14 @@ internal sealed class OwnedVariables(BodyLocator bodies)
     }
 
     private static bool Jumps(IOperation? branch) => (branch is IBlockOperation block ? block.Operations.LastOrDefault() : branch) is { Kind: OperationKind.Return or OperationKind.Throw or OperationKind.Branch };
+
+    /// <summary>Any other is shared with whatever the function calls, itself among that.</summary>
+    private bool IsOfItsFunction(ISymbol variable, IOperation reference) => variable is not IParameterSymbol { RefKind: not RefKind.None } && reference.Function() switch
+    {
+        IAnonymousFunctionOperation lambda => lambda.Symbol.IsSame(variable.ContainingSymbol),
+        ILocalFunctionOperation local => local.Symbol.IsSame(variable.ContainingSymbol),
+        _ => variable is ILocalSymbol || member.IsSame(variable.ContainingSymbol),
+    };
 
     /// <summary>A lambda or a reference can change a variable at any time.</summary>
     private static bool IsInSight(IOperation use, IOperation taken) =>

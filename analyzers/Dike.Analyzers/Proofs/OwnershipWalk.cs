@@ -13,7 +13,7 @@ namespace Dike.Analyzers.Proofs;
 internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
 {
     private readonly StateGraph _state = proofs.State;
-    private readonly OwnedVariables _variables = new(proofs.Engine.Bodies);
+    private readonly OwnedVariables _variables = new(member, proofs.Engine.Bodies);
     private Flaw? _flaw;
     private Claim _stored;
     private Claim? _result = Claim.Outright;
@@ -117,7 +117,7 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         IIncrementOrDecrementOperation { Target: var target } => Forget(target) ?? WalkParts(operation),
         IInvocationOperation or IObjectCreationOperation => Call(operation, isTaken),
         IConditionalOperation choice => Borrow(choice.Condition) ?? _variables.Either(choice.WhenTrue, choice.WhenFalse, branch => Visit(branch, isTaken)),
-        IWithOperation copy => Copy(copy),
+        IWithOperation copy => Copy(copy, isTaken),
         _ when !isTaken => WalkParts(operation),
         IConversionOperation conversion when KeepsOwner(conversion) => Take(conversion.Operand),
         ICoalesceOperation { ValueConversion.IsIdentity: true } either => TakeAll([either.Value, either.WhenNull]),
@@ -206,8 +206,8 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         return null;
     }
 
-    /// <summary>No place of the state is ever passed by reference, so a parameter is none.</summary>
-    private static bool IsVariable(IOperation target) => target is ILocalReferenceOperation { Local.IsRef: false } or IParameterReferenceOperation;
+    /// <summary>No place of the state is ever passed by reference, so a parameter is none, but for the receiver of an extension block.</summary>
+    private static bool IsVariable(IOperation target) => target is ILocalReferenceOperation { Local.IsRef: false } or IParameterReferenceOperation { Parameter.ContainingSymbol: IMethodSymbol };
 
     /// <summary>Whether what is assigned can be a place of the state, and one for unique values.</summary>
     private bool IsPlace(IOperation target) => _state.IsUnique(target.Type) && target switch
@@ -231,8 +231,8 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         bool isOfInterest = isTaken || method.Parameters.Any(parameter => _state.IsUnique(parameter.Type));
         BodyProof? callee = isOfInterest && proofs.HasBody(method) ? proofs.Of(method) : null;
         bool storesAll = ForeignCode.Stores(method) && HasPlaces(method.ContainingType);
-        bool removes = ForeignCode.Removes(method) && call.Receiver() is IMemberReferenceOperation { Member: { IsStatic: false } holder } && holder.IsStored() && _state.Contains(holder.ContainingType)
-            && !_state.HoldsOpaque(method.ContainingType);
+        bool removes = ForeignCode.Removes(method) && call.Receiver() is IMemberReferenceOperation { Member: { IsStatic: false } holder } && holder.IsStored()
+            && proofs.HasBody(holder) && _state.Contains(holder.ContainingType) && !_state.HoldsOpaque(method.ContainingType);
         Claim? result = !isTaken ? null : callee is null ? ResultOfForeign(method, call, removes) : call is IObjectCreationOperation ? Claim.Outright : method.CanBeOverridden() ? null : callee.Result;
         Claim? claim = result is null ? null : Claim.Outright;
         Walk(call.Receiver());
@@ -249,7 +249,7 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
             {
                 _variables.Declare(declared.Local, removes ? Claim.Outright : null);
             }
-            else
+            else if (argument.Value is not IInterpolatedStringHandlerCreationOperation)
             {
                 Forget(argument.Value, Flaws.Reference);
             }
@@ -275,11 +275,13 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
             ? Claim.Outright
             : null;
 
-    /// <summary>A copy shares all members with its original that it does not set. An heir could have more.</summary>
-    private Claim? Copy(IWithOperation copy)
+    /// <summary>A copy shares all members with its original that it does not set, so it is owned if it sets all that matter, or takes the place of an original that was.</summary>
+    private Claim? Copy(IWithOperation copy, bool isTaken)
     {
-        WalkParts(copy);
         string[] assigned = [.. copy.Initializer.Initializers.OfType<IAssignmentOperation>().Select(one => one.Target.Symbol()?.Name ?? "")];
-        return _state.ShapeOf(copy.Type!).Object is { } shape && shape.Members.All(one => !_state.IsUnique(one.Type) || assigned.Contains(one.Name)) ? Claim.Outright : null;
+        bool sharesNothing = _state.ShapeOf(copy.Type!).Object is { } shape && shape.Members.All(one => !_state.IsUnique(one.Type) || assigned.Contains(one.Name));
+        Claim? claim = Visit(copy.Operand, isTaken && !sharesNothing);
+        Walk(copy.Initializer);
+        return claim;
     }
 }

@@ -173,7 +173,7 @@ internal sealed class UndoPoints(MachineType type)
         {
             _free.ResetWrittenCount();
             type.Export(machine, ref _free);
-            Keep(ref kept, type.Import(_free.WrittenSpan));
+            Keep(ref kept, Parted(machine, mayCopy: false) is null ? throw Failure! : type.Import(_free.WrittenSpan));
         }
     }
 

@@ -5,12 +5,15 @@ internal static class ProofCases
 {
     public const string Types = """
         public sealed class Order { public int Amount { get; set; } public List<int> Notes { get; set; } = []; public void Grow() => Amount++; }
-        public sealed record Box(int Size, List<int> Items);
+        public sealed record Box(int Size, List<int> Items) { public Box Copy() => new(this); }
         public record Shape(int Sides);
         public sealed record Circle() : Shape(0);
         public sealed class Tree { public Tree? Next { get; set; } }
-        public sealed class Picky { public int Value { get => field < 0 ? throw new InvalidOperationException() : field; set; } }
+        public sealed class Picky : IValued { public int Value { get => field < 0 ? throw new InvalidOperationException() : field; set; } }
         public struct Pair { public List<int>? Items; }
+        public static class Pairs { extension(ref Pair pair) { public void Set(Pair other) => pair = other; } }
+        public readonly record struct Corners(int Count) { public static implicit operator Shape(Corners corners) => new Circle(); }
+        public interface IValued { int Value { get; set; } }
         public interface IHolder { Order? Held { get; set; } }
         public sealed class Holder : IHolder { public Order? Held { get; set; } }
         """;
@@ -24,10 +27,12 @@ internal static class ProofCases
         public readonly List<Box> Boxes = [];
         public readonly Holder Holder = new();
         public readonly Picky Picky = new();
+        public readonly List<Picky> Pickies = [new()];
         public Order Current = new();
         public Order?[] Slots = new Order?[4];
         public (int, Order?) Tuple;
-        public Pair Pair;
+        public Pair Pair, Other;
+        public (int, Queue<Order>?) Line;
         public Tree? Tree;
         public Shape Shape = new(3);
         public DateTime When;
@@ -77,6 +82,8 @@ internal static class ProofCases
         "Fixed = Fixed.SetItem($\"{n}\", n).Remove(\"0\"); Names = new(Names, StringComparer.Ordinal) { \"a\" }; View = new int[n];",
         "context.After(this, TimeSpan.FromDays(1)).Do(n, bytes, Current); Current.Grow();",
         "Current.Amount = Down(n, Current); ||| private static int Down(int n, Order o) => n == 0 ? o.Amount : Down(n - 1, o) + 1;",
+        "var box = new Box(0, [1]); Boxes.Add(box with { Size = string.Create(System.Globalization.CultureInfo.InvariantCulture, $\"{n}\").Length });",
+        "if (Open.Find(o => o == Current || o.Amount == n) is { } found) Open.Remove(found);",
         "try { Open.Add(sent); } catch (InvalidOperationException) { Current.Grow(); }",
     ];
 
@@ -164,7 +171,7 @@ internal static class ProofCases
         "Names = new();",
         "Fixed = Fixed.WithComparers(StringComparer.OrdinalIgnoreCase);",
         "Fixed = ImmutableDictionary.CreateBuilder<string, int>(StringComparer.OrdinalIgnoreCase).ToImmutable();",
-        "Fixed = Other; ||| private static readonly ImmutableDictionary<string, int> Other = ImmutableDictionary.Create<string, int>(StringComparer.OrdinalIgnoreCase);",
+        "Fixed = Table; ||| private static readonly ImmutableDictionary<string, int> Table = ImmutableDictionary.Create<string, int>(StringComparer.OrdinalIgnoreCase);",
         "When = context.Time.LocalDateTime;",
         "When = DateTime.SpecifyKind(When, (DateTimeKind)n);",
         "When = (DateTime)Convert.ChangeType(\"2020-01-01T00:00:00Z\", typeof(DateTime), null);",
@@ -174,6 +181,17 @@ internal static class ProofCases
         "Shape = new Lazy<Circle>().Value;",
         "for (int i = 0; i < 70; i++) Tree = new Tree { Next = Tree };",
         "Picky.Value = -1;",
+        "foreach (IValued one in Pickies) one.Value = -1;",
+        "Boxes.Add(new(1, [])); Boxes.Add(Boxes[0].Copy());",
+        "var box = new Box(0, []); Boxes.Add(box with { Size = 1 }); Boxes.Add(box);",
+        "Other.Items = []; Pair.Set(Other);",
+        "new Helper(this, new()).Run(); ||| private sealed class Helper(M m, Order o) { public void Run() { o = new(); Swap(); m.Open.Add(o); } private void Swap() => o = m.Current; }",
+        "Order o = new(); Two(ref o, ref o); ||| private void Two(ref Order a, ref Order b) { a = new(); b = Current; Open.Add(a); }",
+        "Order o; Add(1); void Add(int depth) { o = new(); if (depth > 0) Add(depth - 1); Open.Add(o); }",
+        "(int, Queue<Order>?) line = (1, new([Current])); Open.Add(line.Item2!.Dequeue());",
+        "var sides = (new Corners(1), 1); (Shape, int) shapes = sides; Shape = shapes.Item1;",
+        "Func<DateTime, DateTimeKind, DateTime> specify = DateTime.SpecifyKind; When = specify(When, DateTimeKind.Local);",
+        "var all = ImmutableDictionary.CreateBuilder<string, int>(StringComparer.OrdinalIgnoreCase); Fixed = all.ToImmutableDictionary();",
         "typeof(Holder).GetProperty(\"Held\")!.SetValue(Holder, Current);",
         "dynamic all = Open; all.Add(Current);",
     ];

@@ -63,6 +63,17 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     [InlineData("public readonly HashSet<C> B = []; [Command] public void Do() => B.Add(new());", false)]
     [InlineData("public static C? S; [Command] public void Do() => S!.X++;", false)]
     [InlineData("public sealed record T(int X, T? Next); public sealed record U(T Deep); public U? B; [Command] public void Do(U u) => B = u;", false)]
+    [InlineData("public record S(int X); public sealed record T() : S(0); public S? B; [Command] public void Do(T t) => B = t;", false)]
+    [InlineData("public record S(int X); public sealed record T() : S(0); public readonly List<S> B = []; [Command] public void Do(T[] all) => B.AddRange(all);", false)]
+    [InlineData("public record S(int X); public sealed record T() : S(0); public S? B; [Command] public void Do(S s) => B = s;", true)]
+    [InlineData("public sealed class D { static readonly List<int> None = []; public D(List<int>? all) => All = all ?? None; public List<int>? All { get; } } public D? B; [Command] public void Do() { }", false)]
+    [InlineData("public sealed class D { public D(DateTime at) => At = at.ToLocalTime(); public DateTime At { get; } } public DateTime B; [Command] public void Do(D d) => B = d.At;", false)]
+    [InlineData("public sealed class D { public DateTime At { get; set => field = value.ToLocalTime(); } } public DateTime B; [Command] public void Do(D d) => B = d.At;", false)]
+    [InlineData("public sealed record D(DateTime At); public DateTime B; [Command] public void Do(D d) => B = d.At;", true)]
+    [InlineData("public struct D { public int X { get => 1 / field; set; } } public D[] B = []; [Command] public void Do() => B = new D[1];", false)]
+    [InlineData("public sealed class D { public int X { get; init; } } public readonly List<D> B = []; public D? E; [Command] public void Do() => B.Remove(E!);", false)]
+    [InlineData("public sealed record D(ImmutableArray<int> X); public D? B, E; [Command] public bool Do() => B == E;", false)]
+    [InlineData("public sealed record D(int X); public readonly List<D> B = []; public D? E; [Command] public void Do() => B.Remove(E!);", true)]
     [InlineData("public DateTime B; [Command] public Reply Do() => Reply.Done.Then(reply => Console.WriteLine(DateTime.Now));", true)]
     public void Command_OfAnotherState_IsProvenUnlessARestoreMayDiffer(string members, bool isProven) =>
         Assert.Equal(isProven, IsProven(Build($"public sealed class C {{ public int X; }} public readonly List<C> A = []; {members}"), "Do"));
@@ -93,6 +104,16 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         consumer.AssertClean();
         Assert.Equal(isProven, consumer.Files.ContainsKey("DikeProofs.g.cs"));
     }
+
+    [Fact]
+    public void Command_ThatReachesATransientMemberThroughAnInterface_IsNotProven() => Assert.False(IsProven(
+        MachineProbe.Of(
+            Consumer.Proving(Consumer.Compile("""
+                public interface ICache { int Hits { get; set; } }
+                [StateMachine] public partial class M : ICache { [Transient] public int Hits { get; set; } [Command] public int Do() => ((ICache)this).Hits++; }
+                """)).Load(),
+            "M"),
+        "Do"));
 
     [Fact]
     public void Generate_NestedMachineWithABaseClass_NamesWhatItsOverridesAllow()
@@ -152,6 +173,23 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         GroupHaltedException halt = Assert.Throws<GroupHaltedException>(() => Enumerable.Range(0, 1_000).ToList().ForEach(_ => Assert.Equal(CallStatus.Done, replica.Apply("Do", []).Status)));
 
         Assert.Contains(says, halt.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>The static stands for whatever a proof may have overlooked. An import would part the two places, and nobody would know.</summary>
+    [Fact]
+    public void Apply_UndoFindsThatProvenCommandsHaveSpoiledTheState_Halts()
+    {
+        var replica = new LoneReplica(Build("""
+            public static readonly List<Action<M>> Hooks = [];
+            public readonly List<List<int>> A = [[]];
+            [Command] public void Do() => Hooks.ForEach(hook => hook(this));
+            [Command] public void Hook() => Hooks.Add(machine => machine.A.Add(machine.A[0]));
+            [Command] public Reply Fail() => Reply.Reject("no");
+            """));
+        replica.Apply("Hook", []);
+        replica.Apply("Do", []);
+
+        Assert.Contains("two places", Assert.Throws<GroupHaltedException>(() => replica.Apply("Fail", [])).Message, StringComparison.Ordinal);
     }
 
     [Fact]
