@@ -171,6 +171,25 @@ public sealed class UndoTests
         Assert.InRange(BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span), commands, commands + most);
     }
 
+    /// <summary>Their arguments are in no batch, and would be kept without bound.</summary>
+    [Fact]
+    public void Apply_RejectionBehindCommandsThatSetLargeTimers_RunsFewOfThemAgain()
+    {
+        const int Commands = 60, PerEra = 20;
+        LoneReplica replica = ReplicaOf($$"""
+            public static int Runs;
+            private readonly List<int> items = [];
+            [Command] public void Set(CommandContext context) { Runs++; context.After(this, TimeSpan.Zero).Fire(new byte[{{UndoPoints.MostCommandBytes / PerEra}}]); }
+            [Command] public void Fire(byte[] bytes) { }
+            [Command] public Reply Fail() => Reply.Reject("no");
+            [Command] public int Tell() => Runs;
+            """);
+        Enumerable.Repeat("Set", Commands - 1).ToList().ForEach(command => Assert.True(replica.Apply(command, []).KeepsChanges));
+        replica.Apply("Fail", []);
+
+        Assert.InRange(BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span), Commands, Commands + PerEra);
+    }
+
     [Fact]
     public void Apply_CommandWithAContext_KeepsNothingOfIt()
     {

@@ -59,8 +59,8 @@ internal sealed class CommandRunner
 
     public GroupTickets Tickets { get; }
 
-    /// <inheritdoc cref="UndoPoints.Enter"/>
-    public void Enter(in BatchStretch stretch) => _undo.Enter(stretch);
+    /// <summary>The next commands are of this stretch.</summary>
+    public void Enter(in BatchStretch stretch) => _undo.Enter(stretch, _timers.BytesEverSet);
 
     /// <summary>Applies one command: of its own entry, or one that was <paramref name="held"/>.</summary>
     /// <exception cref="GroupHaltedException">What happened is not a result of the command but of this process or build: other replicas may have applied it.</exception>

@@ -31,12 +31,9 @@ internal sealed class PastCommands
     private readonly Dictionary<Slot, CommandFindings> _findings = [];
     private readonly HashSet<Slot> _passed = [];
 
-    // By slot from the first on.
+    // Both by slot from the first on. A held command stands in a struct, because an array of a class checks the type of whatever it is given.
     private Place[] _places = [];
-
-    // In the order of their slots.
-    private Held[] _held = [];
-    private int _heldCount;
+    private ValueTuple<HeldCommand?>[] _held = [];
     private Slot _first;
 
     /// <summary>How many slots it spans.</summary>
@@ -93,14 +90,22 @@ internal sealed class PastCommands
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Hold(Slot slot, HeldCommand held)
     {
-        if (_heldCount == _held.Length)
+        (ValueTuple<HeldCommand?>[] all, int index) = (_held, IndexOf(slot));
+        if ((uint)index < (uint)all.Length)
         {
-            Array.Resize(ref _held, Math.Max(4, 2 * _heldCount));
+            all[index].Item1 = held;
         }
-
-        Bytes += held.Arguments.Length;
-        _held[_heldCount++] = new Held(slot, held);
+        else
+        {
+            GrowAndHold(index, held);
+        }
     }
+
+    /// <summary>
+    /// Timers with so many bytes of arguments were set, which may be held here later. To count them when they are would be a third of what that costs, and those that were pending
+    /// before these slots took their memory already.
+    /// </summary>
+    public void Weigh(long timerBytes) => Bytes += timerBytes;
 
     /// <summary>The command in the entry of a slot has not run there: a search must pass it over.</summary>
     public void Pass(Slot slot)
@@ -146,18 +151,24 @@ internal sealed class PastCommands
 
     public void Clear()
     {
-        Array.Clear(_held, 0, _heldCount);
+        Array.Clear(_held, 0, Math.Min(Slots, _held.Length));
         _stretches.Clear();
         _findings.Clear();
         _passed.Clear();
-        (Bytes, Slots, _heldCount) = (0, 0, 0);
+        (Bytes, Slots) = (0, 0);
+    }
+
+    private void GrowAndHold(int index, HeldCommand held)
+    {
+        Invariant.Require(index >= 0 && index < Slots, $"command {index} in {Slots} slots");
+        Array.Resize(ref _held, Math.Max(Slots, 2 * _held.Length));
+        _held[index].Item1 = held;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int IndexOf(Slot slot) => (int)(slot.Value - _first.Value);
 
-    private LogEntry? HeldAt(Slot slot, GroupId group) =>
-        _held.AsSpan(0, _heldCount).BinarySearch(new Wanted(slot)) is >= 0 and int found ? _held[found].Command.ToCommand(group, slot, default) : null;
+    private LogEntry? HeldAt(Slot slot, GroupId group) => IndexOf(slot) < _held.Length ? _held[IndexOf(slot)].Item1?.ToCommand(group, slot, default) : null;
 
     private PastCommand At(int index, GroupId group)
     {
@@ -173,12 +184,8 @@ internal sealed class PastCommands
     /// <param name="Before">The number of the command before it on the same machine, or 0.</param>
     private readonly record struct Place(int Offset, int Before);
 
-    private readonly record struct Held(Slot Slot, HeldCommand Command);
-
-    private readonly struct Wanted(Slot slot) : IComparable<BatchStretch>, IComparable<Held>
+    private readonly struct Wanted(Slot slot) : IComparable<BatchStretch>
     {
-        public int CompareTo(Held other) => slot.Value.CompareTo(other.Slot.Value);
-
         public int CompareTo(BatchStretch other) => slot.Value.CompareTo(other.First.Value);
     }
 }

@@ -58,6 +58,7 @@ internal sealed class UndoPoints(MachineType type)
     // An era ends when the commands so far are given up; the stamp grows then, and whenever a point is taken from its machine.
     private long _era;
     private long _stamp;
+    private long _timerBytes;
     private int _next;
     private bool _wasFull;
     private bool _hasUndone;
@@ -71,8 +72,12 @@ internal sealed class UndoPoints(MachineType type)
     private int MostCommands => _hasUndone ? CommandsPerPoint : MostSlots;
 
     /// <summary>The next commands are of this stretch.</summary>
-    public void Enter(in BatchStretch stretch)
+    /// <param name="stretch">The stretch.</param>
+    /// <param name="timerBytes">The <see cref="Timers.TimerTable.BytesEverSet"/> so far.</param>
+    public void Enter(in BatchStretch stretch, long timerBytes)
     {
+        _commands.Weigh(_replays ? timerBytes - _timerBytes : 0);
+        _timerBytes = timerBytes;
         if (_commands.Slots >= (_hasUndone ? MostLinkedSlots : MostSlots) || _commands.Bytes > MostCommandBytes + Bytes)
         {
             _wasFull = true;

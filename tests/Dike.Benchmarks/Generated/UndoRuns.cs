@@ -146,7 +146,7 @@ internal static class UndoRuns
             }
 
             EntryBatch batch = _batches[_next++];
-            _points.Enter(new BatchStretch(batch, batch.First, Version: 1, LogTime: 0, Seed: 0));
+            _points.Enter(new BatchStretch(batch, batch.First, Version: 1, LogTime: 0, Seed: 0), timerBytes: 0);
             for (long slot = batch.First.Value, end = slot + BatchSlots; slot < end; slot++)
             {
                 _points.TryPrepare(ref _kept);

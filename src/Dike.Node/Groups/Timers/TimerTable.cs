@@ -14,6 +14,9 @@ internal sealed class TimerTable
 
     public int Count => _order.Count;
 
+    /// <summary>The bytes of the arguments of all that this table has ever had. Not replicated.</summary>
+    public long BytesEverSet { get; private set; }
+
     /// <summary>The log time at which the next one is due, or null if there is none.</summary>
     public long? NextDue => _order.Count == 0 ? null : _order.Min.Due;
 
@@ -35,6 +38,7 @@ internal sealed class TimerTable
         }
 
         ofKey.Add(timer.Id);
+        BytesEverSet += timer.Arguments.Length;
     }
 
     /// <summary>Takes a timer out, because its command runs now.</summary>
