@@ -28,29 +28,51 @@ internal sealed partial class OwnTrail : Trail;
 [StateMachine(Scope = StateScope.Partition)]
 internal sealed partial class SharedTrail : Trail;
 
+/// <summary>By its types it is exported behind each command; this is what a build writes that has proven one of its two.</summary>
+[StateMachine]
+internal sealed partial class ProvenTrail : Trail
+{
+    private DateTime _rested;
+
+    static uint[] IStateMachine<ProvenTrail>.ProvenCommands => [TagOf<ProvenTrail>(nameof(Walk))];
+
+    [Command]
+    public void Rest(long ticks) => _rested = _rested.AddTicks(ticks);
+
+    private static uint TagOf<T>(string command)
+        where T : class, IStateMachine<T> => T.Contract.Methods.Single(method => method.Name == command).Tag;
+}
+
 /// <summary>Until a group's first undo nothing is noted of commands that succeed, so that one has to find them among all else that a log holds.</summary>
 public sealed class FirstUndoTests
 {
     private static readonly long Start = TimeSpan.FromDays(1).Ticks;
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Apply_TheFirstFailureBehindRepetitionsSkipsTimersLocksAndSnapshots_LeavesTheStateAsItWas(bool isShared)
+    [InlineData(nameof(OwnTrail))]
+    [InlineData(nameof(SharedTrail))]
+    [InlineData(nameof(ProvenTrail))]
+    public void Apply_TheFirstFailureBehindRepetitionsSkipsTimersLocksAndSnapshots_LeavesTheStateAsItWas(string machine)
     {
+        MachineType type = new MachineType[] { new MachineType<OwnTrail>(), new MachineType<SharedTrail>(), new MachineType<ProvenTrail>() }.Single(one => one.Contract.Name == machine);
         for (int seed = 1; seed <= 200; seed++)
         {
-            var log = new Log(isShared ? new MachineType<SharedTrail>() : new MachineType<OwnTrail>(), new Random(seed));
+            var log = new Log(type, new Random(seed));
             log.Apply(log.Walk("1a", 1));
-            for (int batches = seed % 40; batches > 0; batches--)
+
+            // The second failure finds the commands by their notes.
+            for (int failure = 1; failure <= 2; failure++)
             {
-                log.ApplyAny();
+                for (int batches = seed % 40; batches > 0; batches--)
+                {
+                    log.ApplyAny();
+                }
+
+                byte[] before = log.State("1a");
+
+                Assert.Equal(CallStatus.Rejected, log.Apply(log.Walk("1a", -1)).Status);
+                Assert.True(before.SequenceEqual(log.State("1a")), $"seed {seed}, failure {failure}");
             }
-
-            byte[] before = log.State("1a");
-
-            Assert.Equal(CallStatus.Rejected, log.Apply(log.Walk("1a", -1)).Status);
-            Assert.True(before.SequenceEqual(log.State("1a")), $"seed {seed}");
         }
     }
 
@@ -60,7 +82,7 @@ public sealed class FirstUndoTests
             new GroupDescription(new GroupId(1), "trail", 0, [], new ReplicaId(1)), type, default, founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node-1", 5)]));
 
         private readonly Caller _caller = new(Start, 1);
-        private readonly uint _walk = type.Contract.Methods.Single().Tag;
+        private readonly uint _walk = type.Contract.Methods[^1].Tag;
 
         public LogEntry Walk(string key, long step) => LogEntry.Command(_caller.Command(_walk, step, key), default);
 
@@ -70,7 +92,7 @@ public sealed class FirstUndoTests
         {
             string key = random.Next(2) == 0 ? "1a" : "1b";
             (LogEntry walk, Slot next) = (Walk(key, random.Next()), _applier.Applied + 1);
-            switch (random.Next(6))
+            switch (random.Next(7))
             {
                 case 0:
                     Apply(walk, LogEntry.StateCheck(1), walk, Walk("1a", 2));
@@ -94,6 +116,10 @@ public sealed class FirstUndoTests
                     break;
                 case 4:
                     Snapshot();
+                    break;
+                case 5:
+                    // Rest, where there is such a command.
+                    Apply(walk, LogEntry.Command(_caller.Command(type.Contract.Methods[0].Tag, 6, key), default), Walk(key, 7));
                     break;
                 default:
                     _applier.Apply(new EntryBatch(next, 1, EntryKind.EpochStart, default), [], new GroupOutputs());
@@ -123,7 +149,7 @@ public sealed class FirstUndoTests
                 _applier.Apply(batch, through, applied, new GroupOutputs());
             }
 
-            Assert.Equal(UndoKind.Replay, type.Contract.Undo);
+            Assert.Equal((true, UndoKind.Replay), (type.TryFindCommand(_walk, out UndoKind way), way));
             return applied[^1].Result!;
         }
     }
