@@ -1,4 +1,5 @@
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Faults;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -7,18 +8,19 @@ namespace Dike.Analyzers.Order;
 
 /// <summary>
 /// Items that rank the same stay in the order in which they came, so to sort a hash collection by score or age does not hide its order. Whether two can rank the same cannot be
-/// proven: keys, texts, GUIDs, tuples and what is named like an id are taken to be unique, other numbers and times are not.
+/// proven: keys, texts, GUIDs, tuples, what is named like an id and what a counter has dealt out are taken to be unique, other numbers and times are not.
 /// </summary>
 internal static class Ties
 {
     private static readonly string[] Ids = ["Id", "ID", "Key", "Number", "No", "Code", "Sequence", "Seq", "Serial", "Index", "Position", "Order", "Slot", "Version", "Revision", "Token"];
 
-    public static bool AreLeftBy(IInvocationOperation ranking) =>
+    public static bool AreLeftBy(IInvocationOperation ranking, DeterminismEngine engine) =>
         ranking.TargetMethod.Name is "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" or "MinBy" or "MaxBy"
         && SelectedBy(ranking) is { } rank
         && !IsUnique(rank)
         && !IsAllThatIsTaken(rank, ranking)
-        && !RanksByAllMembers(ranking, rank.Receiver()?.Type);
+        && !RanksByAllMembers(ranking, rank.Receiver()?.Type)
+        && !IsDealtOut(rank, engine);
 
     /// <summary>Whether it shows which of several items with one key <c>DistinctBy</c> has kept. Those with one id are taken to be the same.</summary>
     public static bool AreDroppedBy(IInvocationOperation distinct) =>
@@ -35,6 +37,21 @@ internal static class Ties
     public static bool IsUnique(IOperation rank) =>
         rank is IUnaryOperation negated ? IsUnique(negated.Operand)
         : rank is IParameterReferenceOperation or ITupleOperation or { Type: null or { IsReferenceType: true } or { Name: "Guid" } } || IsNamedLikeId(rank);
+
+    /// <summary>A member that only ever gets <c>++clock</c>, of a field of the machine that is never set back.</summary>
+    private static bool IsDealtOut(IOperation rank, DeterminismEngine engine)
+    {
+        var steps = new Origins(engine, change => change.Kind == OperationKind.Increment || change.Parent is ISymbolInitializerOperation);
+        Origins? values = null;
+        values = new Origins(engine, value => value.Unconverted() switch
+        {
+            IIncrementOrDecrementOperation { Target: IMemberReferenceOperation counter } =>
+                counter.Instance.IsThis() && engine.Types.IsPartOfMachine(counter.Member.ContainingType) && steps.AllHold(counter, holdsOfDefault: true),
+            IParameterReferenceOperation passed => values!.AllHold(passed, holdsOfDefault: true),
+            _ => false,
+        });
+        return rank is IMemberReferenceOperation { Member: var member } && member.IsStored() && values.AllHold(rank, holdsOfDefault: true);
+    }
 
     private static bool IsNamedLikeId(IOperation rank) => Ids.Any(id => rank.Symbol()?.Name.EndsWith(id, StringComparison.Ordinal) == true);
 

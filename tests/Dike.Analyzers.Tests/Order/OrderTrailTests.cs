@@ -7,6 +7,8 @@ namespace Dike.Analyzers.Tests.Order;
 /// <summary>The order of a hash collection is followed through helpers, copies and loops.</summary>
 public sealed class OrderTrailTests
 {
+    private const string Evicting = "private sealed record Use(int Last); private readonly Dictionary<string, Use> uses = []; [Command] public void A() => uses.Remove(";
+
     [Theory]
     [InlineData("[Command] public void A() => name = [|First(tags)|]; private static string First(IEnumerable<string> all) => all.First();")]
     [InlineData("[Command] public void A() => name = [|Long().First()|]; private IEnumerable<string> Long() => tags.Where(tag => tag.Length > 3);")]
@@ -40,6 +42,9 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public string A() { var copy = new Dictionary<string, int>(); foreach (var (id, n) in stock) copy[id] = n; return [|copy.Keys.First()|]; }")]
     [InlineData("[Command] public int A(bool b) { List<int> all = [.. stock.Values]; if (b) all.Sort(); return [|all[0]|]; }")]
     [InlineData("[Command] public int A() => [|orders.Values.DistinctBy(o => o.Notes.Count)|].Sum(o => o.Amount);", DiagnosticSeverity.Warning)]
+    [InlineData(Evicting + "[|uses.MinBy(pair => pair.Value.Last)|].Key); [Command] public void B(string id) { uses[id] = new(++count); count = 0; }", DiagnosticSeverity.Warning)]
+    [InlineData(Evicting + "[|uses.MinBy(pair => pair.Value.Last)|].Key); [Command] public void B(string id) { uses[id] = new(++count); uses[name] = new(count); }", DiagnosticSeverity.Warning)]
+    [InlineData(Evicting + "[|uses.MinBy(pair => pair.Value.Last)|].Key); [Command] public void B(string id) => uses[id] = new(++orders[id].Amount);", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
 
     [Theory]
@@ -78,6 +83,7 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public int A() { List<int> all = [.. stock.Values]; if (all.Count > 1) all.Sort(); return all[0]; }")]
     [InlineData("[Command] public int A(bool b) { List<int> all = [.. stock.Values]; if (b) { all.Sort(); return all[0]; } return all.Count; }")]
     [InlineData("[Command] public int A() => orders.Values.DistinctBy(o => o.Amount).Count() + orders.Values.DistinctBy(o => o.Amount).Sum(o => o.Amount);")]
+    [InlineData(Evicting + "uses.MinBy(pair => pair.Value.Last).Key); [Command] public void B(string id) => uses[id] = new(++count);")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]
