@@ -119,6 +119,9 @@ internal sealed class SummaryBuilder
             case OperationKind.Conversion when operation is IConversionOperation conversion:
                 _body.AddCall(conversion.OperatorMethod, conversion, conversion.ConstrainedToType);
                 break;
+            case OperationKind.Coalesce:
+                _body.AddCall(((ICoalesceOperation)operation).ValueConversion.MethodSymbol, operation);
+                break;
             case OperationKind.CompoundAssignment when operation is ICompoundAssignmentOperation compound:
                 _body.AddCall(compound.OperatorMethod, compound, compound.ConstrainedToType);
                 _body.AddCall(compound.InConversion.MethodSymbol, compound);

@@ -16,6 +16,7 @@ public sealed class EdgesTests
     [InlineData("[Command] public int A() => [|((IRule)new Plain()).Of()|]; interface IRule { int Of() => Environment.TickCount; } class Plain : IRule;")]
     [InlineData("[Command] public int A() => Run<Good>() + [|Run<Bad>()|]; static int Run<T>() where T : IRule => T.Of; interface IRule { static abstract int Of { get; } } "
         + "class Good : IRule { public static int Of => 1; } class Bad : IRule { public static int Of => Environment.TickCount; }")]
+    [InlineData("[Command] public int A() { Now? now = new Now(); return [|now ?? 1|]; } struct Now { public static implicit operator int(Now now) => Environment.TickCount; }")]
     [InlineData("[Command] public void A() => [|Make<Stamp>()|]; static T Make<T>() where T : new() => new(); class Stamp { public int At = Environment.TickCount; }")]
     [InlineData("[Command] public int A() => [|new Box<int>.Inner().Of<string>()|]; class Box<T> { public class Inner { public int Of<U>() => Environment.TickCount; } }")]
     [InlineData("[Command] public void A() => numbers.Sort([|new ByTime()|]); class ByTime : Comparer<int> { public override int Compare(int a, int b) => Environment.TickCount; }")]
