@@ -31,4 +31,10 @@ internal sealed record BodyProof(Flaw? Flaw, Claim Stored, Claim? Result)
 {
     /// <summary>What is assumed of a body while it calls itself.</summary>
     public static readonly BodyProof Idle = new(null, default, null);
+
+    /// <summary>Where it moves items about in a way that only a failure of the command may interrupt; null if it does not.</summary>
+    public SyntaxNode? Moves { get; init; }
+
+    /// <summary>Whether an exception may end in it, or in a library that it gives a delegate.</summary>
+    public bool Catches { get; init; }
 }

@@ -65,8 +65,8 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
             _ when !operation.IsThis() && state.HoldsHeir(operation.Type) => Flaws.Unwritable,
             _ when !isSetUp && Foreign.ComparesByChance(operation) => Flaws.Identity,
 
-            // Operators that convert its items are not to be seen.
-            IConversionOperation { Conversion.IsIdentity: false, Operand: not ITupleOperation } conversion when conversion.GetConversion().IsTupleConversion || IsOfTuples(conversion) => Flaws.Unseen,
+            // Where the items of a tuple are converted, no operation shows the operators.
+            _ when IsTupleWithOperators(operation.Type) => Flaws.Unseen,
             _ when used is null or ILocalSymbol or IParameterSymbol || used.IsNestedFunction() || IsSchedule(used) => null,
             _ when FlawOfTouching(used) is { } why => why,
             _ when used is IMethodSymbol { MethodKind: MethodKind.Constructor, IsImplicitlyDeclared: true } copy && ConstructorSteps.IsCopyConstructor(copy) && state.IsUnique(copy.ContainingType) => Flaws.Borrowed,
@@ -84,11 +84,14 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
         : !member.IsStatic && state.IsOpaque(member.ContainingType) ? Flaws.Opaque
         : null;
 
-    private static bool IsOfTuples(IConversionOperation conversion) => conversion.Conversion.IsNullable && conversion.Type.Parts().Any(part => part.IsTupleType && !conversion.Operand.Type.Mentions(part));
+    private static bool IsTupleWithOperators(ITypeSymbol? type, bool isInTuple = false) => type is not null
+        && ((isInTuple && !type.IsOfFramework() && type.Levels().Any(level => level.GetMembers().Any(member => member is IMethodSymbol { MethodKind: MethodKind.Conversion })))
+            || type.Parts().Any(part => IsTupleWithOperators(part, isInTuple || type.IsTupleType)));
 
     private static IMethodSymbol? OperatorOf(IOperation operation) => operation switch
     {
         IConversionOperation conversion => conversion.OperatorMethod,
+        ICoalesceOperation either => either.ValueConversion.MethodSymbol,
         IBinaryOperation binary => binary.OperatorMethod,
         IUnaryOperation unary => unary.OperatorMethod,
         ICompoundAssignmentOperation compound => compound.OperatorMethod,

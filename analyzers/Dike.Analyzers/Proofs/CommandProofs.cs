@@ -72,8 +72,10 @@ internal static class CommandProofs
         Enumerable.Reverse(walked).ToList().ForEach(pair => bodies.Of(pair.Visit.Callee.Member));
         IEnumerable<Finding> inBodies = from pair in walked let flaw = bodies.Of(pair.Visit.Callee.Member).Flaw where flaw is not null select pair.Visit.Lead(Say(flaw));
         IEnumerable<Finding> inCalls = from pair in reached.Visits from link in pair.Node.Links let why = FlawOf(link, bodies) where why is not null select pair.Visit.Lead(Say(new Flaw(link.Edge.Site, why)));
+        bool catches = walked.Any(pair => bodies.Of(pair.Visit.Callee.Member).Catches);
+        IEnumerable<Finding> interrupted = from pair in walked let site = bodies.Of(pair.Visit.Callee.Member).Moves where catches && site is not null select pair.Visit.Lead(Say(new Flaw(site, Flaws.Interrupted)));
         IEnumerable<Finding> hidden = reached.Findings.Where(finding => finding.Fault is Fault.Reflection or Fault.Dynamic or Fault.Unsafe or Fault.Memory or Fault.Json).Select(finding => finding with { Advice = Flaws.Unseen });
-        return inBodies.Concat(inCalls).Concat(hidden).FirstOrDefault() ?? (reached.Cut is null ? null : Say(new Flaw(null, Flaws.Unseen)));
+        return inBodies.Concat(inCalls).Concat(interrupted).Concat(hidden).FirstOrDefault() ?? (reached.Cut is null ? null : Say(new Flaw(null, Flaws.Unseen)));
     }
 
     /// <summary>A walk knows what it passes only to the very method that a call names.</summary>

@@ -87,11 +87,15 @@ internal sealed class ForeignCode(StateGraph state)
         return isWritable ? null : Flaws.Unwritable;
     }
 
+    /// <summary>Whether it moves unique items about while it calls back.</summary>
+    public bool MovesInPlace(IOperation operation) => operation.Symbol() is IMethodSymbol { Name: "Sort" or "RemoveAll" } method && method.IsOfFramework() && Exposes(method, operation);
+
     /// <summary>Whether it compares what is one object on a replica that never stopped, and may be two on an import.</summary>
     public bool ComparesByChance(IOperation operation) => operation switch
     {
         IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals } test =>
             !test.LeftOperand.IsNull() && !test.RightOperand.IsNull() && state.IsEqualByChance(test.LeftOperand.Unconverted().Type),
+        ITupleBinaryOperation test => test.Descendants().Any(part => part.Parent.Receiver() != part && state.IsEqualByChance(part.Type)),
         IInvocationOperation { TargetMethod: { Name: nameof(ReferenceEquals), ContainingType.SpecialType: SpecialType.System_Object } } => true,
         IInvocationOperation { TargetMethod: var method } call when Comparing.Contains(method.Name) && (method.IsOfFramework() || method.IsImplicitlyDeclared) =>
             state.IsEqualByChance(method.Name is "Equals" or "ContainsValue" ? call.Arguments.FirstOrDefault()?.Value.Unconverted().Type : FrameworkCalls.KeyOf(method)),
@@ -119,8 +123,12 @@ internal sealed class ForeignCode(StateGraph state)
         && use.Given(nameof(DateTimeKind)) is null or { ConstantValue.Value: (int)DateTimeKind.Utc or (int)DateTimeKind.Unspecified };
 
     /// <summary>Whether whoever has a value of the type can put something unique into it.</summary>
-    private bool HasSlots(ITypeSymbol type) => type.TypeKind != TypeKind.Delegate && state.ShapeOf(type) is var shape
-        && (shape.Form == TypeForm.Unsupported ? type.IsReferenceType || type is ITypeParameterSymbol || type.Parts().Any(state.IsUnique) : shape.Arguments.Any(state.IsUnique));
+    private bool HasSlots(ITypeSymbol type) => state.ShapeOf(type) switch
+    {
+        { Type: INamedTypeSymbol { DelegateInvokeMethod: { } invoke } } => state.IsUnique(invoke.ReturnType) || invoke.Parameters.Any(one => one.RefKind != RefKind.None),
+        { Form: TypeForm.Unsupported } => type.IsReferenceType || type is ITypeParameterSymbol || type.Parts().Any(state.IsUnique),
+        var shape => shape.Arguments.Any(state.IsUnique),
+    };
 
     /// <summary>A parameter that may be of any type is one into which generic code cannot reach.</summary>
     private bool Exposes(IMethodSymbol method, IOperation? use) => (IsOnObject(method) && IsWritable(method.ContainingType, use.Receiver()))
@@ -134,7 +142,8 @@ internal sealed class ForeignCode(StateGraph state)
     /// <summary>A constructor makes an object of its own class, whatever heirs that has.</summary>
     private bool MayMakeWatched(ISymbol member, ITypeSymbol? result, IParameterSymbol[] parameters) => state.WatchesAny && member is not { Name: ".ctor", ContainingType: { SpecialType: SpecialType.System_Object } or { IsAbstract: true } }
         && ((member.Name == ".ctor" && state.ShapeOf(result!) is { Form: TypeForm.Object } made ? state.HoldsHeir(made.Type) || made.Arguments.Any(state.HoldsWatched) : MayHoldWatched(result))
-            || parameters.Any(one => (one.RefKind is RefKind.Ref or RefKind.Out && MayHoldWatched(one.Type)) || (state.IsUnique(one.Type) && state.HoldsWatched(one.Type))));
+            || parameters.Any(one => (one.RefKind is RefKind.Ref or RefKind.Out && MayHoldWatched(one.Type)) || (state.IsUnique(one.Type) && state.HoldsWatched(one.Type)))
+            || parameters.SelectMany(one => (one.Type as INamedTypeSymbol)?.DelegateInvokeMethod?.Parameters ?? []).Any(given => MayHoldWatched(given.Type)));
 
     /// <summary>Also after a cast.</summary>
     private bool MayHoldWatched(ITypeSymbol? type) => type is not null

@@ -15,6 +15,8 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
     private readonly StateGraph _state = proofs.State;
     private readonly OwnedVariables _variables = new(member, proofs.Engine.Bodies);
     private Flaw? _flaw;
+    private SyntaxNode? _moves;
+    private bool _catches;
     private Claim _stored;
     private Claim? _result = Claim.Outright;
 
@@ -31,7 +33,7 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         }
 
         Array.ForEach(body, Walk);
-        return new BodyProof(_flaw, _stored, isStraight && body.Length > 0 ? _result : null);
+        return new BodyProof(_flaw, _stored, isStraight && body.Length > 0 ? _result : null) { Moves = _moves, Catches = _catches };
     }
 
     private void Fail(IOperation operation, string? why) => _flaw ??= why is null ? null : new Flaw(operation.Syntax, why);
@@ -75,6 +77,9 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         }
 
         Fail(operation, proofs.Depth++ > BodyProofs.MostDepth ? Flaws.Unseen : proofs.FlawOf(operation));
+        _moves ??= proofs.Foreign.MovesInPlace(operation) ? operation.Syntax : null;
+        _catches |= operation.Kind == OperationKind.CatchClause
+            || (operation is IArgumentOperation { Parameter: { Type.TypeKind: TypeKind.Delegate } given } && !given.IsOfFramework() && !given.IsOf(proofs.Engine.Compilation));
         bool isUnique = isTaken && _state.IsUnique(operation.Type) && !operation.IsNull() && operation.Kind is not (OperationKind.DefaultValue or OperationKind.Throw);
         Claim? claim = TryVisitStatement(operation) ? null : VisitValue(operation, isUnique);
         proofs.Depth--;
@@ -231,8 +236,7 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         bool isOfInterest = isTaken || method.Parameters.Any(parameter => _state.IsUnique(parameter.Type));
         BodyProof? callee = isOfInterest && proofs.HasBody(method) ? proofs.Of(method) : null;
         bool storesAll = ForeignCode.Stores(method) && HasPlaces(method.ContainingType);
-        bool removes = ForeignCode.Removes(method) && call.Receiver() is IMemberReferenceOperation { Member: { IsStatic: false } holder } && holder.IsStored()
-            && proofs.HasBody(holder) && _state.Contains(holder.ContainingType) && !_state.HoldsOpaque(method.ContainingType);
+        bool removes = ForeignCode.Removes(method) && HoldsOnlyOwned(call.Receiver(), method.ContainingType);
         Claim? result = !isTaken ? null : callee is null ? ResultOfForeign(method, call, removes) : call is IObjectCreationOperation ? Claim.Outright : method.CanBeOverridden() ? null : callee.Result;
         Claim? claim = result is null ? null : Claim.Outright;
         Walk(call.Receiver());
@@ -258,6 +262,11 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         Walk((call as IObjectCreationOperation)?.Initializer);
         return claim;
     }
+
+    /// <summary>Whether all that was put into a collection was checked as a store: a member of a class of the state holds it, and its type is surely one of the state.</summary>
+    private bool HoldsOnlyOwned(IOperation? collection, INamedTypeSymbol type) => collection is IMemberReferenceOperation { Member: { IsStatic: false } holder }
+        && holder.IsStored() && !holder.CanBeOverridden() && proofs.HasBody(holder) && _state.Contains(holder.ContainingType)
+        && _state.Shapes.Any(shape => shape.Type.IsSame(type)) && !_state.HoldsOpaque(type);
 
     private Claim? Pass(IArgumentOperation argument, bool isStored, bool isReturned)
     {

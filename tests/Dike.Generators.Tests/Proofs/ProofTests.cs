@@ -74,6 +74,12 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     [InlineData("public sealed class D { public int X { get; init; } } public readonly List<D> B = []; public D? E; [Command] public void Do() => B.Remove(E!);", false)]
     [InlineData("public sealed record D(ImmutableArray<int> X); public D? B, E; [Command] public bool Do() => B == E;", false)]
     [InlineData("public sealed record D(int X); public readonly List<D> B = []; public D? E; [Command] public void Do() => B.Remove(E!);", true)]
+    [InlineData("public sealed class D { public int X { get; init; } } public readonly Dictionary<D, int> B = []; public D? E; [Command] public void Do() => B[E!] = 1;", false)]
+    [InlineData("public sealed class D { public int X { get; init; } } public D? B, E; [Command] public bool Do() => (B, 1) == (E, 1);", false)]
+    [InlineData("public sealed class D { public int X { get; init; } } public D? B, E; [Command] public bool Do() => Is(B, E); static bool Is<T>(T a, T b) => EqualityComparer<T>.Default.Equals(a, b);", false)]
+    [InlineData("public sealed class P<T> { public readonly Stack<T> Free = []; public T Rent() => Free.Pop(); } public readonly P<int> B = new(); "
+        + "[Command] public void Do() { var pool = new P<C>(); pool.Free.Push(A[0]); A.Add(pool.Rent()); }", false)]
+    [InlineData("[Transient] readonly Queue<C> _line = []; partial void OnRestored() { _line.Enqueue(A[0]); A.Add(_line.Dequeue()); } [Command] public void Do() { }", false)]
     [InlineData("public DateTime B; [Command] public Reply Do() => Reply.Done.Then(reply => Console.WriteLine(DateTime.Now));", true)]
     public void Command_OfAnotherState_IsProvenUnlessARestoreMayDiffer(string members, bool isProven) =>
         Assert.Equal(isProven, IsProven(Build($"public sealed class C {{ public int X; }} public readonly List<C> A = []; {members}"), "Do"));
@@ -86,6 +92,8 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     [InlineData("B.Take(C);", false)]
     [InlineData("B = new Lib.Bag(C);", false)]
     [InlineData("A[n] = Lib.Tools.Make();", false)]
+    [InlineData("Lib.Tools.Copy(() => B, () => C);", false)]
+    [InlineData("Lib.Tools.Each(item => A[n] = item);", false)]
     [InlineData("A[n] = new Lib.Special();", false)]
     public void Command_WithTypesAndCodeOfALibrary_IsJudgedByTheirSignatures(string body, bool isProven)
     {
@@ -95,7 +103,15 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
             public record Item(string Name);
             public sealed record Special() : Item("");
             public sealed class Bag { public Bag() { } public Bag(List<int> all) => Items = all; public int Count { get; set; } public List<int> Items { get; set; } = []; public void Take(List<int> all) => Items = all; }
-            public static class Tools { public static int Twice(int n) => 2 * n; public static void Put(Bag bag, List<int> all) => bag.Items = all; public static Item Make() => new Special(); }
+            public delegate void OnItem(Item item);
+            public static class Tools
+            {
+                public static int Twice(int n) => 2 * n;
+                public static void Put(Bag bag, List<int> all) => bag.Items = all;
+                public static Item Make() => new Special();
+                public static void Copy(Func<Bag> to, Func<List<int>> from) => to().Items = from();
+                public static void Each(OnItem visit) => visit(new Special());
+            }
             """).WithAssemblyName("Lib").Emit(image, cancellationToken: TestContext.Current.CancellationToken);
         Consumer consumer = Consumer.Proving(Consumer.Compile($$"""
             [StateMachine] public partial class M { public readonly Dictionary<int, Lib.Item> A = []; public Lib.Bag B = null!; public List<int> C = []; [Command] public void Do(int n) { {{body}} } }
