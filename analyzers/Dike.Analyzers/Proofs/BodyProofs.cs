@@ -1,4 +1,5 @@
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Faults;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -27,8 +28,8 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
 
     public int Depth { get; set; }
 
-    /// <summary>Whether all that a member does can be read here. The generated methods that schedule a command only write its arguments.</summary>
-    public bool HasBody(ISymbol member) => member.IsOf(engine.Compilation) && !member.IsNestedFunction() && !IsSchedule(member)
+    /// <summary>Whether all that a member does can be read here.</summary>
+    public bool HasBody(ISymbol member) => member.IsOf(engine.Compilation) && !member.IsNestedFunction() && !GeneratedMembers.IsSchedule(member)
         && member.Definition() is not (IMethodSymbol { IsExtern: true } or IMethodSymbol { IsPartialDefinition: true } or IPropertySymbol { IsPartialDefinition: true });
 
     public BodyProof Of(ISymbol member)
@@ -67,7 +68,7 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
 
             // Where the items of a tuple are converted, no operation shows the operators.
             _ when IsTupleWithOperators(operation.Type) => Flaws.Unseen,
-            _ when used is null or ILocalSymbol or IParameterSymbol || used.IsNestedFunction() || IsSchedule(used) => null,
+            _ when used is null or ILocalSymbol or IParameterSymbol || used.IsNestedFunction() || GeneratedMembers.IsSchedule(used) => null,
             _ when FlawOfTouching(used) is { } why => why,
             _ when used is IMethodSymbol { MethodKind: MethodKind.Constructor, IsImplicitlyDeclared: true } copy && ConstructorSteps.IsCopyConstructor(copy) && state.IsUnique(copy.ContainingType) => Flaws.Borrowed,
             _ when used is IMethodSymbol method && engine.Types.IsReplyCode(method) => Flaws.Unseen,
@@ -98,9 +99,6 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
         IIncrementOrDecrementOperation increment => increment.OperatorMethod,
         _ => null,
     };
-
-    private static bool IsSchedule(ISymbol member) =>
-        member is IMethodSymbol { IsExtensionMethod: true } method && method.Parameters[0].Type.Is(KnownNames.ScheduleOfT) && SymbolNames.HasAttribute(method.ContainingType, KnownNames.GeneratedCode);
 
     /// <summary>A generator does not see what another one writes, so to it these calls do not compile.</summary>
     private static bool IsSchedule(IOperation invalid) => ((invalid.Syntax as InvocationExpressionSyntax)?.Expression ?? invalid.Syntax) is MemberAccessExpressionSyntax call

@@ -16,7 +16,7 @@ internal sealed record CommandProof(HandlerShape Handler, IMethodSymbol Method, 
 
 /// <summary>
 /// Proves of commands that they cannot fail the check behind them: given a state that can be written and has nothing in two places, they leave such a one, and do the same on an import of it.
-/// A node leaves the check out for these, so a proof changes what a command costs and never what it comes to. In doubt there is no proof.
+/// A node leaves the check out for these, so for a machine that does the same after a restore a proof changes the cost alone. In doubt there is no proof.
 /// </summary>
 internal static class CommandProofs
 {

@@ -102,7 +102,7 @@ internal sealed class PastCommands
     }
 
     /// <summary>
-    /// Timers with so many bytes of arguments were set, which may be held here later. To count them when they are would be a third of what that costs, and those that were pending
+    /// Timers with so many bytes of arguments were set, which may be held here later. They are counted here to keep <see cref="Hold"/> short; those that were pending
     /// before these slots took their memory already.
     /// </summary>
     public void Weigh(long timerBytes) => Bytes += timerBytes;

@@ -43,7 +43,7 @@ internal sealed class UndoPoints(MachineType type)
     public const int LeastCommandsPerPoint = 64;
     private const int ExportBytesPerCommand = 2;
 
-    /// <summary>Until the first undo. A byte of a dictionary takes up to ten nanoseconds to export, so a command pays about one.</summary>
+    /// <summary>Until the first undo. A byte of a dictionary takes some nanoseconds to export, so a command pays about one.</summary>
     private const int CommandsPerExportByte = 8;
 
     /// <summary>A buffer above this size is not kept for a much smaller state: one large key would in time make all of them large.</summary>
@@ -76,6 +76,7 @@ internal sealed class UndoPoints(MachineType type)
     /// <param name="timerBytes">The <see cref="Timers.TimerTable.BytesEverSet"/> so far.</param>
     public void Enter(in BatchStretch stretch, long timerBytes)
     {
+        Invariant.Require(timerBytes >= _timerBytes, $"{timerBytes} bytes of timers after {_timerBytes}");
         _commands.Weigh(_replays ? timerBytes - _timerBytes : 0);
         _timerBytes = timerBytes;
         if (_commands.Slots >= (_hasUndone ? MostLinkedSlots : MostSlots) || _commands.Bytes > MostCommandBytes + Bytes)
@@ -117,6 +118,7 @@ internal sealed class UndoPoints(MachineType type)
     /// <summary>Somebody else has just exported a machine. If that has a point, this is its next one.</summary>
     public void Adopt(ref KeptMachine kept, ReadOnlySpan<byte> state)
     {
+        Invariant.Require(kept.Last == 0 || _replays, $"command {kept.Last} since an export, where none is run again");
         if (kept.Last != 0 && kept.Point?.Machine == kept.Machine)
         {
             _free.ResetWrittenCount();

@@ -21,6 +21,7 @@ public sealed class SortedEntries : IDisposable
     private ArrayBufferWriter<byte> _buffer = new();
     private SortedEntries? _next;
     private int _end;
+    private bool _isFree;
 
     private SortedEntries() => _byBytes = (left, right) => _buffer.WrittenSpan.Slice(left.Start, left.Length).SequenceCompareTo(_buffer.WrittenSpan.Slice(right.Start, right.Length));
 
@@ -35,7 +36,7 @@ public sealed class SortedEntries : IDisposable
     public static SortedEntries Rent()
     {
         SortedEntries rented = s_free ?? new SortedEntries();
-        (s_free, rented._next) = (rented._next, null);
+        (s_free, rented._next, rented._isFree) = (rented._next, null, false);
         return rented;
     }
 
@@ -60,14 +61,14 @@ public sealed class SortedEntries : IDisposable
     /// <returns>How many were written before it.</returns>
     public int IndexAt(int rank) => _entries[rank].Index;
 
-    /// <summary>Gives it back to the thread. Call it once.</summary>
+    /// <summary>Gives it back to the thread, unless that has it already.</summary>
     public void Dispose()
     {
-        if (_buffer.Capacity <= KeptBytes && _entries.Count <= KeptBytes / 16)
+        if (!_isFree && _buffer.Capacity <= KeptBytes && _entries.Count <= KeptBytes / 16)
         {
             _buffer.ResetWrittenCount();
             _entries.Clear();
-            (_end, _next, s_free) = (0, s_free, this);
+            (_end, _isFree, _next, s_free) = (0, true, s_free, this);
         }
     }
 }

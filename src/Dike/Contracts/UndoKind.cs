@@ -6,7 +6,7 @@ namespace Dike;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum UndoKind
 {
-    /// <summary>The state is exported after every command, because some values of it cannot be, or an import may be another graph of objects; that export is what the next command is undone to.</summary>
+    /// <summary>The state is exported after every command that is not <see cref="IStateMachine{TSelf}.ProvenCommands">proven</see>, because some values of it cannot be, or an import may be another graph of objects; that export is what the next command is undone to.</summary>
     Export,
 
     /// <summary>The state is exported now and then. A command is undone by importing that and running the commands since.</summary>

@@ -76,6 +76,33 @@ public sealed class FirstUndoTests
         }
     }
 
+    /// <summary>Their batch began while nothing was noted yet.</summary>
+    [Fact]
+    public void Apply_CommandsBehindTheFirstFailureInItsBatch_AreNotedAndSurviveTheNext()
+    {
+        for (int seed = 1; seed <= 20; seed++)
+        {
+            var log = new Log(new MachineType<OwnTrail>(), new Random(seed));
+            Assert.Equal(CallStatus.Done, log.Apply(log.Walk("1a", 1), log.Walk("1a", -1), log.Walk("1a", 2), log.Walk("1a", 3)).Status);
+            byte[] before = log.State("1a");
+
+            Assert.Equal(CallStatus.Rejected, log.Apply(log.Walk("1a", -1)).Status);
+            Assert.Equal(before, log.State("1a"));
+        }
+    }
+
+    /// <summary>Otherwise a snapshot of many keys would take the points from the busy ones.</summary>
+    [Fact]
+    public void Adopt_MachineThatHasLostItsPoint_GetsNone()
+    {
+        var points = new UndoPoints(new MachineType<OwnTrail>());
+        var kept = new KeptMachine(new OwnTrail()) { Last = -1 };
+
+        points.Adopt(ref kept, [1]);
+
+        Assert.Equal((null, 0L), (kept.Point, points.Bytes));
+    }
+
     private sealed class Log(MachineType type, Random random)
     {
         private readonly Applier _applier = new(

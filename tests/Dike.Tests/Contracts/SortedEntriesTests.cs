@@ -27,6 +27,18 @@ public sealed class SortedEntriesTests
         Assert.Equal((small, 0, 0), (next, next.Count, next.Buffer.WrittenCount));
     }
 
+    [Fact]
+    public void Rent_AfterOneWasDisposedOfTwice_DoesNotGiveItTwice()
+    {
+        SortedEntries entries = Filled("a"u8, "b"u8);
+        entries.Dispose();
+        entries.Dispose();
+
+        using SortedEntries first = SortedEntries.Rent(), second = SortedEntries.Rent();
+
+        Assert.NotSame(first, second);
+    }
+
     private static SortedEntries Filled(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
     {
         var entries = SortedEntries.Rent();

@@ -1,0 +1,33 @@
+using Dike.Node.Groups;
+using Dike.Node.Groups.Timers;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Tests.Groups;
+
+[StateMachine]
+internal sealed partial class Rows
+{
+    private readonly List<List<long>> _rows = [[]];
+
+    [Command]
+    public void Repeat(long row) => _rows.Add(_rows[(int)row]);
+}
+
+public sealed class CommandRunnerTests
+{
+    /// <summary>A transaction keeps the export of its copy, in which the two places would be parted without a word.</summary>
+    [Fact]
+    public void RunOnCopy_CommandLeavesAListInTwoPlaces_Fails()
+    {
+        var type = new MachineType<Rows>();
+        var applier = new Applier(new GroupDescription(new GroupId(1), "rows", 0, [], new ReplicaId(1)), type, default);
+        var runner = new CommandRunner(new GroupDescription(new GroupId(1), "rows", 0, [], new ReplicaId(1)), type, new StateTable(type), applier.Sessions, new TimerTable(), notes: null);
+        object machine = new Rows();
+
+        CommandOutcome outcome = runner.RunOnCopy(ref machine, LogEntry.Command(new Caller(1, 1).Command(type.Contract.Methods[0].Tag, 0), default), default(Occasion) with { Slot = Slot.First }, out _);
+
+        Assert.Equal((CallStatus.Failed, typeof(InvalidOperationException).FullName), (outcome.Result.Status, outcome.Result.Code));
+    }
+}
