@@ -25,6 +25,11 @@ internal static class ParsedMachines
     public static EquatableArray<MachineModel> Of(Compilation compilation, CancellationToken cancellationToken)
     {
         var project = new Project(compilation);
+        if (AllKept(project) is { } kept)
+        {
+            return kept.Models;
+        }
+
         FileOutline[] files = [.. compilation.SyntaxTrees.Select(FileOutline.Of)];
 
         // Which type an alias stands for only binding can tell.
@@ -39,7 +44,26 @@ internal static class ParsedMachines
             models[index] = Parse(marked[index], compilation, cancellationToken);
             Machines.GetOrCreateValue(marked[index]).Value = models[index] is { } model ? new Parsed(project, model) : null;
         });
-        return new(models.OfType<MachineModel>());
+        project.Census = models.All(model => model is { IsValid: true }) ? new Census(models!, marked.Select(declaration => declaration.SyntaxTree), names) : null;
+        return project.Census?.Models ?? new(models.OfType<MachineModel>());
+    }
+
+    /// <summary>
+    /// The last models of all machines, if they still hold: most keystrokes concern none, and to ask each of a thousand is most of what those would cost.
+    /// The first machine remembers for all.
+    /// </summary>
+    private static Census? AllKept(Project project)
+    {
+        TypeDeclarationSyntax? first = project.Trees.SelectMany(tree => FileOutline.Of(tree).Marked).FirstOrDefault(type => type.Attributes.Contains(AttributeName)).Declaration;
+        if (first is null || !Machines.TryGetValue(first, out StrongBox<Parsed?>? last) || last.Value is not { Project.Census: { } census } before
+            || project.Since(before.Project)?.Concerns(census) != false)
+        {
+            return null;
+        }
+
+        project.Census = census;
+        last.Value = before with { Project = project };
+        return census;
     }
 
     /// <summary>The last model of a class, if it still holds.</summary>
@@ -68,14 +92,18 @@ internal static class ParsedMachines
     private sealed class Project(Compilation compilation)
     {
         private readonly (string? Name, CompilationOptions Options) _settings = (compilation.AssemblyName, compilation.Options);
-        private readonly ImmutableArray<SyntaxTree> _trees = [.. compilation.SyntaxTrees];
 
         // Weak, because one to another project is that project's compilation.
         private readonly ImmutableArray<WeakReference> _references = [.. compilation.References.Select(reference => new WeakReference(reference))];
         private readonly ConditionalWeakTable<Project, StrongBox<Edit?>> _edits = new();
 
+        public ImmutableArray<SyntaxTree> Trees { get; } = [.. compilation.SyntaxTrees];
+
+        /// <summary>Null until all its machines are known, and if one is faulty or only looks like a machine: any edit may mend that.</summary>
+        public Census? Census { get; set; }
+
         /// <summary>Null if more than files has changed.</summary>
-        public Edit? Since(Project other) => _edits.GetValue(other, key => new(HasSettingsOf(key) ? new Edit(key._trees, _trees) : null)).Value;
+        public Edit? Since(Project other) => _edits.GetValue(other, key => new(HasSettingsOf(key) ? new Edit(key.Trees, Trees) : null)).Value;
 
         private bool HasSettingsOf(Project other) => _settings == other._settings && _references.SequenceEqual(other._references, static (now, before) => now.Target == before.Target);
     }

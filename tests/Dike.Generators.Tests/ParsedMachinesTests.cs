@@ -109,6 +109,39 @@ public sealed class ParsedMachinesTests
     public void Of_AttributeHoweverItIsSpelled_FindsEachMachineOnce(string one, string other, int machines) =>
         Assert.Equal(machines, ParsedMachines.Of(Consumer.Compile(one, other), TestContext.Current.CancellationToken).Count);
 
+    [Theory]
+    [InlineData("class Far;", "[StateMachine] partial class N;")]
+    [InlineData("[StateMachine] partial class N;", "class Far;")]
+    [InlineData("[StateMachine] partial class N { [Command] public int F() => 1; }", "[StateMachine] partial class N { [Command] public int F() => 2; }")]
+    [InlineData("class Far;", "using Marked = Dike.StateMachineAttribute; [Marked] partial class N;")]
+    [InlineData("class Far;", "global using Odd = Dike.StateMachineAttribute;")]
+    [InlineData("class Far;", "class ILast;")]
+    [InlineData("class ILast;", "class Far;")]
+    [InlineData("public partial class Item;", "public partial class Item { public int More; }")]
+    public void Of_AnEditThatTheFirstMachineCannotNotice_TheOthersDo(string before, string after)
+    {
+        string[] files = ["[StateMachine] partial class First;", "[StateMachine] partial class Last { Item? item; }", "public sealed partial class Item { public int A; } [Odd] partial class O;"];
+        CSharpCompilation compilation = Consumer.Compile([.. files, "class Aside;", before]);
+        MachinesOf(compilation);
+
+        // An edit that concerns none comes between, so that only the first machine has seen the project as it last was.
+        compilation = compilation.ReplaceSyntaxTree(compilation.SyntaxTrees[^2], Consumer.Compile("class Beside;").SyntaxTrees[^1]);
+        MachinesOf(compilation);
+
+        CSharpCompilation fresh = Consumer.Compile([.. files, "class Beside;", after]);
+        Assert.Equal<MachineModel>(MachinesOf(fresh), MachinesOf(compilation.ReplaceSyntaxTree(compilation.SyntaxTrees[^1], Consumer.Compile(after).SyntaxTrees[^1])));
+    }
+
+    [Fact]
+    public void Of_FilesChangePlaces_SoDoTheirMachines()
+    {
+        CSharpCompilation compilation = Consumer.Compile("[StateMachine] partial class A;", "[StateMachine] partial class B;", "[StateMachine] partial class C;");
+        SyntaxTree middle = compilation.SyntaxTrees[^2];
+        MachinesOf(compilation);
+
+        Assert.Equal(["A", "C", "B"], MachinesOf(compilation.RemoveSyntaxTrees(middle).AddSyntaxTrees(middle)).Select(machine => machine.WireName));
+    }
+
     [Fact]
     public void Get_OptionsOrAReferencedProjectChanged_ParsesAgain()
     {
@@ -131,6 +164,8 @@ public sealed class ParsedMachinesTests
         CSharpCompilation library = Consumer.Compile($"public sealed record Item(int X) {{ public const int Usual = {usual}; }}").WithAssemblyName("Library");
         return (ModelOf(compilation.AddReferences(library.ToMetadataReference())), new WeakReference(library));
     }
+
+    private static EquatableArray<MachineModel> MachinesOf(Compilation compilation) => ParsedMachines.Of(compilation, TestContext.Current.CancellationToken);
 
     /// <summary>With a new driver, which has no equal model of its own to give instead.</summary>
     private static MachineModel ModelOf(Compilation compilation) => (MachineModel)Consumer.Driver()

@@ -12,6 +12,7 @@ namespace Dike.Generators.Edits;
 internal sealed class Edit
 {
     private readonly ImmutableArray<SyntaxTree> _files;
+    private readonly SyntaxTree[] _touched;
     private readonly HashSet<string> _changedTypes;
     private readonly bool _isGlobal;
     private readonly HashSet<string> _clients;
@@ -19,7 +20,13 @@ internal sealed class Edit
 
     public Edit(ImmutableArray<SyntaxTree> before, ImmutableArray<SyntaxTree> now)
     {
-        (SyntaxTree[] gone, SyntaxTree[] come) = ([.. before.Except(now)], [.. now.Except(before)]);
+        int head = before.Zip(now, ReferenceEquals).TakeWhile(isSame => isSame).Count();
+        int tail = before.Skip(head).Reverse().Zip(now.Skip(head).Reverse(), ReferenceEquals).TakeWhile(isSame => isSame).Count();
+        (SyntaxTree[] old, SyntaxTree[] fresh) = ([.. before.Take(before.Length - tail).Skip(head)], [.. now.Take(now.Length - tail).Skip(head)]);
+        (SyntaxTree[] gone, SyntaxTree[] come) = ([.. old.Except(fresh)], [.. fresh.Except(old)]);
+
+        // The order of the files is that of the machines.
+        _touched = old.Except(gone).SequenceEqual(fresh.Except(come)) ? [.. gone, .. come] : [.. old, .. fresh];
         if (gone.Length == come.Length && gone.Zip(come, FileOutline.DifferInBodiesOnly).All(isSame => isSame))
         {
             (gone, come) = ([], []);
@@ -43,6 +50,10 @@ internal sealed class Edit
     /// <param name="machine">Its model before the edit.</param>
     /// <param name="file">The file with its attribute.</param>
     public bool Concerns(MachineModel machine, SyntaxTree file) => _isGlobal || (_changedTypes.Count > 0 && (MayClash(machine) || _concerned.Value?.Contains(file) != false));
+
+    /// <summary>Whether it concerns any of the machines that there were, or may have brought or taken one.</summary>
+    public bool Concerns(Census all) => _isGlobal || _touched.Select(FileOutline.Of).Any(all.MayCountIn)
+        || (_changedTypes.Count > 0 && (all.Clients.Overlaps(_clients) || _concerned.Value is not { } concerned || all.Files.Overlaps(concerned)));
 
     private static IEnumerable<string> NamespacesOf(SyntaxTree[] files) => files.SelectMany(file => FileOutline.Of(file).Namespaces);
 

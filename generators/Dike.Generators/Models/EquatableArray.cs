@@ -19,7 +19,7 @@ internal readonly struct EquatableArray<T>(IEnumerable<T> items) : IEquatable<Eq
     /// <summary>The items that do not match; no copy if that is all.</summary>
     public IReadOnlyList<T> Without(Predicate<T> match) => _items is null ? [] : Array.Exists(_items, match) ? _items.Where(item => !match(item)).ToArray() : _items;
 
-    public bool Equals(EquatableArray<T> other) => this.SequenceEqual(other);
+    public bool Equals(EquatableArray<T> other) => _items == other._items || this.SequenceEqual(other);
 
     public override bool Equals(object? obj) => obj is EquatableArray<T> other && Equals(other);
 
