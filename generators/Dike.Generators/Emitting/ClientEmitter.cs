@@ -3,6 +3,12 @@ using static Dike.Generators.Emitting.GeneratedNames;
 
 namespace Dike.Generators.Emitting;
 
+/// <summary>How the arguments of a handler travel.</summary>
+/// <param name="Type">Their type, as one value.</param>
+/// <param name="Value">That value.</param>
+/// <param name="Encode">What writes it.</param>
+internal readonly record struct WireArguments(string Type, string Value, string Encode);
+
 /// <summary>Emits what callers use: the interfaces, their accessors on <c>IDikeClient</c>, and the file-local client behind them.</summary>
 internal static class ClientEmitter
 {
@@ -72,14 +78,15 @@ internal static class ClientEmitter
 
         foreach (HandlerModel handler in machine.Handlers.Where(handler => handler.IsValid))
         {
+            WireArguments arguments = ArgumentsOf(machine, handler, codecs);
             foreach (ClientKind kind in kinds.Where(kind => kind.Has(handler)))
             {
-                EmitCall(writer, machine, kind, handler, codecs);
+                EmitCall(writer, machine, kind, handler, arguments, kind.Returns is null || handler.ResultCodec.Length == 0 ? null : codecs[handler.ResultCodec]);
             }
 
             if (HasOwnEncoder(handler.WireParameters))
             {
-                EmitArgumentsEncoder(writer, machine, handler, codecs);
+                EmitArgumentsEncoder(writer, machine, handler, arguments.Type, codecs);
             }
         }
 
@@ -93,28 +100,44 @@ internal static class ClientEmitter
         writer.Close().Line();
     }
 
-    /// <summary>How the arguments of a handler travel: their type, their value, and what writes them.</summary>
-    public static (string Type, string Value, string Encode) ArgumentsOf(MachineModel machine, HandlerModel handler, Dictionary<string, CodecModel> codecs)
+    public static WireArguments ArgumentsOf(MachineModel machine, HandlerModel handler, Dictionary<string, CodecModel> codecs)
     {
         IReadOnlyList<ParameterModel> parameters = handler.WireParameters;
         string own = $"{machine.ProxyClass}.EncodeArguments_{Suffix(handler.Tag)}";
         return parameters.Count switch
         {
-            0 => ("global::System.ValueTuple", "default(global::System.ValueTuple)", $"{machine.ProxyClass}.EncodeNothing"),
-            1 => (codecs[parameters[0].Codec].Type, parameters[0].Name, HasOwnEncoder(parameters) ? own : $"{machine.CodecClass}.Encode{parameters[0].Codec}"),
-            _ => (TupleOf(parameters, codecs), $"({string.Join(", ", parameters.Select(parameter => parameter.Name))})", own),
+            0 => new("global::System.ValueTuple", "default(global::System.ValueTuple)", $"{machine.ProxyClass}.EncodeNothing"),
+            1 => new(codecs[parameters[0].Codec].Type, parameters[0].Name, HasOwnEncoder(parameters) ? own : $"{machine.CodecClass}.Encode{parameters[0].Codec}"),
+            _ => new(TupleOf(parameters, codecs), $"({string.Join(", ", parameters.Select(parameter => parameter.Name))})", own),
         };
     }
 
     /// <summary>A name for a parameter besides those of the handler.</summary>
     public static string FreeName(HandlerModel handler, string name)
     {
-        while (handler.Parameters.Any(parameter => parameter.Name == name))
+        for (int index = 0; index < handler.Parameters.Count; index++)
         {
-            name += "_";
+            if (handler.Parameters[index].Name == name)
+            {
+                return FreeName(handler, name + "_");
+            }
         }
 
         return name;
+    }
+
+    /// <summary>Writes the parameters that travel, piece by piece: each stands in five signatures.</summary>
+    /// <returns>What has to stand in front of one more.</returns>
+    public static string EmitParameters(CodeWriter writer, HandlerModel handler, string separator, bool hasDefaults)
+    {
+        foreach (ParameterModel parameter in handler.WireParameters)
+        {
+            string? value = hasDefaults ? parameter.Default : null;
+            writer.Part($"{separator}{parameter.Type} {parameter.Name}{(value is null ? "" : " = ")}{value}");
+            separator = ", ";
+        }
+
+        return separator;
     }
 
     public static CodeWriter EmitObsolete(CodeWriter writer, string attribute) => attribute.Length == 0 ? writer : writer.Line(attribute);
@@ -153,30 +176,29 @@ internal static class ClientEmitter
     /// <summary>With an owner it is that of an explicit implementation, which has no defaults.</summary>
     private static CodeWriter EmitSignature(CodeWriter writer, ClientKind kind, HandlerModel handler, string owner, string end)
     {
-        IEnumerable<string> parameters = handler.WireParameters.Select(parameter => Declare(parameter.Type, parameter.Name, parameter.Default));
-        return kind.Returns is null
-            ? writer.Line($"void {owner}{handler.Name}{handler.Generics.Parameters}({string.Join(", ", parameters)}){end}")
-            : writer.Line($"{kind.Returns(handler.ResultType)} {owner}{handler.ClientMethod}{handler.Generics.Parameters}({string.Join(", ", parameters.Append(Declare(TokenType, TokenOf(handler), "default")))}){end}");
-
-        string Declare(string type, string name, string? value) => value is null || owner.Length > 0 ? $"{type} {name}" : $"{type} {name} = {value}";
+        writer.Part($"{kind.Returns?.Invoke(handler.ResultType) ?? "void"} {owner}{(kind.Returns is null ? handler.Name : handler.ClientMethod)}{handler.Generics.Parameters}(");
+        string separator = EmitParameters(writer, handler, "", hasDefaults: owner.Length == 0);
+        return kind.Returns is null ? writer.Line($"){end}") : writer.Line($"{separator}{TokenType} {TokenOf(handler)}{(owner.Length == 0 ? " = default" : "")}){end}");
     }
 
-    private static void EmitCall(CodeWriter writer, MachineModel machine, ClientKind kind, HandlerModel handler, Dictionary<string, CodecModel> codecs)
+    private static void EmitCall(CodeWriter writer, MachineModel machine, ClientKind kind, HandlerModel handler, WireArguments arguments, CodecModel? result)
     {
         EmitSignature(writer, kind, handler, $"{machine.Interface}{kind.Suffix}.", " =>");
-        (string type, string arguments, string encode) = ArgumentsOf(machine, handler, codecs);
-        bool hasValue = kind.Returns is not null && handler.ResultCodec.Length > 0;
-        string rest = (hasValue ? $", {machine.CodecClass}.Decode{handler.ResultCodec}" : "") + (kind.Returns is null ? "" : ", " + TokenOf(handler));
-        writer.Line($"    this._channel.{kind.Member}<{(hasValue ? $"{type}, {codecs[handler.ResultCodec].Type}" : type)}>(");
-        writer.Line($"        {machine.ContractClass}.Method_{Suffix(handler.Tag)}, {arguments}, {encode}{rest});").Line();
+        writer.Line($"    this._channel.{kind.Member}<{arguments.Type}{(result is null ? "" : ", ")}{result?.Type}>(");
+        writer.Part($"        {machine.ContractClass}.Method_{Suffix(handler.Tag)}, {arguments.Value}, {arguments.Encode}");
+        if (result is not null)
+        {
+            writer.Part($", {machine.CodecClass}.Decode{result.Name}");
+        }
+
+        writer.Line(kind.Returns is null ? ");" : $", {TokenOf(handler)});").Line();
     }
 
-    private static void EmitArgumentsEncoder(CodeWriter writer, MachineModel machine, HandlerModel handler, Dictionary<string, CodecModel> codecs)
+    private static void EmitArgumentsEncoder(CodeWriter writer, MachineModel machine, HandlerModel handler, string type, Dictionary<string, CodecModel> codecs)
     {
         IReadOnlyList<ParameterModel> parameters = handler.WireParameters;
-        string type = ArgumentsOf(machine, handler, codecs).Type;
         writer.Line($"internal static readonly global::Dike.Encode<{type}> EncodeArguments_{Suffix(handler.Tag)} =");
-        writer.Open($"    static (ref {Writer} writer, {type} arguments) =>");
+        writer.Line($"    static (ref {Writer} writer, {type} arguments) =>").OpenBlock();
         AppendedParts.EmitWrite(writer, [.. parameters.Select((parameter, index) => new WrittenPart(
             codecs[parameter.Codec],
             parameters.Count == 1 ? "arguments" : $"arguments.Item{Number(index + 1)}",

@@ -24,6 +24,9 @@ internal sealed class CodeWriter
     /// <inheritdoc cref="Line(string)"/>
     public CodeWriter Line([InterpolatedStringHandlerArgument("")] Pieces written) => Line();
 
+    /// <summary>Writes the start of a line, or more of it.</summary>
+    public CodeWriter Part([InterpolatedStringHandlerArgument("")] Pieces written) => this;
+
     /// <summary>Writes a header and an opening brace, and indents what follows.</summary>
     public CodeWriter Open(string header) => Line(header).OpenBlock();
 

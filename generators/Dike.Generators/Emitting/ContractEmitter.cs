@@ -43,9 +43,15 @@ internal static class ContractEmitter
     /// <summary>On the interface, where tools find them without running anything.</summary>
     public static void EmitConstants(CodeWriter writer, MachineModel machine)
     {
-        string text = machine.IsValid ? ContractLines.Of(machine).ToString() : "";
+        string[] lines = machine.IsValid ? [.. ContractLines.Of(machine).Lines.Select(line => line + "\n")] : [""];
         writer.Line("/// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>").Line("const string Contract =");
-        writer.Line("    " + (text.Length == 0 ? Text("") : string.Join(" +\n    ", text.TrimEnd('\n').Split('\n').Select(line => Text(line + "\n")))) + ";").Line();
+        for (int index = 0; index < lines.Length; index++)
+        {
+            writer.Line($"    {Text(lines[index])}{(index < lines.Length - 1 ? " +" : ";")}");
+        }
+
+        string text = string.Concat(lines);
+        writer.Line();
         writer.Line("/// <summary>The SHA-256 of <see cref=\"Contract\"/>, in hexadecimal.</summary>").Line($"const string ContractHash = {Text(WireNames.HexHashOf(text))};").Line();
     }
 

@@ -105,10 +105,9 @@ internal static class PartEmitter
 
             CodecModel codec = codecs[parameter.Codec];
             string local = LocalOf(parameter.Name, handler);
-            string read = $"{machine.CodecClass}.Read{codec.Name}(ref call.Arguments{(codec.IsRecursive ? ", 0" : "")})";
-            string checkedRead = parameter.RefusesNull ? $"{machine.CodecClass}.RequireValue({read}, {Text(parameter.Name)})" : read;
             string absent = parameter.Default is null ? "" : $"call.Arguments.Remaining == 0 ? ({codec.Type})({parameter.Default}) : ";
-            writer.Line($"{codec.Type} {local} = {absent}{checkedRead};");
+            (string check, string checkEnd) = parameter.RefusesNull ? ($"{machine.CodecClass}.RequireValue(", $", {Text(parameter.Name)})") : ("", "");
+            writer.Line($"{codec.Type} {local} = {absent}{check}{machine.CodecClass}.Read{codec.Name}(ref call.Arguments{(codec.IsRecursive ? ", 0" : "")}){checkEnd};");
             arguments.Add(local);
         }
 

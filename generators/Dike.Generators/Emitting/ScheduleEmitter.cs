@@ -35,9 +35,9 @@ internal static class ScheduleEmitter
 
         writer.Line($"/// <param name=\"{schedule}\">When it runs.</param>");
         ClientEmitter.EmitObsolete(writer, command.Obsolete);
-        IEnumerable<string> parameters = command.WireParameters
-            .Select(parameter => $"{parameter.Type} {parameter.Name}{(parameter.Default is null ? "" : " = " + parameter.Default)}");
-        writer.Line($"public static void {command.Name}{command.Generics.Parameters}({string.Join(", ", parameters.Prepend($"this global::Dike.Schedule<{machine.Type}> {schedule}"))}){command.Generics.Constraints} =>");
+        writer.Part($"public static void {command.Name}{command.Generics.Parameters}(this global::Dike.Schedule<{machine.Type}> {schedule}");
+        ClientEmitter.EmitParameters(writer, command, ", ", hasDefaults: true);
+        writer.Line($"){command.Generics.Constraints} =>");
         if (command.IsValid)
         {
             (_, string arguments, string encode) = ClientEmitter.ArgumentsOf(machine, command, codecs);
