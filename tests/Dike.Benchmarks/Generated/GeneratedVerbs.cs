@@ -18,7 +18,7 @@ internal static class GeneratedVerbs
     public static Command Generator() => Make(
         new Command("generator", "Measures the generator, from nothing and after a keystroke, beside MemoryPack's on the same types and one that does nothing."),
         CommandLine.Numbers("--machines", "How many machines of 20 commands the project has, one series each", 10_000, [1, 20, 100, 1000]),
-        warmSeconds: 20,
+        warmSeconds: 90,
         GeneratorRuns.Measure);
 
     public static Command Codec() => Make(

@@ -1,6 +1,7 @@
 extern alias Peer;
 
 using System.Diagnostics;
+using System.Runtime;
 using Basic.Reference.Assemblies;
 using Dike.Benchmarks.Figures;
 using Dike.Generators;
@@ -93,10 +94,13 @@ internal static class GeneratorRuns
         {
             // Otherwise one step pays for moving what the one before has made.
             GC.Collect();
-            (long allocated, long start) = (GC.GetTotalAllocatedBytes(precise: true), Stopwatch.GetTimestamp());
+            (long allocated, TimeSpan compiled, long start) = (GC.GetTotalAllocatedBytes(precise: true), JitInfo.GetCompilationTime(), Stopwatch.GetTimestamp());
             driver = driver.RunGenerators(compilation);
             measures[name + "_ms"] = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
             measures[name + "_mb"] = (GC.GetTotalAllocatedBytes(precise: true) - allocated) / 1e6;
+
+            // Unless this is about none, the process was not warm: the runtime has had a core for itself.
+            measures[name + "_jit_ms"] = (JitInfo.GetCompilationTime() - compiled).TotalMilliseconds;
         }
     }
 }
