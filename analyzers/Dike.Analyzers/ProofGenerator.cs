@@ -36,8 +36,13 @@ public sealed class ProofGenerator : IIncrementalGenerator
         }
 
         DeterminismEngine engine = DeterminismEngine.ForGenerator(compilation, cancellation);
-        return string.Concat(engine.Types.MachinesIn(engine.Compilation.Assembly.GlobalNamespace).AsParallel().AsOrdered().WithCancellation(cancellation)
-            .Select(machine => Write(MachineShape.Of(machine, engine.Types.MachineAttribute(machine)!, engine.Compilation), engine)));
+        MachineShape[] machines =
+        [
+            .. engine.Types.MachinesIn(engine.Compilation.Assembly.GlobalNamespace).AsParallel().AsOrdered().WithCancellation(cancellation)
+                .Select(machine => MachineShape.Of(machine, engine.Types.MachineAttribute(machine)!, engine.Compilation)),
+        ];
+        CommandProofs.Prepare(machines, engine);
+        return string.Concat(machines.AsParallel().AsOrdered().WithCancellation(cancellation).Select(machine => Write(machine, engine)));
     }
 
     private static string Write(MachineShape machine, DeterminismEngine engine)

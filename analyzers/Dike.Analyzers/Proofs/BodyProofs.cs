@@ -29,8 +29,10 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
     public int Depth { get; set; }
 
     /// <summary>Whether all that a member does can be read here.</summary>
-    public bool HasBody(ISymbol member) => member.IsOf(engine.Compilation) && !member.IsNestedFunction() && !GeneratedMembers.IsSchedule(member)
+    public static bool HasBody(ISymbol member, Compilation compilation) => member.IsOf(compilation) && !member.IsNestedFunction() && !GeneratedMembers.IsSchedule(member)
         && member.Definition() is not (IMethodSymbol { IsExtern: true } or IMethodSymbol { IsPartialDefinition: true } or IPropertySymbol { IsPartialDefinition: true });
+
+    public bool HasBody(ISymbol member) => HasBody(member, engine.Compilation);
 
     public BodyProof Of(ISymbol member)
     {

@@ -23,7 +23,7 @@ internal static class CommandProofs
     /// <summary>Empty for a machine that is faulty, or whose types need no check.</summary>
     public static IEnumerable<CommandProof> Of(MachineShape machine, DeterminismEngine engine)
     {
-        if (machine.Problem != MachineProblem.None || UndoKinds.Of(machine, engine.Compilation) != UndoKind.Export)
+        if (!IsChecked(machine, engine))
         {
             return [];
         }
@@ -38,12 +38,24 @@ internal static class CommandProofs
         Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport)) : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque)) : FindInAny(restoring, setUp);
         return
         [
-            .. from handler in machine.Handlers
-               where handler is { IsQuery: false, Problem: HandlerProblem.None }
+            .. from handler in CommandsOf(machine)
                let method = Implementations.Running(handler.Method, machine.Type)!
                select new CommandProof(handler, method, ofAll ?? Find(method, bodies) ?? OfArguments(method, bodies)),
         ];
     }
+
+    /// <summary>Has the engine bind what the proofs will read, on all threads. That is most of their cost, and one machine is proven by one thread.</summary>
+    public static void Prepare(IEnumerable<MachineShape> machines, DeterminismEngine engine) => machines
+        .Where(machine => IsChecked(machine, engine) && !UndoKinds.RunsOwnCode(machine))
+        .SelectMany(machine => CommandsOf(machine).Select(handler => Implementations.Running(handler.Method, machine.Type)!))
+        .AsParallel().WithCancellation(engine.Cancellation).ForAll(command => Reach(command, engine));
+
+    private static bool IsChecked(MachineShape machine, DeterminismEngine engine) => machine.Problem == MachineProblem.None && UndoKinds.Of(machine, engine.Compilation) == UndoKind.Export;
+
+    private static IEnumerable<HandlerShape> CommandsOf(MachineShape machine) => machine.Handlers.Where(handler => handler is { IsQuery: false, Problem: HandlerProblem.None });
+
+    private static Exploration Reach(IMethodSymbol root, DeterminismEngine engine) => new(
+        engine, Callee.Of(root), CheckOptions.Defaults, link => link.Target.Member is var member && member.IsOf(engine.Compilation) && (member.IsNestedFunction() || BodyProofs.HasBody(member, engine.Compilation)));
 
     private static Finding Say(Flaw flaw) => new(Fault.Unknown, Verdict.Info, flaw.Why, [new Step(null, flaw.Site)]);
 
@@ -65,7 +77,7 @@ internal static class CommandProofs
 
     private static Finding? Find(IMethodSymbol root, BodyProofs bodies)
     {
-        var reached = new Exploration(bodies.Engine, Callee.Of(root), CheckOptions.Defaults, link => link.Target.Member.IsOf(bodies.Engine.Compilation) && (link.Target.Member.IsNestedFunction() || bodies.HasBody(link.Target.Member)));
+        Exploration reached = Reach(root, bodies.Engine);
 
         // Callees first, so that few walks wait for each other. Initializers and local functions are walked with what they stand in.
         (Visit Visit, CallNode Node)[] walked = [.. reached.Visits.Where(pair => pair.Visit.Callee.Member is IMethodSymbol or { IsStatic: true } && !pair.Visit.Callee.Member.IsNestedFunction())];
