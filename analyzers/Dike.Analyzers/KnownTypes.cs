@@ -71,6 +71,10 @@ internal sealed class KnownTypes
         && (IsMachine(method.ContainingType) || IsAbstractClass(method.ContainingType))
         && SnapshotShape.MethodsOf(method.ContainingType).Contains(method, SymbolEqualityComparer.Default);
 
+    /// <summary>Whether it is an export, or runs behind an import that has restored all of the state. Behind a machine's own import any field may be left to rebuild.</summary>
+    public bool MustKeepState(ISymbol root) => root is IMethodSymbol { Parameters.IsEmpty: true } method && !IsHandler(method)
+        && (IsOfSnapshot(method) || (IsOnRestored(method) && IsMachine(method.ContainingType) && !SnapshotShape.MethodsOf(method.ContainingType).Any()));
+
     public bool IsReplyContext(ITypeSymbol type) => SymbolEqualityComparer.Default.Equals(type, _replyContext);
 
     /// <summary>Code that takes a <c>ReplyContext</c> runs after the command, on one process: everything is allowed in it.</summary>

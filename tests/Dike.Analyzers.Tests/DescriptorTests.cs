@@ -40,7 +40,8 @@ public sealed class DescriptorTests
     public async Task Page_ItsExamples_AreTrue(string id)
     {
         string page = await File.ReadAllTextAsync(Repository.PathOf($"analyzers/rules/{id}.md"), TestContext.Current.CancellationToken);
-        foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => Verify.InMachine(block.Split("```")[0])))
+        const string Generated = "partial void OnRestored();";
+        foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => Verify.InMachine(Generated + block.Split("```")[0])))
         {
             Assert.Empty(AnalyzerRun.Compile(example).GetDiagnostics(TestContext.Current.CancellationToken).Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error));
             Assert.Equal(

@@ -39,4 +39,6 @@ internal enum Fault
     ChangedCapture,
     LateRejection,
     ReplyRun,
+    SnapshotWrite,
+    SameObject,
 }

@@ -28,6 +28,7 @@ internal static class ImplicitSteps
                 break;
             case OperationKind.DeconstructionAssignment when site is AssignmentExpressionSyntax assignment:
                 AddDeconstruction(operation.SemanticModel.GetDeconstructionInfo(assignment), site, body.Aliases.Of(((IAssignmentOperation)operation).Value), body);
+                TupleSteps.AddConversions(((IAssignmentOperation)operation).Value.Type, operation.Type, site, body);
                 break;
             case OperationKind.RecursivePattern or OperationKind.ListPattern or OperationKind.SlicePattern or OperationKind.ImplicitIndexerReference:
                 AddAccessors(operation, body);
@@ -52,6 +53,13 @@ internal static class ImplicitSteps
                 break;
             case OperationKind.Conversion:
                 AddCallbacks((IConversionOperation)operation, body);
+                TupleSteps.AddConversions(((IConversionOperation)operation).Operand.Type, operation.Type, site, body);
+                break;
+            case OperationKind.Coalesce when operation is ICoalesceOperation either:
+                TupleSteps.AddConversions(either.Value.Type, either.Type, site, body);
+                break;
+            case OperationKind.TupleBinary when operation is ITupleBinaryOperation test:
+                TupleSteps.AddComparisons(test, body);
                 break;
         }
     }
@@ -64,6 +72,7 @@ internal static class ImplicitSteps
         body.AddImplied(info.GetEnumeratorMethod, syntax.Expression, loop.Collection.Unconverted().Type, body.Aliases.Of(loop.Collection));
         AddEnumerator(info.GetEnumeratorMethod?.ReturnType, syntax.Expression, loop.IsAsynchronous ? "Async" : "", body);
         body.AddImplied(info.ElementConversion.MethodSymbol, syntax.Expression);
+        TupleSteps.AddConversions(info.ElementType, (loop.LoopControlVariable as IVariableDeclaratorOperation)?.Symbol.Type ?? loop.LoopControlVariable.Type, syntax.Expression, body);
         if (syntax is ForEachVariableStatementSyntax deconstructing)
         {
             AddDeconstruction(loop.SemanticModel.GetDeconstructionInfo(deconstructing), deconstructing.Variable, body.Aliases.Of(loop.Collection).Enter(info.ElementType), body);
@@ -76,6 +85,7 @@ internal static class ImplicitSteps
         body.AddImplied(start, spread.Syntax, spread.Operand.Type, body.Aliases.Of(spread.Operand));
         AddEnumerator(start?.ReturnType, spread.Syntax, "", body);
         body.AddImplied(spread.ElementConversion.MethodSymbol, spread.Syntax);
+        TupleSteps.AddConversions(spread.ElementType, spread.Parent?.Type.Parts().FirstOrDefault(), spread.Syntax, body);
     }
 
     private static void AddEnumerator(ITypeSymbol? enumerator, SyntaxNode site, string suffix, BodyCollector body)

@@ -66,6 +66,7 @@ internal sealed class RootCheck
         (EffectKind.Write, _) when reached.IsTransient => null,
         (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
+        (EffectKind.Write, false) when _engine.Types.MustKeepState(_root) => reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),
         (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
         (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) => reached.As(Fault.ReplyRead, Verdict.Warning, "capture the value, or a copy, in a local before the reply is made"),
         (EffectKind.Capture, false) when reached.Target.CanChange => reached.As(Fault.Escape, Verdict.Warning, "capture a copy, or the values that the delegate needs"),

@@ -45,6 +45,8 @@ internal static class HandlerRules
         Fault.ChangedCapture => DIKE0058_CapturedLocalChanged.Descriptor,
         Fault.LateRejection => DIKE0059_RejectedAfterChange.Descriptor,
         Fault.ReplyRun => DIKE0060_ReplyCodeInHandler.Descriptor,
+        Fault.SnapshotWrite => DIKE0062_StateChangedBySnapshot.Descriptor,
+        Fault.SameObject => DIKE0063_PlacesComparedByIdentity.Descriptor,
     };
 
     public static DiagnosticSeverity SeverityOf(Verdict verdict) =>

@@ -48,6 +48,23 @@ public sealed class EdgesTests
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0001", members, severity);
 
     [Theory]
+    [InlineData("(int, int) all = [|pair|];")]
+    [InlineData("(int, int)? all = [|((Now, int)?)pair|];")]
+    [InlineData("var nested = (1, pair); (int, (int, int)) all = [|nested|];")]
+    [InlineData("(Now, int)? maybe = pair; (int, int) other = default; _ = [|maybe ?? other|];")]
+    [InlineData("foreach ((int, int) one in [|new[] { pair }|]) { }")]
+    [InlineData("(int, int)[] all = [[|.. new[] { pair }|]];")]
+    [InlineData("var nested = (1, pair); [|(int a, (int, int) b) = nested|];")]
+    [InlineData("var other = pair; _ = [|pair == other|];")]
+    [InlineData("var one = (new Key(), 1); var other = one; _ = [|one != other|];")]
+    public Task OperatorOfAnItemOfATuple_IsFollowed(string statements) => Shop.FlagsAsync("DIKE0001", WithTuple(statements));
+
+    [Theory]
+    [InlineData("(Now, long) wider = pair; (Now?, int) lifted = pair;")]
+    [InlineData("var other = pair; _ = pair != other;")]
+    public Task OperatorThatNoItemOfATupleNeeds_IsNot(string statements) => Shop.IsQuietAsync(WithTuple(statements));
+
+    [Theory]
     [InlineData("await new It();", "public It GetAwaiter() => Now(this); public bool IsCompleted => true; public void GetResult() { }", "GetAwaiter")]
     [InlineData("await new It();", "public It GetAwaiter() => this; public bool IsCompleted => Now(true); public void GetResult() { }", "IsCompleted")]
     [InlineData("await new It();", "public It GetAwaiter() => this; public bool IsCompleted => true; public int GetResult() => Now(1);", "GetResult")]
@@ -80,4 +97,15 @@ public sealed class EdgesTests
     [InlineData("[Command] public int A() => Run(new Good()); static int Run(IRule rule) => rule.Of(); public static int Show() => Run(new Bad()); "
         + "interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } class Bad : IRule { public int Of() => Environment.TickCount; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    private static string WithTuple(string statements) => $$"""
+        [Command] public void A() { var pair = (new Now(), 1); {{statements}} }
+        sealed record Key { public bool Equals(Key? other) => Environment.TickCount > 0; }
+        struct Now
+        {
+            public static implicit operator int(Now now) => Environment.TickCount;
+            public static bool operator ==(Now a, Now b) => Environment.TickCount > 0;
+            public static bool operator !=(Now a, Now b) => false;
+        }
+        """;
 }

@@ -139,7 +139,7 @@ public sealed class FollowingTests
             private long at;
             public partial void Bid() => at = {|DIKE0001:Now|};
             private partial long Now => DateTime.UtcNow.Ticks;
-            partial void OnRestored() => at = {|DIKE0001:Now|};
+            partial void OnRestored() => _ = {|DIKE0001:Now|};
         }
         """);
 

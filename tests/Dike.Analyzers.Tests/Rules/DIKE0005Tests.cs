@@ -47,7 +47,7 @@ public sealed class DIKE0005Tests
     [InlineData("[Command] public void A(string id) => list = {|DIKE0005:baskets[id].Names()|}; private readonly SortedDictionary<string, Basket> baskets = new(StringComparer.Ordinal); "
         + "public sealed class Basket { public HashSet<string> Things { get; set; } = []; public List<string> Names() => Things.ToList(); }")]
     [InlineData("private ImmutableHashSet<long> ids = []; private long[] all = []; [Command] public void A() => all = {|DIKE0005:ids.ToArray()|};")]
-    [InlineData("private void OnRestored() => list = {|DIKE0005:names.ToList()|};")]
+    [InlineData("[Transient] private List<string> index = []; private void OnRestored() => index = {|DIKE0005:names.ToList()|};")]
     public Task Order_ComesThrough_IsFlagged(string members) => FlagsAsync(members);
 
     [Theory]

@@ -1,0 +1,24 @@
+using Dike.Analyzers.Tests.Verification;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0062Tests
+{
+    private const string Restored = "partial void OnRestored(); ";
+    private const string Own = "} [StateMachine] public partial class Own : ISnapshotState<int[]> { private readonly List<int> all = []; public void Import(int[] given) => all.AddRange(given); ";
+
+    [Theory]
+    [InlineData(Restored + "partial void OnRestored() => [|count++|];")]
+    [InlineData(Restored + "partial void OnRestored() => [|Tidy()|]; void Tidy() => open.RemoveAll(order => order.Amount == 0);")]
+    [InlineData(Restored + "[Transient] List<Order> index = []; partial void OnRestored() { index = [.. open]; [|index[0].Grow()|]; }")]
+    [InlineData(Own + "public int[] Export() { [|all.Sort()|]; return [.. all]; }")]
+    [InlineData(Own + "int[] ISnapshotState<int[]>.Export() { int[] copy = [.. all]; [|all.Clear()|]; return copy; }")]
+    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0062", members);
+
+    [Theory]
+    [InlineData(Restored + "[Transient] int sum; partial void OnRestored() => sum = numbers.Sum();")]
+    [InlineData(Restored + "[Transient] readonly Dictionary<string, Order> byId = []; partial void OnRestored() { byId.Clear(); foreach (Order order in open) byId[order.Id] = order; }")]
+    [InlineData(Own + Restored + "int sum; partial void OnRestored() => sum = all.Sum(); public int[] Export() => [.. all];")]
+    [InlineData(Own + "public int[] Export() { List<int> copy = [.. all]; copy.Sort(); return [.. copy]; }")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+}

@@ -1,0 +1,41 @@
+using Dike.Analyzers.Tests.Verification;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0063Tests
+{
+    private const string State = """
+        public sealed class Lease { public long Number { get; init; } }
+        Lease newest = new(), oldest = new();
+        readonly List<Lease> leases = [];
+        readonly Dictionary<string, Lease> byHolder = [];
+        Item first = new("", 0), last = new("", 0);
+        readonly List<Item> items = [];
+        System.Collections.Immutable.ImmutableArray<int> before = [], after = [];
+
+        """;
+
+    [Theory]
+    [InlineData("[Command] public bool A() => [|newest == oldest|];")]
+    [InlineData("[Query] public bool A() { Lease head = leases[0]; return [|head != newest|]; }")]
+    [InlineData("[Command] public bool A() => [|newest.Equals(oldest)|] || [|Equals(newest, leases[0])|];")]
+    [InlineData("[Command] public bool A() => [|ReferenceEquals(first, last)|];")]
+    [InlineData("[Command] public bool A() => [|before == after|] || [|before.Equals(after)|];")]
+    [InlineData("[Command] public bool A(string holder) => byHolder.TryGetValue(holder, out Lease? lease) && [|leases.Remove(lease)|];")]
+    [InlineData("[Command] public bool A() => [|byHolder.ContainsValue(newest)|];")]
+    [InlineData("[Command] public int A() => leases.RemoveAll(lease => [|lease == newest|]);")]
+    [InlineData("[Command] public bool A() => [|Has()|]; bool Has() => leases.AsEnumerable().Contains(newest);")]
+    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
+
+    [Theory]
+    [InlineData("[Command] public bool A() => first == last || first.Equals(last) || items.Remove(first);")]
+    [InlineData("[Command] public bool A(long number) => leases.Remove(leases.First(lease => lease.Number == number));")]
+    [InlineData("[Command] public bool A() => newest == null || newest.Number == oldest.Number || before.SequenceEqual(after);")]
+    [InlineData("[Command] public bool A(bool renew) { Lease next = renew ? new() : newest; return next == newest; }")]
+    [InlineData("[Command] public bool A(Lease given) => leases.Contains(given) || given == newest;")]
+    [InlineData("[Command] public bool A() => open.Contains(current) || current == open[0];")]
+    [InlineData("[Transient] Lease? cached; [Query] public bool A() => cached == newest;")]
+    [InlineData("[Command] public bool A() => leases.Contains(newest, EqualityComparer<Lease>.Create((a, b) => a!.Number == b!.Number));")]
+    [InlineData("[Command] public bool A() => new Pair().IsSame(); class Pair { Lease a = new(), b = new(); public bool IsSame() => a == b; }")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
+}
