@@ -119,12 +119,21 @@ internal sealed class StateTable(MachineType type)
         return isExported;
     }
 
-    /// <summary>The same for a snapshot of a key that has a machine. The next command would take another export, unless its undo point gets this one.</summary>
+    /// <summary>
+    /// The same for a snapshot of a key that has a machine. None may hold what a wrong proof has let through: the last one is where a build without proofs begins anew.
+    /// The next command would take another export, unless its undo point gets this one.
+    /// </summary>
     public bool TryCapture(string key, out ReadOnlySpan<byte> state, [NotNullWhen(false)] out Exception? failure)
     {
         ref KeptMachine kept = ref At(key);
         if (!TryExport(kept.Machine, out state, out failure))
         {
+            return false;
+        }
+
+        if (Points?.IsSound(kept) == false)
+        {
+            failure = Points.Failure!;
             return false;
         }
 

@@ -115,6 +115,9 @@ internal sealed class UndoPoints(MachineType type)
         return Settlement.Done;
     }
 
+    /// <summary>Whether what commands have left that were not checked has nothing in two places. An import would part them, and nobody would know.</summary>
+    public bool IsSound(in KeptMachine kept) => kept.Last == 0 || Parted(kept.Machine, mayCopy: false) is not null;
+
     /// <summary>Somebody else has just exported a machine. If that has a point, this is its next one.</summary>
     public void Adopt(ref KeptMachine kept, ReadOnlySpan<byte> state)
     {
@@ -208,13 +211,13 @@ internal sealed class UndoPoints(MachineType type)
             return true;
         }
 
-        bool isSound = TryExport(kept.Machine) && (kept.Last == 0 || Parted(kept.Machine, mayCopy: false) is not null);
-        if (isSound)
+        bool isExported = TryExport(kept.Machine) && IsSound(kept);
+        if (isExported)
         {
             Keep(ref kept, kept.Machine);
         }
 
-        return isSound;
+        return isExported;
     }
 
     /// <summary>The machine that was just exported if it has nothing in two places, or else its import where copies may mend that; null where they may not.</summary>

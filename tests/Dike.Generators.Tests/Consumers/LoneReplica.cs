@@ -9,7 +9,10 @@ namespace Dike.Generators.Tests.Consumers;
 internal sealed class LoneReplica(MachineProbe probe, MachineType? type = null)
 {
     public Applier Applier { get; } = new(
-        new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node")], new ReplicaId(1)), type ?? probe.Type, new Holder(1, 1));
+        new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node")], new ReplicaId(1)),
+        type ?? probe.Type,
+        new Holder(1, 1),
+        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)]));
 
     public static LogEntry Command(ulong sequence, string command, byte[] arguments, string key = "key") =>
         new(LogEntryKind.Command, 0, new CommandId(1, 1, sequence), 0, default, WireNames.TagOf(command), key, arguments);

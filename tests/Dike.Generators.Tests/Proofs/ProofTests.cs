@@ -3,6 +3,7 @@ using System.Reflection;
 using Dike.Generators.Shapes;
 using Dike.Generators.Tests.Consumers;
 using Dike.Node.Groups;
+using Dike.Node.Groups.Snapshots;
 using Dike.Wire;
 using Microsoft.CodeAnalysis;
 
@@ -11,6 +12,17 @@ namespace Dike.Generators.Tests.Proofs;
 /// <summary>Which commands are proven, and that a build with proofs comes to the same as one without.</summary>
 public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTests.Builds>
 {
+    /// <summary>The static stands for whatever a proof may have overlooked.</summary>
+    private const string WronglyProven = """
+        public static readonly List<Action<M>> Hooks = [];
+        public readonly List<List<int>> A = [[]];
+        public int N;
+        [Command] public void Do() => Hooks.ForEach(hook => hook(this));
+        [Command] public void Hook() => Hooks.Add(machine => machine.A.Add(machine.A[0]));
+        [Command] public int Count() => ++N;
+        [Command] public Reply Fail() => Reply.Reject("no");
+        """;
+
     /// <summary>A byte array of one item, and an order of 7 without notes.</summary>
     private static readonly byte[] Sent = [1, 0, 0, 0, 5, 2, 7, 0, 0, 0, 0, 0, 0, 0];
 
@@ -191,21 +203,37 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         Assert.Contains(says, halt.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>The static stands for whatever a proof may have overlooked. An import would part the two places, and nobody would know.</summary>
+    /// <summary>An import would part the two places, and nobody would know.</summary>
     [Fact]
     public void Apply_UndoFindsThatProvenCommandsHaveSpoiledTheState_Halts()
     {
-        var replica = new LoneReplica(Build("""
-            public static readonly List<Action<M>> Hooks = [];
-            public readonly List<List<int>> A = [[]];
-            [Command] public void Do() => Hooks.ForEach(hook => hook(this));
-            [Command] public void Hook() => Hooks.Add(machine => machine.A.Add(machine.A[0]));
-            [Command] public Reply Fail() => Reply.Reject("no");
-            """));
+        var replica = new LoneReplica(Build(WronglyProven));
         replica.Apply("Hook", []);
         replica.Apply("Do", []);
 
         Assert.Contains("two places", Assert.Throws<GroupHaltedException>(() => replica.Apply("Fail", [])).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Snapshot_OfAStateThatAWrongProofHasSpoiled_IsNotTakenAndABuildWithoutProofsGoesOnFromTheLog()
+    {
+        MachineProbe probe = Build(WronglyProven);
+        string[] log = ["Hook", "Count", "Do", "Count"];
+        var spoiled = new LoneReplica(probe);
+        Assert.All(log, command => Assert.Equal(CallStatus.Done, spoiled.Apply(command, []).Status));
+
+        Assert.Contains("two places", SnapshotOf(spoiled).Failure, StringComparison.Ordinal);
+
+        var mended = new LoneReplica(probe, new WithoutProofs(probe.Type));
+        Assert.Equal([CallStatus.Done, CallStatus.Done, CallStatus.Failed, CallStatus.Done], log.Select(command => mended.Apply(command, []).Status));
+        Assert.Equal((null, 3), (SnapshotOf(mended).Failure, BitConverter.ToInt32(mended.Apply("Count", []).Value.Span)));
+
+        static SnapshotWriter SnapshotOf(LoneReplica replica)
+        {
+            var writer = new SnapshotWriter(replica.Applier, 1, "ring", 0, 4_096);
+            writer.Continue(int.MaxValue);
+            return writer;
+        }
     }
 
     [Fact]
