@@ -19,7 +19,7 @@ internal static class NodeSetup
         Membership = world.Membership,
         Store = new CrashingStore(node.Store, node, world.Trace),
         Recovered = recovered,
-        Machines = world.MachinesOf(node.Build),
+        Machines = world.MachinesOf(node),
         GroupOptions = world.GroupOptions,
         MaxLogBytes = 4 * world.GroupOptions.MaxCheckpointLogBytes,
 

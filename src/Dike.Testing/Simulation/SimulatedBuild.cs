@@ -7,12 +7,18 @@ namespace Dike.Testing.Simulation;
 /// A build of the simulated machine that knows its versions up to a certain one. Like a real old build it does what it always did, whatever the log says: only the rule that it
 /// must not apply what it does not know keeps its state right.
 /// </summary>
-internal sealed class SimulatedBuild(int version) : MachineType
+/// <param name="version">The newest version that it knows.</param>
+/// <param name="hasProofs">Whether it undoes commands by running others again, as an optimized build does, or exports the state behind each.</param>
+internal sealed class SimulatedBuild(int version, bool hasProofs) : MachineType
 {
     private readonly MachineType<SimulatedMachine> _inner = new();
 
     /// <inheritdoc/>
     public override MachineContract Contract { get; } = Of(new MachineType<SimulatedMachine>().Contract, version);
+
+    /// <summary>All but the one that reads a transient member.</summary>
+    protected override uint[] ProvenCommands =>
+        [.. Contract.Methods.Where(method => hasProofs && method is { IsQuery: false, Name: not nameof(SimulatedMachine.RejectAfterWrite) }).Select(method => method.Tag)];
 
     /// <inheritdoc/>
     public override object Create() => Bind(_inner.Create());

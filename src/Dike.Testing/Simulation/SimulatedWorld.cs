@@ -21,7 +21,7 @@ internal sealed class SimulatedWorld
     /// <summary>How long a session lives without a command where the plan lets one end: not so long that a run would be over by then.</summary>
     public static readonly TimeSpan ShortSession = TimeSpan.FromSeconds(5);
 
-    private readonly SortedDictionary<int, StateMachineCollection> _builds = [];
+    private readonly SortedDictionary<(int Version, bool HasProofs), StateMachineCollection> _builds = [];
 
     private readonly List<SimulatedNode> _nodes = [];
     private readonly List<SimulatedClient> _clients = [];
@@ -30,9 +30,9 @@ internal sealed class SimulatedWorld
     public SimulatedWorld(FaultPlan plan, Action<string>? lines)
     {
         Plan = plan;
-        for (int build = 1; build <= 2; build++)
+        foreach ((int Version, bool HasProofs) build in new[] { (1, false), (1, true), (2, false), (2, true) })
         {
-            var machine = new SimulatedBuild(build);
+            var machine = new SimulatedBuild(build.Version, build.HasProofs);
             _builds[build] = new StateMachineCollection().Add(machine);
             _builds[build].OptionsOf(machine.Contract.Name).Durability = plan.Durability;
         }
@@ -129,8 +129,8 @@ internal sealed class SimulatedWorld
     private static long DrawCheckpointLogBytes(FaultPlan plan) =>
         plan.Faults.IsEmpty || new DeterministicRandom((ulong)plan.Seed, 10).Next(2) == 0 ? new GroupOptions().MaxCheckpointLogBytes : 512;
 
-    /// <summary>The machines that a build of the cluster's software has.</summary>
-    public StateMachineCollection MachinesOf(int build) => _builds[build];
+    /// <summary>The machines that a node's build has. Every other node has proofs, so the two ways to undo are held against each other.</summary>
+    public StateMachineCollection MachinesOf(SimulatedNode node) => _builds[(node.Build, (Plan.Seed + node.Index) % 2 == 0)];
 
     /// <summary>An epoch has begun at a node.</summary>
     public void NoteEpoch(SimulatedNode node) => EpochBegan?.Invoke(node);
