@@ -69,7 +69,7 @@ internal sealed class KnownTypes
     public bool IsOfSnapshot(IMethodSymbol method) =>
         (method.Name is "Export" or "Import" || !method.ExplicitInterfaceImplementations.IsEmpty)
         && (IsMachine(method.ContainingType) || IsAbstractClass(method.ContainingType))
-        && SnapshotShape.MethodsOf(method.ContainingType).Contains(method, SymbolEqualityComparer.Default);
+        && (SnapshotShape.MethodsOf(method.ContainingType).Contains(method, SymbolEqualityComparer.Default) || (method.OverriddenMethod is { } overridden && IsOfSnapshot(overridden)));
 
     /// <summary>Whether it is an export, or runs behind an import that has restored all of the state. Behind a machine's own import any field may be left to rebuild.</summary>
     public bool MustKeepState(ISymbol root) => root is IMethodSymbol { Parameters.IsEmpty: true } method && !IsHandler(method)

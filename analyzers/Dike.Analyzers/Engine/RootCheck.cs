@@ -1,7 +1,9 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Faults;
 using Dike.Analyzers.State;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Engine;
 
@@ -37,14 +39,28 @@ internal sealed class RootCheck
             .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding.Fault));
     }
 
-    /// <summary>Whoever queries gets the items in some order, and nothing keeps it. A handler that is async has its one diagnostic for that.</summary>
+    /// <summary>Whoever queries gets the items in some order, and nothing keeps it. A handler that is async has its one diagnostic for that. A machine's own import can restore references.</summary>
     private bool Concerns(Fault fault) => fault switch
     {
         Fault.Order => !_isQuery,
         Fault.Thread => _root is not IMethodSymbol { IsAsync: true } || !_engine.Types.IsHandler(_root),
+        Fault.SameObject => !SnapshotShape.MethodsOf(_root.ContainingType).Any(),
         Fault.CommandCall or Fault.DiscardedReply => _engine.Types.IsHandler(_root),
         _ => true,
     };
+
+    /// <summary>Whether it is done by a delegate that is only stored: a restore has to hook those up again.</summary>
+    private static bool IsPutOff(ReachedEffect reached)
+    {
+        List<IOperation?> steps = [reached.Effect.Operation];
+        for (Visit? visit = reached.Visit; visit is not null; visit = visit.From)
+        {
+            steps.Add(visit.Link?.Edge.Call);
+        }
+
+        return steps.OfType<IOperation>().SelectMany(step => step.Ancestors())
+            .Any(outer => outer is IDelegateCreationOperation && outer.User() is IEventAssignmentOperation or IAssignmentOperation { Target: IMemberReferenceOperation });
+    }
 
     /// <summary>To change a list is also to read the field that holds it: only the worst is said.</summary>
     private static List<Finding> OnePerPlace(IEnumerable<Finding> findings)
@@ -66,7 +82,8 @@ internal sealed class RootCheck
         (EffectKind.Write, _) when reached.IsTransient => null,
         (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
-        (EffectKind.Write, false) when _engine.Types.MustKeepState(_root) => reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),
+        (EffectKind.Write, false) when _engine.Types.MustKeepState(_root) && !IsPutOff(reached) =>
+            reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),
         (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
         (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) => reached.As(Fault.ReplyRead, Verdict.Warning, "capture the value, or a copy, in a local before the reply is made"),
         (EffectKind.Capture, false) when reached.Target.CanChange => reached.As(Fault.Escape, Verdict.Warning, "capture a copy, or the values that the delegate needs"),

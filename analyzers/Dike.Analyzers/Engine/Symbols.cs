@@ -49,8 +49,14 @@ internal static class Symbols
     /// <summary>Whether a stored member keeps the value with which it was made.</summary>
     public static bool IsFixed(this ISymbol member) => member is IFieldSymbol { IsReadOnly: true } or IFieldSymbol { IsConst: true } or IPropertySymbol { SetMethod: null or { IsInitOnly: true } };
 
-    public static bool IsTransient(this ISymbol member) =>
-        SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || (member is IFieldSymbol { AssociatedSymbol: { } property } && property.IsTransient());
+    /// <summary>The attribute may stand on a property or on the field behind it, and counts for both.</summary>
+    public static bool IsTransient(this ISymbol member) => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || member switch
+    {
+        IFieldSymbol { AssociatedSymbol: { } property } => SymbolNames.HasAttribute(property, KnownNames.TransientAttribute),
+        IPropertySymbol { ContainingType: { } owner } when !member.IsOfFramework() =>
+            owner.GetMembers($"<{member.Name}>k__BackingField").Any(field => SymbolNames.HasAttribute(field, KnownNames.TransientAttribute)),
+        _ => false,
+    };
 
     /// <summary>The type and the classes that it derives from.</summary>
     public static IEnumerable<ITypeSymbol> Levels(this ITypeSymbol? type)

@@ -8,7 +8,8 @@ namespace Dike.Analyzers.State;
 internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol machine)
 {
     /// <summary>In export, import and <c>OnRestored</c>.</summary>
-    public ILookup<ISymbol?, IOperation>? InRestore() => Behind(SnapshotShape.MethodsOf(machine).Concat(Methods().Where(KnownTypes.IsOnRestored)));
+    public ILookup<ISymbol?, IOperation>? InRestore() =>
+        Behind(SnapshotShape.MethodsOf(machine).Select(method => Implementations.Running(method, machine) ?? method).Concat(Methods().Where(KnownTypes.IsOnRestored)));
 
     public ILookup<ISymbol?, IOperation>? InCommands() => Behind(Methods().Where(engine.Types.IsCommand));
 

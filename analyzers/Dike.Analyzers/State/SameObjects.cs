@@ -50,18 +50,25 @@ internal static class SameObjects
 
     private static void Compare(IOperation test, IOperation value, IEnumerable<Alias> others, BodyCollector body)
     {
-        (ISymbol?[] ones, ISymbol?[] rest) = ([.. body.Aliases.Of(value).Select(MemberOf)], [.. others.Select(MemberOf)]);
+        (Alias[] ones, Alias[] rest) = (body.Aliases.Of(value), [.. others]);
         INamedTypeSymbol owner = body.Member.ContainingType;
-        if (ones.Length > 0 && rest.Length > 0 && ones.All(one => one is not null && rest.All(other => other is not null && !other.IsSame(one)))
+        if (ones.Length > 0 && rest.Length > 0 && ones.All(one => rest.All(other => AreApart(one, other)))
             && !Mutability.CanChange(value.Unconverted().Type) && (body.Engine.Types.IsPartOfMachine(owner) || body.Engine.States.Contains(owner)))
         {
-            body.Add(Fault.SameObject, Verdict.Warning, "compare their contents, or an id", new Step(null, test.Syntax, $"{ones[0]!.Name} and {rest[0]!.Name}"));
+            body.Add(Fault.SameObject, Verdict.Warning, "compare their contents, or an id", new Step(null, test.Syntax, $"{NameOf(ones[0])} and {NameOf(rest[0])}"));
         }
     }
 
-    /// <summary>The member of <c>this</c> in which the value itself lies; null if it may lie elsewhere, or a restore has its own way with it.</summary>
-    private static ISymbol? MemberOf(Alias alias) =>
-        alias is { Root: null, IsItself: true, Hops.IsEmpty: false } && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true) ? alias.Hops[0].Member : null;
+    /// <summary>Two static objects are the same in every process. One of the state that was taken from a static member is not, once it has been restored.</summary>
+    private static bool AreApart(Alias one, Alias other) => IsPlace(one) && IsPlace(other) && (one.Root is null || other.Root is null)
+        && MembersOf(one).Zip(MembersOf(other), (first, second) => first.IsSame(second)).Contains(false);
+
+    /// <summary>A restore has its own way with what is transient.</summary>
+    private static bool IsPlace(Alias alias) => alias is { Root: null or { IsStatic: true }, IsItself: true } && !MembersOf(alias).Any(member => member.IsTransient());
+
+    private static IEnumerable<ISymbol> MembersOf(Alias alias) => alias.Hops.Select(hop => hop.Member).Prepend(alias.Root).OfType<ISymbol>();
+
+    private static string NameOf(Alias alias) => string.Join(".", MembersOf(alias).Select(member => member.Name));
 
     private static bool IsImmutableArray(ITypeSymbol? type) => type.Is("System.Collections.Immutable.ImmutableArray`1");
 

@@ -13,6 +13,17 @@ public sealed class SnapshotMethodsTests
     [InlineData("public long Export() => {|DIKE0001:Now()|}; private static long Now() => DateTime.UtcNow.Ticks; public void Import(long snapshot) { }")]
     public Task Code_OfASnapshot_IsHandlerCode(string members) => Verify.SourceAsync(Machine("long", members));
 
+    [Fact]
+    public Task Overrides_OfThoseOfABaseClass_AreHandlerCode() => Verify.SourceAsync("""
+        public abstract class Base : ISnapshotState<long> { public abstract long Export(); public virtual void Import(long snapshot) { } }
+        [StateMachine]
+        public sealed partial class M : Base
+        {
+            public override long Export() => {|DIKE0001:DateTime.UtcNow|}.Ticks;
+            public override void Import(long snapshot) => _ = {|DIKE0001:DateTime.UtcNow|};
+        }
+        """);
+
     /// <summary>The handler that calls it is not reported a second time.</summary>
     [Fact]
     public Task Export_CalledByAHandlerToo_IsFlaggedOnce() => Verify.SourceAsync(Machine(

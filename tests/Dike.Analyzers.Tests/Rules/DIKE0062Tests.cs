@@ -13,6 +13,9 @@ public sealed class DIKE0062Tests
     [InlineData(Restored + "[Transient] List<Order> index = []; partial void OnRestored() { index = [.. open]; [|index[0].Grow()|]; }")]
     [InlineData(Own + "public int[] Export() { [|all.Sort()|]; return [.. all]; }")]
     [InlineData(Own + "int[] ISnapshotState<int[]>.Export() { int[] copy = [.. all]; [|all.Clear()|]; return copy; }")]
+    [InlineData(Restored + "partial void OnRestored() => open.ForEach(order => [|order.Grow()|]);")]
+    [InlineData("} public abstract class Base : ISnapshotState<int> { public abstract int Export(); public void Import(int given) { } } "
+        + "[StateMachine] public partial class Heir : Base { int exports; public override int Export() => [|exports++|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0062", members);
 
     [Theory]
@@ -20,5 +23,7 @@ public sealed class DIKE0062Tests
     [InlineData(Restored + "[Transient] readonly Dictionary<string, Order> byId = []; partial void OnRestored() { byId.Clear(); foreach (Order order in open) byId[order.Id] = order; }")]
     [InlineData(Own + Restored + "int sum; partial void OnRestored() => sum = all.Sum(); public int[] Export() => [.. all];")]
     [InlineData(Own + "public int[] Export() { List<int> copy = [.. all]; copy.Sort(); return [.. copy]; }")]
+    [InlineData(Restored + "[field: Transient] int Sum { get; set; } partial void OnRestored() => Sum = numbers.Sum();")]
+    [InlineData(Restored + "[Transient] Action? changed; void Count() => count++; partial void OnRestored() { changed += Count; changed += () => numbers.Clear(); }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

@@ -25,6 +25,8 @@ public sealed class DIKE0063Tests
     [InlineData("[Command] public bool A() => [|byHolder.ContainsValue(newest)|];")]
     [InlineData("[Command] public int A() => leases.RemoveAll(lease => [|lease == newest|]);")]
     [InlineData("[Command] public bool A() => [|Has()|]; bool Has() => leases.AsEnumerable().Contains(newest);")]
+    [InlineData("static readonly Lease None = new(); [Command] public bool A() => [|newest == None|];")]
+    [InlineData("public sealed record Pair(Lease A, Lease B); Pair pair = new(new(), new()); [Command] public bool A() => [|pair.A == pair.B|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]
@@ -37,5 +39,8 @@ public sealed class DIKE0063Tests
     [InlineData("[Transient] Lease? cached; [Query] public bool A() => cached == newest;")]
     [InlineData("[Command] public bool A() => leases.Contains(newest, EqualityComparer<Lease>.Create((a, b) => a!.Number == b!.Number));")]
     [InlineData("[Command] public bool A() => new Pair().IsSame(); class Pair { Lease a = new(), b = new(); public bool IsSame() => a == b; }")]
+    [InlineData("static readonly Lease None = new(), All = new(); [Command] public bool A() => None == All;")]
+    [InlineData("} [StateMachine] public partial class Own : ISnapshotState<int> { readonly List<Auction.Lease> all = [new()]; Auction.Lease? one; "
+        + "public int Export() => all.IndexOf(one!); public void Import(int at) => one = all[at];")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
 }
