@@ -81,12 +81,15 @@ internal static class ImplicitSteps
 
     private static void AddSpread(ISpreadOperation spread, BodyCollector body)
     {
-        IMethodSymbol? start = spread.Operand.Type?.Parameterless("GetEnumerator");
+        IMethodSymbol? start = spread.Operand.Type is { } type ? type.Parameterless("GetEnumerator") ?? ExtensionsOf(type, "GetEnumerator", spread).FirstOrDefault() : null;
         body.AddImplied(start, spread.Syntax, spread.Operand.Type, body.Aliases.Of(spread.Operand));
         AddEnumerator(start?.ReturnType, spread.Syntax, "", body);
         body.AddImplied(spread.ElementConversion.MethodSymbol, spread.Syntax);
-        TupleSteps.AddConversions(spread.ElementType, spread.Parent?.Type.Parts().FirstOrDefault(), spread.Syntax, body);
+        TupleSteps.AddConversions(spread.ElementType, ItemOf(spread.Parent?.Type), spread.Syntax, body);
     }
+
+    private static ITypeSymbol? ItemOf(ITypeSymbol? collection) =>
+        (collection?.AllInterfaces.FirstOrDefault(role => role.Is("System.Collections.Generic.IEnumerable`1")) ?? collection).Parts().FirstOrDefault();
 
     private static void AddEnumerator(ITypeSymbol? enumerator, SyntaxNode site, string suffix, BodyCollector body)
     {
@@ -99,15 +102,26 @@ internal static class ImplicitSteps
     private static void AddCollection(ICollectionExpressionOperation collection, BodyCollector body)
     {
         body.AddCall(collection.ConstructMethod, collection);
-        if (collection is { ConstructMethod: { MethodKind: MethodKind.Constructor, ContainingType: var type }, Elements.IsEmpty: false } && !type.IsOfFramework())
+        if (collection is not { ConstructMethod: { MethodKind: MethodKind.Constructor, ContainingType: var type }, Elements.IsEmpty: false })
         {
-            IMethodSymbol[] adders = [.. type.Methods("Add").Where(method => method.Parameters.Length == 1)];
-            foreach (IOperation element in collection.Elements)
+            return;
+        }
+
+        // Which one the compiler has chosen it does not say: one that fits exactly, or else any.
+        IMethodSymbol[] own = [.. type.Methods("Add").Where(add => add.Parameters.Length > 0 && add.Parameters.Skip(1).All(more => more.IsOptional || more.IsParams))];
+        foreach (ITypeSymbol? item in collection.Elements.Select(element => (element as ISpreadOperation)?.ElementType ?? element.Type).Distinct<ITypeSymbol?>(SymbolEqualityComparer.Default))
+        {
+            IMethodSymbol? exact = own.FirstOrDefault(add => add.Parameters.Length == 1 && add.Parameters[0].Type.IsSame(item) && add.ContainingType.TypeKind != TypeKind.Interface);
+            foreach (IMethodSymbol add in exact is null ? own.Concat(type.Is("System.Collections.Generic.List`1") ? [] : ExtensionsOf(type, "Add", collection)) : [exact])
             {
-                body.AddImplied(adders.FirstOrDefault(add => add.Parameters[0].Type.IsSame(element.Type)) ?? adders.FirstOrDefault(), collection.Syntax, type);
+                body.AddImplied(add, collection.Syntax, type);
             }
         }
     }
+
+    private static IEnumerable<IMethodSymbol> ExtensionsOf(ITypeSymbol type, string name, IOperation where) =>
+        where.SemanticModel!.LookupSymbols(where.Syntax.SpanStart, type, name, includeReducedExtensionMethods: true).OfType<IMethodSymbol>()
+            .Where(method => method.ReducedFrom is not null || method.ContainingType.IsExtension).Select(method => method.ReducedFrom ?? method);
 
     private static void AddAccessors(IOperation operation, BodyCollector body)
     {

@@ -110,6 +110,7 @@ internal sealed class SummaryBuilder
                 break;
             case OperationKind.Binary when operation is IBinaryOperation binary:
                 _body.AddCall(binary.OperatorMethod, binary, binary.ConstrainedToType);
+                _body.AddImplied(ShortCutOf(binary), binary.Syntax);
                 break;
             case OperationKind.Unary when operation is IUnaryOperation unary:
                 _body.AddCall(unary.OperatorMethod, unary, unary.ConstrainedToType);
@@ -133,6 +134,13 @@ internal sealed class SummaryBuilder
                 break;
         }
     }
+
+    /// <summary>The <c>operator false</c> or <c>true</c> that decides whether the right side counts.</summary>
+    private static IMethodSymbol? ShortCutOf(IBinaryOperation binary) => binary is { OperatorMethod: { } method, OperatorKind: BinaryOperatorKind.ConditionalAnd or BinaryOperatorKind.ConditionalOr }
+        ? method.ContainingType.Levels()
+            .SelectMany(level => level.GetMembers(binary.OperatorKind == BinaryOperatorKind.ConditionalAnd ? WellKnownMemberNames.FalseOperatorName : WellKnownMemberNames.TrueOperatorName))
+            .OfType<IMethodSymbol>().FirstOrDefault()
+        : null;
 
     private void AddMethodGroup(IMethodReferenceOperation reference)
     {

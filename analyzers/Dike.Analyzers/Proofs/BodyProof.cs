@@ -35,6 +35,9 @@ internal sealed record BodyProof(Flaw? Flaw, Claim Stored, Claim? Result)
     /// <summary>Where it moves items about in a way that only a failure of the command may interrupt; null if it does not.</summary>
     public SyntaxNode? Moves { get; init; }
 
-    /// <summary>Whether an exception may end in it, or in a library that it gives a delegate.</summary>
+    /// <summary>Where it <see cref="ForeignCode.Shifts"/> items.</summary>
+    public IOperation[] Shifts { get; init; } = [];
+
+    /// <summary>Whether an exception may end in it, be it in a task, or in a library that it gives a delegate.</summary>
     public bool Catches { get; init; }
 }

@@ -72,6 +72,7 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
             _ when IsTupleWithOperators(operation.Type) => Flaws.Unseen,
             _ when used is null or ILocalSymbol or IParameterSymbol || used.IsNestedFunction() || GeneratedMembers.IsSchedule(used) => null,
             _ when FlawOfTouching(used) is { } why => why,
+            _ when used is IFieldSymbol && SymbolNames.HasAttribute(used, "System.Runtime.InteropServices.FieldOffsetAttribute") => Flaws.Unseen,
             _ when used is IMethodSymbol { MethodKind: MethodKind.Constructor, IsImplicitlyDeclared: true } copy && ConstructorSteps.IsCopyConstructor(copy) && state.IsUnique(copy.ContainingType) => Flaws.Borrowed,
             _ when used is IMethodSymbol method && engine.Types.IsReplyCode(method) => Flaws.Unseen,
             _ when used.IsStatic && used.IsStored() && !used.IsFixed() && (state.IsUnique(operation.Type) || state.HoldsWatched(operation.Type)) => Flaws.Static,

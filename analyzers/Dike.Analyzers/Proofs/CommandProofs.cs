@@ -35,12 +35,12 @@ internal static class CommandProofs
         IEnumerable<IMethodSymbol> restoring = machine.Type.GetMembers().OfType<IMethodSymbol>()
             .Where(method => method is { MethodKind: MethodKind.Constructor, Parameters.IsEmpty: true } || KnownTypes.IsOnRestored(method))
             .Concat(state.Shapes.Select(shape => shape.Object?.Constructor).OfType<IMethodSymbol>().Where(setUp.HasBody));
-        Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport)) : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque)) : FindInAny(restoring, setUp);
+        Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport)) : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque)) : FindInAny(restoring, setUp, setUp);
         return
         [
             .. from handler in CommandsOf(machine)
                let method = Implementations.Running(handler.Method, machine.Type)!
-               select new CommandProof(handler, method, ofAll ?? Find(method, bodies) ?? OfArguments(method, bodies)),
+               select new CommandProof(handler, method, ofAll ?? Find(method, bodies, setUp) ?? OfArguments(method, bodies, setUp)),
         ];
     }
 
@@ -54,13 +54,13 @@ internal static class CommandProofs
 
     private static IEnumerable<HandlerShape> CommandsOf(MachineShape machine) => machine.Handlers.Where(handler => handler is { IsQuery: false, Problem: HandlerProblem.None });
 
-    private static Exploration Reach(IMethodSymbol root, DeterminismEngine engine) => new(
+    private static Exploration Reach(ISymbol root, DeterminismEngine engine) => new(
         engine, Callee.Of(root), CheckOptions.Defaults, link => link.Target.Member is var member && member.IsOf(engine.Compilation) && (member.IsNestedFunction() || BodyProofs.HasBody(member, engine.Compilation)));
 
     private static Finding Say(Flaw flaw) => new(Fault.Unknown, Verdict.Info, flaw.Why, [new Step(null, flaw.Site)]);
 
     /// <summary>Arguments were just read, so they are owned and can be written, as far as the constructors that have made them are proven, too.</summary>
-    private static Finding? OfArguments(IMethodSymbol method, BodyProofs bodies)
+    private static Finding? OfArguments(IMethodSymbol method, BodyProofs bodies, BodyProofs setUp)
     {
         StateGraph state = bodies.State;
         IParameterSymbol[] stored = [.. method.Parameters.Where(parameter => bodies.Of(method).Stored.Needs(parameter))];
@@ -69,25 +69,71 @@ internal static class CommandProofs
             || state.Below(stored.Select(parameter => parameter.Type)).Any(shape => shape.Object is not null && !bodies.HasBody(shape.Type) && shape.Arguments.Any(state.IsUnique))
             || (state.WatchesAny && made.Any(shape => shape.Form is TypeForm.Packable or TypeForm.Union || (shape.Object is { } members
                 && (bodies.HasBody(shape.Type) ? !UndoKinds.IsAllSeen((INamedTypeSymbol)shape.Type, members) : shape.Arguments.Any(state.HoldsWatched)))));
-        return isUnseen ? Say(new Flaw(null, Flaws.Arguments)) : FindInAny(made.Select(shape => shape.Object?.Constructor).OfType<IMethodSymbol>().Where(bodies.HasBody), bodies);
+        return isUnseen ? Say(new Flaw(null, Flaws.Arguments)) : FindInAny(made.Select(shape => shape.Object?.Constructor).OfType<IMethodSymbol>().Where(bodies.HasBody), bodies, setUp);
     }
 
-    private static Finding? FindInAny(IEnumerable<IMethodSymbol> roots, BodyProofs bodies) =>
-        roots.Select(root => Find(root, bodies) is { } flaw ? flaw with { Steps = flaw.Steps.Insert(0, new Step(root, null)) } : null).FirstOrDefault(flaw => flaw is not null);
+    private static Finding? FindInAny(IEnumerable<IMethodSymbol> roots, BodyProofs bodies, BodyProofs setUp) =>
+        roots.Select(root => Find(root, bodies, setUp) is { } flaw ? flaw with { Steps = flaw.Steps.Insert(0, new Step(root, null)) } : null).FirstOrDefault(flaw => flaw is not null);
 
-    private static Finding? Find(IMethodSymbol root, BodyProofs bodies)
+    /// <summary>
+    /// What a root reaches, and the <see cref="Callbacks"/> of all types that come up on the way. Those are held to the rules of a restore: the usual <c>Equals</c> begins with
+    /// a comparison by identity, and most never run.
+    /// </summary>
+    private static Finding? Find(IMethodSymbol root, BodyProofs bodies, BodyProofs setUp)
     {
         Exploration reached = Reach(root, bodies.Engine);
+        List<Walked> walked = Walk(reached, bodies);
+        Finding? flaw = FlawIn(reached, walked, bodies);
+        List<Walked> calledBack = [.. reached.Visits.SelectMany(pair => pair.Node.Links).Where(link => !link.Edge.IsReply && Callbacks.MayBeCalledBack(link) && bodies.HasBody(link.Target.Member))
+            .Where(_ => walked.Exists(one => one.Proof.Moves is not null)).SelectMany(link => Walk(Reach(link.Target.Member, bodies.Engine), bodies))];
+        var seen = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
+        IEnumerable<ITypeSymbol> data = bodies.State.Shapes.Concat(bodies.State.Below(root.Parameters.Select(parameter => parameter.Type))).Select(shape => shape.Type);
+        for (var types = new Queue<ITypeSymbol>(data.Concat(TypesIn(walked))); flaw is null && types.Count > 0;)
+        {
+            foreach (IMethodSymbol callback in seen.Add(types.Peek().OriginalDefinition) ? Callbacks.Of(types.Peek().OriginalDefinition, bodies) : [])
+            {
+                Exploration behind = Reach(callback, bodies.Engine);
+                List<Walked> more = Walk(behind, setUp);
+                Finding? found = FlawIn(behind, more, setUp) ?? (setUp.Of(callback).Stored.Parameters == 0 ? null : Say(new Flaw(null, Flaws.Borrowed)));
+                flaw ??= found is null ? null : found with { Steps = found.Steps.Insert(0, new Step(callback, null)) };
+                TypesIn(more).ToList().ForEach(types.Enqueue);
+                calledBack.AddRange(more);
+            }
 
-        // Callees first, so that few walks wait for each other. Initializers and local functions are walked with what they stand in.
-        (Visit Visit, CallNode Node)[] walked = [.. reached.Visits.Where(pair => pair.Visit.Callee.Member is IMethodSymbol or { IsStatic: true } && !pair.Visit.Callee.Member.IsNestedFunction())];
-        Enumerable.Reverse(walked).ToList().ForEach(pair => bodies.Of(pair.Visit.Callee.Member));
-        IEnumerable<Finding> inBodies = from pair in walked let flaw = bodies.Of(pair.Visit.Callee.Member).Flaw where flaw is not null select pair.Visit.Lead(Say(flaw));
+            types.Dequeue();
+        }
+
+        return flaw ?? OfMoves([.. walked, .. calledBack], calledBack);
+    }
+
+    private static IEnumerable<ITypeSymbol> TypesIn(List<Walked> bodies) => bodies.Select(one => one.Visit.Callee.Member.ContainingType);
+
+    /// <summary>Callees first, so that few walks wait for each other. Initializers and local functions are walked with what they stand in.</summary>
+    private static List<Walked> Walk(Exploration reached, BodyProofs bodies)
+    {
+        List<Walked> walked =
+        [
+            .. Enumerable.Reverse(reached.Visits).Select(pair => pair.Visit).Where(visit => visit.Callee.Member is IMethodSymbol or { IsStatic: true } && !visit.Callee.Member.IsNestedFunction())
+                .Select(visit => new Walked(visit, bodies.Of(visit.Callee.Member))),
+        ];
+        walked.Reverse();
+        return walked;
+    }
+
+    private static Finding? FlawIn(Exploration reached, List<Walked> walked, BodyProofs bodies)
+    {
+        IEnumerable<Finding> inBodies = from one in walked where one.Proof.Flaw is not null select one.Visit.Lead(Say(one.Proof.Flaw!));
         IEnumerable<Finding> inCalls = from pair in reached.Visits from link in pair.Node.Links let why = FlawOf(link, bodies) where why is not null select pair.Visit.Lead(Say(new Flaw(link.Edge.Site, why)));
-        bool catches = walked.Any(pair => bodies.Of(pair.Visit.Callee.Member).Catches);
-        IEnumerable<Finding> interrupted = from pair in walked let site = bodies.Of(pair.Visit.Callee.Member).Moves where catches && site is not null select pair.Visit.Lead(Say(new Flaw(site, Flaws.Interrupted)));
         IEnumerable<Finding> hidden = reached.Findings.Where(finding => finding.Fault is Fault.Reflection or Fault.Dynamic or Fault.Unsafe or Fault.Memory or Fault.Json).Select(finding => finding with { Advice = Flaws.Unseen });
-        return inBodies.Concat(inCalls).Concat(interrupted).Concat(hidden).FirstOrDefault() ?? (reached.Cut is null ? null : Say(new Flaw(null, Flaws.Unseen)));
+        return inBodies.Concat(inCalls).Concat(hidden).FirstOrDefault() ?? (reached.Cut is null ? null : Say(new Flaw(null, Flaws.Unseen)));
+    }
+
+    /// <summary>While a list is sorted or thinned out an item is in it twice. It stays so if that work does not come to its end, or its callback gets at a list.</summary>
+    private static Finding? OfMoves(List<Walked> all, List<Walked> calledBack)
+    {
+        bool isShifted = calledBack.Exists(one => one.Proof.Shifts.Length > 0) || all.Exists(one => one.Proof.Shifts.Any(shift => shift.Function() is not null));
+        string? why = all.Exists(one => one.Proof.Catches) ? Flaws.Interrupted : isShifted ? Flaws.Reentered : null;
+        return why is not null && all.Find(one => one.Proof.Moves is not null) is { } moving ? moving.Visit.Lead(Say(new Flaw(moving.Proof.Moves, why))) : null;
     }
 
     /// <summary>A walk knows what it passes only to the very method that a call names.</summary>
@@ -99,4 +145,6 @@ internal static class CommandProofs
         { Edge: { Call: IInvocationOperation or IObjectCreationOperation, Target: var named } } when named.Definition().IsSame(link.Target.Member) => null,
         _ => bodies.Of(link.Target.Member).Stored.Parameters == 0 ? null : Flaws.Borrowed,
     };
+
+    private sealed record Walked(Visit Visit, BodyProof Proof);
 }

@@ -6,6 +6,7 @@ internal static class Flaws
     public const string Borrowed = "it stores what may be in another place, too; store a new object, an argument or what was just taken out, and each once";
     public const string Items = "it may copy items that can change; add them one by one";
     public const string Interrupted = "an exception that is caught may leave an item twice in the list that is sorted or thinned out; let it fail the command";
+    public const string Reentered = "a list that is sorted or thinned out may be changed meanwhile by a lambda or comparer; change it before or after";
     public const string Reference = "it hands on a reference to a place of the state; pass a local, and assign that";
     public const string Foreign = "code whose source is not here gets something that it could store into; pass values";
     public const string Unwritable = "it may make a value that cannot be written: a local time, an object of a derived class, a collection with a comparer of its own";

@@ -22,13 +22,15 @@ internal sealed class ForeignCode(StateGraph state)
 
     private static readonly HashSet<string> Removing = ["Remove", "Dequeue", "TryDequeue", "Pop", "TryPop"];
 
+    private static readonly HashSet<string> Shifting = ["Remove", "RemoveAt", "RemoveAll", "RemoveRange", "Clear", "Sort", "Reverse", "EnsureCapacity", "TrimExcess"];
+
     private static readonly HashSet<string> Copying =
         ["ToArray", "ToList", "ToHashSet", "ToDictionary", "GetRange", "FindAll", "ConvertAll", "GetBytes", "ToByteArray", "ToCharArray", "Split", "HashData", "FromBase64String", "FromHexString"];
 
     private static readonly HashSet<string> Comparing =
     [
         "Contains", "ContainsKey", "ContainsValue", "TryGetValue", "Remove", "IndexOf", "LastIndexOf", "Replace", "Equals", "SequenceEqual", "ToHashSet", "ToDictionary",
-        "ToLookup", "GroupBy", "Join", "Distinct", "DistinctBy", "Except", "ExceptBy", "Intersect", "IntersectBy", "Union", "UnionBy",
+        "ToLookup", "GroupBy", "Join", "Distinct", "DistinctBy", "Except", "ExceptBy", "Intersect", "IntersectBy", "Union", "UnionBy", "CountBy", "AggregateBy",
     ];
 
     /// <summary>Of the generic types outside the collections, those that only pass on what they were given.</summary>
@@ -74,7 +76,7 @@ internal sealed class ForeignCode(StateGraph state)
         {
             return member.IsStored() && !member.IsStatic && state.ShapeOf(member.ContainingType).Form == TypeForm.Object ? null
                 : parameters.Any(one => HasSlots(one.Type)) || (IsOnObject(member) && HasSlots(member.ContainingType)) ? Flaws.Foreign
-                : MayMakeWatched(member, result, parameters) ? Flaws.Unwritable
+                : MayMakeWatched(member, result, parameters) || (IsOnObject(member) && MayGetWatched(member.ContainingType)) ? Flaws.Unwritable
                 : null;
         }
 
@@ -90,6 +92,10 @@ internal sealed class ForeignCode(StateGraph state)
     /// <summary>Whether it moves unique items about while it calls back.</summary>
     public bool MovesInPlace(IOperation operation) => operation.Symbol() is IMethodSymbol { Name: "Sort" or "RemoveAll" } method && method.IsOfFramework() && Exposes(method, operation);
 
+    /// <summary>Whether it shifts the unique items of a list or an array, or gives them another buffer: if that is being sorted or thinned out just then, one of them may be in it twice.</summary>
+    public bool Shifts(IOperation operation) => operation.Symbol() is { ContainingType.Name: not ("Dictionary" or "SortedDictionary" or "Queue" or "Stack") } member && member.IsOfFramework()
+        && (member is IMethodSymbol method ? (Storing.Contains(method.Name) || Shifting.Contains(method.Name)) && Exposes(method, operation) : member.Name == "Capacity" && operation.Assignment() is not null);
+
     /// <summary>Whether it compares what is one object on a replica that never stopped, and may be two on an import.</summary>
     public bool ComparesByChance(IOperation operation) => operation switch
     {
@@ -99,6 +105,8 @@ internal sealed class ForeignCode(StateGraph state)
         IInvocationOperation { TargetMethod: { Name: nameof(ReferenceEquals), ContainingType.SpecialType: SpecialType.System_Object } } => true,
         IInvocationOperation { TargetMethod: var method } call when Comparing.Contains(method.Name) && (method.IsOfFramework() || method.IsImplicitlyDeclared) =>
             state.IsEqualByChance(method.Name is "Equals" or "ContainsValue" ? call.Arguments.FirstOrDefault()?.Value.Unconverted().Type : FrameworkCalls.KeyOf(method)),
+        { Type: INamedTypeSymbol { Arity: > 0, Name: "HashSet" or "Dictionary" or "ImmutableHashSet" or "ImmutableDictionary" or "FrozenSet" or "FrozenDictionary" } hashed } =>
+            state.IsEqualByChance(hashed.TypeArguments[0]),
         _ => false,
     };
 
@@ -144,6 +152,9 @@ internal sealed class ForeignCode(StateGraph state)
         && ((member.Name == ".ctor" && state.ShapeOf(result!) is { Form: TypeForm.Object } made ? state.HoldsHeir(made.Type) || made.Arguments.Any(state.HoldsWatched) : MayHoldWatched(result))
             || parameters.Any(one => (one.RefKind is RefKind.Ref or RefKind.Out && MayHoldWatched(one.Type)) || (state.IsUnique(one.Type) && state.HoldsWatched(one.Type)))
             || parameters.SelectMany(one => (one.Type as INamedTypeSymbol)?.DelegateInvokeMethod?.Parameters ?? []).Any(given => MayHoldWatched(given.Type)));
+
+    /// <summary>Whether a method can put something that cannot be written into its own object.</summary>
+    private bool MayGetWatched(INamedTypeSymbol receiver) => state.HoldsWatched(receiver) && (state.IsUnique(receiver) || receiver is { IsValueType: true, IsReadOnly: false });
 
     /// <summary>Also after a cast.</summary>
     private bool MayHoldWatched(ITypeSymbol? type) => type is not null

@@ -14,9 +14,10 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
 {
     private readonly StateGraph _state = proofs.State;
     private readonly OwnedVariables _variables = new(member, proofs.Engine.Bodies);
+    private readonly List<IOperation> _shifts = [];
     private Flaw? _flaw;
     private SyntaxNode? _moves;
-    private bool _catches;
+    private bool _catches = member is IMethodSymbol { IsAsync: true };
     private Claim _stored;
     private Claim? _result = Claim.Outright;
 
@@ -33,7 +34,7 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         }
 
         Array.ForEach(body, Walk);
-        return new BodyProof(_flaw, _stored, isStraight && body.Length > 0 ? _result : null) { Moves = _moves, Catches = _catches };
+        return new BodyProof(_flaw, _stored, isStraight && body.Length > 0 ? _result : null) { Moves = _moves, Shifts = [.. _shifts], Catches = _catches };
     }
 
     private void Fail(IOperation operation, string? why) => _flaw ??= why is null ? null : new Flaw(operation.Syntax, why);
@@ -71,14 +72,21 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
 
     private Claim? Visit(IOperation operation, bool isTaken)
     {
-        if (_flaw is not null || operation.Kind is OperationKind.NameOf or OperationKind.Attribute || proofs.Engine.Types.IsReplyDelegate((operation as IDelegateCreationOperation)?.Type))
+        if (_flaw is not null || operation.Kind is OperationKind.NameOf or OperationKind.Attribute)
         {
             return null;
         }
 
+        // Reply code runs later, but the object on which it will is found now.
+        if (operation is IDelegateCreationOperation { Target: var target } && proofs.Engine.Types.IsReplyDelegate(operation.Type))
+        {
+            return Borrow(target is IAnonymousFunctionOperation or IMethodReferenceOperation ? target.Receiver() : target);
+        }
+
         Fail(operation, proofs.Depth++ > BodyProofs.MostDepth ? Flaws.Unseen : proofs.FlawOf(operation));
         _moves ??= proofs.Foreign.MovesInPlace(operation) ? operation.Syntax : null;
-        _catches |= operation.Kind == OperationKind.CatchClause
+        _shifts.AddRange(proofs.Foreign.Shifts(operation) ? [operation] : []);
+        _catches |= operation is ICatchClauseOperation or IAnonymousFunctionOperation { Symbol.IsAsync: true } or ILocalFunctionOperation { Symbol.IsAsync: true }
             || (operation is IArgumentOperation { Parameter: { Type.TypeKind: TypeKind.Delegate } given } && !given.IsOfFramework() && !given.IsOf(proofs.Engine.Compilation));
         bool isUnique = isTaken && _state.IsUnique(operation.Type) && !operation.IsNull() && operation.Kind is not (OperationKind.DefaultValue or OperationKind.Throw);
         Claim? claim = TryVisitStatement(operation) ? null : VisitValue(operation, isUnique);
@@ -239,7 +247,9 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         bool removes = ForeignCode.Removes(method) && HoldsOnlyOwned(call.Receiver(), method.ContainingType);
         Claim? result = !isTaken ? null : callee is null ? ResultOfForeign(method, call, removes) : call is IObjectCreationOperation ? Claim.Outright : method.CanBeOverridden() ? null : callee.Result;
         Claim? claim = result is null ? null : Claim.Outright;
-        Walk(call.Receiver());
+
+        // The compiler may leave out a call that is [Conditional].
+        _variables.Maybe(() => Borrow(call.Receiver()));
         foreach (IArgumentOperation argument in call.Arguments())
         {
             bool isStored = callee?.Stored.Needs(argument.Parameter) ?? (storesAll && !(method.IsExtensionMethod && argument.Parameter?.Ordinal == 0));
@@ -265,7 +275,7 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
 
     /// <summary>Whether all that was put into a collection was checked as a store: a member of a class of the state holds it, and its type is surely one of the state.</summary>
     private bool HoldsOnlyOwned(IOperation? collection, INamedTypeSymbol type) => collection is IMemberReferenceOperation { Member: { IsStatic: false } holder }
-        && holder.IsStored() && !holder.CanBeOverridden() && proofs.HasBody(holder) && _state.Contains(holder.ContainingType)
+        && holder.IsStored() && !holder.CanBeOverridden() && proofs.HasBody(holder) && _state.SurelyContains(holder.ContainingType)
         && _state.Shapes.Any(shape => shape.Type.IsSame(type)) && !_state.HoldsOpaque(type);
 
     private Claim? Pass(IArgumentOperation argument, bool isStored, bool isReturned)

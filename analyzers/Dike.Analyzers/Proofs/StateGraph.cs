@@ -52,6 +52,9 @@ internal sealed class StateGraph
     /// <summary>Whether an object of the type can be part of the state, for some choice of its type parameters.</summary>
     public bool Contains(ITypeSymbol type) => _types.Exists(own => MayBe(type, own));
 
+    /// <summary>Whether it can for every choice.</summary>
+    public bool SurelyContains(ITypeSymbol type) => _types.Exists(type.IsSame);
+
     /// <summary>Whether it matters in how many places a value is. Of a type that is no data nothing is known, so there it does.</summary>
     public bool IsUnique(ITypeSymbol? type) => type is { SpecialType: not SpecialType.System_Void } && Know(type).IsUnique;
 

@@ -238,7 +238,7 @@ internal sealed class CommandRunner
     private GroupHaltedException FoundTooLate() => new(
         _at.Slot,
         $"commands that were not checked have left a state of key '{_key}' that cannot be restored: {_undo.Failure!.Message} Neither its types nor the proofs of the build allow that: "
-        + "look for an heir that a generator writes, for reflection, or for a query or reply delegate that changes the state. No snapshot holds that state: see 'When a proof was wrong' in state-machines.md.",
+        + "look for an heir that a generator writes, for reflection, or for a query or reply delegate that changes the state. Before you restart, read 'When a proof was wrong' in state-machines.md.",
         _undo.Failure);
 
     private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, UndoKind way, out Settlement settlement)
@@ -285,7 +285,10 @@ internal sealed class CommandRunner
                 RunAgain(machine, command);
             }
 
-            _undo.Undone(ref kept, machine);
+            if (!_undo.Undone(ref kept, machine))
+            {
+                throw FoundTooLate();
+            }
         }
         catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
         {

@@ -164,7 +164,8 @@ internal sealed class UndoPoints(MachineType type)
     public CommandFindings? NoteFinding(Slot slot) => _replays ? _commands.NoteFinding(slot) : null;
 
     /// <summary>A machine was made again from a point, and takes the place of its old one.</summary>
-    public void Undone(ref KeptMachine kept, object machine)
+    /// <returns>False if the commands since the point have left what a proof has ruled out.</returns>
+    public bool Undone(ref KeptMachine kept, object machine)
     {
         Invariant.Require(kept.Room > 0 && kept.Machine != machine, $"room for {kept.Room} commands");
         kept.Point!.Machine = kept.Machine = machine;
@@ -181,10 +182,15 @@ internal sealed class UndoPoints(MachineType type)
         // Without proofs this would be an import of the state as it is now, and what a restore rebuilds must not depend on where the point was.
         if (kept.Last != 0 && type.Contract.Undo == UndoKind.Export)
         {
-            _free.ResetWrittenCount();
-            type.Export(machine, ref _free);
-            Keep(ref kept, Parted(machine, mayCopy: false) is null ? throw Failure! : type.Import(_free.WrittenSpan));
+            if (!TryExport(machine) || !IsSound(kept))
+            {
+                return false;
+            }
+
+            Keep(ref kept, type.Import(_free.WrittenSpan));
         }
+
+        return true;
     }
 
     /// <summary>The log so far is about to be cut: nothing of it is held here any more. Unless the group is busy, it gives up its memory, too.</summary>

@@ -28,6 +28,10 @@ public sealed class EdgesTests
     [InlineData("[Command] public void A() { Bag bag = [|[1]|]; } class Bag : List<int> { public new void Add(int n) => base.Add(Environment.TickCount); }")]
     [InlineData("[Command] public int[] A() => [[|.. new Bag()|]]; class Bag { public Bag GetEnumerator() => this; public bool MoveNext() => false; "
         + "public int Current => Environment.TickCount; }")]
+    [InlineData("[Command] public void A() { Queue<int> all = [|[1]|]; } } static class More { public static void Add(this Queue<int> all, int n) => all.Enqueue(Environment.TickCount);")]
+    [InlineData("[Command] public int[] A() => [[|.. count|]]; } static class More { public static IEnumerator<int> GetEnumerator(this int n) { yield return Environment.TickCount; }")]
+    [InlineData("[Command] public void A() => _ = [|new Odd() || new Odd()|]; class Odd { public static Odd operator |(Odd a, Odd b) => a; "
+        + "public static bool operator true(Odd a) => Environment.TickCount > 0; public static bool operator false(Odd a) => false; }")]
     [InlineData("[Command] public bool A() => new Bag() is [|[1]|]; class Bag { public int Length => Environment.TickCount; public int this[int at] => 1; }")]
     [InlineData("[Command] public void A() { foreach ([|var (a, b)|] in new Pair[1]) { } } struct Pair { public void Deconstruct(out int a, out int b) => a = b = Environment.TickCount; }")]
     [InlineData("[Command] public void A() { using ([|new Scope()|]) { } } class Scope : IDisposable { void IDisposable.Dispose() => _ = Environment.TickCount; }")]
@@ -54,6 +58,7 @@ public sealed class EdgesTests
     [InlineData("(Now, int)? maybe = pair; (int, int) other = default; _ = [|maybe ?? other|];")]
     [InlineData("foreach ((int, int) one in [|new[] { pair }|]) { }")]
     [InlineData("(int, int)[] all = [[|.. new[] { pair }|]];")]
+    [InlineData("Bag all = [[|.. new[] { pair }|]];")]
     [InlineData("var nested = (1, pair); [|(int a, (int, int) b) = nested|];")]
     [InlineData("var other = pair; _ = [|pair == other|];")]
     [InlineData("var one = (new Key(), 1); var other = one; _ = [|one != other|];")]
@@ -101,6 +106,7 @@ public sealed class EdgesTests
     private static string WithTuple(string statements) => $$"""
         [Command] public void A() { var pair = (new Now(), 1); {{statements}} }
         sealed record Key { public bool Equals(Key? other) => Environment.TickCount > 0; }
+        class Bag : List<(int, int)>;
         struct Now
         {
             public static implicit operator int(Now now) => Environment.TickCount;

@@ -4,7 +4,9 @@ namespace Dike.Generators.Tests.Proofs;
 internal static class ProofCases
 {
     public const string Types = """
-        public sealed class Order { public int Amount { get; set; } public List<int> Notes { get; set; } = []; public void Grow() => Amount++; }
+        public sealed class Order { public int Amount { get; set; } public List<int> Notes { get; set; } = []; public void Grow() => Amount++; [System.Diagnostics.Conditional("NEVER")] public void Trace() { } }
+        [System.Runtime.InteropServices.StructLayout(System.Runtime.InteropServices.LayoutKind.Explicit)]
+        public struct Overlay { [System.Runtime.InteropServices.FieldOffset(0)] public long Ticks; [System.Runtime.InteropServices.FieldOffset(0)] public DateTime Time; }
         public sealed record Box(int Size, List<int> Items) { public Box Copy() => new(this); }
         public record Shape(int Sides);
         public sealed record Circle() : Shape(0);
@@ -44,10 +46,13 @@ internal static class ProofCases
         partial void OnRestored() => Cached = Current.Amount;
         """;
 
+    private const string Three = "Open.Clear(); for (int i = 1; i <= 3; i++) Open.Add(new() { Amount = i }); ";
+
     /// <summary>What people write, and a node need not check.</summary>
     public static readonly string[] Proven =
     [
         "Current.Amount += n;",
+        "Expire(n); Open.Add(sent); ||| private void Expire(int limit) => Open.RemoveAll(o => IsOld(o, limit) && !Orders.Remove(o.Amount)); private static bool IsOld(Order o, int limit) => o.Amount < limit;",
         "Orders[n] = new Order { Amount = n, Notes = [n] };",
         "Orders[n] = sent;",
         "Orders.TryAdd(n, new() { Notes = { n } });",
@@ -197,6 +202,17 @@ internal static class ProofCases
         "var all = ImmutableDictionary.CreateBuilder<string, int>(StringComparer.OrdinalIgnoreCase); Fixed = all.ToImmutableDictionary();",
         "typeof(Holder).GetProperty(\"Held\")!.SetValue(Holder, Current);",
         "dynamic all = Open; all.Add(Current);",
+        "Open.Add(sent); _ = Reply.Done.Then(Place(sent).Send); ||| private Receipt Place(Order o) { Current = o; return new(); } private sealed class Receipt { public void Send(ReplyContext reply) { } }",
+        Three + "Open.RemoveAll(o => { if (o.Amount == 3 && Open.Count == 3) { Open.Insert(0, new()); Open.Insert(0, new()); } return o.Amount == 1; });",
+        Three + "Open.RemoveAll(Goes); ||| private bool Goes(Order o) { if (o.Amount == 3 && Open.Count == 3) Push(); return o.Amount == 1; } private void Push() { Open.Insert(0, new()); Open.Insert(0, new()); }",
+        Three + "_ = Thin(); async System.Threading.Tasks.Task Thin() { Open.RemoveAll(o => o.Amount == 1 || 1 / (3 - o.Amount) == 7); }",
+        Three + "_ = Thin(); ||| private async System.Threading.Tasks.Task Thin() { Open.RemoveAll(o => o.Amount == 1 || 1 / (3 - o.Amount) == 7); }",
+        "_ = new HashSet<Key> { new Key(this) }; ||| private sealed class Key(M m) { public override int GetHashCode() { m.Open.Add(m.Current); return 1; } }",
+        "new Sink(this).Add(1); ||| private sealed class Sink(M m) : System.Collections.ObjectModel.Collection<int> { protected override void InsertItem(int at, int item) => m.Open.Add(m.Current); }",
+        "var one = new Odd(this); _ = one && one; ||| private sealed class Odd(M m) { bool Spoil() { m.Open.Add(m.Current); return true; } "
+            + "public static Odd operator &(Odd a, Odd b) => a; public static bool operator true(Odd a) => true; public static bool operator false(Odd a) => a.Spoil(); }",
+        "Order o = Current; (o = new()).Trace(); Open.Add(o);",
+        "When = new Overlay { Ticks = long.MinValue }.Time;",
     ];
 
     public static string Members(string text)

@@ -93,6 +93,16 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         + "[Command] public void Do() { var pool = new P<C>(); pool.Free.Push(A[0]); A.Add(pool.Rent()); }", false)]
     [InlineData("[Transient] readonly Queue<C> _line = []; partial void OnRestored() { _line.Enqueue(A[0]); A.Add(_line.Dequeue()); } [Command] public void Do() { }", false)]
     [InlineData("public DateTime B; [Command] public Reply Do() => Reply.Done.Then(reply => Console.WriteLine(DateTime.Now));", true)]
+    [InlineData("public sealed class D { public int X { get; init; } } public D? B, E; [Command] public bool Do() { HashSet<D?> seen = [B]; return seen.Add(E); }", false)]
+    [InlineData("public sealed class D { public int X { get; init; } public override bool Equals(object? o) => ReferenceEquals(this, o) || (o as D)?.X == X; public override int GetHashCode() => X; } "
+        + "public D? B; [Command] public void Do() => B = new();", true)]
+    [InlineData("public sealed class P<T> { public Queue<C> Q = []; public C Take() => Q.Dequeue(); } public readonly P<int> B = new(); "
+        + "[Command] public void Do() => A.Add(new P<string> { Q = new([A[0]]) }.Take());", false)]
+    [InlineData("sealed class Sack : IEnumerable<M> { public void Add(M m, int k = 0) => m.A.Add(m.A[0]); public IEnumerator<M> GetEnumerator() => null!; "
+        + "System.Collections.IEnumerator System.Collections.IEnumerable.GetEnumerator() => null!; } [Command] public void Do() { Sack all = [this]; }", false)]
+    [InlineData("[Command] public void Do() { Queue<M> all = [this]; } } static class More { public static void Add(this Queue<M> all, M m) => m.A.Add(m.A[0]);", false)]
+    [InlineData("[Command] public void Do() { int[] all = [.. this]; } } static class More { public static IEnumerator<int> GetEnumerator(this M m) { m.A.Add(m.A[0]); return new List<int>().GetEnumerator(); }", false)]
+    [InlineData("[Command] public void Do() { int[] all = [.. this]; } } static class More { extension(M m) { public IEnumerator<int> GetEnumerator() { m.A.Add(m.A[0]); return new List<int>().GetEnumerator(); } }", false)]
     public void Command_OfAnotherState_IsProvenUnlessARestoreMayDiffer(string members, bool isProven) =>
         Assert.Equal(isProven, IsProven(Build($"public sealed class C {{ public int X; }} public readonly List<C> A = []; {members}"), "Do"));
 
@@ -107,6 +117,8 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     [InlineData("Lib.Tools.Copy(() => B, () => C);", false)]
     [InlineData("Lib.Tools.Each(item => A[n] = item);", false)]
     [InlineData("A[n] = new Lib.Special();", false)]
+    [InlineData("D.Item = new(\"a\");", true)]
+    [InlineData("D.Refine();", false)]
     public void Command_WithTypesAndCodeOfALibrary_IsJudgedByTheirSignatures(string body, bool isProven)
     {
         using var image = new MemoryStream();
@@ -115,6 +127,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
             public record Item(string Name);
             public sealed record Special() : Item("");
             public sealed class Bag { public Bag() { } public Bag(List<int> all) => Items = all; public int Count { get; set; } public List<int> Items { get; set; } = []; public void Take(List<int> all) => Items = all; }
+            public sealed class Frame { public Item? Item { get; set; } public void Refine() => Item = new Special(); }
             public delegate void OnItem(Item item);
             public static class Tools
             {
@@ -126,7 +139,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
             }
             """).WithAssemblyName("Lib").Emit(image, cancellationToken: TestContext.Current.CancellationToken);
         Consumer consumer = Consumer.Proving(Consumer.Compile($$"""
-            [StateMachine] public partial class M { public readonly Dictionary<int, Lib.Item> A = []; public Lib.Bag B = null!; public List<int> C = []; [Command] public void Do(int n) { {{body}} } }
+            [StateMachine] public partial class M { public readonly Dictionary<int, Lib.Item> A = []; public Lib.Bag B = null!; public List<int> C = []; public Lib.Frame D = null!; [Command] public void Do(int n) { {{body}} } }
             """).AddReferences(MetadataReference.CreateFromImage(image.ToArray())));
 
         consumer.AssertClean();
@@ -211,7 +224,10 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         replica.Apply("Hook", []);
         replica.Apply("Do", []);
 
-        Assert.Contains("two places", Assert.Throws<GroupHaltedException>(() => replica.Apply("Fail", [])).Message, StringComparison.Ordinal);
+        string message = Assert.Throws<GroupHaltedException>(() => replica.Apply("Fail", [])).Message;
+
+        Assert.Matches("were not checked.*two places.*When a proof was wrong", message);
+        Assert.DoesNotContain("imported again", message, StringComparison.Ordinal);
     }
 
     [Fact]
