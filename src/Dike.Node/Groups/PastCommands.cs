@@ -21,9 +21,10 @@ internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, BatchStre
 internal readonly record struct BatchStretch(EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed);
 
 /// <summary>
-/// The commands of the last slots. The log is in memory anyway, so of most nothing has to be noted, or only where they stand in it. Owned by the <see cref="UndoPoints"/>.
+/// The commands of the last slots. The log is in memory anyway, so of most nothing has to be noted, or only where they stand in it. Owned by the <see cref="UndoPoints"/>,
+/// and a part of them, which saves each note a step through memory: it must not be copied.
 /// </summary>
-internal sealed class PastCommands
+internal struct PastCommands()
 {
     private const int FindingBytes = 32;
 

@@ -134,7 +134,12 @@ internal sealed class UndoPoints(MachineType type)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Add(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, Slot slot)
     {
-        kept.Last = _hasUndone ? _commands.Link(slot, entry.Offset, kept.Last) : -1;
+        // The first undo ends an era, so a machine whose commands were only counted is exported before one is linked.
+        if (kept.Last >= 0)
+        {
+            kept.Last = _hasUndone ? _commands.Link(slot, entry.Offset, kept.Last) : -1;
+        }
+
         kept.Credit--;
         if (held is not null)
         {

@@ -122,7 +122,7 @@ internal static class UndoRuns
         private readonly EntryBatch[] _batches =
             [.. Enumerable.Range(0, new GroupOptions().SnapshotEverySlots / BatchSlots).Select(index => new EntryBatch(Slot.First + (index * BatchSlots), BatchSlots, EntryKind.Commands, new byte[1]))];
 
-        // What a snapshot exports in any case. Only its size counts here.
+        // What a snapshot exports, and checks, in any case. Only its size counts here.
         private readonly ArrayBufferWriter<byte> _snapshot = ExportOf(type, machine);
 
         private KeptMachine _kept = new(machine);
