@@ -10,13 +10,14 @@ using Dike.Generators;
 namespace Dike.Benchmarks.Analysis;
 
 /// <summary>
-/// Compiles one project in turns without analyzers, with Dike's, with <see cref="FloorAnalyzer"/>, and with BannedApiAnalyzers on the same catalogue: with the generator alone (<c>bare</c>), and beside the
-/// analyzers that the SDK runs in every build (<c>sdk</c>). With and without Dike's also the latter as a library whose helpers are all public (<c>library</c>), the same asking for the facts of all of them (<c>facts</c>),
+/// Compiles one project in turns without analyzers, with Dike's, with <see cref="FloorAnalyzer"/>, and with BannedApiAnalyzers on the same catalogue: with the generator alone (<c>bare</c>), beside those
+/// of the framework, which a project cannot turn off (<c>least</c>), and beside the analyzers that the SDK runs in every build (<c>sdk</c>).
+/// With and without Dike's also the latter as a library whose helpers are all public (<c>library</c>), the same asking for the facts of all of them (<c>facts</c>),
 /// optimized and with items that can change, so that all of it has to be proven (<c>proofs</c>), and with <c>[StateMachine]</c> taken away (<c>idle</c>). What an empty file takes, mostly the start of the client, is subtracted.
 /// </summary>
 internal sealed class CompileRuns
 {
-    public static readonly string[] Projects = ["bare", "sdk", "library", "facts", "proofs", "idle"];
+    public static readonly string[] Projects = ["bare", "least", "sdk", "library", "facts", "proofs", "idle"];
 
     private readonly CompilerServer _compiler;
     private readonly string[] _always;
@@ -66,6 +67,7 @@ internal sealed class CompileRuns
     private string[] SourcesOf(string project, int machines) => project switch
     {
         "bare" => Write("Shop", AnalyzedProject.Files(machines)),
+        "least" => [.. SourcesOf("bare", machines), .. Directory.GetFiles(CompilerServer.FolderOf("Framework"), "*.dll").Select(path => $"-a:\"{path}\"")],
         "sdk" => [.. SourcesOf("bare", machines), .. AnalyzersIn("NetAnalyzers")],
         "library" =>
             [.. Write("Public", AnalyzedProject.Files(machines).Select(text => text.Replace("internal", "public", StringComparison.Ordinal))), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_WITH_MACHINES"],
@@ -78,7 +80,7 @@ internal sealed class CompileRuns
     private Figure[] Run(string project, int machines, int runs)
     {
         (string[] sources, string metric) = (SourcesOf(project, machines), project + "_s");
-        (string Name, string[] Arguments, string Says)[] systems = project is "bare" or "sdk" ? _systems : _systems[..2];
+        (string Name, string[] Arguments, string Says)[] systems = project is "bare" or "least" or "sdk" ? _systems : _systems[..2];
         RunSet[] sets = [.. systems.Select(system => new RunSet(system.Name, machines))];
         double empty = Enumerable.Range(0, 3).Min(_ => _compiler.Compile([.. _always, .. Write("Empty", [""])], ""));
         for (int run = 0; run < runs; run++)

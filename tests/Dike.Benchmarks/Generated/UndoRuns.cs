@@ -74,6 +74,7 @@ internal static class UndoRuns
         .. Compare(options, "undo_replay_after_failure", 100, load => load.AfterFailure().WithReplay),
         .. Compare(options, "undo_proven", 100, load => load.WithReplay, AccountsOf(100)),
         .. Compare(options, "undo_proven_large", 10_000, load => load.WithReplay, AccountsOf(10_000)),
+        .. Compare(options, "undo_proven_large_checked", 10_000, load => load.Checked().WithReplay, AccountsOf(10_000)),
         .. Compare(options, "undo_proven_after_failure", 100, load => load.AfterFailure().WithReplay, AccountsOf(100)),
         .. Compare(options, "undo_export", 100, load => load.WithExport),
         .. Compare(options, "undo_export_accounts", 10, load => load.WithExport, AccountsOf(10)),
@@ -122,11 +123,12 @@ internal static class UndoRuns
         private readonly EntryBatch[] _batches =
             [.. Enumerable.Range(0, new GroupOptions().SnapshotEverySlots / BatchSlots).Select(index => new EntryBatch(Slot.First + (index * BatchSlots), BatchSlots, EntryKind.Commands, new byte[1]))];
 
-        // What a snapshot exports, and checks, in any case. Only its size counts here.
+        // What a snapshot exports in any case. Only its size counts here.
         private readonly ArrayBufferWriter<byte> _snapshot = ExportOf(type, machine);
 
         private KeptMachine _kept = new(machine);
         private int _next;
+        private bool _isChecked;
 
         public void Dispatch()
         {
@@ -142,7 +144,10 @@ internal static class UndoRuns
             {
                 _next = 0;
                 _points.ReleaseLog();
-                _points.Adopt(ref _kept, _snapshot.WrittenSpan);
+                if (!_isChecked || _points.IsSound(_kept))
+                {
+                    _points.Adopt(ref _kept, _snapshot.WrittenSpan);
+                }
             }
 
             EntryBatch batch = _batches[_next++];
@@ -153,6 +158,13 @@ internal static class UndoRuns
                 Run();
                 _points.Add(ref _kept, _entry, _timer, new Slot(slot));
             }
+        }
+
+        /// <summary>Counts also the search for what a wrong proof has let through, which each snapshot makes and no undo needs.</summary>
+        public Load Checked()
+        {
+            _isChecked = true;
+            return this;
         }
 
         /// <summary>A group that has had to undo a command notes more of the next ones.</summary>
