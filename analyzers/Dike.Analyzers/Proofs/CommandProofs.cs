@@ -84,13 +84,13 @@ internal static class CommandProofs
         Exploration reached = Reach(root, bodies.Engine);
         List<Walked> walked = Walk(reached, bodies);
         Finding? flaw = FlawIn(reached, walked, bodies);
-        List<Walked> calledBack = [.. reached.Visits.SelectMany(pair => pair.Node.Links).Where(link => !link.Edge.IsReply && Callbacks.MayBeCalledBack(link) && bodies.HasBody(link.Target.Member))
-            .Where(_ => walked.Exists(one => one.Proof.Moves is not null)).SelectMany(link => Walk(Reach(link.Target.Member, bodies.Engine), bodies))];
+        List<Walked> calledBack = walked.Exists(one => one.Proof.Moves is not null) ? [.. CalledBackIn(reached, bodies)] : [];
         var seen = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
         IEnumerable<ITypeSymbol> data = bodies.State.Shapes.Concat(bodies.State.Below(root.Parameters.Select(parameter => parameter.Type))).Select(shape => shape.Type);
         for (var types = new Queue<ITypeSymbol>(data.Concat(TypesIn(walked))); flaw is null && types.Count > 0;)
         {
-            foreach (IMethodSymbol callback in seen.Add(types.Peek().OriginalDefinition) ? Callbacks.Of(types.Peek().OriginalDefinition, bodies) : [])
+            ITypeSymbol type = types.Dequeue().OriginalDefinition;
+            foreach (IMethodSymbol callback in seen.Add(type) ? Callbacks.Of(type, bodies) : [])
             {
                 Exploration behind = Reach(callback, bodies.Engine);
                 List<Walked> more = Walk(behind, setUp);
@@ -99,12 +99,13 @@ internal static class CommandProofs
                 TypesIn(more).ToList().ForEach(types.Enqueue);
                 calledBack.AddRange(more);
             }
-
-            types.Dequeue();
         }
 
         return flaw ?? OfMoves([.. walked, .. calledBack], calledBack);
     }
+
+    private static IEnumerable<Walked> CalledBackIn(Exploration reached, BodyProofs bodies) => reached.Visits.SelectMany(pair => pair.Node.Links)
+        .Where(link => !link.Edge.IsReply && Callbacks.MayBeCalledBack(link) && bodies.HasBody(link.Target.Member)).SelectMany(link => Walk(Reach(link.Target.Member, bodies.Engine), bodies));
 
     private static IEnumerable<ITypeSymbol> TypesIn(List<Walked> bodies) => bodies.Select(one => one.Visit.Callee.Member.ContainingType);
 

@@ -120,7 +120,7 @@ internal sealed class StateTable(MachineType type)
     }
 
     /// <summary>
-    /// The same for a snapshot of a key that has a machine. None may hold what a wrong proof has let through: the last one is where a build without proofs begins anew.
+    /// The same for a snapshot of a key that has a machine. None is taken of a state that a wrong proof has spoiled: the last one is where a build without proofs begins anew.
     /// The next command would take another export, unless its undo point gets this one.
     /// </summary>
     public bool TryCapture(string key, out ReadOnlySpan<byte> state, [NotNullWhen(false)] out Exception? failure)
