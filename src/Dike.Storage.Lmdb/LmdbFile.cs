@@ -8,19 +8,23 @@ using LightningDB;
 namespace Dike.Storage.Lmdb;
 
 /// <summary>
-/// The one file of a node's log in LMDB: the table <c>records</c> with each record under its position, and the table <c>node</c>, which says whose it is and where the last run began. A change is
+/// The one file of a node's log in LMDB: the table <c>records</c> with the <see cref="RecordPieces"/>, and the table <c>node</c>, which says whose it is and where the last run began. A change is
 /// one transaction, synced when it returns. Changed by one thread at a time: opener, then the store's own.
 /// </summary>
 internal sealed class LmdbFile : IDisposable
 {
     private const string StoreName = "lmdb";
     private const string FileName = "log.lmdb";
-    private const string Format = "format 1";
+    private const string Format = "format 2";
+
+    /// <summary>Had each record in one piece. It is read as it is, and marked anew before a record is written.</summary>
+    private const string OlderFormat = "format 1";
     private const long FirstMapBytes = 16 << 20;
     private const long MapUnit = 64 << 10;
     private static readonly byte[] OwnerKey = "owner"u8.ToArray();
     private static readonly byte[] StartKey = "start"u8.ToArray();
     private readonly string _path;
+    private readonly string _owner;
     private readonly long _maxBytes;
     private readonly long _reserveBytes;
     private readonly LightningEnvironment _environment;
@@ -33,9 +37,10 @@ internal sealed class LmdbFile : IDisposable
     private LightningDatabase? _records;
     private long _usedBytes;
 
-    private LmdbFile(string path, LmdbStorageOptions options)
+    private LmdbFile(string path, StoreIdentity identity, LmdbStorageOptions options)
     {
         _path = path;
+        _owner = $"cluster {identity.ClusterId}\nnode {identity.NodeName}\nincarnation {identity.Incarnation:x16}";
         _maxBytes = options.MaxBytes / MapUnit * MapUnit;
         _reserveBytes = options.ReserveBytes;
         _environment = new LightningEnvironment(path, new EnvironmentConfiguration { MapSize = Math.Min(FirstMapBytes, _maxBytes), MaxDatabases = 2 });
@@ -89,9 +94,9 @@ internal sealed class LmdbFile : IDisposable
         LmdbFile? file = null;
         try
         {
-            file = new LmdbFile(path, options);
+            file = new LmdbFile(path, identity, options);
             file._environment.Open(EnvironmentOpenFlags.NoSubDir | EnvironmentOpenFlags.NoThreadLocalStorage);
-            file.CheckOwner(identity, isKnown);
+            file.CheckOwner(isKnown);
             if (!isKnown)
             {
                 // Behind the file's first sync, and before its first record: it also makes the file's name durable, which stands in the same directory.
@@ -125,29 +130,31 @@ internal sealed class LmdbFile : IDisposable
     {
         using LightningTransaction transaction = _environment.BeginTransaction(TransactionBeginFlags.ReadOnly);
         using LightningCursor cursor = transaction.CreateCursor(_records!);
+        var record = new ArrayBufferWriter<byte>();
         LogPosition last = default;
-        while (true)
+        MDBResultCode result = cursor.First().resultCode;
+        while (result == MDBResultCode.Success)
         {
-            (MDBResultCode result, MDBValue key, MDBValue value) = cursor.Next();
-            if (result == MDBResultCode.NotFound)
-            {
-                return;
-            }
-
-            if (result != MDBResultCode.Success)
-            {
-                throw Damaged($"its records cannot be read ({result})", IsDamage(result));
-            }
-
             // LMDB has no checksums for the keys.
-            LogPosition position = key.AsSpan().Length == sizeof(long) ? new(BinaryPrimitives.ReadInt64BigEndian(key.AsSpan())) : default;
+            ReadOnlySpan<byte> key = cursor.GetCurrent().key.AsSpan();
+            LogPosition position = key.Length == sizeof(long) ? new(BinaryPrimitives.ReadInt64BigEndian(key)) : default;
             if (position.CompareTo(last) <= 0)
             {
                 throw Damaged($"a record at position {position} comes behind position {last}", isLoss: true);
             }
 
             last = position;
-            visit(position, LogRecordCodec.Recover(value.CopyToNewArray(), position, _path));
+            record.ResetWrittenCount();
+            result = RecordPieces.Read(cursor, position.Value, record);
+            if (result is MDBResultCode.Success or MDBResultCode.NotFound)
+            {
+                visit(position, LogRecordCodec.Recover(record.WrittenSpan.ToArray(), position, _path));
+            }
+        }
+
+        if (result != MDBResultCode.NotFound)
+        {
+            throw Damaged($"its records cannot be read ({result})", IsDamage(result));
         }
     }
 
@@ -157,12 +164,20 @@ internal sealed class LmdbFile : IDisposable
     {
         try
         {
+            var record = new ArrayBufferWriter<byte>();
             lock (_mapGate)
             {
                 // A failed write closes the file while others still read.
                 using LightningTransaction? transaction = _isClosed ? null : _environment.BeginTransaction(TransactionBeginFlags.ReadOnly);
-                return transaction?.Get(_records!, Key(position.Value)) is (MDBResultCode.Success, _, MDBValue value) ? LogRecordCodec.ReadEntries(value.AsSpan(), group, first, last) : [];
+                using LightningCursor? cursor = transaction?.CreateCursor(_records!);
+                if (cursor?.Set(RecordPieces.Key(position.Value)) != MDBResultCode.Success
+                    || RecordPieces.Read(cursor, position.Value, record) is not (MDBResultCode.Success or MDBResultCode.NotFound))
+                {
+                    return [];
+                }
             }
+
+            return LogRecordCodec.ReadEntries(record.WrittenSpan, group, first, last);
         }
         catch (LightningException error)
         {
@@ -170,11 +185,11 @@ internal sealed class LmdbFile : IDisposable
         }
     }
 
-    /// <summary>Notes the position behind which this run appends.</summary>
+    /// <summary>Notes the position behind which this run appends, and its format.</summary>
     /// <exception cref="IOException">It could not be written.</exception>
     public void NoteStart(long position)
     {
-        Commit(transaction => transaction.Put(_node!, StartKey, Key(position)));
+        Commit(transaction => PutOwner(transaction) is not MDBResultCode.Success and var failure ? failure : transaction.Put(_node!, StartKey, RecordPieces.Key(position)));
         LastStart = position;
     }
 
@@ -190,12 +205,12 @@ internal sealed class LmdbFile : IDisposable
         {
             _record.ResetWrittenCount();
             LogRecordCodec.Write(records[i], _record);
-            result = transaction.Put(_records!, Key(first + i), _record.WrittenSpan, PutOptions.AppendData);
+            result = RecordPieces.Append(transaction, _records!, first + i, _record.WrittenSpan);
         }
 
         for (int i = 0; i < released.Count && result == MDBResultCode.Success; i++)
         {
-            result = transaction.Delete(_records!, Key(released[i].Value));
+            result = RecordPieces.Delete(transaction, _records!, released[i].Value);
         }
 
         return result;
@@ -223,13 +238,6 @@ internal sealed class LmdbFile : IDisposable
         }
     }
 
-    private static byte[] Key(long position)
-    {
-        byte[] key = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64BigEndian(key, position);
-        return key;
-    }
-
     private static LogDamagedException Gone(string path) => new(
         $"The LMDB file '{path}' is gone, and with it the votes of this node. Restore the whole data directory, or start the node with an empty one, so that it comes back as a new member. Nothing was changed.",
         path,
@@ -240,22 +248,30 @@ internal sealed class LmdbFile : IDisposable
 
     private static bool IsDamage(MDBResultCode result) => result is MDBResultCode.Corrupted or MDBResultCode.PageNotFound or MDBResultCode.Invalid;
 
-    private void CheckOwner(StoreIdentity identity, bool isKnown)
+    private MDBResultCode PutOwner(LightningTransaction transaction) => transaction.Put(_node!, OwnerKey, Encoding.UTF8.GetBytes($"{Format}\n{_owner}"));
+
+    private void CheckOwner(bool isKnown)
     {
-        string owner = $"{Format}\ncluster {identity.ClusterId}\nnode {identity.NodeName}\nincarnation {identity.Incarnation:x16}";
         using LightningTransaction transaction = _environment.BeginTransaction();
         var made = new DatabaseConfiguration { Flags = DatabaseOpenFlags.Create };
         _node = transaction.OpenDatabase("node", made);
         _records = transaction.OpenDatabase("records", made);
         if (!transaction.TryGet(_node, OwnerKey, out byte[]? found) || found is null)
         {
-            transaction.Put(_node, OwnerKey, Encoding.UTF8.GetBytes(isKnown ? throw Gone(_path) : owner)).ThrowOnError();
+            (isKnown ? throw Gone(_path) : PutOwner(transaction)).ThrowOnError();
         }
-        else if (Encoding.UTF8.GetString(found) is var other && other != owner)
+        else
         {
-            throw Damaged(other.StartsWith(Format + "\n", StringComparison.Ordinal)
-                ? $"it belongs to {other[(Format.Length + 1)..].ReplaceLineEndings(", ")}, but this is {owner[(Format.Length + 1)..].ReplaceLineEndings(", ")}"
-                : $"it has {other.Split('\n')[0]}, this build reads {Format}");
+            string[] parts = Encoding.UTF8.GetString(found).Split('\n', 2);
+            if (parts is not [Format or OlderFormat, string owner])
+            {
+                throw Damaged($"it has {parts[0]}, this build reads {Format}");
+            }
+
+            if (owner != _owner)
+            {
+                throw Damaged($"it belongs to {owner.ReplaceLineEndings(", ")}, but this is {_owner.ReplaceLineEndings(", ")}");
+            }
         }
 
         LastStart = transaction.TryGet(_node, StartKey, out byte[]? start) ? BinaryPrimitives.ReadInt64BigEndian(start) : null;
@@ -270,23 +286,32 @@ internal sealed class LmdbFile : IDisposable
         return (stats.BranchPages + stats.LeafPages + stats.OverflowPages) * stats.PageSize;
     }
 
-    /// <summary>Carries out a change. A full map is no failure of the disk: nothing of the change was written, so it is made larger and the change done again.</summary>
+    /// <summary>Carries out a change. A full map is no failure of the disk: nothing of the change was written, so room is made and the change done again.</summary>
     private void Commit(Func<LightningTransaction, MDBResultCode> change)
     {
-        while (true)
+        MDBResultCode result;
+        while ((result = TryCommit(change)) == MDBResultCode.MapFull && _environment.Info.MapSize < _maxBytes)
         {
-            MDBResultCode result = TryCommit(change);
-            if (result == MDBResultCode.Success)
+            lock (_mapGate)
             {
-                return;
+                _environment.MapSize = Math.Min(2 * _environment.Info.MapSize / MapUnit * MapUnit, _maxBytes);
             }
+        }
 
-            if (result != MDBResultCode.MapFull)
+        if (result == MDBResultCode.MapFull)
+        {
+            // Pages that a commit has freed are held back until another one has followed it, and while somebody reads them.
+            lock (_mapGate)
             {
-                throw new IOException($"The LMDB file '{_path}' could not be written ({result}).");
+                result = TryCommit(PutOwner) is not MDBResultCode.Success and var failure ? failure : TryCommit(change);
             }
+        }
 
-            Grow();
+        if (result != MDBResultCode.Success)
+        {
+            throw new IOException(result == MDBResultCode.MapFull
+                ? $"The LMDB file '{_path}' is full: {nameof(LmdbStorageOptions.MaxBytes)} allows {_maxBytes} bytes. Raise it and start the node again."
+                : $"The LMDB file '{_path}' could not be written ({result}).");
         }
     }
 
@@ -301,26 +326,18 @@ internal sealed class LmdbFile : IDisposable
                 return result;
             }
 
-            Interlocked.Exchange(ref _usedBytes, UsedBytes(transaction));
-            return transaction.Commit();
+            long used = UsedBytes(transaction);
+            result = transaction.Commit();
+            if (result == MDBResultCode.Success)
+            {
+                Interlocked.Exchange(ref _usedBytes, used);
+            }
+
+            return result;
         }
         catch (LightningException error)
         {
             throw new IOException($"The LMDB file '{_path}' could not be written ({(MDBResultCode)error.StatusCode}).", error);
-        }
-    }
-
-    private void Grow()
-    {
-        long bytes = _environment.Info.MapSize;
-        if (bytes >= _maxBytes)
-        {
-            throw new IOException($"The LMDB file '{_path}' is full: {nameof(LmdbStorageOptions.MaxBytes)} allows {_maxBytes} bytes. Raise it and start the node again.");
-        }
-
-        lock (_mapGate)
-        {
-            _environment.MapSize = Math.Min(2 * bytes / MapUnit * MapUnit, _maxBytes);
         }
     }
 

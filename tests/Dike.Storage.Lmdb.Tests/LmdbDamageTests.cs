@@ -79,6 +79,19 @@ public sealed class LmdbDamageTests : IDisposable
         Assert.True((await RefusedAsync()).IsLoss);
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    [InlineData(4, true)]
+    public async Task Recover_PieceOverwrittenOrAdded_IsNeverTakenForWhole(byte piece, bool isRefused)
+    {
+        await WriteAsync(Batch(7, EntryKind.Commands, 9_000));
+
+        StoredRecords.Put(_place.File, [0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, piece], new byte[4_064]);
+
+        Assert.True((isRefused ? await RefusedAsync() : Assert.Single(await RecoverAsync()).Damage)?.IsLoss);
+    }
+
     /// <summary>An older build must not have the node give up what a newer one can read.</summary>
     [Theory]
     [InlineData(20, "unknown kind 77")]

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Dike.Paxos;
 using Dike.Testing;
@@ -8,6 +9,7 @@ namespace Dike.Storage.Lmdb.Tests;
 /// <summary>The compliance cases, and that space is used again and grows up to its limit.</summary>
 public sealed class LmdbLogStoreTests : IDisposable
 {
+    private const string Owner = "\ncluster 00112233-4455-6677-8899-aabbccddeeff\nnode node-1\nincarnation 0000000000000abc";
     private static readonly Ballot Ballot = new(1, 1, new ReplicaId(1));
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(30);
     private readonly LmdbDirectory _place = new();
@@ -39,11 +41,47 @@ public sealed class LmdbLogStoreTests : IDisposable
 
         Assert.Equal(
             [
-                $"node {Hex("owner")} {Hex("format 1\ncluster 00112233-4455-6677-8899-aabbccddeeff\nnode node-1\nincarnation 0000000000000abc")}",
+                $"node {Hex("owner")} {Hex("format 2" + Owner)}",
                 $"node {Hex("start")} 0000000000000000",
                 "records 0000000000000001 bdfafd04cef020bcc294d3380580062d00000000010150000100000001000000020000000000000002000000000000000300000002000000010000000000000000000000000000000000000000000000",
             ],
             Entries());
+    }
+
+    [Fact]
+    public async Task Append_LargeRecord_IsStoredInPieces()
+    {
+        await using (LmdbLogStore store = _place.Open())
+        {
+            await AppendAsync(store, [Accept(1, new byte[9_000])]);
+        }
+
+        Assert.Equal(
+            [("0000000000000001", 4_064), ("000000000000000100000001", 4_064), ("000000000000000100000002", 984)],
+            StoredRecords.Read(_place.File).Select(piece => (Convert.ToHexString(piece.Position), piece.Record.Length)));
+    }
+
+    /// <summary>The build that wrote it would take pieces for damage, so it must refuse the file from then on.</summary>
+    [Fact]
+    public async Task Start_FileOfFormat1_IsReadAndMarkedAnew()
+    {
+        await _place.Open().DisposeAsync();
+        byte[] payload = [.. Enumerable.Range(0, 9_000).Select(number => (byte)number)];
+        var record = new ArrayBufferWriter<byte>();
+        LogRecordCodec.Write(Accept(1, payload), record);
+        StoredRecords.Put(_place.File, [0, 0, 0, 0, 0, 0, 0, 1], record.WrittenSpan.ToArray());
+        StoredRecords.Put(_place.File, [.. "owner"u8], Encoding.UTF8.GetBytes("format 1" + Owner), table: "node");
+        StoredRecords.Put(_place.File, [.. "start"u8], new byte[sizeof(long)], table: "node");
+
+        await using (LmdbLogStore store = _place.Open())
+        {
+            Func<LogRecord[], Task> appendAsync = Start(store);
+            Assert.Equal(payload, Assert.Single(store.Read(new GroupId(1), new Slot(1), new Slot(1))).Payload.ToArray());
+            await appendAsync([Checkpoint(1)]);
+        }
+
+        Assert.Equal($"node {Hex("owner")} {Hex("format 2" + Owner)}", Entries()[0]);
+        Assert.Single(StoredRecords.Read(_place.File));
     }
 
     [Fact]
@@ -109,6 +147,37 @@ public sealed class LmdbLogStoreTests : IDisposable
         Assert.InRange(new FileInfo(_place.File).Length, 1, 2 << 20);
     }
 
+    /// <summary>Records of other groups stay behind between those that go, and each fill has larger records than the holes that the one before has left.</summary>
+    [Fact]
+    public async Task Append_FilledAgainAndAgain_TakesAllThatComesBeforeAShortage()
+    {
+        await using LmdbLogStore store = _place.Open(new LmdbStorageOptions { MaxBytes = 8 << 20 });
+        Func<LogRecord[], Task> appendAsync = Start(store);
+        (long slot, int other) = (0, 1);
+        foreach (int bytes in new[] { 1 << 16, 1 << 17, 1 << 18, 1 << 19, 1 << 20, 1 << 16 })
+        {
+            long first = slot;
+            while (store.Shortage is null)
+            {
+                await appendAsync([Accept(++slot, new byte[bytes]), Accept(1, new byte[3_000]) with { Group = new GroupId(++other) }]);
+            }
+
+            Assert.InRange((slot - first) * bytes, 4 << 20, 7 << 20);
+            await appendAsync([Checkpoint(slot)]);
+        }
+    }
+
+    /// <summary>LMDB does not give away the pages that the last commit has freed.</summary>
+    [Fact]
+    public async Task Append_RightBehindACheckpoint_HasTheRoomThatItHasMade()
+    {
+        await using LmdbLogStore store = _place.Open(new LmdbStorageOptions { MaxBytes = 8 << 20 });
+
+        await AppendAsync(store, [Accept(1, new byte[6 << 20]), Checkpoint(1), Accept(2, new byte[5 << 20])], perAppend: 1);
+
+        Assert.Equal(5 << 20, Assert.Single(store.Read(new GroupId(1), new Slot(2), new Slot(2))).Payload.Length);
+    }
+
     [Fact]
     public async Task Append_MoreThanTheFirstMapHolds_Grows()
     {
@@ -154,16 +223,26 @@ public sealed class LmdbLogStoreTests : IDisposable
         return new(new GroupId(1), new CheckpointWrite(slot, new RecoveredState(ConfigurationId.First, Ballot, Ballot, new Slot(slot), []) { Snapshot = snapshot }, new Slot(slot)));
     }
 
-    /// <summary>Appends to a store that was just opened, waits for each append, and fails with the store.</summary>
+    /// <summary>Appends to a store that was just opened.</summary>
     private static async Task AppendAsync(LmdbLogStore store, LogRecord[] records, int perAppend = int.MaxValue)
+    {
+        Func<LogRecord[], Task> appendAsync = Start(store);
+        foreach (LogRecord[] some in records.Chunk(perAppend))
+        {
+            await appendAsync(some);
+        }
+    }
+
+    /// <summary>Starts a store that was just opened. What it gives appends, waits for the sync, and fails with the store.</summary>
+    private static Func<LogRecord[], Task> Start(LmdbLogStore store)
     {
         store.Recover(_ => { });
         var failed = new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously);
         SemaphoreSlim synced = new(0);
         store.Start(_ => synced.Release(), failed.SetResult);
-        foreach (LogRecord[] some in records.Chunk(perAppend))
+        return async records =>
         {
-            LogPosition last = store.Append(some);
+            LogPosition last = store.Append(records);
             while (store.SyncedUpTo.CompareTo(last) < 0)
             {
                 Task reported = synced.WaitAsync();
@@ -172,6 +251,6 @@ public sealed class LmdbLogStoreTests : IDisposable
                     throw await failed.Task;
                 }
             }
-        }
+        };
     }
 }

@@ -32,13 +32,13 @@ public sealed class LmdbRefusalTests : IDisposable
         {
             environment.Open(EnvironmentOpenFlags.NoSubDir);
             using LightningTransaction transaction = environment.BeginTransaction();
-            transaction.Put(transaction.OpenDatabase("node"), "owner"u8, Encoding.UTF8.GetBytes("format 2\nand something new"));
+            transaction.Put(transaction.OpenDatabase("node"), "owner"u8, Encoding.UTF8.GetBytes("format 3\nand something new"));
             transaction.Commit();
         }
 
         LogDamagedException refused = Assert.Throws<LogDamagedException>(() => _place.Open());
 
-        Assert.Contains("it has format 2, this build reads format 1", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("it has format 3, this build reads format 2", refused.Message, StringComparison.Ordinal);
     }
 
     [Theory]

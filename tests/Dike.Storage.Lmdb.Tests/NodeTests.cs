@@ -85,8 +85,7 @@ public sealed class NodeTests : IDisposable
         Assert.Single(Directory.GetDirectories(Path.Combine(_root, "node-1"), "damaged-*"));
     }
 
-    /// <summary>More than the file may hold goes through it, long before a snapshot is due.</summary>
-    /// <remarks>It comes near its limit once. That a second time may end the node is a known fault, see <c>docs/open.md</c>.</remarks>
+    /// <summary>It comes near its limit three times, long before a snapshot is due.</summary>
     [Fact]
     public async Task Command_FileIsNearItsLimit_GoesOnOnceASnapshotHasMadeRoom()
     {
@@ -97,7 +96,7 @@ public sealed class NodeTests : IDisposable
         // The node looks at its store once per heartbeat: what comes in between must fit into the reserve.
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         long sum = 0;
-        while (sum < 9 << 20 && await pace.WaitForNextTickAsync(bound.Token))
+        while (sum < 20 << 20 && await pace.WaitForNextTickAsync(bound.Token))
         {
             try
             {

@@ -3,7 +3,7 @@ using LightningDB;
 
 namespace Dike.Storage.Lmdb.Tests;
 
-/// <summary>The records in a file that no store has open: read, and changed as a bad disk does.</summary>
+/// <summary>The records in a file that no store has open, large ones piece by piece: read, and changed as a bad disk does.</summary>
 internal static class StoredRecords
 {
     /// <summary>How long the header of a record is; its outline follows, then its payloads.</summary>
@@ -26,11 +26,11 @@ internal static class StoredRecords
         return records;
     }
 
-    public static void Put(string file, byte[] position, byte[] record)
+    public static void Put(string file, byte[] key, byte[] value, string table = "records")
     {
         using LightningEnvironment environment = Open(file);
         using LightningTransaction transaction = environment.BeginTransaction();
-        Assert.Equal(MDBResultCode.Success, transaction.Put(transaction.OpenDatabase("records"), position, record));
+        Assert.Equal(MDBResultCode.Success, transaction.Put(transaction.OpenDatabase(table), key, value));
         Assert.Equal(MDBResultCode.Success, transaction.Commit());
     }
 
