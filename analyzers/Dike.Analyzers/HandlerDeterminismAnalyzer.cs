@@ -14,7 +14,7 @@ namespace Dike.Analyzers;
 /// <summary>
 /// Hosts the rules about what handlers do: one engine per compilation, every handler, constructor and initializer of a machine explored from its own line.
 /// Findings are reported with the file that they are in, never at the end of the compilation, so editors show them while one types.
-/// Generated parts of a machine are followed but never reported in: nobody could fix them.
+/// Generated files are followed but not reported in, for nobody could fix them; but a command that is marked as proven must be, wherever it stands.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
@@ -23,14 +23,14 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         .. ((Fault[])Enum.GetValues(typeof(Fault))).Select(HandlerRules.Of),
-        DIKE0008_FaultySetting.Descriptor, DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor, DIKE0018_UnreplicatedState.Descriptor,
+        DIKE0008_FaultySetting.Descriptor, DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor, DIKE0018_UnreplicatedState.Descriptor, DIKE0061_NotProven.Descriptor,
     ];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
     {
         context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.Analyze | GeneratedCodeAnalysisFlags.ReportDiagnostics);
         context.RegisterCompilationStartAction(OnCompilationStart);
     }
 
@@ -41,17 +41,26 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
             var engine = new DeterminismEngine(context.Compilation, types);
             ILookup<SyntaxTree, INamedTypeSymbol> machines = context.Compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine).ByFile();
             context.RegisterSemanticModelAction(file => OnFile(file, machines[file.SemanticModel.SyntaxTree], engine));
+
+            // An action of its own, which runs also if the other one fails.
+            context.RegisterSemanticModelAction(file => machines[file.SemanticModel.SyntaxTree].Where(types.IsMachine)
+                .SelectMany(machine => DIKE0061_NotProven.Check(machine, file.SemanticModel.SyntaxTree, engine.With(file.CancellationToken))).ToList().ForEach(file.ReportDiagnostic));
         }
 
         if (context.Compilation.Assembly.GetAttributes().Any(attribute => Declarations.RowOf(attribute) is not null))
         {
-            context.RegisterSemanticModelAction(file => DIKE0008_FaultySetting.Check(file.SemanticModel).ToList().ForEach(file.ReportDiagnostic));
+            context.RegisterSemanticModelAction(file => (file.IsGeneratedCode ? [] : DIKE0008_FaultySetting.Check(file.SemanticModel)).ToList().ForEach(file.ReportDiagnostic));
         }
     }
 
     /// <summary>By file, because in a build the compiler has bound all bodies by then. Actions at the start and end of types would cost a tenth of a compile by themselves.</summary>
     private static void OnFile(SemanticModelAnalysisContext context, IEnumerable<INamedTypeSymbol> machines, DeterminismEngine engine)
     {
+        if (context.IsGeneratedCode)
+        {
+            return;
+        }
+
         engine.Bodies.Keep(context.SemanticModel);
         SyntaxTree file = context.SemanticModel.SyntaxTree;
         foreach (Diagnostic fault in machines.SelectMany(machine => Check(machine, file, engine.With(context.CancellationToken), context.Options.AnalyzerConfigOptionsProvider)))

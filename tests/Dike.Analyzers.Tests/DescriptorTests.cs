@@ -8,7 +8,7 @@ namespace Dike.Analyzers.Tests;
 public sealed class DescriptorTests
 {
     private static readonly DiagnosticDescriptor[] Descriptors =
-        [.. new HandlerDeterminismAnalyzer().SupportedDiagnostics, .. new MachineShapeAnalyzer().SupportedDiagnostics, .. new ContractAnalyzer().SupportedDiagnostics, .. new ProofAnalyzer().SupportedDiagnostics];
+        [.. new HandlerDeterminismAnalyzer().SupportedDiagnostics, .. new MachineShapeAnalyzer().SupportedDiagnostics, .. new ContractAnalyzer().SupportedDiagnostics];
 
     public static TheoryData<string> Rules { get; } = [.. Descriptors.Select(descriptor => descriptor.Id)];
 
@@ -18,8 +18,8 @@ public sealed class DescriptorTests
     {
         DiagnosticDescriptor rule = Descriptors.Single(descriptor => descriptor.Id == id);
         string unshipped = File.ReadAllText(Repository.PathOf("analyzers/Dike.Analyzers/AnalyzerReleases.Unshipped.md"));
-        Assert.Contains($"{id} | {rule.Category} | {(rule.IsEnabledByDefault ? rule.DefaultSeverity : "Disabled")} | {rule.Title}\n", unshipped, StringComparison.Ordinal);
-        Assert.Equal(id != DIKE0061_StateExported.Id, rule.IsEnabledByDefault);
+        Assert.Contains($"{id} | {rule.Category} | {rule.DefaultSeverity} | {rule.Title}\n", unshipped, StringComparison.Ordinal);
+        Assert.True(rule.IsEnabledByDefault);
         Assert.NotEmpty(rule.Description.ToString(null));
 
         Assert.Matches($@"^(https?://\S+/)?analyzers/rules/{id}\.md$", rule.HelpLinkUri);
@@ -46,7 +46,7 @@ public sealed class DescriptorTests
             Assert.Empty(AnalyzerRun.Compile(example).GetDiagnostics(TestContext.Current.CancellationToken).Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error));
             Assert.Equal(
                 example.Split('\n').Index().Where(line => line.Item.EndsWith("// " + id, StringComparison.Ordinal)).Select(line => (line.Index, id)),
-                (await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(example).With(id))).Select(said => (said.Location.GetLineSpan().StartLinePosition.Line, said.Id)).Order());
+                (await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(example))).Select(said => (said.Location.GetLineSpan().StartLinePosition.Line, said.Id)).Order());
         }
     }
 

@@ -70,19 +70,33 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
     }
 
+    /// <summary>The program answers with the number of commands that nodes would not check.</summary>
     [Fact]
-    public async Task Commands_InAnOptimizedBuildAlone_AreProven()
+    public async Task Commands_MarkedAsProven_CountOnlyInABuildThatHasProvenThem()
     {
-        string project = feed.MakeProject("Store", "Dike", "<PropertyGroup><EmitCompilerGeneratedFiles>true</EmitCompilerGeneratedFiles></PropertyGroup>");
-        await File.WriteAllTextAsync(
-            Path.Combine(project, "Blobs.cs"),
-            "namespace Store; [Dike.StateMachine] internal sealed partial class Blobs { private readonly System.Collections.Generic.List<byte[]> _all = []; [Dike.Command] public void Put(byte[] one) => _all.Add(one); }",
-            TestContext.Current.CancellationToken);
-
+        const string Source = """
+            namespace Store;
+            [Dike.StateMachine] internal sealed partial class Blobs
+            {
+                private readonly System.Collections.Generic.List<byte[]> _all = [];
+                [Dike.Command(Proven = true)] public void Put(byte[] one) => _all.Add(one);
+                private static int Main() => Count<Blobs>();
+                private static int Count<T>() where T : class, Dike.IStateMachine<T> => 10 + T.ProvenCommands.Length;
+            }
+            """;
+        string project = feed.MakeProject("Store", "Dike", "<PropertyGroup><OutputType>Exe</OutputType><NoWarn>DIKE0061</NoWarn></PropertyGroup>");
+        string file = Path.Combine(project, "Blobs.cs");
+        await File.WriteAllTextAsync(file, Source, TestContext.Current.CancellationToken);
         await feed.DotnetAsync(project, 0, Build);
-        Assert.Empty(Directory.GetFiles(project, "DikeProofs.g.cs", SearchOption.AllDirectories));
-        await feed.DotnetAsync(project, 0, [.. Build, "-c", "Release"]);
-        Assert.Contains("// Put", await File.ReadAllTextAsync(Directory.GetFiles(project, "DikeProofs.g.cs", SearchOption.AllDirectories).Single(), TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        await feed.DotnetAsync(project, 11, "out/Store.dll");
+
+        await feed.DotnetAsync(project, 0, [.. Build, "-p:DikeProofs=false"]);
+        await feed.DotnetAsync(project, 10, "out/Store.dll");
+
+        await File.WriteAllTextAsync(file, Source.Replace("Add(one)", "AddRange(one, one)", StringComparison.Ordinal), TestContext.Current.CancellationToken);
+        await feed.DotnetAsync(project, 0, [.. Build, "-p:RunAnalyzers=false"]);
+        await feed.DotnetAsync(project, 10, "out/Store.dll");
+        Assert.Contains("error DIKE0061", await feed.DotnetAsync(project, 1, Build), StringComparison.Ordinal);
     }
 
     [Fact]

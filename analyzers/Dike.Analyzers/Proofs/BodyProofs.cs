@@ -60,8 +60,7 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
         ISymbol? used = operation.Symbol() ?? OperatorOf(operation);
         return operation switch
         {
-            { Type: IPointerTypeSymbol or IFunctionPointerTypeSymbol or IDynamicTypeSymbol } or IBranchOperation { BranchKind: BranchKind.GoTo } => Flaws.Unseen,
-            IInvalidOperation => IsSchedule(operation) ? null : Flaws.Unseen,
+            { Type: IPointerTypeSymbol or IFunctionPointerTypeSymbol or IDynamicTypeSymbol } or IBranchOperation { BranchKind: BranchKind.GoTo } or IInvalidOperation => Flaws.Unseen,
             _ when !isSetUp && state.IsOpaque(operation.Type) => Flaws.Opaque,
             ITypeParameterObjectCreationOperation when state.WatchesAny => Flaws.Unwritable,
             ICollectionExpressionOperation { Type: { } made } when state.IsWatched(made) && !Foreign.HasRightDefault(made) => Flaws.Unwritable,
@@ -102,8 +101,4 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
         IIncrementOrDecrementOperation increment => increment.OperatorMethod,
         _ => null,
     };
-
-    /// <summary>A generator does not see what another one writes, so to it these calls do not compile.</summary>
-    private static bool IsSchedule(IOperation invalid) => ((invalid.Syntax as InvocationExpressionSyntax)?.Expression ?? invalid.Syntax) is MemberAccessExpressionSyntax call
-        && invalid.SemanticModel.GetTypeInfo(call.Expression).Type.Is(KnownNames.ScheduleOfT);
 }

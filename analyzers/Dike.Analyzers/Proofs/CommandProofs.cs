@@ -20,10 +20,10 @@ internal sealed record CommandProof(HandlerShape Handler, IMethodSymbol Method, 
 /// </summary>
 internal static class CommandProofs
 {
-    /// <summary>Empty for a machine that is faulty, or whose types need no check.</summary>
-    public static IEnumerable<CommandProof> Of(MachineShape machine, DeterminismEngine engine)
+    /// <summary>Tries the commands that are wanted; none of a machine that is faulty, or whose types need no check.</summary>
+    public static IEnumerable<CommandProof> Of(MachineShape machine, Func<HandlerShape, bool> isWanted, DeterminismEngine engine)
     {
-        if (!IsChecked(machine, engine))
+        if (machine.Problem != MachineProblem.None || UndoKinds.Of(machine, engine.Compilation) != UndoKind.Export)
         {
             return [];
         }
@@ -38,21 +38,12 @@ internal static class CommandProofs
         Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport)) : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque)) : FindInAny(restoring, setUp, setUp);
         return
         [
-            .. from handler in CommandsOf(machine)
+            .. from handler in machine.Handlers
+               where handler is { IsQuery: false, Problem: HandlerProblem.None } && isWanted(handler)
                let method = Implementations.Running(handler.Method, machine.Type)!
                select new CommandProof(handler, method, ofAll ?? Find(method, bodies, setUp) ?? OfArguments(method, bodies, setUp)),
         ];
     }
-
-    /// <summary>Has the engine bind what the proofs will read, on all threads. That is most of their cost, and one machine is proven by one thread.</summary>
-    public static void Prepare(IEnumerable<MachineShape> machines, DeterminismEngine engine) => machines
-        .Where(machine => IsChecked(machine, engine) && !UndoKinds.RunsOwnCode(machine))
-        .SelectMany(machine => CommandsOf(machine).Select(handler => Implementations.Running(handler.Method, machine.Type)!))
-        .AsParallel().WithCancellation(engine.Cancellation).ForAll(command => Reach(command, engine));
-
-    private static bool IsChecked(MachineShape machine, DeterminismEngine engine) => machine.Problem == MachineProblem.None && UndoKinds.Of(machine, engine.Compilation) == UndoKind.Export;
-
-    private static IEnumerable<HandlerShape> CommandsOf(MachineShape machine) => machine.Handlers.Where(handler => handler is { IsQuery: false, Problem: HandlerProblem.None });
 
     private static Exploration Reach(ISymbol root, DeterminismEngine engine) => new(
         engine, Callee.Of(root), CheckOptions.Defaults, link => link.Target.Member is var member && member.IsOf(engine.Compilation) && (member.IsNestedFunction() || BodyProofs.HasBody(member, engine.Compilation)));

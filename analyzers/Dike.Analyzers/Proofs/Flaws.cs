@@ -16,5 +16,6 @@ internal static class Flaws
     public const string Arguments = "code that is not followed makes a part of its arguments; copy the values that the state needs";
     public const string OwnExport = "code of the machine's own takes part in its export";
     public const string Static = "it reads a static member that can be assigned";
+    public const string Unlike = "another generator adds to its types what cannot be serialized";
     public const string Unseen = "what this does cannot be followed";
 }

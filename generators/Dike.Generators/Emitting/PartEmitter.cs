@@ -28,6 +28,7 @@ internal static class PartEmitter
         {
             EmitMember(writer, machine, $"static {machine.Type} {self}.Create() => new {machine.Type}();");
             writer.Line();
+            EmitProven(writer, machine, self);
             EmitInvoke(writer, machine, self);
             StateEmitter.Emit(writer, machine, self);
         }
@@ -55,6 +56,17 @@ internal static class PartEmitter
         EmitMember(writer, machine, $"static void {self}.Export({machine.Type} machine, ref {Writer} writer) => {stub}");
         EmitMember(writer, machine, $"static void {self}.Import({machine.Type} machine, ref {Reader} reader) => {stub}");
         writer.Line("partial void OnRestored();");
+    }
+
+    /// <summary>The symbol is that of <c>Dike.targets</c>, which knows whether the analyzers run.</summary>
+    private static void EmitProven(CodeWriter writer, MachineModel machine, string self)
+    {
+        if (machine.Undo == UndoKind.Export && machine.Handlers.Any(static handler => handler.IsProven))
+        {
+            writer.Line("#if DIKE_PROOFS");
+            EmitMember(writer, machine, $"static uint[] {self}.ProvenCommands => [{string.Join(", ", machine.Handlers.Where(static handler => handler.IsProven).Select(static handler => Number(handler.Tag)))}];");
+            writer.Line("#endif").Line();
+        }
     }
 
     private static void EmitInvoke(CodeWriter writer, MachineModel machine, string self)

@@ -55,6 +55,9 @@ internal sealed record HandlerModel(
     GenericsModel Generics,
     bool IsValid)
 {
+    /// <summary>Whether it is marked as a command behind which the state needs no check.</summary>
+    public bool IsProven { get; init; }
+
     /// <summary>The parameters that travel: all but the context.</summary>
     public IReadOnlyList<ParameterModel> WireParameters => Parameters.Without(static parameter => parameter.IsContext);
 }

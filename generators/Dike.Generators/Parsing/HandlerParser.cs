@@ -84,7 +84,10 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             new(Documentation.Of(method, $"{kind} <c>{wireName}</c>.", omitted)),
             Obsolescence.TextOf(handler.Obsolete),
             ArityOf(method) == 0 ? GenericsModel.None : TypeNames.Declare(method.TypeParameters),
-            valid);
+            valid)
+        {
+            IsProven = valid && handler.IsProven,
+        };
     }
 
     /// <summary>A stub has no type parameters if it cannot have their constraints.</summary>

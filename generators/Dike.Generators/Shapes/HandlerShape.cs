@@ -64,5 +64,11 @@ internal sealed record HandlerShape(
     /// <summary>The method of the generated interface.</summary>
     public string ClientMethod => Method.Name.EndsWith("Async", StringComparison.Ordinal) ? Method.Name : Method.Name + "Async";
 
+    /// <summary>Whether it is marked so. That it is, the analyzers see to.</summary>
+    public bool IsProven => SaysProven(Attribute);
+
+    public static bool SaysProven(AttributeData attribute) =>
+        SymbolNames.NamedArgument(attribute, "Proven", false) && attribute.AttributeClass is { } type && SymbolNames.Is(type, KnownNames.CommandAttribute);
+
     public static bool IsContext(IParameterSymbol parameter) => SymbolNames.Is(parameter.Type, KnownNames.CommandContext);
 }

@@ -129,6 +129,10 @@ internal static partial class NodeLog
     [LoggerMessage(2410, LogLevel.Critical, "Node {Node} does not serve group {Group} (ring {Ring}, partition {Partition}): {Reason}")]
     public static partial void SlotQuarantined(ILogger logger, string node, int group, string ring, int partition, string reason);
 
+    [LoggerMessage(2412, LogLevel.Warning, "Node {Node}: behind each {Machine}.{Command} the whole state is exported to check it, {Bytes} bytes on key '{Key}'. "
+        + "[Command(Proven = true)] leaves that out, in builds that run the analyzers; so do smaller states. This is said once")]
+    public static partial void CheckIsCostly(ILogger logger, string node, string machine, string command, int bytes, string key);
+
     [LoggerMessage(2500, LogLevel.Error, "Node {Node}: the reply delegate of command {Command} on {Machine} failed; the command was applied")]
     public static partial void ReplyFailed(ILogger logger, string node, CommandId command, string machine, Exception error);
 

@@ -230,6 +230,10 @@ internal sealed class CommandRunner
         {
             _undo.Add(ref kept, entry, held, _at.Slot);
         }
+        else if (way == UndoKind.Export)
+        {
+            _notes?.Checked(kept.Point!.Export.WrittenCount);
+        }
 
         return outcome;
     }

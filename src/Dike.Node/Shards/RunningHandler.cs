@@ -4,8 +4,13 @@ using Dike.Paxos;
 namespace Dike.Node.Shards;
 
 /// <summary>The handler that the shard's thread is in, readable from any thread. Written for each command: nothing is allocated, no clock is read, nobody is waited for.</summary>
-internal sealed class RunningHandler : IHandlerNotes
+/// <param name="onCostly">Told once of each command that has a large state checked behind it, with the bytes of that.</param>
+internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null) : IHandlerNotes
 {
+    /// <summary>To export so much takes several times as long as all else that a node does for a command.</summary>
+    public const int CostlyBytes = 16 << 10;
+
+    private readonly HashSet<(string Machine, uint Method)> _costly = [];
     private HandlerCall _call;
 
     // Counts beginnings and ends: odd while a handler runs.
@@ -19,6 +24,15 @@ internal sealed class RunningHandler : IHandlerNotes
         Invariant.Require(_number % 2 == 0, $"handler {call} within {_call}");
         _call = call;
         Volatile.Write(ref _number, _number + 1);
+    }
+
+    public void Checked(int bytes)
+    {
+        Invariant.Require(_number % 2 != 0, $"a check of {bytes} bytes after the end of {_call}");
+        if (bytes >= CostlyBytes && _costly.Add((_call.Machine.Name, _call.Method)))
+        {
+            onCostly?.Invoke(_call, bytes);
+        }
     }
 
     public void Leave()

@@ -18,4 +18,11 @@ public sealed class CommandAttribute : Attribute
 
     /// <summary>The wire name, or null for the method name.</summary>
     public string? Name { get; }
+
+    /// <summary>
+    /// Has the compiler prove that the command leaves a state that a restore would make again, or fail the build (DIKE0061). Nodes then do not export the state behind it to check that, which
+    /// takes as long as the state is large. It changes the cost and no result, and nothing where the types of the state need no such check. Default false.
+    /// </summary>
+    /// <remarks>What a proof asks, and what to do if one was wrong: "Commands that are proven" in docs/state-machines.md.</remarks>
+    public bool Proven { get; init; }
 }

@@ -17,7 +17,7 @@ public interface IStateMachine<TSelf>
     static abstract MachineContract Contract { get; }
 
     /// <summary>
-    /// Where the <see cref="MachineContract.Undo"/> is <see cref="UndoKind.Export"/>: the numbers of the commands behind which that export could find nothing, as the compiler has proven.
+    /// Where the <see cref="MachineContract.Undo"/> is <see cref="UndoKind.Export"/>: the numbers of the commands that are <see cref="CommandAttribute.Proven"/>: behind them that export could find nothing.
     /// They are undone by <see cref="UndoKind.Replay"/>. Builds may differ in them.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]

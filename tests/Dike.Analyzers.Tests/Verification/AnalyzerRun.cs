@@ -19,10 +19,6 @@ internal static class AnalyzerRun
         references,
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true, nullableContextOptions: NullableContextOptions.Enable));
 
-    /// <summary>The same project with a rule turned on.</summary>
-    public static CSharpCompilation With(this CSharpCompilation compilation, string id) =>
-        compilation.WithOptions(compilation.Options.WithSpecificDiagnosticOptions([new(id, ReportDiagnostic.Warn)]));
-
     /// <summary>The diagnostics of the rules; a compiler error or a failed analyzer fails the test.</summary>
     public static async Task<ImmutableArray<Diagnostic>> DiagnosticsAsync(params IEnumerable<string> sources)
     {
@@ -39,7 +35,7 @@ internal static class AnalyzerRun
             (exception, analyzer, _) => failures.Enqueue($"{analyzer}: {exception}"),
             concurrentAnalysis: true,
             logAnalyzerExecutionTime: false);
-        CompilationWithAnalyzers run = compilation.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ProofAnalyzer()], options);
+        CompilationWithAnalyzers run = compilation.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer()], options);
         ImmutableArray<Diagnostic> diagnostics = await run.GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
         Assert.Empty(failures);
         Assert.DoesNotContain(diagnostics, diagnostic => diagnostic.Id == "AD0001");

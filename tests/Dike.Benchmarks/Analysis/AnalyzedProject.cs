@@ -10,7 +10,9 @@ internal static class AnalyzedProject
     public static IEnumerable<string> Files(int machines) =>
         Enumerable.Range(0, machines).SelectMany(machine => Enumerable.Range(0, Handlers).Select(handler => Rules(machine, handler, isLast: machine == machines - 1 && handler == Handlers - 1)).Prepend(Machine(machine)));
 
-    public static string WithItemsThatChange(string file) => file.Replace("int Count);", "int Count) { public int Count { get; set; } = Count; }", StringComparison.Ordinal);
+    /// <summary>With items that can change, and every command marked as proven.</summary>
+    public static string ToBeProven(string file) =>
+        file.Replace("int Count);", "int Count) { public int Count { get; set; } = Count; }", StringComparison.Ordinal).Replace("[Command]", "[Command(Proven = true)]", StringComparison.Ordinal);
 
     private static string Machine(int machine) => $$"""
         {{Usings}}

@@ -13,7 +13,7 @@ namespace Dike.Benchmarks.Analysis;
 /// Compiles one project in turns without analyzers, with Dike's, with <see cref="FloorAnalyzer"/>, and with BannedApiAnalyzers on the same catalogue: with the generator alone (<c>bare</c>), beside those
 /// of the framework, which a project cannot turn off (<c>least</c>), and beside the analyzers that the SDK runs in every build (<c>sdk</c>).
 /// With and without Dike's also the latter as a library whose helpers are all public (<c>library</c>), the same asking for the facts of all of them (<c>facts</c>),
-/// optimized and with items that can change, so that all of it has to be proven (<c>proofs</c>), and with <c>[StateMachine]</c> taken away (<c>idle</c>). What an empty file takes, mostly the start of the client, is subtracted.
+/// optimized and with items that can change and all commands marked, so that all of it has to be proven (<c>proofs</c>), and with <c>[StateMachine]</c> taken away (<c>idle</c>). What an empty file takes, mostly the start of the client, is subtracted.
 /// </summary>
 internal sealed class CompileRuns
 {
@@ -73,7 +73,7 @@ internal sealed class CompileRuns
             [.. Write("Public", AnalyzedProject.Files(machines).Select(text => text.Replace("internal", "public", StringComparison.Ordinal))), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_WITH_MACHINES"],
         "facts" => [.. SourcesOf("library", machines), "-d:DIKE_FACTS"],
         "proofs" =>
-            [.. Write("Changing", AnalyzedProject.Files(machines).Select(AnalyzedProject.WithItemsThatChange)), .. AnalyzersIn("NetAnalyzers"), "-optimize", "-d:DIKE_PROOFS"],
+            [.. Write("Changing", AnalyzedProject.Files(machines).Select(AnalyzedProject.ToBeProven)), .. AnalyzersIn("NetAnalyzers"), "-optimize", "-d:DIKE_PROOFS"],
         _ => [.. Write("Idle", AnalyzedProject.Files(machines).Select(text => text.Replace("[StateMachine]", "", StringComparison.Ordinal))), .. AnalyzersIn("NetAnalyzers")],
     };
 

@@ -40,7 +40,7 @@ internal sealed partial class AccountSum
 {
     public Dictionary<long, Account> Accounts { get; } = [];
 
-    [Command]
+    [Command(Proven = true)]
     public long Add(long n)
     {
         if (!Accounts.TryGetValue(n, out Account? account))

@@ -4,22 +4,28 @@ namespace Dike.Benchmarks.Killing;
 [StateMachine]
 public sealed partial class Ledger
 {
-    private readonly List<long> _numbers = [];
+    // Objects that can change, so that the load runs on a proof.
+    private readonly List<Line> _lines = [];
 
     /// <summary>Writes a command's number down.</summary>
     /// <returns>Its place, from 1.</returns>
-    [Command]
+    [Command(Proven = true)]
     public Reply<long> Append(long number)
     {
-        _numbers.Add(number);
-        return _numbers.Count;
+        _lines.Add(new Line { Number = number });
+        return _lines.Count;
     }
 
     /// <summary>How many there are.</summary>
     [Query]
-    public long Count() => _numbers.Count;
+    public long Count() => _lines.Count;
 
     /// <summary>All of them.</summary>
     [Query]
-    public long[] Read() => [.. _numbers];
+    public long[] Read() => [.. _lines.Select(line => line.Number)];
+
+    internal sealed class Line
+    {
+        public long Number { get; set; }
+    }
 }

@@ -1,5 +1,3 @@
-extern alias Analysis;
-
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.Loader;
@@ -8,7 +6,6 @@ using MemoryPack;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Emit;
-using ProofGenerator = Analysis::Dike.Analyzers.ProofGenerator;
 
 namespace Dike.Generators.Tests.Consumers;
 
@@ -78,13 +75,20 @@ internal sealed class Consumer
     /// <summary>A project with these lines in its contract file.</summary>
     public static Consumer Recorded(string contracts, params string[] sources) => Run(Driver().AddAdditionalTexts([new ContractFile(contracts)]), Compile(sources));
 
-    /// <summary>The project as an optimized build has it, which proves commands.</summary>
-    public static Consumer Proving(CSharpCompilation project)
+    /// <summary>The project as a build has it that runs the analyzers, in which commands that are marked as proven count as such.</summary>
+    public static Consumer Trusting(CSharpCompilation project)
     {
-        CSharpParseOptions options = ParseOptions.WithPreprocessorSymbols(ProofGenerator.Symbol);
+        CSharpParseOptions options = ParseOptions.WithPreprocessorSymbols("DIKE_PROOFS");
         return Run(
-            Driver().AddGenerators([new ProofGenerator().AsSourceGenerator()]).WithUpdatedParseOptions(options),
+            Driver().WithUpdatedParseOptions(options),
             project.RemoveAllSyntaxTrees().AddSyntaxTrees(project.SyntaxTrees.Select(tree => CSharpSyntaxTree.ParseText(tree.GetText(), options, tree.FilePath))));
+    }
+
+    /// <summary>The project with what is generated for it, as analyzers see it.</summary>
+    public static Compilation Generated(CSharpCompilation project)
+    {
+        Driver().RunGeneratorsAndUpdateCompilation(project, out Compilation output, out _, TestContext.Current.CancellationToken);
+        return output;
     }
 
     private static Consumer Run(GeneratorDriver driver, CSharpCompilation project)

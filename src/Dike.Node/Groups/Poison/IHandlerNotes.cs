@@ -10,6 +10,9 @@ internal interface IHandlerNotes
 {
     void Enter(in HandlerCall call);
 
+    /// <summary>The state was exported behind the command that runs, in so many bytes, which a proof would have spared.</summary>
+    void Checked(int bytes);
+
     void Leave();
 }
 
