@@ -54,7 +54,9 @@ internal static class Formatting
                 AddValue(hole.Expression, hole.FormatString?.ConstantValue.Value as string ?? "", isFormattedLater, body);
                 break;
             case IInterpolatedStringAppendOperation { AppendCall: IInvocationOperation { Arguments.IsEmpty: false } append } when append.TargetMethod.IsOfFramework():
-                AddValue(append.Arguments[0].Value, FormatOf(append), HasCulture(append.Ancestors().OfType<IInterpolatedStringHandlerCreationOperation>().FirstOrDefault()?.HandlerCreation), body);
+                bool hasCulture = append.TargetMethod.ContainingType.Is("Dike.RejectionMessage")
+                    || HasCulture(append.Ancestors().OfType<IInterpolatedStringHandlerCreationOperation>().FirstOrDefault()?.HandlerCreation);
+                AddValue(append.Arguments[0].Value, FormatOf(append), hasCulture, body);
                 break;
         }
     }

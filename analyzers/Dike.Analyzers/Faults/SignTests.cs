@@ -31,6 +31,7 @@ internal sealed class SignTests(IOperation value, Func<IOperation, bool> isNever
         ? IsSame(widening.Operand, other)
         : other is IConversionOperation { IsImplicit: true, OperatorMethod: null } ? IsSame(other, one)
         : one is null || other is null || one.IsThis() ? one?.Kind == other?.Kind
+        : one.ConstantValue is { HasValue: true, Value: { } number } && other.ConstantValue.HasValue ? number.Equals(other.ConstantValue.Value)
         : one.Symbol()?.IsSame(other.Symbol()) == true && one is not IInvocationOperation && IsSame(one.Receiver(), other.Receiver())
             && one.Arguments().SequenceEqual(other.Arguments(), (a, b) => IsSame(a.Value, b.Value));
 

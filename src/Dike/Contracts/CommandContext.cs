@@ -165,6 +165,10 @@ public sealed class CommandContext
         return true;
     }
 
+    /// <inheritdoc cref="Reject{T}(Deferred{T}, string, string?)"/>
+    /// <remarks>An interpolated string that stands here is written in the invariant culture.</remarks>
+    public bool Reject<T>(Deferred<T> ticket, string code, ref RejectionMessage message) => Reject(ticket, code, message.Take());
+
     /// <summary>Refuses the caller that waits behind <paramref name="ticket"/>, as <see cref="Complete{T}"/> answers it; it gets a <see cref="CommandRejectedException"/>.</summary>
     /// <remarks>What the deferring command changed stays changed: a machine that refuses later takes back itself what is to be taken back.</remarks>
     /// <typeparam name="T">The value's type.</typeparam>

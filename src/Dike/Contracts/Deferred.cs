@@ -2,7 +2,7 @@ namespace Dike;
 
 /// <summary>
 /// The ticket of a deferred reply: a caller waits behind it until a later command of the same group gives the answer with
-/// <see cref="CommandContext.Complete{T}"/> or <see cref="CommandContext.Reject{T}"/>. Made by <see cref="Reply.Defer{T}"/>, kept in the state like any other value.
+/// <see cref="CommandContext.Complete{T}"/> or <see cref="CommandContext.Reject{T}(Deferred{T}, string, string?)"/>. Made by <see cref="Reply.Defer{T}"/>, kept in the state like any other value.
 /// </summary>
 /// <remarks>
 /// The open ticket itself lives with the caller's session, replicated. It ends when it is completed, or when the session expires; the caller's deadline

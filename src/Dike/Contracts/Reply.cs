@@ -41,6 +41,14 @@ public readonly struct Reply
     /// <exception cref="ArgumentException"><paramref name="code"/> is empty.</exception>
     public static Rejection Reject(string code, string? message = null) => new(code, message);
 
+    /// <inheritdoc cref="Reject(string, string?)"/>
+    /// <remarks>An interpolated string that stands here is written in the invariant culture.</remarks>
+    public static Rejection Reject(string code, ref RejectionMessage message) => new(code, message.Take());
+
+    /// <inheritdoc cref="Reject{T}(string, string?)"/>
+    /// <remarks>An interpolated string that stands here is written in the invariant culture.</remarks>
+    public static Reply<T> Reject<T>(string code, ref RejectionMessage message) => new Rejection(code, message.Take());
+
     /// <summary>Refuses the command, as <see cref="Reject(string, string?)"/>, typed.</summary>
     /// <typeparam name="T">The value's type of the command.</typeparam>
     /// <param name="code">A code for programs, not empty.</param>

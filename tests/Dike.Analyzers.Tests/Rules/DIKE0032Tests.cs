@@ -18,7 +18,8 @@ public sealed class DIKE0032Tests
     [InlineData("[Command] public double A(string s) => [|double.Parse(s, NumberStyles.Float)|] + [|double.Parse(s, null)|];")]
     [InlineData("""[Command] public string A(int n, decimal? d) => $"{[|n|]}" + [|d|];""", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public void A(double d) => name += [|d|];", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public Reply A(CommandContext c) => Reply.Reject("late", $"at {[|c.Time|]:t}");""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public Reply A(CommandContext c) => Reply.Reject("late", "at " + $"{[|c.Time|]:t}");""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public Reply A(Item item) => Reply.Reject("dear", $"{[|item|]}");""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(Item item) => [|item.ToString()|] + string.Create(CultureInfo.InvariantCulture, $"{[|item|]}");""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(double d) => string.Format("{0} {1:X}", [|d|], count) + new StringBuilder().Append([|d|]).Append($"{[|d|]}") + [|string.Join(',', numbers)|];""", DiagnosticSeverity.Warning)]
     [InlineData("""private int level; [Command] public string A() { level--; return $"{[|level|]}"; }""", DiagnosticSeverity.Warning)]
@@ -39,6 +40,7 @@ public sealed class DIKE0032Tests
     [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(long n) => rev = rev with { N = n }; [Command] public string A() => $"{[|rev.N|]}";""", DiagnosticSeverity.Warning)]
     [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(Rev given) => rev = given; [Command] public string A() => $"{[|rev.N|]}";""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(string a, string b) => stock[a] < stock[b] ? $"{[|stock[a] - stock[b]|]} {stock[b] - stock[a]}" : "";""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(string t) { if (t.Length > 40) return $"{[|t.Length - 4000|]} too many"; return t; }""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
 
     [Theory]
@@ -72,6 +74,8 @@ public sealed class DIKE0032Tests
     [InlineData("""public class Job { public int Tries { get; set; } } Job job = new() { Tries = 1 }; [Command] public string A() => $"{++job.Tries}";""")]
     [InlineData("""public sealed record Rev(long N); Rev? rev; [Command] public void Set(CommandContext c) => rev = new(c.Index); [Command] public string A() => $"{rev?.N ?? 0}";""")]
     [InlineData("""[Command] public string A(int n) { if (count < n) { return $"{n - count} short"; } count -= n; return ""; }""")]
+    [InlineData("""[Command] public Reply A(decimal d, int n, CommandContext c) => Reply.Reject("late", $"{d:N2} of {n,4} " + $"at {c.Time:t}");""")]
+    [InlineData("""[Command] public string A(string t) { if (t.Length > 4000) return $"{t.Length - 4000} too many"; return t; }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

@@ -55,6 +55,7 @@ internal static class ProofCases
         "Expire(n); Open.Add(sent); ||| private void Expire(int limit) => Open.RemoveAll(o => IsOld(o, limit) && !Orders.Remove(o.Amount)); private static bool IsOld(Order o, int limit) => o.Amount < limit;",
         "Orders[n] = new Order { Amount = n, Notes = [n] };",
         "Orders[n] = sent;",
+        "if (n > 9) _ = Reply.Reject(\"no\", $\"{Current.Amount,3:N0} of {Current}\"); Current.Grow();",
         "Orders.TryAdd(n, new() { Notes = { n } });",
         "if (!Orders.TryGetValue(n, out Order? o)) Orders[n] = o = new(); o.Grow();",
         "if (!Orders.TryGetValue(n, out Order? o)) { o = new(); Orders.Add(n, o); } o.Notes.Add(n);",

@@ -51,7 +51,7 @@ public sealed class DeferredTests
         CommandContext context = CommandContext.ForTest();
         Reply.Defer<string>(out Deferred<string> ticket);
 
-        Assert.True(context.Reject(ticket, "closed", "no more"));
+        Assert.True(context.Reject(ticket, "closed", $"no {"more".AsSpan()}"));
 
         Assert.True(context.TryGetAnswer(ticket, out Reply<string> answer));
         Assert.Equal(("closed", "no more"), (answer.Code, answer.Message));

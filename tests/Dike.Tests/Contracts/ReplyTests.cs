@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dike.Tests.Contracts;
 
 public sealed class ReplyTests
@@ -48,6 +50,20 @@ public sealed class ReplyTests
 
         Assert.Equal([1, 2, 3], order);
         Assert.Equal(("no", true), (after.Code, after.IsRejected));
+    }
+
+    [Fact]
+    public async Task Reject_WithAnInterpolatedMessage_WritesItInTheInvariantCulture()
+    {
+        // The change ends with this asynchronous method.
+        await Task.Yield();
+        CultureInfo.CurrentCulture = new CultureInfo("") { NumberFormat = { NegativeSign = "~", NumberDecimalSeparator = "," } };
+        (int n, decimal price, object boxed, string? none) = (-1, 1.5m, -2, null);
+
+        Reply plain = Reply.Reject("no", $"{n,3} {price:F2} {boxed} {none}{"text".AsSpan(1)}");
+        Reply<int> typed = Reply.Reject<int>("no", message: $"{n}");
+
+        Assert.Equal((" -1 1.50 -2 ext", "-1", "~1"), (plain.Message, typed.Message, $"{n}"));
     }
 
     [Fact]
