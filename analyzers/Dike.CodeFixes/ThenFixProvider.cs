@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Composition;
 using System.Text;
+using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
 using Dike.Analyzers.State;
@@ -22,7 +23,28 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
 {
     private protected override bool EditsCause => false;
 
+    /// <summary>All later input and output of the command goes along, so that it keeps its order. Where some of it would have to stay, nothing is moved.</summary>
     private protected override bool TryEdit(SyntaxNode node, SourceEdits edits)
+    {
+        if (edits.Model.GetOperation(node) is not { } output)
+        {
+            return false;
+        }
+
+        var catalogue = new SymbolCatalogue(edits.Model.Compilation);
+        int end = node.FirstAncestorOrSelf<StatementSyntax>()?.Span.End ?? int.MaxValue;
+        IEnumerable<SyntaxNode> later =
+            from use in output.Root().Descendants()
+            where use.Syntax.SpanStart >= end && use.Function() is null
+                && use.Symbol() is { ContainingType: not null } member and not (ILocalSymbol or IParameterSymbol)
+                && catalogue.Find(member, use.Receiver()?.Type) is { Fault: Fault.IO or Fault.Log, Verdict: not Verdict.Allowed, Condition: Condition.Always }
+            select (use.Parent is IInvocationOperation call && call.Instance == use ? call : use).Syntax;
+        SyntaxNode[] all = [node, .. later.Distinct()];
+        var trial = new SourceEdits(edits.Model);
+        return all.All(one => TryMove(one, trial)) && all.All(one => TryMove(one, edits));
+    }
+
+    private static bool TryMove(SyntaxNode node, SourceEdits edits)
     {
         // A helper of the project may do more than put out, and a try or using around the statement would not go with it.
         if (edits.Model.GetOperation(node) is not { } output
@@ -43,7 +65,7 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
             moved.Remove(use.SpanStart - call.Syntax.SpanStart, use.Span.Length).Insert(use.SpanStart - call.Syntax.SpanStart, local);
         }
 
-        edits.Insert(end, $".Then({edits.FreeName("reply", node)} => {moved})", rank: node.SpanStart);
+        edits.Insert(end, $".Then({edits.FreeName("reply", node)} => {moved})", rank: call.Syntax.SpanStart);
         return true;
     }
 
@@ -70,9 +92,10 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
         IOperation block = call.Parent!.Parent!;
         IOperation[] leaving = [.. block.Descendants().Where(exit => exit is IReturnOperation or IBranchOperation && exit.Function() is null && exit.Syntax.SpanStart > call.Syntax.SpanStart)];
         ExpressionSyntax? result = leaving.Length == 1 && leaving[0].Parent == block ? (leaving[0].Syntax as ReturnStatementSyntax)?.Expression : null;
-        end = result?.Span.End ?? (method.Body is { } body ? SourceEdits.EndOf(body.Statements.Last()) : call.Syntax.Span.End);
+        SyntaxNode? bare = result is null || !isReply ? result : BeforeDelegates(((IReturnOperation)leaving[0]).ReturnedValue!.Unconverted(), result);
+        end = bare?.Span.End ?? (method.Body is { } body ? SourceEdits.EndOf(body.Statements.Last()) : call.Syntax.Span.End);
         if (block is not IBlockOperation || (!isReply && HandlerSite.IsBound(command))
-            || (command.ReturnsVoid ? leaving.Length > 0 || block.Parent != call.Root() : result is null || (!isReply && exits.Length > 1 && !Mutability.IsPlain(command.ReturnType))))
+            || (command.ReturnsVoid ? leaving.Length > 0 || block.Parent != call.Root() : bare is null || (!isReply && exits.Length > 1 && !Mutability.IsPlain(command.ReturnType))))
         {
             return false;
         }
@@ -81,6 +104,10 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
         if (result is null)
         {
             EndWithDone(call.Syntax, method, exits, reply + ".Done", edits);
+        }
+        else if (bare != result)
+        {
+            edits.Remove((StatementSyntax)call.Parent.Syntax);
         }
         else
         {
@@ -93,6 +120,19 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
         }
 
         return true;
+    }
+
+    /// <summary>The part of a reply that has no delegates yet: the statement ran before those. Null if some may be added out of sight, in a branch, a variable or a helper.</summary>
+    private static SyntaxNode? BeforeDelegates(IOperation reply, SyntaxNode written)
+    {
+        if (reply is IInvocationOperation { TargetMethod.Name: "Then", Instance: { } before, Syntax: InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax access } })
+        {
+            return BeforeDelegates(before, access.Expression);
+        }
+
+        bool mayHaveSome = reply.DescendantsAndSelf().Any(part => (part.Type.Is(KnownNames.Reply) || part.Type.Is(KnownNames.ReplyOfT))
+            && part.Symbol() is { } source && (source.Name == "Then" || !source.IsOfFramework()));
+        return mayHaveSome ? null : written;
     }
 
     private static void EndWithDone(SyntaxNode call, MethodDeclarationSyntax method, IReturnOperation[] exits, string done, SourceEdits edits)

@@ -1,4 +1,5 @@
 using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -48,4 +49,29 @@ public sealed class DIKE0004Tests
             private static void Store(System.Data.Common.DbConnection connection) => connection.Open();
         }
         """.Replace("Store(null!)", "{|DIKE0004:Store(null!)|}", StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData("""[Command] public void A() { File.Delete("a"); File.Delete("b"); }""", """[Command] public Reply A() { return Reply.Done.Then(reply => File.Delete("a")).Then(reply => File.Delete("b")); }""")]
+    [InlineData(
+        """[Command] public Reply<int> A() { File.Delete("a"); return Reply.With(1).Then(r => File.Delete("b")).Then(r => File.Delete("c")); }""",
+        """[Command] public Reply<int> A() { return Reply.With(1).Then(reply => File.Delete("a")).Then(r => File.Delete("b")).Then(r => File.Delete("c")); }""")]
+    [InlineData("""[Command] public Reply A() { Reply done = Reply.Done.Then(r => File.Delete("b")); File.Delete("a"); return done; }""", null)]
+    [InlineData("""[Command] public Reply A() { File.Delete("a"); return count > 0 ? Reply.Done : Reply.Done.Then(r => File.Delete("b")); }""", null)]
+    [InlineData("""[Command] public Reply A() { File.Delete("a"); return B(); } private static Reply B() => Reply.Done.Then(r => File.Delete("b"));""", null)]
+    [InlineData("""[Command] public Reply A() { File.Delete("a"); return (C()); } static Reply C() => B(); static Reply B() => Reply.Done.Then(r => File.Delete("b"));""", null)]
+    [InlineData("""[Command] public Reply A() { File.Delete("a"); if (count > 0) File.Delete("b"); return Reply.Done; }""", null)]
+    [InlineData("""[Command] public int A() { File.WriteAllText("a", "x"); return File.ReadAllText("a").Length; }""", null)]
+    [InlineData("""[Command] public Reply A() { File.Delete("a"); Console.Out.WriteLine("b"); return (Reply.Done.Then(r => File.Delete("c"))); }""",
+        """[Command] public Reply A() { return (Reply.Done.Then(reply => File.Delete("a")).Then(reply => Console.Out.WriteLine("b")).Then(r => File.Delete("c"))); }""")]
+    public Task Fix_KeepsTheOrderOfWhatIsPutOut(string members, string? expected) => Shop.FixesAsync<ThenFixProvider>(members, expected);
+
+    [Fact]
+    public async Task Fix_OfTheFirstOfTwoAlone_TakesTheSecondAlong()
+    {
+        using var project = new UserProject("""[StateMachine] public partial class M { [Command] public Reply A() { File.Delete("a"); File.Delete("b"); return Reply.Done; } }""");
+
+        Assert.True(await project.FixFirstAsync(new ThenFixProvider()));
+
+        Assert.Contains("""{ return Reply.Done.Then(reply => File.Delete("a")).Then(reply => File.Delete("b")); }""", await project.SourceAsync(), StringComparison.Ordinal);
+    }
 }

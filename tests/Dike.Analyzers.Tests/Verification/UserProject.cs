@@ -66,25 +66,48 @@ internal sealed class UserProject : IDisposable
         Assert.Equal(id, said.Id);
     }
 
-    /// <summary>Applies the fix that is offered for the first diagnostic, to all of its kind.</summary>
+    /// <summary>Applies the fix that is offered for the first diagnostic, to all of its kind. Where that is the only one, the fix and its fix-all must come to the same.</summary>
     /// <returns>False if none is offered.</returns>
     public async Task<bool> FixAllAsync(CodeFixProvider provider)
     {
-        Diagnostic[] diagnostics = [.. (await DiagnosticsAsync()).Where(diagnostic => provider.FixableDiagnosticIds.Contains(diagnostic.Id))];
-        CodeAction? action = null;
-        await provider.RegisterCodeFixesAsync(new CodeFixContext(_project.Documents.Single(), diagnostics[0], (offered, _) => action = offered, Token));
+        (Diagnostic[] diagnostics, CodeAction? action) = await OfferedAsync(provider);
         if (action is null)
         {
             return false;
         }
 
         var all = new FixAllContext(_project.Documents.Single(), provider, FixAllScope.Solution, action.EquivalenceKey, provider.FixableDiagnosticIds, new Found(diagnostics), Token);
-        action = diagnostics.Length == 1 ? action : await provider.GetFixAllProvider()!.GetFixAsync(all);
-        _project = (await action!.GetOperationsAsync(Token)).OfType<ApplyChangesOperation>().Single().ChangedSolution.Projects.Single();
+        _project = await ResultOfAsync((await provider.GetFixAllProvider()!.GetFixAsync(all))!);
+        if (diagnostics.Length == 1)
+        {
+            Assert.Equal(await TextsOfAsync(await ResultOfAsync(action)), await TextsOfAsync(_project));
+        }
+
         return true;
     }
 
+    /// <returns>False if none is offered.</returns>
+    public async Task<bool> FixFirstAsync(CodeFixProvider provider)
+    {
+        (_, CodeAction? action) = await OfferedAsync(provider);
+        _project = action is null ? _project : await ResultOfAsync(action);
+        return action is not null;
+    }
+
     public void Dispose() => _workspace.Dispose();
+
+    private static async Task<Project> ResultOfAsync(CodeAction action) => (await action.GetOperationsAsync(Token)).OfType<ApplyChangesOperation>().Single().ChangedSolution.Projects.Single();
+
+    private static Task<string[]> TextsOfAsync(Project project) =>
+        Task.WhenAll(project.AdditionalDocuments.Concat(project.Documents).OrderBy(file => file.Name, StringComparer.Ordinal).Select(async file => (await file.GetTextAsync(Token)).ToString()));
+
+    private async Task<(Diagnostic[] Fixable, CodeAction? ForFirst)> OfferedAsync(CodeFixProvider provider)
+    {
+        Diagnostic[] diagnostics = [.. (await DiagnosticsAsync()).Where(diagnostic => provider.FixableDiagnosticIds.Contains(diagnostic.Id)).OrderBy(diagnostic => diagnostic.Location.SourceSpan.Start)];
+        CodeAction? action = null;
+        await provider.RegisterCodeFixesAsync(new CodeFixContext(_project.Documents.Single(), diagnostics[0], (offered, _) => action = offered, Token));
+        return (diagnostics, action);
+    }
 
     private sealed class Found(IEnumerable<Diagnostic> diagnostics) : FixAllContext.DiagnosticProvider
     {
