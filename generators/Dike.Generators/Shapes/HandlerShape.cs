@@ -21,6 +21,7 @@ internal enum HandlerProblem
     Generic,
     NotAccessible,
     NotOrdinary,
+    Outranked,
     Asynchronous,
     ReturnsByReference,
     QueryWithoutValue,

@@ -108,6 +108,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
             { RefKind: not RefKind.None } => HandlerProblem.ReturnsByReference,
             { IsAsync: true } => HandlerProblem.Asynchronous,
             _ when IsAwaitable(method.ReturnType) => HandlerProblem.Asynchronous,
+            _ when IsOutranked(method) => HandlerProblem.Outranked,
             _ when handler.IsQuery && handler.Form != ResultForm.Value => HandlerProblem.QueryWithoutValue,
             _ when handler.IsQuery && method.Parameters.Any(HandlerShape.IsContext) => HandlerProblem.QueryWithContext,
             _ when method.Parameters.Count(HandlerShape.IsContext) > 1 => HandlerProblem.SeveralContexts,
@@ -116,6 +117,13 @@ internal sealed class HandlerShapes(TypeClassifier types)
         };
         return problem == HandlerProblem.None ? CheckTypes(handler) : (problem, handler.WireName);
     }
+
+    /// <summary>The dispatch table would call that overload wherever the arguments convert to its parameters, and nobody has checked it.</summary>
+    private static bool IsOutranked(IMethodSymbol method) =>
+        method.ContainingType.GetMembers(method.Name) is { Length: > 1 } overloads && overloads.Max(PriorityOf) > PriorityOf(method);
+
+    private static int PriorityOf(ISymbol method) =>
+        SymbolNames.FindAttribute(method, "System.Runtime.CompilerServices.OverloadResolutionPriorityAttribute")?.ConstructorArguments.FirstOrDefault().Value as int? ?? 0;
 
     private (HandlerProblem Problem, string Detail) CheckTypes(HandlerShape handler)
     {

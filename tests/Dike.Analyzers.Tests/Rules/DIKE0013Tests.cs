@@ -14,6 +14,7 @@ public sealed class DIKE0013Tests
     [InlineData("[Command] public void Add(int n) { } [Command] public void {|DIKE0013:Add|}(long n) { }")]
     [InlineData("[Command] public void Add(int n) { } [Command(\"Add\")] public void {|DIKE0013:Plus|}(int n) { }")]
     [InlineData("[Command] public void Add(int n) { } [Query(\"Add\")] public int {|DIKE0013:Plus|}(int n) => n;")]
+    [InlineData("[Command] public void {|DIKE0013:Add|}(int n) { } [System.Runtime.CompilerServices.OverloadResolutionPriority(1)] public void Add(long n) { }")]
     [InlineData("[Command, Query] public int {|DIKE0013:Add|}(int n) => n;")]
     [InlineData("[Query] public void {|DIKE0013:Add|}(int n) { }")]
     [InlineData("[Query] public int {|DIKE0013:Add|}(CommandContext context) => 1;")]
