@@ -46,6 +46,11 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
             Summary.MemberUses.Add(reference);
         }
 
+        if (used is IPropertySymbol { IsIndexer: true })
+        {
+            FrameworkCalls.AddIndexer(used, reference, this);
+        }
+
         if (used is IPropertySymbol property && (!property.IsOf(Engine.Compilation) || property.CanBeOverridden() || !property.IsStored() || reference.Assignment() is not null))
         {
             AddStep(reference.IsOverwritten() && !property.ReturnsByRef ? null : property.GetMethod, reference, reference.ConstrainedToType, isJudged);
@@ -74,6 +79,7 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
         if (method is not null && (method.MethodKind == MethodKind.Constructor || !method.IsOfFramework() || receiver?.IsOfFramework() == false))
         {
             Summary.TypeUses.Add(new TypeUse(Behaviour.Call, receiver ?? method.ContainingType, new Step(method, site)) { Value = [.. value ?? []] });
+            UnseenCallers.AddOverrides(method, receiver, site, this);
         }
     }
 
@@ -101,10 +107,18 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
 
     private void AddStep(IMethodSymbol? method, IOperation call, ITypeSymbol? constraint, bool isJudged)
     {
-        if (method is { MethodKind: not MethodKind.DelegateInvoke } && (method.CanBeOverridden() || !method.IsOfFramework()))
+        if (method is null or { MethodKind: MethodKind.DelegateInvoke })
+        {
+            return;
+        }
+
+        if (method.CanBeOverridden() || !method.IsOfFramework())
         {
             AddEdge(EdgeOf(method, call, constraint) with { IsJudged = isJudged });
         }
+
+        UnseenCallers.AddOverrides(method, call.Receiver() is { Syntax: not BaseExpressionSyntax } receiver ? receiver.Type : null, call.Syntax, this);
+        UnseenCallers.AddConstraints(method, call.Syntax, this);
     }
 
     /// <returns>Whether anything is said of the member.</returns>

@@ -23,6 +23,9 @@ internal sealed record CallEdge(ISymbol Target, SyntaxNode? Site)
     /// <summary>Whether an attribute or a row has judged the call already.</summary>
     public bool IsJudged { get; init; }
 
+    /// <summary>Whether the call is only possible: code that cannot be seen would make it.</summary>
+    public bool IsDoubtful { get; init; }
+
     /// <summary>What is handed to each parameter; <see cref="Alias.Receiver"/> is the ordinal of <c>this</c>.</summary>
     public ImmutableArray<(int Ordinal, Alias Value)> Passed { get; init; } = [];
 

@@ -8,7 +8,7 @@ namespace Dike.Analyzers.Engine;
 /// <summary>One body that an edge leads to.</summary>
 /// <param name="Edge">The edge.</param>
 /// <param name="Target">The body.</param>
-/// <param name="IsDoubtful">Whether it is one of several implementations of a public type, of which the handler may never get an object.</param>
+/// <param name="IsDoubtful">Whether it is one of several implementations of a public type, of which the handler may never get an object, or the edge is doubtful itself.</param>
 internal sealed record Link(CallEdge Edge, Callee Target, bool IsDoubtful)
 {
     /// <summary>Whether an attribute or a row has judged the call or this body, so that it is followed only for what it does to the state.</summary>
@@ -42,7 +42,7 @@ internal sealed class CallNode
                 }
             }
 
-            if (Links.Count == before && !edge.IsReply && !edge.IsJudged && !edge.Target.IsOfFramework() && !edge.Call.Receiver().IsThis())
+            if (Links.Count == before && !edge.IsReply && !edge.IsJudged && !edge.Target.IsOfFramework() && !IsLeftToMachines(engine, callee, edge))
             {
                 findings.Add(new Finding(Fault.Unknown, Verdict.Info, "nothing in its project implements it; mark it [Deterministic] or [Nondeterministic]", [new Step(edge.Target, edge.Site)]));
             }
@@ -63,6 +63,10 @@ internal sealed class CallNode
 
     /// <summary>The uses of type parameters that no caller has chosen.</summary>
     public List<TypeUse> OpenUses { get; }
+
+    /// <summary>What an abstract machine leaves to its heirs is checked in those.</summary>
+    private static bool IsLeftToMachines(DeterminismEngine engine, Callee callee, CallEdge edge) =>
+        edge.Call.Receiver().IsThis() && engine.Types.IsPartOfMachine(callee.Self as INamedTypeSymbol ?? callee.Member.ContainingType);
 
     /// <summary>How a text is written does not matter to whoever must move the output of it anyway.</summary>
     private static ImmutableArray<Finding> Sifted(List<Finding> findings)

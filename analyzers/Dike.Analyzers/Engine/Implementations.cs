@@ -29,12 +29,15 @@ internal sealed class Implementations(Compilation compilation)
         return running is { Arity: > 0 } && running.Arity == method.Arity ? running.ConstructedFrom.Construct([.. method.TypeArguments]) : running;
     }
 
+    /// <summary>The classes of the compilation of which there can be objects that are of the type.</summary>
+    public IEnumerable<INamedTypeSymbol> HeirsOf(ITypeSymbol type) => _heirs.Value[type.OriginalDefinition].Where(heir => Above(heir).Any(above => CanBe(above, type)));
+
     public IEnumerable<Link> Resolve(CallEdge edge, Callee caller)
     {
         ITypeSymbol? receiver = (edge.Call.Receiver().IsThis() ? caller.Self : null) ?? (edge.Receiver is null ? null : caller.Resolve(edge.Receiver));
         return edge is { Dispatch: not Dispatch.Direct, Target: IMethodSymbol method }
             ? Resolve(edge, caller, method, receiver is INamedTypeSymbol or IArrayTypeSymbol ? receiver : method.ContainingType)
-            : [new Link(edge, caller.Calling(edge.Target, receiver), false)];
+            : [new Link(edge, caller.Calling(edge.Target, receiver), edge.IsDoubtful)];
     }
 
     private IEnumerable<Link> Resolve(CallEdge edge, Callee caller, IMethodSymbol method, ITypeSymbol receiver)
@@ -42,14 +45,14 @@ internal sealed class Implementations(Compilation compilation)
         bool isExact = edge.Dispatch == Dispatch.Exact || receiver.IsSealed || (method.IsStatic && receiver.TypeKind != TypeKind.Interface);
 
         // Any object is an IDisposable or an IEnumerable of somebody. Those count where they are converted to one.
-        IEnumerable<ITypeSymbol> heirs = isExact || receiver.IsOfFramework() ? [] : _heirs.Value[receiver.OriginalDefinition].Where(heir => Above(heir).Any(above => CanBe(above, receiver)));
+        IEnumerable<ITypeSymbol> heirs = isExact || receiver.IsOfFramework() ? [] : HeirsOf(receiver);
         IEnumerable<ITypeSymbol> types = isExact || !receiver.IsAbstract || !receiver.IsOf(compilation) ? heirs.Prepend(receiver) : heirs;
         IMethodSymbol[] bodies =
         [
             .. types.Select(type => type.TypeKind == TypeKind.Interface ? method : Running(method, type)).DefaultIfEmpty(method.IsAbstract ? null : method).OfType<IMethodSymbol>()
                 .GroupBy(body => body.Definition(), SymbolEqualityComparer.Default).Select(same => same.First()),
         ];
-        bool isDoubtful = bodies.Count(body => !body.IsAbstract) > 1 && IsPublic(receiver);
+        bool isDoubtful = edge.IsDoubtful || (bodies.Count(body => !body.IsAbstract) > 1 && IsPublic(receiver));
 
         // Every machine runs the handlers that it inherits, so there is no doubt about its overrides.
         return bodies.Where(body => !body.IsOfFramework())

@@ -9,12 +9,24 @@ internal static class FrameworkCalls
     private static readonly HashSet<string> Equating =
     [
         "Contains", "ContainsKey", "IndexOf", "Remove", "TryGetValue", "TryAdd", "Distinct", "DistinctBy", "GroupBy", "Except", "Intersect", "Union", "SequenceEqual", "ToHashSet", "ToDictionary", "Equals",
+        "LastIndexOf", "GetValueOrDefault", "GetValueRefOrAddDefault", "GetValueRefOrNullRef", "SetItem", "ToLookup", "CountBy", "AggregateBy", "GroupJoin", "ExceptBy", "IntersectBy", "UnionBy",
+        "UnionWith", "IntersectWith", "ExceptWith", "SymmetricExceptWith", "IsSubsetOf", "IsSupersetOf", "IsProperSubsetOf", "IsProperSupersetOf", "SetEquals", "Overlaps",
+        "ToFrozenSet", "ToFrozenDictionary", "ToImmutableHashSet", "ToImmutableDictionary",
     ];
 
     /// <summary>The type argument whose values a generic member compares.</summary>
     public static ITypeSymbol? KeyOf(ISymbol member) => member is IMethodSymbol { Name: "Max" or "Min" } extreme
         ? extreme.ReturnType
         : member.TypeArguments().OrderBy(pair => pair.Parameter.Name is not ("TKey" or "TPriority")).FirstOrDefault().Argument;
+
+    /// <summary>The item under a key is found by <c>Equals</c>.</summary>
+    public static void AddIndexer(ISymbol indexer, IOperation use, BodyCollector body)
+    {
+        if (indexer.ContainingType is { Arity: 2 } keyed && keyed.IsOfFramework() && !keyed.Name.Contains("Sorted") && KeyOf(indexer) is { SpecialType: SpecialType.None } key)
+        {
+            body.Summary.TypeUses.Add(new TypeUse(Behaviour.Equate, key, new Step(indexer, use.Syntax)));
+        }
+    }
 
     /// <returns>Whether that is all that the call does.</returns>
     public static bool TryJudge(IMethodSymbol method, IOperation call, BodyCollector body)
@@ -32,7 +44,9 @@ internal static class FrameworkCalls
             ("ToString", 0) when body.Engine.Catalogue.Find(method) is null && !Formatting.IsOfException(call, body) => (Behaviour.Format, type),
             ("CompareTo", 1) when type is ITypeParameterSymbol or { IsTupleType: true } => (Behaviour.Compare, type),
             ("op_Equality" or "op_Inequality" or "Equals", _) when method.IsImplicitlyDeclared => (Behaviour.Equate, method.ContainingType),
-            _ when isOfFramework && (Equating.Contains(method.Name) || method is { Name: "Add", ContainingType.Name: "HashSet" or "Dictionary" }) => (Behaviour.Equate, KeyOf(method)),
+            ("Equals", 2) when method.ContainingType.SpecialType == SpecialType.System_Object => (Behaviour.Equate, call.Subject()?.Unconverted().Type),
+            _ when isOfFramework && (Equating.Contains(method.Name) || (method.Name, method.ContainingType.Name) is ("Add", "HashSet" or "Dictionary") or ("Join", "Enumerable"))
+                && (method.Name, method.ContainingType.Name) is not ("GetValueOrDefault", "Nullable") and not ("SetItem", "ImmutableList" or "ImmutableArray") => (Behaviour.Equate, KeyOf(method)),
             _ => default,
         };
         if (asked.Type is null || asked is { Behaviour: Behaviour.Equate, Type.SpecialType: not SpecialType.None })

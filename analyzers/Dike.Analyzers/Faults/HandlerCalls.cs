@@ -17,13 +17,14 @@ internal static class HandlerCalls
             body.Summary.Rejections.Add(call);
         }
 
-        if (call.Receiver().IsThis() && body.Engine.Types.IsCommand(method) && IsAnotherCommand(method, body.Member))
+        if (call.Receiver().IsThis() && body.Engine.Types.IsCommand(method) && IsAnotherCommand(method, body.Member) && !(IsReply(call.Type) && IsReturned(call)))
         {
-            body.Add(Fault.CommandCall, Verdict.Warning, "move what both do into a private method, or schedule it with context.After", new Step(method, call.Syntax));
+            // Of a plain value nothing is lost; its author may still take the call for a command of its own.
+            body.Add(Fault.CommandCall, IsReply(call.Type) ? Verdict.Warning : Verdict.Info, "move what both do into a private method, or schedule it with context.After", new Step(method, call.Syntax));
         }
-        else if (IsDropped(call) && (call.Type.Is(KnownNames.Reply) || call.Type.Is(KnownNames.ReplyOfT) || call.Type.Is(KnownNames.Rejection)))
+        else if (IsDropped(call) && IsReply(call.Type))
         {
-            body.Add(Fault.DiscardedReply, Verdict.Warning, "return it", new Step(method, call.Syntax));
+            body.Add(Fault.DiscardedReply, Verdict.Warning, "return it, or assign it to _ if its outcome is not wanted", new Step(method, call.Syntax));
         }
 
         if (!body.Engine.Types.IsReplyCode(method))
@@ -35,6 +36,15 @@ internal static class HandlerCalls
         body.AddEdge(body.EdgeOf(method, call) with { IsJudged = true });
         return true;
     }
+
+    private static bool IsReply(ITypeSymbol? type) => type.Is(KnownNames.Reply) || type.Is(KnownNames.ReplyOfT) || type.Is(KnownNames.Rejection);
+
+    private static bool IsReturned(IOperation value) => value.Parent switch
+    {
+        IConversionOperation or IConditionalOperation or ISwitchExpressionArmOperation or ISwitchExpressionOperation => IsReturned(value.Parent),
+        IInvocationOperation { TargetMethod.Name: "Then" } more => more.Instance == value && IsReturned(more),
+        _ => value.Parent is IReturnOperation && value.Function() is null,
+    };
 
     /// <summary>A discard says that the outcome is not wanted; that cannot be meant of a delegate that is just added.</summary>
     private static bool IsDropped(IOperation call) => call is IInvocationOperation { TargetMethod.Name: var name }

@@ -40,6 +40,9 @@ internal static class LanguageFaults
             case OperationKind.None when site is StackAllocArrayCreationExpressionSyntax { Initializer: null } && SkipsInitialization(body.Member):
                 body.Add(CatalogueText.Rows["T:" + SkipLocalsInit], new Step(null, site, "stackalloc"));
                 break;
+            case OperationKind.SizeOf when ((ISizeOfOperation)operation).TypeOperand is IPointerTypeSymbol or { SpecialType: SpecialType.System_IntPtr or SpecialType.System_UIntPtr }:
+                body.Add(CatalogueText.Rows["P:System.IntPtr.Size"], new Step(null, site, "sizeof"));
+                break;
             case OperationKind.CatchClause when site is CatchClauseSyntax syntax:
                 AddCatch((ICatchClauseOperation)operation, syntax, body);
                 break;

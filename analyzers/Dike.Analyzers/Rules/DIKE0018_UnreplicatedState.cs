@@ -32,13 +32,34 @@ internal static class DIKE0018_UnreplicatedState
         ISymbol[] transient = [.. members.Where(member => member is IFieldSymbol or IPropertySymbol && member.IsTransient())];
         if (transient.Length > 0 && uses.InRestore() is { } restore && !restore.Contains(machine) && uses.InCommands() is { } commands)
         {
-            foreach (ISymbol member in transient.Where(member => !restore.Contains(member) && AddsUpHistory([.. commands[member]])))
+            const string Advice = "; rebuild it in OnRestored, or remove [Transient]";
+            foreach (ISymbol member in transient.Where(member => !restore.Contains(member)))
             {
-                yield return Diagnostic.Create(
-                    Descriptor, MachineLocation.Of(machine, member), member.Name, machine.Name, "is transient, yet commands add to it and read it; rebuild it in OnRestored, or remove [Transient]");
+                if (AddsUpHistory([.. commands[member]]))
+                {
+                    yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), member.Name, machine.Name, "is transient, yet commands add to it and read it" + Advice);
+                }
+                else if (commands[member].Any(IsFilledByKey) && uses.InEachCommand().Any(one => one![member].Any(IsLookedUp) && !one[member].Any(MayKeepUp)))
+                {
+                    yield return Diagnostic.Create(
+                        Descriptor, MachineLocation.Of(machine, member), DiagnosticSeverity.Warning, null, null, member.Name, machine.Name, "is transient, yet a command looks up what only others put into it" + Advice);
+                }
             }
         }
     }
+
+    /// <summary>A cache is filled by whoever misses something in it; an index is not.</summary>
+    private static bool IsFilledByKey(IOperation use) =>
+        (use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } item && item.Instance == use && item.Assignment() is not null)
+        || (use.Parent is IInvocationOperation { Arguments.Length: 2 } call && Mutators.Stores(call.TargetMethod))
+        || use.User().Symbol()?.Name == "GetValueRefOrAddDefault";
+
+    /// <summary>Who takes out of a cache, or hands it on, does not rely on what is in it.</summary>
+    private static bool MayKeepUp(IOperation use) => IsFilledByKey(use) || use.Assignment() is not null
+        || (use.User() is IInvocationOperation call && (!call.TargetMethod.IsOfFramework() || Mutators.TakesOut(call.TargetMethod)));
+
+    private static bool IsLookedUp(IOperation use) =>
+        use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } || use.User().Symbol()?.Name is "TryGetValue" or "ContainsKey" or "GetValueOrDefault";
 
     /// <summary>What is ever assigned or emptied may be a cache or a buffer, and so may what has entries under keys.</summary>
     private static bool AddsUpHistory(IOperation[] uses) =>

@@ -13,6 +13,8 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
 
     public ILookup<ISymbol?, IOperation>? InCommands() => Behind(Methods().Where(engine.Types.IsCommand));
 
+    public IEnumerable<ILookup<ISymbol?, IOperation>?> InEachCommand() => Methods().Where(engine.Types.IsCommand).Select(command => Behind([command]));
+
     private IEnumerable<IMethodSymbol> Methods() => MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>();
 
     /// <summary>By member; an object that is handed on as a whole stands under its type.</summary>

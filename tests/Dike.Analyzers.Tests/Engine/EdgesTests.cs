@@ -49,6 +49,20 @@ public sealed class EdgesTests
         + "interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } class Bad : IRule { public int Of() => Environment.TickCount; }")]
     [InlineData("[Command] public int A(Rule given) => [|(count > 0 ? given : new Good()).Of()|]; public class Good : Rule { public override int Of() => 1; } "
         + "public class Rule { public virtual int Of() => Environment.TickCount; }", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A() => [|new Bag().Add(1)|]; class Bag : System.Collections.ObjectModel.Collection<int> { protected override void InsertItem(int at, int n) => base.InsertItem(at, Environment.TickCount); }",
+        DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A() { Bag bag = [|[1]|]; } class Bag : System.Collections.ObjectModel.KeyedCollection<int, int> { protected override int GetKeyForItem(int n) => Environment.TickCount; }",
+        DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A() => [|new Dictionary<Key, int>()[new()]|] = 1; class Key : IEquatable<Key> { public bool Equals(Key? other) => Environment.TickCount > 0; }")]
+    [InlineData("[Command] public int A() => [|new Dictionary<Key, int>().GetValueOrDefault(new())|]; class Key : IEquatable<Key> { public bool Equals(Key? other) => Environment.TickCount > 0; }")]
+    [InlineData("[Command] public void A() => [|new HashSet<Key>().UnionWith([])|]; class Key : IEquatable<Key> { public bool Equals(Key? other) => Environment.TickCount > 0; }")]
+    [InlineData("[Command] public bool A() => [|Equals(new Key(), null)|]; class Key { public override bool Equals(object? other) => Environment.TickCount > 0; public override int GetHashCode() => 1; }")]
+    [InlineData("[Command] public void A() { Bag bag = [|[1]|]; } [System.Runtime.CompilerServices.CollectionBuilder(typeof(Bag), nameof(Of))] "
+        + "class Bag { public static Bag Of(ReadOnlySpan<int> all) => Environment.TickCount > 0 ? new() : new(); public IEnumerator<int> GetEnumerator() => null!; }")]
+    [InlineData("[Command] public int A() => [|new Row()[^1]|]; class Row { public int Length => 1; public int this[int at] => Environment.TickCount; }")]
+    [InlineData("[Command] public int A() => [|new Row()[1..]|]; class Row { public int Length => 1; public int Slice(int at, int length) => Environment.TickCount; }")]
+    [InlineData("[Command] public void A() { Text text = $\"[|{name}|]\"; } [System.Runtime.CompilerServices.InterpolatedStringHandler] "
+        + "struct Text { public Text(int length, int holes) { } public void AppendFormatted(string part) => _ = Environment.TickCount; }")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0001", members, severity);
 
     [Theory]
@@ -101,6 +115,10 @@ public sealed class EdgesTests
     [InlineData("[Command] public int A() => Deep<int>(3); static int Deep<T>(int n) => n == 0 ? 0 : Deep<List<T>>(n - 1);")]
     [InlineData("[Command] public int A() => Run(new Good()); static int Run(IRule rule) => rule.Of(); public static int Show() => Run(new Bad()); "
         + "interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } class Bad : IRule { public int Of() => Environment.TickCount; }")]
+    [InlineData("[Command] public void A() => new Bag().Add(1); class Bag : System.Collections.ObjectModel.Collection<int> { public override string ToString() => Environment.MachineName; }")]
+    [InlineData("[Command] public void A() { _ = new List<Key> { new() }[0]; _ = ImmutableList.Create(new Key()).SetItem(0, new()); } class Key : IEquatable<Key> { public bool Equals(Key? other) => Environment.TickCount > 0; }")]
+    [InlineData("[System.Diagnostics.CodeAnalysis.SuppressMessage(\"Dike.Determinism\", \"DIKE0001\")] [Command] public int A() => Environment.TickCount;")]
+    [InlineData("[Command] public bool A() => new Late().InnerException is null; class Late : Exception { public override string Message => Environment.MachineName; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     private static string WithTuple(string statements) => $$"""

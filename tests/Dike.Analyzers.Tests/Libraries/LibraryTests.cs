@@ -64,6 +64,33 @@ public sealed class LibraryTests
     public Task Package_IsScreenedAsAWhole(string other, string expected) =>
         ExpectAsync(expected, "[Command] public int A() => Rules.One();", Compiled(Library($"public static class Rules {{ public static int One() => 1; {other} }}")));
 
+    [Theory]
+    [InlineData("new Late().Run()", "DIKE0001 A → Late.Of → Environment.TickCount")]
+    [InlineData("((Policy)new Late()).Run()", "DIKE0001 A → Late.Of → Environment.TickCount")]
+    [InlineData("new Plain().Run()", "")]
+    [InlineData("Use.Of(new Clock())", "DIKE0001 A → Clock.Now → Environment.TickCount")]
+    [InlineData("Use.Make<Stamp>().At", "DIKE0001 A → new Stamp() → Stamp.At → Environment.TickCount")]
+    public Task Package_ThatCallsTheProjectBack_IsFollowedThere(string value, string expected) => ExpectAsync(
+        expected,
+        $$"""
+        [Command] public int A() => {{value}};
+        class Late : Policy { protected override int Of() => Environment.TickCount; }
+        class Plain : Policy { protected override int Of() => 1; public override void Send() => Console.WriteLine(); }
+        class Clock : IClock { public int Now() => Environment.TickCount; }
+        class Stamp { public int At = Environment.TickCount; }
+        """,
+        Compiled(Library("""
+            public abstract class Policy { public int Run() => Of(); public virtual void Send() { } protected abstract int Of(); }
+            public interface IClock { int Now(); }
+            public static class Use { public static int Of<T>(T clock) where T : IClock => clock.Now(); public static T Make<T>() where T : new() => default!; }
+            """)));
+
+    [Fact]
+    public Task Facts_OfWhatCallsAnAbstractMethod_SayThatItIsUnknown() => ExpectAsync(
+        "DIKE0007 A → Policy.Run → Policy.Of",
+        "[Command] public int A() => new Late().Run(); class Late : Policy { public override int Of() => Environment.TickCount; }",
+        Compiled(WithFacts(Library("public abstract class Policy { public int Run() => Of(); public abstract int Of(); }"), FactsGenerator.Always)));
+
     [Fact]
     public Task Package_OnlyNamedLikeTheFramework_IsScreened() => ExpectAsync(
         "DIKE0007 A → Rules.Now; some code of System.Reactive uses System.DateTime.UtcNow",

@@ -14,6 +14,21 @@ public sealed class DIKE0018Tests
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members);
 
     [Theory]
+    [InlineData("index[id] = n;", "index.TryGetValue(id, out int n) ? n : 0")]
+    [InlineData("if (!index.ContainsKey(id)) index.Add(id, n);", "index[id]")]
+    [InlineData("index.TryAdd(id, n);", "index.GetValueOrDefault(id)")]
+    public Task Index_ThatNoRestoreRebuilds_IsFlagged(string store, string lookUp) => Shop.FlagsAsync(
+        "DIKE0018",
+        $"[Transient] private readonly Dictionary<int, int> [|index|] = []; [Command] public void A(int id, int n) {{ {store} }} [Command] public void B(int id) => count = {lookUp};",
+        DiagnosticSeverity.Warning);
+
+    [Theory]
+    [InlineData("[Transient] private readonly Dictionary<int, int> known = []; [Command] public void A(int n) => known[n] = n * n; [Command] public int B(int n) => known.TryGetValue(n, out int s) ? s : known[n] = n * n;")]
+    [InlineData("[Transient] private readonly Dictionary<int, int> known = []; [Command] public int A(int n) => known.TryGetValue(n, out int s) ? s : known[n] = n * n; [Command] public void B(int n) => known.Remove(n);")]
+    [InlineData("[Transient] private readonly Dictionary<int, int> at = []; [Command] public void A(int n) => at[n] = n; [Command] public int B(int n) => at[n]; private void OnRestored() => numbers.ForEach(n => at[n] = n);")]
+    [InlineData("[Transient] private readonly Dictionary<int, int> known = []; [Command] public void A(int n) => known[n] = n; [Command] public void B(int n) { if (known.ContainsKey(n)) known.Remove(n); }")]
+    [InlineData("[Transient] private readonly Dictionary<int, int> known = []; [Command] public void A(int n) => known[n] = n; [Command] public int B(int n) { Fill(known, n); return known[n]; } "
+        + "private static void Fill(Dictionary<int, int> all, int n) => all[n] = n;")]
     [InlineData("[Transient] private int total; [Command] public int A(int n) { numbers.Add(n); return total += n; } private void OnRestored() => total = numbers.Sum();")]
     [InlineData("[Transient] private int calls; [Command] public void A() => calls++; [Query] public int Calls() => calls;")]
     [InlineData("[Transient] private readonly StringBuilder buffer = new(); [Command] public string A(string s) { buffer.Clear(); buffer.Append(s); return buffer.ToString(); }")]

@@ -8,6 +8,7 @@ public sealed class DIKE0033Tests
     [Theory]
     [InlineData("[Command] public string A() => [|Environment.MachineName|];")]
     [InlineData("[Command] public string A() => [|new StringBuilder().AppendLine(name)|] + [|Environment.NewLine|];", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public unsafe int A() => [|sizeof(nint)|] + sizeof(long);")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0033", members, severity);
 
     [Theory]
