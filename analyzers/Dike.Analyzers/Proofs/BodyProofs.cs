@@ -55,29 +55,25 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
         : [];
 
     /// <summary>Why an operation by itself may spoil the state, or may do something else when it runs again on an import; null if it cannot.</summary>
-    public string? FlawOf(IOperation operation)
+    /// <param name="operation">The operation.</param>
+    /// <param name="named">What it names or calls.</param>
+    public string? FlawOf(IOperation operation, ISymbol? named)
     {
-        ISymbol? used = operation.Symbol() ?? OperatorOf(operation);
-        return operation switch
+        ITypeSymbol? type = operation.Type;
+        return operation.Kind switch
         {
-            { Type: IPointerTypeSymbol or IFunctionPointerTypeSymbol or IDynamicTypeSymbol } or IBranchOperation { BranchKind: BranchKind.GoTo } or IInvalidOperation => Flaws.Unseen,
-            _ when !isSetUp && state.IsOpaque(operation.Type) => Flaws.Opaque,
-            ITypeParameterObjectCreationOperation when state.WatchesAny => Flaws.Unwritable,
-            ICollectionExpressionOperation { Type: { } made } when state.IsWatched(made) && !Foreign.HasRightDefault(made) => Flaws.Unwritable,
-            _ when !operation.IsThis() && state.HoldsHeir(operation.Type) => Flaws.Unwritable,
+            OperationKind.Invalid => Flaws.Unseen,
+            OperationKind.Branch when operation is IBranchOperation { BranchKind: BranchKind.GoTo } => Flaws.Unseen,
+            _ when type?.TypeKind is TypeKind.Pointer or TypeKind.FunctionPointer or TypeKind.Dynamic => Flaws.Unseen,
+            _ when !isSetUp && state.IsOpaque(type) => Flaws.Opaque,
+            OperationKind.TypeParameterObjectCreation when state.WatchesAny => Flaws.Unwritable,
+            OperationKind.CollectionExpression when state.IsWatched(type) && !Foreign.HasRightDefault(type!) => Flaws.Unwritable,
+            _ when state.HoldsHeir(type) && !operation.IsThis() => Flaws.Unwritable,
             _ when !isSetUp && Foreign.ComparesByChance(operation) => Flaws.Identity,
 
             // Where the items of a tuple are converted, no operation shows the operators.
-            _ when IsTupleWithOperators(operation.Type) => Flaws.Unseen,
-            _ when used is null or ILocalSymbol or IParameterSymbol || used.IsNestedFunction() || GeneratedMembers.IsSchedule(used) => null,
-            _ when FlawOfTouching(used) is { } why => why,
-            _ when used is IFieldSymbol && SymbolNames.HasAttribute(used, "System.Runtime.InteropServices.FieldOffsetAttribute") => Flaws.Unseen,
-            _ when used is IMethodSymbol { MethodKind: MethodKind.Constructor, IsImplicitlyDeclared: true } copy && ConstructorSteps.IsCopyConstructor(copy) && state.IsUnique(copy.ContainingType) => Flaws.Borrowed,
-            _ when used is IMethodSymbol method && engine.Types.IsReplyCode(method) => Flaws.Unseen,
-            _ when used.IsStatic && used.IsStored() && !used.IsFixed() && (state.IsUnique(operation.Type) || state.HoldsWatched(operation.Type)) => Flaws.Static,
-            _ when HasBody(used) || used.ContainingType.IsAnonymousType => null,
-            IMethodReferenceOperation { Method: var method } when ForeignCode.Stores(method) && method.Parameters.Any(one => state.IsUnique(one.Type)) => Flaws.Borrowed,
-            _ => Foreign.Flaw(used, operation),
+            _ when IsTupleWithOperators(type) => Flaws.Unseen,
+            _ => (named ?? OperatorOf(operation)) is { Kind: not (SymbolKind.Local or SymbolKind.Parameter) } used ? FlawOfUsing(used, operation) : null,
         };
     }
 
@@ -87,18 +83,31 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
         : !member.IsStatic && state.IsOpaque(member.ContainingType) ? Flaws.Opaque
         : null;
 
-    private static bool IsTupleWithOperators(ITypeSymbol? type, bool isInTuple = false) => type is not null
+    private string? FlawOfUsing(ISymbol used, IOperation operation) => used switch
+    {
+        _ when used.IsNestedFunction() || GeneratedMembers.IsSchedule(used) => null,
+        _ when FlawOfTouching(used) is { } why => why,
+        IFieldSymbol when SymbolNames.HasAttribute(used, "System.Runtime.InteropServices.FieldOffsetAttribute") => Flaws.Unseen,
+        IMethodSymbol { MethodKind: MethodKind.Constructor, IsImplicitlyDeclared: true } copy when ConstructorSteps.IsCopyConstructor(copy) && state.IsUnique(copy.ContainingType) => Flaws.Borrowed,
+        IMethodSymbol method when engine.Types.IsReplyCode(method) => Flaws.Unseen,
+        { IsStatic: true } when used.IsStored() && !used.IsFixed() && (state.IsUnique(operation.Type) || state.HoldsWatched(operation.Type)) => Flaws.Static,
+        _ when HasBody(used) || used.ContainingType.IsAnonymousType => null,
+        IMethodSymbol method when operation.Kind == OperationKind.MethodReference && ForeignCode.Stores(method) && method.Parameters.Any(one => state.IsUnique(one.Type)) => Flaws.Borrowed,
+        _ => Foreign.Flaw(used, operation),
+    };
+
+    private static bool IsTupleWithOperators(ITypeSymbol? type, bool isInTuple = false) => type is not (null or { SpecialType: >= SpecialType.System_Void and <= SpecialType.System_String })
         && ((isInTuple && !type.IsOfFramework() && type.Levels().Any(level => level.GetMembers().Any(member => member is IMethodSymbol { MethodKind: MethodKind.Conversion })))
             || type.Parts().Any(part => IsTupleWithOperators(part, isInTuple || type.IsTupleType)));
 
-    private static IMethodSymbol? OperatorOf(IOperation operation) => operation switch
+    private static IMethodSymbol? OperatorOf(IOperation operation) => operation.Kind switch
     {
-        IConversionOperation conversion => conversion.OperatorMethod,
-        ICoalesceOperation either => either.ValueConversion.MethodSymbol,
-        IBinaryOperation binary => binary.OperatorMethod,
-        IUnaryOperation unary => unary.OperatorMethod,
-        ICompoundAssignmentOperation compound => compound.OperatorMethod,
-        IIncrementOrDecrementOperation increment => increment.OperatorMethod,
+        OperationKind.Conversion => ((IConversionOperation)operation).OperatorMethod,
+        OperationKind.Coalesce => ((ICoalesceOperation)operation).ValueConversion.MethodSymbol,
+        OperationKind.Binary => ((IBinaryOperation)operation).OperatorMethod,
+        OperationKind.Unary => ((IUnaryOperation)operation).OperatorMethod,
+        OperationKind.CompoundAssignment => ((ICompoundAssignmentOperation)operation).OperatorMethod,
+        OperationKind.Increment or OperationKind.Decrement => ((IIncrementOrDecrementOperation)operation).OperatorMethod,
         _ => null,
     };
 }

@@ -90,24 +90,24 @@ internal sealed class ForeignCode(StateGraph state)
     }
 
     /// <summary>Whether it moves unique items about while it calls back.</summary>
-    public bool MovesInPlace(IOperation operation) => operation.Symbol() is IMethodSymbol { Name: "Sort" or "RemoveAll" } method && method.IsOfFramework() && Exposes(method, operation);
+    public bool MovesInPlace(ISymbol? used, IOperation operation) => used?.Kind == SymbolKind.Method && used is IMethodSymbol { Name: "Sort" or "RemoveAll" } method && method.IsOfFramework() && Exposes(method, operation);
 
     /// <summary>Whether it shifts the unique items of a list or an array, or gives them another buffer: if that is being sorted or thinned out just then, one of them may be in it twice.</summary>
-    public bool Shifts(IOperation operation) => operation.Symbol() is { ContainingType.Name: not ("Dictionary" or "SortedDictionary" or "Queue" or "Stack") } member && member.IsOfFramework()
+    public bool Shifts(ISymbol? used, IOperation operation) =>
+        used is { Kind: SymbolKind.Method or SymbolKind.Property, ContainingType.Name: not ("Dictionary" or "SortedDictionary" or "Queue" or "Stack") } member && member.IsOfFramework()
         && (member is IMethodSymbol method ? (Storing.Contains(method.Name) || Shifting.Contains(method.Name)) && Exposes(method, operation) : member.Name == "Capacity" && operation.Assignment() is not null);
 
     /// <summary>Whether it compares what is one object on a replica that never stopped, and may be two on an import.</summary>
-    public bool ComparesByChance(IOperation operation) => operation switch
+    public bool ComparesByChance(IOperation operation) => operation.Kind switch
     {
-        IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals } test =>
+        OperationKind.Binary when operation is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals } test =>
             !test.LeftOperand.IsNull() && !test.RightOperand.IsNull() && state.IsEqualByChance(test.LeftOperand.Unconverted().Type),
-        ITupleBinaryOperation test => test.Descendants().Any(part => part.Parent.Receiver() != part && state.IsEqualByChance(part.Type)),
-        IInvocationOperation { TargetMethod: { Name: nameof(ReferenceEquals), ContainingType.SpecialType: SpecialType.System_Object } } => true,
-        IInvocationOperation { TargetMethod: var method } call when Comparing.Contains(method.Name) && (method.IsOfFramework() || method.IsImplicitlyDeclared) =>
+        OperationKind.TupleBinary => operation.Descendants().Any(part => part.Parent.Receiver() != part && state.IsEqualByChance(part.Type)),
+        OperationKind.Invocation when operation is IInvocationOperation { TargetMethod: { Name: nameof(ReferenceEquals), ContainingType.SpecialType: SpecialType.System_Object } } => true,
+        OperationKind.Invocation when operation is IInvocationOperation { TargetMethod: var method } call && Comparing.Contains(method.Name) && (method.IsOfFramework() || method.IsImplicitlyDeclared) =>
             state.IsEqualByChance(method.Name is "Equals" or "ContainsValue" ? call.Arguments.FirstOrDefault()?.Value.Unconverted().Type : FrameworkCalls.KeyOf(method)),
-        { Type: INamedTypeSymbol { Arity: > 0, Name: "HashSet" or "Dictionary" or "ImmutableHashSet" or "ImmutableDictionary" or "FrozenSet" or "FrozenDictionary" } hashed } =>
-            state.IsEqualByChance(hashed.TypeArguments[0]),
-        _ => false,
+        _ => operation.Type is { Name: "HashSet" or "Dictionary" or "ImmutableHashSet" or "ImmutableDictionary" or "FrozenSet" or "FrozenDictionary" } and INamedTypeSymbol { Arity: > 0 } hashed
+            && state.IsEqualByChance(hashed.TypeArguments[0]),
     };
 
     /// <summary>Whether a collection that gets no comparer has the one that an import gives it: only texts are sorted in another way.</summary>

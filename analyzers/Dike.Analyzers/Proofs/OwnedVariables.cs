@@ -14,6 +14,9 @@ internal sealed class OwnedVariables(ISymbol member, BodyLocator bodies)
     private readonly List<ISymbol> _changed = [];
     private Dictionary<ISymbol, Claim> _owned = new(SymbolEqualityComparer.Default);
 
+    /// <summary>How many times so far a variable was assigned or taken.</summary>
+    public int Changes => _changed.Count;
+
     /// <summary>A variable comes into being with a value. The compiler sees to it that nothing reads it where that was passed over.</summary>
     public void Declare(ISymbol variable, Claim? claim)
     {
@@ -42,10 +45,19 @@ internal sealed class OwnedVariables(ISymbol member, BodyLocator bodies)
     /// <summary>Walks what may be passed over, or left in its middle.</summary>
     public Claim? Maybe(Func<Claim?> walk)
     {
-        int before = _changed.Count;
+        int before = Changes;
         Claim? claim = walk();
-        _changed.Skip(before).ToList().ForEach(variable => _owned.Remove(variable));
+        LoseSince(before);
         return claim;
+    }
+
+    /// <summary>What was walked since there were so many <see cref="Changes"/> may be passed over, or left in its middle.</summary>
+    public void LoseSince(int changes)
+    {
+        for (int index = changes; index < _changed.Count; index++)
+        {
+            _owned.Remove(_changed[index]);
+        }
     }
 
     /// <summary>Walks what may run many times: only what it declares or assigns itself is owned there.</summary>

@@ -10,6 +10,7 @@ namespace Dike.Analyzers.Proofs;
 /// Makes the <see cref="BodyProof"/> of one body. Nothing gets into a state but by a store, so reading and passing on are free, and the one rule is that a unique value that is stored into a
 /// place of a type of the state is owned, and is so no longer. That is the discipline of unique references (Boyland, Alias Burying, 2001), inferred instead of declared.
 /// </summary>
+/// <remarks>Operations are told by their kind first: to try each against every interface took as long as the rest of the walk.</remarks>
 internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
 {
     private readonly StateGraph _state = proofs.State;
@@ -78,60 +79,91 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
         }
 
         // Reply code runs later, but the object on which it will is found now.
-        if (operation is IDelegateCreationOperation { Target: var target } && proofs.Engine.Types.IsReplyDelegate(operation.Type))
+        if (operation.Kind == OperationKind.DelegateCreation && operation is IDelegateCreationOperation { Target: var target } && proofs.Engine.Types.IsReplyDelegate(operation.Type))
         {
             return Borrow(target is IAnonymousFunctionOperation or IMethodReferenceOperation ? target.Receiver() : target);
         }
 
-        Fail(operation, proofs.Depth++ > BodyProofs.MostDepth ? Flaws.Unseen : proofs.FlawOf(operation));
-        _moves ??= proofs.Foreign.MovesInPlace(operation) ? operation.Syntax : null;
-        _shifts.AddRange(proofs.Foreign.Shifts(operation) ? [operation] : []);
-        _catches |= operation is ICatchClauseOperation or IAnonymousFunctionOperation { Symbol.IsAsync: true } or ILocalFunctionOperation { Symbol.IsAsync: true }
-            || (operation is IArgumentOperation { Parameter: { Type.TypeKind: TypeKind.Delegate } given } && !given.IsOfFramework() && !given.IsOf(proofs.Engine.Compilation));
+        ISymbol? used = operation.Symbol();
+        Fail(operation, proofs.Depth++ > BodyProofs.MostDepth ? Flaws.Unseen : proofs.FlawOf(operation, used));
+        _moves ??= proofs.Foreign.MovesInPlace(used, operation) ? operation.Syntax : null;
+        if (proofs.Foreign.Shifts(used, operation))
+        {
+            _shifts.Add(operation);
+        }
+
+        _catches |= MayEndAnException(operation);
         bool isUnique = isTaken && _state.IsUnique(operation.Type) && !operation.IsNull() && operation.Kind is not (OperationKind.DefaultValue or OperationKind.Throw);
         Claim? claim = TryVisitStatement(operation) ? null : VisitValue(operation, isUnique);
         proofs.Depth--;
         return isUnique ? claim : Claim.Outright;
     }
 
+    private bool MayEndAnException(IOperation operation) => operation.Kind switch
+    {
+        OperationKind.CatchClause => true,
+        OperationKind.AnonymousFunction => ((IAnonymousFunctionOperation)operation).Symbol.IsAsync,
+        OperationKind.LocalFunction => ((ILocalFunctionOperation)operation).Symbol.IsAsync,
+        OperationKind.Argument => operation is IArgumentOperation { Parameter: { Type.TypeKind: TypeKind.Delegate } given } && !given.IsOfFramework() && !given.IsOf(proofs.Engine.Compilation),
+        _ => false,
+    };
+
     private bool TryVisitStatement(IOperation operation)
     {
-        switch (operation)
+        switch (operation.Kind)
         {
-            case IVariableDeclaratorOperation declared:
+            case OperationKind.VariableDeclarator when operation is IVariableDeclaratorOperation declared:
                 Claim? initial = declared.GetVariableInitializer() is { } initializer ? Take(initializer.Value) : null;
                 _variables.Declare(declared.Symbol, declared.Symbol.IsRef ? null : initial);
                 return true;
-            case ISymbolInitializerOperation { Value: var value } and (IFieldInitializerOperation or IPropertyInitializerOperation) when !member.IsStatic && _state.Contains(member.ContainingType):
-                Store(value);
+            case OperationKind.FieldInitializer or OperationKind.PropertyInitializer when !member.IsStatic && _state.Contains(member.ContainingType):
+                Store(((ISymbolInitializerOperation)operation).Value);
                 return true;
-            case IReturnOperation { ReturnedValue: { } returned } when operation.Function() is null:
+            case OperationKind.Return or OperationKind.YieldReturn when operation is IReturnOperation { ReturnedValue: { } returned } && operation.Function() is null:
                 _result &= member is IMethodSymbol { RefKind: RefKind.None } ? Take(returned) : Borrow(returned);
                 return true;
-            case IWhileLoopOperation { ConditionIsTop: true } loop:
-                _variables.Repeated(() => Array.ForEach([loop.Condition, loop.Body], Walk));
+            case OperationKind.Loop or OperationKind.AnonymousFunction or OperationKind.LocalFunction:
+                WalkRepeated(operation);
                 return true;
-            case ILoopOperation or IAnonymousFunctionOperation or ILocalFunctionOperation:
-                operation.ChildOperations.ToList().ForEach(part => _variables.Repeated(() => Walk(part)));
-                Forget((operation as IForEachLoopOperation)?.LoopControlVariable);
-                return true;
-            case IBlockOperation or IExpressionStatementOperation or ISwitchCaseOperation or IUnaryOperation:
-                operation.ChildOperations.ToList().ForEach(Walk);
+            case OperationKind.Block or OperationKind.ExpressionStatement or OperationKind.SwitchCase or OperationKind.Unary:
+                foreach (IOperation part in operation.ChildOperations)
+                {
+                    Walk(part);
+                }
+
                 return true;
             default:
                 return false;
         }
     }
 
-    private Claim? VisitValue(IOperation operation, bool isTaken) => operation switch
+    private void WalkRepeated(IOperation operation)
     {
-        ILocalReferenceOperation or IParameterReferenceOperation => isTaken ? _variables.Take(operation) : null,
-        IAssignmentOperation assignment => Assign(assignment, isTaken),
-        IIncrementOrDecrementOperation { Target: var target } => Forget(target) ?? WalkParts(operation),
-        IInvocationOperation or IObjectCreationOperation => Call(operation, isTaken),
-        IConditionalOperation choice => Borrow(choice.Condition) ?? _variables.Either(choice.WhenTrue, choice.WhenFalse, branch => Visit(branch, isTaken)),
-        IWithOperation copy => Copy(copy, isTaken),
-        _ when !isTaken => WalkParts(operation),
+        if (operation is IWhileLoopOperation { ConditionIsTop: true } loop)
+        {
+            _variables.Repeated(() => Array.ForEach([loop.Condition, loop.Body], Walk));
+            return;
+        }
+
+        operation.ChildOperations.ToList().ForEach(part => _variables.Repeated(() => Walk(part)));
+        Forget((operation as IForEachLoopOperation)?.LoopControlVariable);
+    }
+
+    private Claim? VisitValue(IOperation operation, bool isTaken) => operation.Kind switch
+    {
+        OperationKind.LocalReference or OperationKind.ParameterReference => isTaken ? _variables.Take(operation) : null,
+        OperationKind.SimpleAssignment or OperationKind.CompoundAssignment or OperationKind.CoalesceAssignment or OperationKind.DeconstructionAssignment => Assign((IAssignmentOperation)operation, isTaken),
+        OperationKind.Increment or OperationKind.Decrement => Forget(((IIncrementOrDecrementOperation)operation).Target) ?? WalkParts(operation),
+        OperationKind.Invocation or OperationKind.ObjectCreation => Call(operation, isTaken),
+        OperationKind.Conditional => Choose((IConditionalOperation)operation, isTaken),
+        OperationKind.With => Copy((IWithOperation)operation, isTaken),
+        _ => isTaken ? TakeParts(operation) : WalkParts(operation),
+    };
+
+    private Claim? Choose(IConditionalOperation choice, bool isTaken) => Borrow(choice.Condition) ?? _variables.Either(choice.WhenTrue, choice.WhenFalse, branch => Visit(branch, isTaken));
+
+    private Claim? TakeParts(IOperation operation) => operation switch
+    {
         IConversionOperation conversion when KeepsOwner(conversion) => Take(conversion.Operand),
         ICoalesceOperation { ValueConversion.IsIdentity: true } either => TakeAll([either.Value, either.WhenNull]),
         ISwitchExpressionOperation choice => Borrow(choice.Value) ?? choice.Arms.Aggregate(Claim.Outright, (all, arm) => all & _variables.Maybe(() => Borrow(arm.Pattern) ?? Borrow(arm.Guard) ?? Take(arm.Value))),
@@ -154,7 +186,9 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
     {
         foreach (IOperation part in operation.ChildOperations)
         {
-            _variables.Maybe(() => Borrow(part));
+            int before = _variables.Changes;
+            Walk(part);
+            _variables.LoseSince(before);
         }
 
         return null;
