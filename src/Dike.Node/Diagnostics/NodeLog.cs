@@ -130,7 +130,7 @@ internal static partial class NodeLog
     public static partial void SlotQuarantined(ILogger logger, string node, int group, string ring, int partition, string reason);
 
     [LoggerMessage(2412, LogLevel.Warning, "Node {Node}: behind each {Machine}.{Command} the whole state is exported to check it, {Bytes} bytes on key '{Key}'. "
-        + "[Command(Proven = true)] leaves that out, in builds that run the analyzers; so do smaller states. This is said once")]
+        + "[Command(Proven = true)] leaves that out where the analyzers run and can prove it; otherwise make the state smaller. This is said once")]
     public static partial void CheckIsCostly(ILogger logger, string node, string machine, string command, int bytes, string key);
 
     [LoggerMessage(2500, LogLevel.Error, "Node {Node}: the reply delegate of command {Command} on {Machine} failed; the command was applied")]
