@@ -9,7 +9,7 @@ public sealed partial class Warehouse
 
     /// <summary>Makes the state larger.</summary>
     /// <returns>How many times that was done.</returns>
-    [Command]
+    [Command(Proven = true)]
     public Reply<int> Extend(int bytes)
     {
         _shelves.Add(new byte[bytes]);
@@ -18,7 +18,7 @@ public sealed partial class Warehouse
 
     /// <summary>Takes something in without keeping it: the log grows, the state does not.</summary>
     /// <returns>How many bytes have come so far.</returns>
-    [Command]
+    [Command(Proven = true)]
     public Reply<long> Deliver(byte[] goods)
     {
         _delivered += goods.Length;
