@@ -94,8 +94,12 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         await feed.DotnetAsync(project, 10, "out/Store.dll");
 
         await File.WriteAllTextAsync(file, Source.Replace("Add(one)", "AddRange(one, one)", StringComparison.Ordinal), TestContext.Current.CancellationToken);
-        await feed.DotnetAsync(project, 0, [.. Build, "-p:RunAnalyzers=false"]);
-        await feed.DotnetAsync(project, 10, "out/Store.dll");
+        foreach (string skipping in new[] { "RunAnalyzers=false", "RunAnalyzersDuringBuild=false", "IsImplicitlyTriggeredBuild=true;OptimizeImplicitlyTriggeredBuild=true" })
+        {
+            await feed.DotnetAsync(project, 0, [.. Build, "-p:" + skipping]);
+            await feed.DotnetAsync(project, 10, "out/Store.dll");
+        }
+
         Assert.Contains("error DIKE0061", await feed.DotnetAsync(project, 1, Build), StringComparison.Ordinal);
     }
 

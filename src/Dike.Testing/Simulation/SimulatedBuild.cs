@@ -8,7 +8,7 @@ namespace Dike.Testing.Simulation;
 /// must not apply what it does not know keeps its state right.
 /// </summary>
 /// <param name="version">The newest version that it knows.</param>
-/// <param name="hasProofs">Whether it undoes commands by running others again, as an optimized build does, or exports the state behind each.</param>
+/// <param name="hasProofs">Whether it undoes commands by running others again, as a build with commands that are marked as proven does, or exports the state behind each.</param>
 internal sealed class SimulatedBuild(int version, bool hasProofs) : MachineType
 {
     private readonly MachineType<SimulatedMachine> _inner = new();
