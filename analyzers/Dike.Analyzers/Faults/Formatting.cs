@@ -86,9 +86,20 @@ internal static class Formatting
         }
     }
 
+    /// <summary>A <c>DateTime</c> has no offset, so a format that shows one, or the universal time, takes the host's.</summary>
+    public static void AddZone(IOperation? value, string format, SyntaxNode site, BodyCollector body)
+    {
+        if (format.Length > 0 && (value?.Type?.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T ? value.Type.Parts()[0] : value?.Type)?.SpecialType == SpecialType.System_DateTime
+            && (format == "U" || Regex.Replace(format, """\\.|'[^']*'|"[^"]*\x22""", "").Contains('z')) && !new Zones(body).IsUtc(value) && !IsOfException(value!, body))
+        {
+            body.Add(CatalogueText.Rows["M:System.DateTime.ToUniversalTime"], new Step(null, site, $"DateTime as '{format}'"));
+        }
+    }
+
     private static void AddValue(IOperation shown, string format, bool hasCulture, BodyCollector body)
     {
         IOperation value = shown is IConversionOperation { OperatorMethod: null, Type.SpecialType: SpecialType.System_Object } boxing ? boxing.Operand : shown;
+        AddZone(value, format, value.Syntax, body);
         if (value.Type is { SpecialType: not (SpecialType.System_String or SpecialType.System_Char) } type && NeedsCulture(value, type, format, body) && !IsOfException(value, body))
         {
             var step = new Step(null, value.Syntax, $"{type.Name} as text".TrimStart());

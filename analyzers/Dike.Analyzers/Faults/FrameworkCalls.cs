@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
 
@@ -37,6 +39,7 @@ internal static class FrameworkCalls
             return false;
         }
 
+        AddPattern(method, call, body);
         ITypeSymbol? type = call.Receiver() is { Syntax: not Microsoft.CodeAnalysis.CSharp.Syntax.BaseExpressionSyntax } receiver ? receiver.Type : null;
         (Behaviour Behaviour, ITypeSymbol? Type) asked = (method.Name, method.Parameters.Length) switch
         {
@@ -56,5 +59,17 @@ internal static class FrameworkCalls
 
         body.Summary.TypeUses.Add(new TypeUse(asked.Behaviour, asked.Type, new Step(method, call.Syntax)) { Value = asked.Behaviour == Behaviour.Format ? body.Aliases.Of(call.Receiver()) : [] });
         return asked.Behaviour != Behaviour.Equate;
+    }
+
+    /// <summary><c>(?i)</c> in a pattern is <c>IgnoreCase</c> by other means. Options that are not known here are taken to be right.</summary>
+    private static void AddPattern(IMethodSymbol method, IOperation call, BodyCollector body)
+    {
+        if (method.ContainingType.Name == nameof(Regex)
+            && call.Arguments().FirstOrDefault(argument => argument.Parameter?.Name == "pattern")?.Value is { ConstantValue.Value: string pattern } text
+            && Regex.IsMatch(Regex.Replace(pattern, @"\\.|\[(\\.|[^\]\\])+\]", "_"), @"\(\?([imnsx+-]*\+)?[mnsx]*i[imnsx+-]*[:)]", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)
+            && (call.Given(nameof(RegexOptions)) is not { } given || (given.ConstantValue.Value is int options && ((RegexOptions)options & (RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)) == 0)))
+        {
+            body.Add(CatalogueText.Rows["F:System.Text.RegularExpressions.RegexOptions.IgnoreCase"], new Step(null, text.Syntax, "(?i)"));
+        }
     }
 }

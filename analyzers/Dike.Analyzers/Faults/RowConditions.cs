@@ -37,6 +37,11 @@ internal static class RowConditions
                 break;
         }
 
+        if (row.Condition == Condition.OwnFormat)
+        {
+            Formatting.AddZone(use.Receiver(), Formatting.FormatOf(use), use.Syntax, body);
+        }
+
         // Without a culture a date is parsed in the host's, and in its zone as well.
         if (row.Condition == Condition.NoStyle && !Formatting.HasCulture(use))
         {

@@ -65,7 +65,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         ISimpleAssignmentOperation running when IsOutside(running.Target) && !IsOnlySetOnce(running) && ChangesItems()
             && IsUsed(running, running.Target) && (Mentions(running.Value, running.Target.Symbol()) || running.Value.ConstantValue.HasValue) =>
             ShownOrder.At(operation),
-        IDeconstructionAssignmentOperation both when IsOutside(both.Target) && DependsOnItem(both.Value) && !both.Target.ChildOperations.Any(part => Mentions(both.Value, part.Symbol())) =>
+        IDeconstructionAssignmentOperation both when IsOutside(both.Target) && DependsOnItem(both.Value) && !IsAccumulated(both) =>
             ShownOrder.At(operation, isSearch: true),
         IPropertyReferenceOperation { Property.Name: "Count", Instance: { } counted } when IsOutside(counted) && IsResized(counted)
             && !(operation.Parent is ISimpleAssignmentOperation last && IsOutside(last.Target)) && !IsOnlyReasonToLeave(operation) => ShownOrder.At(operation),
@@ -154,8 +154,18 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     });
 
     /// <summary><c>sum = sum + x</c>, or <c>if (x > most) most = x</c>: the outcome is the same in any order.</summary>
-    private bool IsAccumulated(ISimpleAssignmentOperation assignment) => assignment.Target.Name() is { } target && (Mentions(assignment.Value, target)
-        ? Accumulates(assignment.Value, target)
-        : Inside.OfType<IConditionalOperation>().Where(test => test.Contains(assignment) || DeadBranches.Leaves(test.WhenTrue)).Any(test =>
-            Mentions(test.Condition, target) && DependsOnItem(test.Condition) && !Ties.AreLeftBy(test.Condition, target)));
+    private bool IsAccumulated(ISimpleAssignmentOperation assignment) =>
+        assignment.Target.Name() is { } target && (Mentions(assignment.Value, target) ? Accumulates(assignment.Value, target) : IsChosenByRank(assignment, target));
+
+    private bool IsAccumulated(IDeconstructionAssignmentOperation several) =>
+        several.Target.ChildOperations.Any(part => Mentions(several.Value, part.Symbol()))
+        || several.Target.Descendants().Where(part => part.Parent is ITupleOperation && part is not (ITupleOperation or IDiscardOperation)).All(part => part.Name() is { } target && IsChosenByRank(several, target));
+
+    private bool IsChosenByRank(IOperation assignment, ISymbol target) => Inside.OfType<IConditionalOperation>().Where(test => test.Contains(assignment) || DeadBranches.Leaves(test.WhenTrue))
+        .Any(test => test.Condition.DescendantsAndSelf().Any(part => part.Symbol().IsSame(target) && !IsAskedIfSet(part)) && DependsOnItem(test.Condition) && !Ties.AreLeftBy(test.Condition, target));
+
+    /// <summary><c>best is null</c> and <c>best == -1</c> hold it against no other item.</summary>
+    private static bool IsAskedIfSet(IOperation best) => best.IsTestedForNull()
+        || best.User().Symbol()?.Name is "HasValue" or "IsNullOrEmpty"
+        || (best.User() is IBinaryOperation { Type.SpecialType: SpecialType.System_Boolean } test && test.ChildOperations.Any(side => side.Unconverted().ConstantValue.HasValue));
 }

@@ -15,12 +15,26 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
 
     public IEnumerable<ILookup<ISymbol?, IOperation>?> InEachCommand() => Methods().Where(engine.Types.IsCommand).Select(command => Behind([command]));
 
+    public ILookup<ISymbol?, IOperation>? InQueries() => Behind(Methods().Where(engine.Types.IsQuery));
+
+    public ILookup<ISymbol?, IOperation>? InReplies() => Behind(
+        from handler in Methods().Where(engine.Types.IsHandler)
+        from link in Reach(StartAt(handler)).Visits.SelectMany(pair => pair.Node.Links)
+        where link.Edge.IsReply
+        select link.Target);
+
     private IEnumerable<IMethodSymbol> Methods() => MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>();
 
+    private Callee StartAt(IMethodSymbol root) => Callee.Of(root) with { Self = machine };
+
+    private Exploration Reach(Callee root) => new(engine, root, CheckOptions.Defaults, _ => true);
+
+    private ILookup<ISymbol?, IOperation>? Behind(IEnumerable<IMethodSymbol> roots) => Behind(roots.Select(StartAt));
+
     /// <summary>By member; an object that is handed on as a whole stands under its type.</summary>
-    private ILookup<ISymbol?, IOperation>? Behind(IEnumerable<IMethodSymbol> roots)
+    private ILookup<ISymbol?, IOperation>? Behind(IEnumerable<Callee> roots)
     {
-        Exploration[] reached = [.. roots.Select(root => new Exploration(engine, Callee.Of(root) with { Self = machine }, CheckOptions.Defaults, _ => true))];
+        Exploration[] reached = [.. roots.Select(Reach)];
         return reached.Any(one => one.Cut is not null)
             ? null
             : reached.SelectMany(one => one.Visits).SelectMany(pair => pair.Node.Summary.MemberUses).ToLookup(use => use.Symbol()?.OriginalDefinition ?? use.Type, SymbolEqualityComparer.Default);

@@ -45,6 +45,9 @@ public sealed class OrderTrailTests
     [InlineData(Evicting + "[|uses.MinBy(pair => pair.Value.Last)|].Key); [Command] public void B(string id) { uses[id] = new(++count); count = 0; }", DiagnosticSeverity.Warning)]
     [InlineData(Evicting + "[|uses.MinBy(pair => pair.Value.Last)|].Key); [Command] public void B(string id) { uses[id] = new(++count); uses[name] = new(count); }", DiagnosticSeverity.Warning)]
     [InlineData(Evicting + "[|uses.MinBy(pair => pair.Value.Last)|].Key); [Command] public void B(string id) => uses[id] = new(++orders[id].Amount);", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A() { foreach (var (key, n) in stock) if (n > count) [|(name, count) = (key, n)|]; }", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public string? A() { string? best = null; foreach (var (key, n) in stock) if (best is null || n > count) [|(best, count) = (key, n)|]; return best; }", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() { foreach (var (key, n) in stock) if (name == "" || n > count) { [|name = key|]; count = n; } }""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
 
     [Theory]
@@ -84,6 +87,8 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public int A(bool b) { List<int> all = [.. stock.Values]; if (b) { all.Sort(); return all[0]; } return all.Count; }")]
     [InlineData("[Command] public int A() => orders.Values.DistinctBy(o => o.Amount).Count() + orders.Values.DistinctBy(o => o.Amount).Sum(o => o.Amount);")]
     [InlineData(Evicting + "uses.MinBy(pair => pair.Value.Last).Key); [Command] public void B(string id) => uses[id] = new(++count);")]
+    [InlineData("[Command] public void A() { foreach (var (key, n) in stock) if (n > count || (n == count && string.CompareOrdinal(key, name) < 0)) (name, count) = (key, n); }")]
+    [InlineData("[Command] public int? A() { int? least = null; foreach (int n in stock.Values) if (!least.HasValue || n < least) least = n; return least; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

@@ -23,6 +23,19 @@ public sealed class DIKE0018Tests
         DiagnosticSeverity.Warning);
 
     [Theory]
+    [InlineData("[Transient] private bool [|isSent|]; [Command] public Reply A() { count += isSent ? 1 : 2; return Reply.Done.Then(reply => { isSent = true; }); } void OnRestored() => isSent = false;")]
+    [InlineData("[Transient] private int [|sent|]; [Command] public Reply A(int n) => Reply.Done.Then(reply => Note(n)); void Note(int n) => sent = n; [Command] public bool B(int n) => sent == n;")]
+    [InlineData("[Transient] private Action? [|stamp|]; [Command] public Reply A() => Reply.Done.Then(reply => { stamp = Console.WriteLine; }); [Command] public void B() => stamp?.Invoke();")]
+    [InlineData("[Transient] private int [|hits|]; [Query] public int A() => ++hits; [Command] public void B() { count = hits; hits = 0; }")]
+    public Task Member_ThatCarriesToACommandWhatOthersLack_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
+
+    [Theory]
+    [InlineData("[Transient] private int sent; [Command] public Reply A(int n) { sent = 0; return Reply.Done.Then(reply => { sent = n; }); } [Query] public int B() => sent;")]
+    [InlineData("[Transient] private int? sum; [Command] public int A() => sum ??= numbers.Sum(); [Command] public Reply B() => Reply.Done.Then(reply => { sum = null; });")]
+    [InlineData("[Transient] private int sum; void Begin() => sum = 0; [Query] public int A() { Begin(); sum += count; return sum; } [Command] public int B() { Begin(); sum -= count; return sum; }")]
+    [InlineData("[Transient] private int calls; [Query] public int A() => ++calls; [Command] public void B() => calls = calls + 1;")]
+    [InlineData("[Transient] private int hits; [Query] public int A() => ++hits; [Command] public void B() => hits = 0;")]
+    [InlineData("[Transient] private int sum; [Query] public int A() { sum = 0; foreach (int n in numbers) sum += n; return sum; } [Command] public int B() { sum = numbers.Sum(); return sum; }")]
     [InlineData("[Transient] private readonly Dictionary<int, int> known = []; [Command] public void A(int n) => known[n] = n * n; [Command] public int B(int n) => known.TryGetValue(n, out int s) ? s : known[n] = n * n;")]
     [InlineData("[Transient] private readonly Dictionary<int, int> known = []; [Command] public int A(int n) => known.TryGetValue(n, out int s) ? s : known[n] = n * n; [Command] public void B(int n) => known.Remove(n);")]
     [InlineData("[Transient] private readonly Dictionary<int, int> at = []; [Command] public void A(int n) => at[n] = n; [Command] public int B(int n) => at[n]; private void OnRestored() => numbers.ForEach(n => at[n] = n);")]

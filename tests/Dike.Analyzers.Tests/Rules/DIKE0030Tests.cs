@@ -12,6 +12,9 @@ public sealed class DIKE0030Tests
     [InlineData("[Command] public DateTimeOffset A(string s) => [|DateTimeOffset.Parse(s, CultureInfo.InvariantCulture)|];", DiagnosticSeverity.Warning)]
     [InlineData("DateTime at; [Command] public void Set(CommandContext c) => at = c.Time.UtcDateTime; [Command] public DateTimeOffset A() => [|at|];", DiagnosticSeverity.Warning)]
     [InlineData("DateTime at = DateTime.UnixEpoch; [Command] public void Set(DateTime d) => at = d; [Command] public DateTimeOffset A() => [|at|];", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(DateTime d) => [|d.ToString("HH:mm zzz", CultureInfo.InvariantCulture)|];""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(DateTime? d) => string.Create(CultureInfo.InvariantCulture, $"{[|d|]:U}");""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(DateTime d) => string.Format(CultureInfo.InvariantCulture, "{0:'at' zz}", [|d|]);""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0030", members, severity);
 
     [Theory]
@@ -24,5 +27,7 @@ public sealed class DIKE0030Tests
     [InlineData("static readonly DateTime Epoch = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc); [Command] public TimeSpan A(CommandContext c) => c.Time - Epoch;")]
     [InlineData("DateTime at = DateTime.UnixEpoch; [Command] public void Set(CommandContext c) { at = c.Time.UtcDateTime; at += TimeSpan.FromDays(1); } [Command] public DateTimeOffset A() => at;")]
     [InlineData("DateTime? at; [Command] public void Set(bool b, CommandContext c) => at = b ? c.Time.UtcDateTime : null; [Command] public DateTimeOffset A() => at is { } set ? set : at!.Value;")]
+    [InlineData("""[Command] public string A(CommandContext c) => string.Create(CultureInfo.InvariantCulture, $"{c.Time:zzz} {c.Time.UtcDateTime:zzz}");""")]
+    [InlineData("""[Command] public string A(DateTime d) => d.ToString(@"HH\z 'zulu' ""zone"" Z", CultureInfo.InvariantCulture);""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

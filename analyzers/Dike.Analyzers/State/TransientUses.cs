@@ -1,0 +1,63 @@
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+using Uses = System.Linq.ILookup<Microsoft.CodeAnalysis.ISymbol?, Microsoft.CodeAnalysis.IOperation>;
+
+namespace Dike.Analyzers.State;
+
+/// <summary>Tells a transient member that is a cache or a buffer from one that carries something to a command which not every replica has.</summary>
+internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses commands, Uses[] eachCommand, Uses? queries, Uses? replies)
+{
+    private const string Rebuild = "; rebuild it in OnRestored, or remove [Transient]";
+
+    /// <summary>Null where its commands or its restore reach too much to be looked at.</summary>
+    public static TransientUses? Of(INamedTypeSymbol machine, MemberUses uses) => uses.InRestore() is { } restore && uses.InCommands() is { } commands
+        ? new TransientUses(machine, restore, commands, [.. uses.InEachCommand().OfType<Uses>()], uses.InQueries(), uses.InReplies())
+        : null;
+
+    public (DiagnosticSeverity Severity, string Fault)? FaultOf(ISymbol member)
+    {
+        bool isLost = !restore.Contains(machine) && !restore.Contains(member);
+        bool isRead = commands[member].Any(IsReliedOn);
+        return isLost && AddsUpHistory([.. commands[member]]) ? (DiagnosticSeverity.Error, "commands add to it and read it" + Rebuild)
+            : isLost && commands[member].Any(IsFilledByKey) && eachCommand.Any(one => one[member].Any(IsLookedUp) && !one[member].Any(MayKeepUp))
+                ? (DiagnosticSeverity.Warning, "a command looks up what only others put into it" + Rebuild)
+            : isRead && replies is not null && replies[member].Except(commands[member]).Any(IsSet)
+                ? (DiagnosticSeverity.Warning, "commands read what a reply delegate assigns to it, which runs on one replica alone; send a command from the delegate")
+            : isRead && queries is not null && queries[member].Except(commands[member]).Any(IsCounted) && !queries[member].Any(use => use.IsOverwritten())
+                ? (DiagnosticSeverity.Warning, "commands read what a query counts in it, which runs on one replica alone; make that a command")
+            : null;
+    }
+
+    /// <summary>To forget it, as one does a cache, is not to set it.</summary>
+    private static bool IsSet(IOperation use) => use.Assignment() is { } assignment && !(assignment is ISimpleAssignmentOperation simple && simple.Value.IsNull());
+
+    private static bool IsCounted(IOperation use) => use.Assignment()?.Kind is OperationKind.Increment or OperationKind.Decrement or OperationKind.CompoundAssignment;
+
+    /// <summary>Whether something comes out of it, unlike out of <c>hits++;</c> or <c>hits = hits + 1;</c>.</summary>
+    private static bool IsReliedOn(IOperation use) => !use.IsOverwritten() && use.Assignment()?.Parent is not IExpressionStatementOperation
+        && !use.Ancestors().Any(outer => outer is IAssignmentOperation { Parent: IExpressionStatementOperation } copy && copy.Target.Symbol()?.IsTransient() == true);
+
+    /// <summary>A cache is filled by whoever misses something in it; an index is not.</summary>
+    private static bool IsFilledByKey(IOperation use) =>
+        (use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } item && item.Instance == use && item.Assignment() is not null)
+        || (use.Parent is IInvocationOperation { Arguments.Length: 2 } call && Mutators.Stores(call.TargetMethod))
+        || use.User().Symbol()?.Name == "GetValueRefOrAddDefault";
+
+    /// <summary>Who takes out of a cache, or hands it on, does not rely on what is in it.</summary>
+    private static bool MayKeepUp(IOperation use) => IsFilledByKey(use) || use.Assignment() is not null
+        || (use.User() is IInvocationOperation call && (!call.TargetMethod.IsOfFramework() || Mutators.TakesOut(call.TargetMethod)));
+
+    private static bool IsLookedUp(IOperation use) =>
+        use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } || use.User().Symbol()?.Name is "TryGetValue" or "ContainsKey" or "GetValueOrDefault";
+
+    /// <summary>What is ever assigned or emptied may be a cache or a buffer, and so may what has entries under keys.</summary>
+    private static bool AddsUpHistory(IOperation[] uses) =>
+        uses.Any(IsAddedTo)
+        && uses.Any(use => !IsAddedTo(use) || use.Parent!.Parent is not IExpressionStatementOperation)
+        && !uses.Any(use => use.IsOverwritten() || use.Assignment()?.Kind is OperationKind.Decrement or OperationKind.CoalesceAssignment || (use.Parent is IInvocationOperation call && Mutators.TakesOut(call.TargetMethod))
+            || use.Parent is IPropertyReferenceOperation { Property.Name: "Length", Parent: ISimpleAssignmentOperation });
+
+    private static bool IsAddedTo(IOperation use) =>
+        use.Assignment()?.Kind is OperationKind.Increment or OperationKind.CompoundAssignment || (use.Parent is IInvocationOperation { Arguments.Length: 1 } call && Mutators.Stores(call.TargetMethod));
+}
