@@ -1,6 +1,7 @@
 using Dike.Analyzers.Rules;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Dike.Analyzers.Tests;
 
@@ -8,7 +9,7 @@ namespace Dike.Analyzers.Tests;
 public sealed class DescriptorTests
 {
     private static readonly DiagnosticDescriptor[] Descriptors =
-        [.. new HandlerDeterminismAnalyzer().SupportedDiagnostics, .. new MachineShapeAnalyzer().SupportedDiagnostics, .. new ContractAnalyzer().SupportedDiagnostics];
+        [.. new DiagnosticAnalyzer[] { new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new ProofHintAnalyzer() }.SelectMany(analyzer => analyzer.SupportedDiagnostics)];
 
     public static TheoryData<string> Rules { get; } = [.. Descriptors.Select(descriptor => descriptor.Id)];
 
@@ -46,7 +47,8 @@ public sealed class DescriptorTests
             Assert.Empty(AnalyzerRun.Compile(example).GetDiagnostics(TestContext.Current.CancellationToken).Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error));
             Assert.Equal(
                 example.Split('\n').Index().Where(line => line.Item.EndsWith("// " + id, StringComparison.Ordinal)).Select(line => (line.Index, id)),
-                (await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(example))).Select(said => (said.Location.GetLineSpan().StartLinePosition.Line, said.Id)).Order());
+                (await AnalyzerRun.DiagnosticsAsync(id == DIKE0064_CouldBeProven.Id ? AnalyzerRun.CompileWithProofs(example) : AnalyzerRun.Compile(example)))
+                    .Select(said => (said.Location.GetLineSpan().StartLinePosition.Line, said.Id)).Order());
         }
     }
 

@@ -13,7 +13,7 @@ namespace Dike.Analyzers.Tests;
 /// <summary>What an editor needs: answers for one open file, fixes that keep its layout, and no cost where there is nothing to check.</summary>
 public sealed class EditorTests
 {
-    private static readonly ImmutableArray<DiagnosticAnalyzer> Analyzers = [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer()];
+    private static readonly ImmutableArray<DiagnosticAnalyzer> Analyzers = [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new ProofHintAnalyzer()];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -35,7 +35,7 @@ public sealed class EditorTests
     [InlineData("[Dike.StateMachine] partial class M;", true)]
     public async Task Actions_AreRegisteredOnlyWithAMachine(string source, bool areRegistered)
     {
-        AnalysisResult result = await AnalyzerRun.Compile(source).WithAnalyzers(Analyzers).GetAnalysisResultAsync(Token);
+        AnalysisResult result = await AnalyzerRun.CompileWithProofs(source).WithAnalyzers(Analyzers).GetAnalysisResultAsync(Token);
 
         foreach (AnalyzerTelemetryInfo counts in Analyzers.Select(analyzer => result.AnalyzerTelemetryInfo[analyzer]))
         {

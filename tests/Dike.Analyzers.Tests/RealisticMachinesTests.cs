@@ -1,9 +1,10 @@
 using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests;
 
-/// <summary>Whole machines as a backend has them, with the generator beside the analyzers. They are right, so nothing may be said but that their contracts are not recorded.</summary>
+/// <summary>Whole machines as a backend has them, with the generator beside the analyzers. They are right, so nothing may be said but that their contracts are not recorded, and which commands could be marked as proven.</summary>
 public sealed class RealisticMachinesTests
 {
     private static readonly string Folder = Repository.PathOf("tests/Dike.Analyzers.Tests/Machines");
@@ -19,5 +20,18 @@ public sealed class RealisticMachinesTests
         Diagnostic[] said = [.. await project.DiagnosticsAsync()];
 
         Assert.True(said is [{ Id: "DIKE0020" }], string.Join('\n', said.AsEnumerable()));
+    }
+
+    [Theory]
+    [MemberData(nameof(Machines))]
+    public async Task Machine_WithAllMarksThatAreOffered_IsQuiet(string file)
+    {
+        using var project = new UserProject(await File.ReadAllTextAsync(Path.Combine(Folder, file), TestContext.Current.CancellationToken), AnalyzerRun.WithProofs);
+        if ((await project.DiagnosticsAsync()).Any(said => said.Id == "DIKE0064"))
+        {
+            await project.FixAllAsync(new DIKE0064Fix());
+        }
+
+        Assert.Equal(["DIKE0020"], (await project.DiagnosticsAsync()).Select(said => said.Id));
     }
 }

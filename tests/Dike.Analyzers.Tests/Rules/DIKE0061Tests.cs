@@ -1,3 +1,4 @@
+using Dike.Analyzers.Rules;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -56,7 +57,7 @@ public sealed class DIKE0061Tests
     [InlineData(false, "DIKE0012")]
     public async Task Mark_OfAMachineThatAnotherGeneratorMakesFaulty_IsFlaggedIfNodesWouldRelyOnIt(bool isAddedLater, string expected)
     {
-        CSharpParseOptions options = AnalyzerRun.Parse.WithPreprocessorSymbols("DIKE_PROOFS");
+        CSharpParseOptions options = AnalyzerRun.WithProofs;
         SyntaxTree Parse(string text) => CSharpSyntaxTree.ParseText(Head + text, options, cancellationToken: TestContext.Current.CancellationToken);
         SyntaxTree added = Parse("partial class Row { public object? Tag { get; set; } }");
         CSharpCompilation project = AnalyzerRun.Compile().AddSyntaxTrees(Parse("""
@@ -69,6 +70,18 @@ public sealed class DIKE0061Tests
 
         IEnumerable<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync((CSharpCompilation)(isAddedLater ? generated.AddSyntaxTrees(added) : generated));
         Assert.Equal(expected, string.Join(' ', said.Select(one => one.Id).Order(StringComparer.Ordinal)));
+    }
+
+    /// <summary>Of an exception the compiler would only warn. A missing engine stands for any bug.</summary>
+    [Fact]
+    public void Proof_ThatThrows_IsAnError()
+    {
+        CSharpCompilation project = AnalyzerRun.Compile(Head + Machine);
+
+        Diagnostic said = Assert.Single(DIKE0061_NotProven.Check(project.GetTypeByMetadataName("M")!, project.SyntaxTrees[0], engine: null!));
+
+        Assert.Equal(("DIKE0061", DiagnosticSeverity.Error), (said.Id, said.Severity));
+        Assert.Contains("a bug of Dike: System.NullReferenceException", said.GetMessage(null), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -10,6 +10,7 @@ namespace Dike.Analyzers.Tests.Verification;
 internal static class AnalyzerRun
 {
     public static readonly CSharpParseOptions Parse = new(LanguageVersion.CSharp14);
+    public static readonly CSharpParseOptions WithProofs = Parse.WithPreprocessorSymbols("DIKE_PROOFS");
 
     public static CSharpCompilation Compile(params IEnumerable<string> sources) => Compile(References.All, sources);
 
@@ -18,6 +19,10 @@ internal static class AnalyzerRun
         sources.Select((source, index) => CSharpSyntaxTree.ParseText(source, Parse, $"File{index}.cs")),
         references,
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true, nullableContextOptions: NullableContextOptions.Enable));
+
+    /// <summary>As a build has it in which marks count. Only there commands draw the hint to mark them.</summary>
+    public static CSharpCompilation CompileWithProofs(params IEnumerable<string> sources) =>
+        Compile().AddSyntaxTrees(sources.Select((source, index) => CSharpSyntaxTree.ParseText(source, WithProofs, $"File{index}.cs")));
 
     /// <summary>The diagnostics of the rules; a compiler error or a failed analyzer fails the test.</summary>
     public static async Task<ImmutableArray<Diagnostic>> DiagnosticsAsync(params IEnumerable<string> sources)
@@ -35,7 +40,7 @@ internal static class AnalyzerRun
             (exception, analyzer, _) => failures.Enqueue($"{analyzer}: {exception}"),
             concurrentAnalysis: true,
             logAnalyzerExecutionTime: false);
-        CompilationWithAnalyzers run = compilation.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer()], options);
+        CompilationWithAnalyzers run = compilation.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ProofHintAnalyzer()], options);
         ImmutableArray<Diagnostic> diagnostics = await run.GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
         Assert.Empty(failures);
         Assert.DoesNotContain(diagnostics, diagnostic => diagnostic.Id == "AD0001");

@@ -18,8 +18,8 @@ internal sealed class UserProject : IDisposable
     private readonly AdhocWorkspace _workspace = new();
     private Project _project;
 
-    public UserProject(string source) => _project = _workspace.AddProject("Machines", LanguageNames.CSharp)
-        .WithParseOptions(AnalyzerRun.Parse).WithCompilationOptions(AnalyzerRun.Compile().Options).WithMetadataReferences(References.All)
+    public UserProject(string source, CSharpParseOptions? options = null) => _project = _workspace.AddProject("Machines", LanguageNames.CSharp)
+        .WithParseOptions(options ?? AnalyzerRun.Parse).WithCompilationOptions(AnalyzerRun.Compile().Options).WithMetadataReferences(References.All)
         .AddDocument("Machines.cs", Verify.WithUsings(source)).Project;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -52,10 +52,11 @@ internal sealed class UserProject : IDisposable
     /// <summary>The errors of the compiler, and all that the analyzers say.</summary>
     public async Task<ImmutableArray<Diagnostic>> DiagnosticsAsync()
     {
-        CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], _project.AnalyzerOptions.AdditionalFiles, AnalyzerRun.Parse)
+        CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], _project.AnalyzerOptions.AdditionalFiles, (CSharpParseOptions?)_project.ParseOptions)
             .RunGeneratorsAndUpdateCompilation((await _project.GetCompilationAsync(Token))!, out Compilation generated, out ImmutableArray<Diagnostic> failures, Token);
         Assert.Empty(failures);
-        ImmutableArray<Diagnostic> all = await generated.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer()], _project.AnalyzerOptions).GetAllDiagnosticsAsync(Token);
+        ImmutableArray<Diagnostic> all = await generated.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new ProofHintAnalyzer()], _project.AnalyzerOptions)
+            .GetAllDiagnosticsAsync(Token);
         return all.RemoveAll(diagnostic => diagnostic.Id.StartsWith("CS", StringComparison.Ordinal) && diagnostic.Severity < DiagnosticSeverity.Error);
     }
 
