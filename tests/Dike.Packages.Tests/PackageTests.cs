@@ -84,7 +84,12 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
                 private static int Count<T>() where T : class, Dike.IStateMachine<T> => 10 + T.ProvenCommands.Length;
             }
             """;
-        string project = feed.MakeProject("Store", "Dike", "<PropertyGroup><OutputType>Exe</OutputType><NoWarn>DIKE0061</NoWarn></PropertyGroup>");
+        const string Removing = """
+            <Target Name="Remove" BeforeTargets="BeforeCompile" Condition="'$(LacksAnalyzers)' == 'true'">
+              <ItemGroup><Analyzer Remove="@(Analyzer->WithMetadataValue('Filename', 'Dike.Analyzers'));@(Analyzer->WithMetadataValue('Filename', 'Dike.CodeFixes'))" /></ItemGroup>
+            </Target>
+            """;
+        string project = feed.MakeProject("Store", "Dike", "<PropertyGroup><OutputType>Exe</OutputType><NoWarn>DIKE0061</NoWarn></PropertyGroup>" + Removing);
         string file = Path.Combine(project, "Blobs.cs");
         await File.WriteAllTextAsync(file, Source, TestContext.Current.CancellationToken);
         await feed.DotnetAsync(project, 0, Build);
@@ -94,7 +99,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         await feed.DotnetAsync(project, 10, "out/Store.dll");
 
         await File.WriteAllTextAsync(file, Source.Replace("Add(one)", "AddRange(one, one)", StringComparison.Ordinal), TestContext.Current.CancellationToken);
-        foreach (string skipping in new[] { "RunAnalyzers=false", "RunAnalyzersDuringBuild=false", "IsImplicitlyTriggeredBuild=true;OptimizeImplicitlyTriggeredBuild=true" })
+        foreach (string skipping in new[] { "RunAnalyzers=false", "RunAnalyzersDuringBuild=false", "IsImplicitlyTriggeredBuild=true;OptimizeImplicitlyTriggeredBuild=true", "LacksAnalyzers=true" })
         {
             await feed.DotnetAsync(project, 0, [.. Build, "-p:" + skipping]);
             await feed.DotnetAsync(project, 10, "out/Store.dll");
@@ -117,6 +122,37 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
 
         Assert.Contains("error DIKE0001: 'Bid' reads a clock, which differs on every replica: Bid → Stamps.Now → Environment.TickCount", said, StringComparison.Ordinal);
         Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Helpers_InAPackage_AreKnownByFactsThatNobodyAskedFor()
+    {
+        string stamps = feed.MakeProject("Stamps", "Dike", "");
+        await File.WriteAllTextAsync(Path.Combine(stamps, "Clock.cs"), "namespace Stamps; public static class Clock { public static int Now => System.Environment.TickCount; }", TestContext.Current.CancellationToken);
+        await feed.DotnetAsync(stamps, 0, "build", "-c", "Release", "--disable-build-servers");
+        await feed.DotnetAsync(stamps, 0, "pack", "-o", "packed", "--disable-build-servers", "-p:NoWarn=NU5104");
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(stamps, "packed", "Stamps.1.0.0.nupkg"), Path.Combine(stamps, "packed"), TestContext.Current.CancellationToken);
+        string sale = feed.MakeProject("Sale", "Dike", """<ItemGroup><Reference Include="../Stamps/packed/lib/net10.0/Stamps.dll" /></ItemGroup>""");
+        await File.WriteAllTextAsync(
+            Path.Combine(sale, "Lot.cs"), "namespace Sale; [Dike.StateMachine] internal sealed partial class Lot { [Dike.Command] public int Bid() => Stamps.Clock.Now; }", TestContext.Current.CancellationToken);
+
+        Assert.Contains("Bid → Clock.Now → Environment.TickCount", await feed.DotnetAsync(sale, 1, Build), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Commands_ThatCouldBeProven_AreMarkedByDotnetFormat()
+    {
+        string project = feed.MakeProject("Heap", "Dike", "");
+        string file = Path.Combine(project, "Blobs.cs");
+        await File.WriteAllTextAsync(
+            file,
+            "namespace Heap; [Dike.StateMachine] internal sealed partial class Blobs { private readonly List<byte[]> _all = []; [Dike.Command] public void Put(byte[] one) => _all.Add(one); }",
+            TestContext.Current.CancellationToken);
+
+        await feed.DotnetAsync(project, 0, "format", "analyzers", "--diagnostics", "DIKE0064", "--severity", "info");
+
+        Assert.Contains("[Dike.Command(Proven = true)]", await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        await feed.DotnetAsync(project, 0, Build);
     }
 
     [Fact]
