@@ -27,7 +27,14 @@ internal sealed class ProcessCollector : ICollector
         // A collection would end a region in which the host has asked for none.
         if (GCSettings.LatencyMode != GCLatencyMode.NoGCRegion)
         {
+            long collections = Collections;
             GC.Collect(1, GCCollectionMode.Forced, blocking: false);
+
+            // While the whole heap is collected in the background the runtime ignores that, and a blocking call would wait for the end. It heeds one that asks for compaction.
+            if (Collections == collections)
+            {
+                GC.Collect(1, GCCollectionMode.Forced, blocking: false, compacting: true);
+            }
         }
 
         return GC.GetTotalPauseDuration() - before;

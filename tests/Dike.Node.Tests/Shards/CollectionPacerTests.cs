@@ -138,6 +138,21 @@ public sealed class CollectionPacerTests : ICollector
         Assert.True(collector.Last.Pause > TimeSpan.Zero && paused > TimeSpan.Zero);
     }
 
+    [Fact]
+    public void Collect_WhileTheWholeHeapIsCollectedInTheBackground_CollectsAllTheSame()
+    {
+        var collector = new ProcessCollector();
+        object[][] ballast = [.. Enumerable.Range(0, 2_000_000).Select(_ => new object[1])];
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+        long before = collector.Collections;
+
+        collector.Collect();
+        collector.Collect();
+
+        Assert.InRange(collector.Collections - before, 2, long.MaxValue);
+        GC.KeepAlive(ballast);
+    }
+
     TimeSpan ICollector.Collect()
     {
         _asked++;
