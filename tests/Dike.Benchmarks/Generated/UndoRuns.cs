@@ -76,6 +76,7 @@ internal static class UndoRuns
         .. Compare(options, "undo_proven_large", 10_000, load => load.WithReplay, AccountsOf(10_000)),
         .. Compare(options, "undo_proven_large_checked", 10_000, load => load.Checked().WithReplay, AccountsOf(10_000)),
         .. Compare(options, "undo_proven_after_failure", 100, load => load.AfterFailure().WithReplay, AccountsOf(100)),
+        .. Compare(options, "undo_proven_large_after_failure", 10_000, load => load.AfterFailure().WithReplay, AccountsOf(10_000)),
         .. Compare(options, "undo_export", 100, load => load.WithExport),
         .. Compare(options, "undo_export_accounts", 10, load => load.WithExport, AccountsOf(10)),
     ];
