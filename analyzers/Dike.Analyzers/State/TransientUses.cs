@@ -22,7 +22,7 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
         return isLost && AddsUpHistory([.. commands[member]]) ? (DiagnosticSeverity.Error, "commands add to it and read it" + Rebuild)
             : isLost && commands[member].Any(IsFilledByKey) && eachCommand.Any(one => one[member].Any(IsLookedUp) && !one[member].Any(MayKeepUp))
                 ? (DiagnosticSeverity.Warning, "a command looks up what only others put into it" + Rebuild)
-            : isRead && replies is not null && replies[member].Except(commands[member]).Any(IsSet)
+            : isRead && replies is not null && replies[member].Any(IsSet)
                 ? (DiagnosticSeverity.Warning, "commands read what a reply delegate assigns to it, which runs on one replica alone; send a command from the delegate")
             : isRead && queries is not null && queries[member].Except(commands[member]).Any(IsCounted) && !queries[member].Any(use => use.IsOverwritten())
                 ? (DiagnosticSeverity.Warning, "commands read what a query counts in it, which runs on one replica alone; make that a command")

@@ -89,6 +89,7 @@ public sealed class OrderTrailTests
     [InlineData(Evicting + "uses.MinBy(pair => pair.Value.Last).Key); [Command] public void B(string id) => uses[id] = new(++count);")]
     [InlineData("[Command] public void A() { foreach (var (key, n) in stock) if (n > count || (n == count && string.CompareOrdinal(key, name) < 0)) (name, count) = (key, n); }")]
     [InlineData("[Command] public int? A() { int? least = null; foreach (int n in stock.Values) if (!least.HasValue || n < least) least = n; return least; }")]
+    [InlineData("[Command] public void A() { foreach (var pair in stock) if (pair.Value > count) (_, count) = pair; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

@@ -27,6 +27,7 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] private int [|sent|]; [Command] public Reply A(int n) => Reply.Done.Then(reply => Note(n)); void Note(int n) => sent = n; [Command] public bool B(int n) => sent == n;")]
     [InlineData("[Transient] private Action? [|stamp|]; [Command] public Reply A() => Reply.Done.Then(reply => { stamp = Console.WriteLine; }); [Command] public void B() => stamp?.Invoke();")]
     [InlineData("[Transient] private int [|hits|]; [Query] public int A() => ++hits; [Command] public void B() { count = hits; hits = 0; }")]
+    [InlineData("[Transient] private int [|sent|]; void Note(int n) => sent = n; [Command] public Reply A(int n) { count = sent; Note(0); return Reply.Done.Then(reply => Note(n)); }")]
     public Task Member_ThatCarriesToACommandWhatOthersLack_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
 
     [Theory]
@@ -46,6 +47,8 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] private int calls; [Command] public void A() => calls++; [Query] public int Calls() => calls;")]
     [InlineData("[Transient] private readonly StringBuilder buffer = new(); [Command] public string A(string s) { buffer.Clear(); buffer.Append(s); return buffer.ToString(); }")]
     [InlineData("[Transient] private int? sum; [Command] public void A(int n) { numbers.Add(n); sum = null; } [Command] public int B() => sum ??= numbers.Sum();")]
+    [InlineData("[Transient] private int upTo, sum; int Sum() { while (upTo < numbers.Count) sum += numbers[upTo++]; return sum; } void OnRestored() => Sum(); "
+        + "[Query] public int A() => Sum(); [Command] public int B() => Sum();")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Fact]

@@ -13,6 +13,7 @@ public sealed class DIKE0046Tests
     [InlineData("""[Command] public bool A() => Regex.IsMatch(name, [|"(?i)id"|]);""", DiagnosticSeverity.Warning)]
     [InlineData("""private static readonly Regex Word = new("a(?si-m:id)", RegexOptions.Compiled); [Command] public bool A() => [|Word|].IsMatch(name);""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public bool A() => Regex.IsMatch(name, [|"(?-s+I)id"|]);""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "(?i)id", [|RegexOptions.IgnoreCase|]);""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0046", members, severity);
 
     [Theory]
