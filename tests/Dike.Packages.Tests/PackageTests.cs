@@ -108,6 +108,29 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         Assert.Contains("error DIKE0061", await feed.DotnetAsync(project, 1, Build), StringComparison.Ordinal);
     }
 
+    /// <summary>The program answers with the number of commands whose rejections nodes would not undo.</summary>
+    [Fact]
+    public async Task Commands_ThatRejectBeforeTheyWrite_AreFoundByABuildUnlessProofsAreOff()
+    {
+        const string Source = """
+            namespace Club;
+            [Dike.StateMachine] internal sealed partial class Guests
+            {
+                private readonly System.Collections.Generic.HashSet<int> _all = [];
+                [Dike.Command] public Dike.Reply Enter(int one) => _all.Add(one) ? Dike.Reply.Done : Dike.Reply.Reject("inside");
+                private static int Main() => Count<Guests>();
+                private static int Count<T>() where T : class, Dike.IStateMachine<T> => 10 + T.GuardedCommands.Length;
+            }
+            """;
+        string project = feed.MakeProject("Club", "Dike", "<PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>");
+        await File.WriteAllTextAsync(Path.Combine(project, "Guests.cs"), Source, TestContext.Current.CancellationToken);
+        await feed.DotnetAsync(project, 0, Build);
+        await feed.DotnetAsync(project, 11, "out/Club.dll");
+
+        await feed.DotnetAsync(project, 0, [.. Build, "-p:DikeProofs=false"]);
+        await feed.DotnetAsync(project, 10, "out/Club.dll");
+    }
+
     [Fact]
     public async Task Helpers_InAnotherProject_AreKnownByTheirFacts()
     {

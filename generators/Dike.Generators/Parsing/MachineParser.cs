@@ -65,6 +65,41 @@ internal static class MachineParser
         return machine with { Client = new ClientModel(machine.Client.Namespace, name, name) };
     }
 
+    public static string NamespaceOf(INamedTypeSymbol type)
+    {
+        var parts = new Stack<string>();
+        for (INamespaceSymbol space = type.ContainingNamespace; !space.IsGlobalNamespace; space = space.ContainingNamespace)
+        {
+            parts.Push(TypeNames.Identifier(space.Name));
+        }
+
+        return string.Join(".", parts);
+    }
+
+    public static Stack<string> ContainersOf(INamedTypeSymbol type)
+    {
+        var containers = new Stack<string>();
+        for (INamedTypeSymbol? outer = type.ContainingType; outer is not null; outer = outer.ContainingType)
+        {
+            containers.Push(HeaderOf(outer));
+        }
+
+        return containers;
+    }
+
+    public static string HeaderOf(INamedTypeSymbol type)
+    {
+        string kind = type switch
+        {
+            { IsRecord: true, IsValueType: true } => "record struct",
+            { IsRecord: true } => "record",
+            { TypeKind: TypeKind.Interface } => "interface",
+            { IsValueType: true } => "struct",
+            _ => "class",
+        };
+        return $"partial {kind} {TypeNames.Identifier(type.Name)}";
+    }
+
     /// <summary>With any other way to undo, the types leave no room for something that can change to be in two places.</summary>
     private static void AddState(CodecBook book, StateMember[] state, UndoKind undo)
     {
@@ -106,41 +141,6 @@ internal static class MachineParser
         }
 
         return $"{hint}.{WireNames.TagOf(name):x8}.g.cs";
-    }
-
-    private static string NamespaceOf(INamedTypeSymbol type)
-    {
-        var parts = new Stack<string>();
-        for (INamespaceSymbol space = type.ContainingNamespace; !space.IsGlobalNamespace; space = space.ContainingNamespace)
-        {
-            parts.Push(TypeNames.Identifier(space.Name));
-        }
-
-        return string.Join(".", parts);
-    }
-
-    private static Stack<string> ContainersOf(INamedTypeSymbol type)
-    {
-        var containers = new Stack<string>();
-        for (INamedTypeSymbol? outer = type.ContainingType; outer is not null; outer = outer.ContainingType)
-        {
-            containers.Push(HeaderOf(outer));
-        }
-
-        return containers;
-    }
-
-    private static string HeaderOf(INamedTypeSymbol type)
-    {
-        string kind = type switch
-        {
-            { IsRecord: true, IsValueType: true } => "record struct",
-            { IsRecord: true } => "record",
-            { TypeKind: TypeKind.Interface } => "interface",
-            { IsValueType: true } => "struct",
-            _ => "class",
-        };
-        return $"partial {kind} {TypeNames.Identifier(type.Name)}";
     }
 
     /// <summary>Whether the class can be the type argument of a method that stands beside it.</summary>

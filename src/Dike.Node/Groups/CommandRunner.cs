@@ -21,8 +21,8 @@ internal readonly record struct CommandOutcome(StoredResult Result, ReplyTail? T
 /// for each command that is to be executed, and for queries, which must not change anything.
 /// </summary>
 /// <remarks>
-/// A handler may throw or reject after it has changed its fields. That is undone in the cheapest way that the types of the state or a proof allow, see <see cref="UndoKind"/>. A key without a state
-/// has none to restore: its new machine is dropped. A command fails as well if the state that it leaves cannot be
+/// A handler may throw or reject after it has changed its fields. That is undone in the cheapest way that the types of the state or a proof allow, see <see cref="UndoKind"/>;
+/// a guarded command rejects before that. A key without a state has none to restore: its new machine is dropped. A command fails as well if the state that it leaves cannot be
 /// exported: that state could be neither undone nor saved, so every later command on the key would fail, and the group would never have a snapshot again.
 /// So does one that leaves in two places what can change, see <see cref="SharedObjects"/>.
 /// </remarks>
@@ -215,8 +215,12 @@ internal sealed class CommandRunner
 
         if (!outcome.Result.KeepsChanges)
         {
-            // Otherwise the dispatch table has put the fields back.
-            if (way != UndoKind.Fields)
+            // Nothing was written, or the dispatch table has put the fields back.
+            if (way == UndoKind.Fields || (outcome.Result.Status == CallStatus.Rejected && _type.IsGuarded(entry.Method)))
+            {
+                _undo.Pass(_at.Slot);
+            }
+            else
             {
                 Undo(ref kept);
             }

@@ -18,6 +18,12 @@ internal abstract class MachineType
     /// <inheritdoc cref="IStateMachine{TSelf}.ProvenCommands"/>
     protected virtual uint[] ProvenCommands => [];
 
+    /// <inheritdoc cref="IStateMachine{TSelf}.GuardedCommands"/>
+    protected virtual uint[] GuardedCommands => [];
+
+    /// <summary>Whether a command has written nothing when it rejects.</summary>
+    public bool IsGuarded(uint tag) => GuardedCommands.Contains(tag);
+
     /// <summary>How a command is undone; false if this build has none of that number.</summary>
     public bool TryFindCommand(uint tag, out UndoKind way) => (_commands ??= WaysOfCommands()).TryGetValue(tag, out way);
 
@@ -82,6 +88,8 @@ internal sealed class MachineType<T> : MachineType
     public override MachineContract Contract { get; } = T.Contract;
 
     protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
+
+    protected override uint[] GuardedCommands { get; } = T.GuardedCommands;
 
     public override object Create() => T.Create();
 

@@ -147,7 +147,7 @@ internal sealed class UndoPoints(MachineType type)
         }
     }
 
-    /// <summary>The command of a slot is decided and does not run there.</summary>
+    /// <summary>The command of a slot is decided and leaves no trace there: it does not run, or fails without needing an undo.</summary>
     public void Pass(Slot slot)
     {
         if (!_hasUndone && _replays)

@@ -23,6 +23,10 @@ public interface IStateMachine<TSelf>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual uint[] ProvenCommands => [];
 
+    /// <summary>The numbers of the commands that reject only before their first write: their rejections need no undo. Builds may differ in them.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual uint[] GuardedCommands => [];
+
     /// <summary>Makes a machine in its initial state.</summary>
     /// <returns>The machine.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]

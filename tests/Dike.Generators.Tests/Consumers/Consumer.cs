@@ -1,3 +1,5 @@
+extern alias Analysis;
+
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.Loader;
@@ -76,11 +78,14 @@ internal sealed class Consumer
     public static Consumer Recorded(string contracts, params string[] sources) => Run(Driver().AddAdditionalTexts([new ContractFile(contracts)]), Compile(sources));
 
     /// <summary>The project as a build has it that runs the analyzers, in which commands that are marked as proven count as such.</summary>
-    public static Consumer Trusting(CSharpCompilation project)
+    public static Consumer Trusting(CSharpCompilation project) => Built(project, "DIKE_PROOFS");
+
+    /// <summary>The project with both generators, under a symbol of <c>Dike.targets</c>.</summary>
+    public static Consumer Built(CSharpCompilation project, string symbol)
     {
-        CSharpParseOptions options = ParseOptions.WithPreprocessorSymbols("DIKE_PROOFS");
+        CSharpParseOptions options = ParseOptions.WithPreprocessorSymbols(symbol);
         return Run(
-            Driver().WithUpdatedParseOptions(options),
+            Driver().AddGenerators([new Analysis::Dike.Analyzers.GuardsGenerator().AsSourceGenerator()]).WithUpdatedParseOptions(options),
             project.RemoveAllSyntaxTrees().AddSyntaxTrees(project.SyntaxTrees.Select(tree => CSharpSyntaxTree.ParseText(tree.GetText(), options, tree.FilePath))));
     }
 

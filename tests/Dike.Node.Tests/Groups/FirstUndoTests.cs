@@ -20,15 +20,27 @@ internal abstract class Trail
         _steps.Add(step ^ context.Index ^ context.Random.NextInt64());
         return step < 0 ? Reply.Reject("lost") : Reply.Done;
     }
+
+    [Command]
+    public Reply Stroll(long step, CommandContext context) => step < 0 ? Reply.Reject("closed") : Walk(step, context);
+
+    public static uint TagOf<T>(string command)
+        where T : class, IStateMachine<T> => T.Contract.Methods.Single(method => method.Name == command).Tag;
 }
 
 [StateMachine]
-internal sealed partial class OwnTrail : Trail;
+internal sealed partial class OwnTrail : Trail
+{
+    static uint[] IStateMachine<OwnTrail>.GuardedCommands => [TagOf<OwnTrail>(nameof(Stroll))];
+}
 
 [StateMachine(Scope = StateScope.Partition)]
-internal sealed partial class SharedTrail : Trail;
+internal sealed partial class SharedTrail : Trail
+{
+    static uint[] IStateMachine<SharedTrail>.GuardedCommands => [TagOf<SharedTrail>(nameof(Stroll))];
+}
 
-/// <summary>By its types it is exported behind each command; this is what a build writes that has proven one of its two.</summary>
+/// <summary>By its types it is exported behind each command; this is what a build writes that has proven one of its commands.</summary>
 [StateMachine]
 internal sealed partial class ProvenTrail : Trail
 {
@@ -36,11 +48,10 @@ internal sealed partial class ProvenTrail : Trail
 
     static uint[] IStateMachine<ProvenTrail>.ProvenCommands => [TagOf<ProvenTrail>(nameof(Walk))];
 
+    static uint[] IStateMachine<ProvenTrail>.GuardedCommands => [TagOf<ProvenTrail>(nameof(Stroll))];
+
     [Command]
     public void Rest(long ticks) => _rested = _rested.AddTicks(ticks);
-
-    private static uint TagOf<T>(string command)
-        where T : class, IStateMachine<T> => T.Contract.Methods.Single(method => method.Name == command).Tag;
 }
 
 /// <summary>Until a group's first undo nothing is noted of commands that succeed, so that one has to find them among all else that a log holds.</summary>
@@ -52,7 +63,7 @@ public sealed class FirstUndoTests
     [InlineData(nameof(OwnTrail))]
     [InlineData(nameof(SharedTrail))]
     [InlineData(nameof(ProvenTrail))]
-    public void Apply_TheFirstFailureBehindRepetitionsSkipsTimersLocksAndSnapshots_LeavesTheStateAsItWas(string machine)
+    public void Apply_TheFirstFailureBehindRepetitionsSkipsGuardsTimersLocksAndSnapshots_LeavesTheStateAsItWas(string machine)
     {
         MachineType type = new MachineType[] { new MachineType<OwnTrail>(), new MachineType<SharedTrail>(), new MachineType<ProvenTrail>() }.Single(one => one.Contract.Name == machine);
         for (int seed = 1; seed <= 200; seed++)
@@ -119,7 +130,7 @@ public sealed class FirstUndoTests
         {
             string key = random.Next(2) == 0 ? "1a" : "1b";
             (LogEntry walk, Slot next) = (Walk(key, random.Next()), _applier.Applied + 1);
-            switch (random.Next(7))
+            switch (random.Next(8))
             {
                 case 0:
                     Apply(walk, LogEntry.StateCheck(1), walk, Walk("1a", 2));
@@ -145,8 +156,11 @@ public sealed class FirstUndoTests
                     Snapshot();
                     break;
                 case 5:
-                    // Rest, where there is such a command.
+                    // Rest, where there is such a command; else Stroll.
                     Apply(walk, LogEntry.Command(_caller.Command(type.Contract.Methods[0].Tag, 6, key), default), Walk(key, 7));
+                    break;
+                case 6:
+                    Apply(Walk("1a", 8), LogEntry.Command(_caller.Command(Trail.TagOf<OwnTrail>(nameof(Trail.Stroll)), -1, key), default), Walk(key, 9));
                     break;
                 default:
                     _applier.Apply(new EntryBatch(next, 1, EntryKind.EpochStart, default), [], new GroupOutputs());
