@@ -28,7 +28,7 @@ public sealed class NodeBenchmarkTests
         },
         { "generator --machines 1 --runs 1 --warm-seconds 0", ["dike cold_ms", "dike body_ms", "dike command_ms", "memorypack cold_ms"] },
         { "analyzers --machines 1 --edits 4 --runs 1 --warm-seconds 0", ["dike edit_ms", "dike heap_after_mb"] },
-        { "codec --runs 1 --warm-seconds 0", ["dike bytes", "memorypack bytes", " ratio_encode", " ratio_decode", "dike undo_fields_ns", "dike undo_export_ns"] },
+        { "codec --runs 1 --warm-seconds 0", ["dike bytes", "memorypack bytes", " ratio_encode", " ratio_decode", "dike undo_fields_ns", "dike undo_export_ns", "dike guarded_ns", "dike undone_late_ms"] },
     };
 
     [Theory, MemberData(nameof(Verbs))]

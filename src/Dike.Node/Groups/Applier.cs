@@ -195,6 +195,7 @@ internal sealed class Applier
         LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
         LogBatch decoded = BatchCodec.DecodeDecided(batch, entries);
         ApplyEntries(batch, decoded, through, applied, outputs);
+        _runner.Leave();
         Array.Clear(entries, 0, batch.Count);
         ArrayPool<LogEntry>.Shared.Return(entries);
     }

@@ -53,7 +53,7 @@ internal sealed class CommandRunner
         _timers = timers;
         _makeContext = MakeContext;
         _scratch = new MachineCallScratch(type.Contract.HasPackables);
-        _undo = states.Points = new UndoPoints(type);
+        _undo = states.Points = new UndoPoints(type, notes);
         Tickets = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_at.Slot));
     }
 
@@ -61,6 +61,9 @@ internal sealed class CommandRunner
 
     /// <summary>The next commands are of this stretch.</summary>
     public void Enter(in BatchStretch stretch) => _undo.Enter(stretch, _timers.BytesEverSet);
+
+    /// <inheritdoc cref="UndoPoints.Leave"/>
+    public void Leave() => _undo.Leave();
 
     /// <summary>Applies one command: of its own entry, or one that was <paramref name="held"/>.</summary>
     /// <exception cref="GroupHaltedException">What happened is not a result of the command but of this process or build: other replicas may have applied it.</exception>

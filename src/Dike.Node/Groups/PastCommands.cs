@@ -137,17 +137,20 @@ internal struct PastCommands()
         return found;
     }
 
-    /// <summary>The commands of one machine that were linked, up to the one with this number, the oldest first.</summary>
+    /// <summary>The commands of one machine that were linked, up to the one with this number, the oldest first. Each is read when it is asked for: all at once would be megabytes.</summary>
     public IEnumerable<PastCommand> Through(int last, GroupId group)
     {
         Invariant.Require(last <= Slots, $"command {last} in {Slots} slots");
-        var found = new Stack<PastCommand>();
+        var found = new Stack<int>();
         for (int number = last; number > 0; number = _places[number - 1].Before)
         {
-            found.Push(At(number - 1, group));
+            found.Push(number - 1);
         }
 
-        return found;
+        foreach (int index in found)
+        {
+            yield return At(index, group);
+        }
     }
 
     public void Clear()

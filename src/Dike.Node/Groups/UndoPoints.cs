@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using Dike.Node.Groups.Poison;
 using Dike.Paxos;
 using Dike.Storage;
 
@@ -19,7 +20,9 @@ internal enum Settlement
 /// The undo points of the machines that a group has changed last, and the commands since: until the group's first undo, which searches the log, one that succeeds is only counted; from then on it pays for a note of where
 /// it stands there. Bounded, because each point is as large as its state. Owned by the <see cref="CommandRunner"/>.
 /// </summary>
-internal sealed class UndoPoints(MachineType type)
+/// <param name="type">The class of the machines.</param>
+/// <param name="notes">Has the clock. Without one, only numbers and bytes bound the commands.</param>
+internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
 {
     /// <summary>So many machines have a point, however large they are.</summary>
     public const int LeastPoints = 8;
@@ -29,25 +32,32 @@ internal sealed class UndoPoints(MachineType type)
     public const int MostBytes = 512 << 10;
 
     /// <summary>
-    /// The points begin anew with the first batch behind so many slots, or behind commands of so many more bytes than the exports have. Until the first undo that is more than lie between two
-    /// snapshots, whose exports cost nothing more.
+    /// The points begin anew with the first batch behind so many slots, or behind commands of so many more bytes than the exports have. That is more than lie between two snapshots,
+    /// whose exports cost nothing more, as long as key and arguments of a command take up to some 60 bytes.
     /// </summary>
     public const int MostSlots = 131_072;
-    public const int MostLinkedSlots = 16_384;
-    public const int MostCommandBytes = 4 << 20;
+    public const int MostCommandBytes = 8 << 20;
 
-    /// <summary>How many are run again for one undo at most, while others wait. Only the first undo of a group may take more: until then a large state is exported more rarely.</summary>
-    public const int CommandsPerPoint = 1_024;
+    /// <summary>
+    /// A group that has had an undo may have more, and all groups wait while it runs commands again. So its points begin anew as well when those have taken this long to apply, a tenth of the usual
+    /// election timeout, and more for <see cref="ExportBytesPerMicrosecond">large exports</see>. A bound on their number would have quick commands pay for exports which shorten no wait worth speaking of.
+    /// </summary>
+    public static readonly TimeSpan MostTime = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Several times as slow as an export is, so that a large state, whose import takes long in any case, is not exported most of the time.</summary>
+    public const int ExportBytesPerMicrosecond = 32;
 
     /// <summary>A small state is cheap to export, whatever its handlers cost to run again.</summary>
     public const int LeastCommandsPerPoint = 64;
-    private const int ExportBytesPerCommand = 2;
 
-    /// <summary>Until the first undo. A byte of a dictionary takes some nanoseconds to export, so a command pays about one.</summary>
+    /// <summary>A byte of a dictionary takes some nanoseconds to export, so a command pays about one.</summary>
     private const int CommandsPerExportByte = 8;
 
     /// <summary>A buffer above this size is not kept for a much smaller state: one large key would in time make all of them large.</summary>
     private const int SmallBytes = 64 << 10;
+
+    /// <summary>A group that has applied so many slots between two snapshots will need its memory again.</summary>
+    private const int BusySlots = 16_384;
 
     private readonly bool _replays = type.Replays;
     private readonly List<UndoPoint> _points = [];
@@ -59,6 +69,8 @@ internal sealed class UndoPoints(MachineType type)
     private long _era;
     private long _stamp;
     private long _timerBytes;
+    private TimeSpan _applied;
+    private TimeSpan? _entered;
     private int _next;
     private bool _wasFull;
     private bool _hasUndone;
@@ -69,8 +81,6 @@ internal sealed class UndoPoints(MachineType type)
     /// <summary>Why the last export or settlement failed that did.</summary>
     public Exception? Failure { get; private set; }
 
-    private int MostCommands => _hasUndone ? CommandsPerPoint : MostSlots;
-
     /// <summary>The next commands are of this stretch.</summary>
     /// <param name="stretch">The stretch.</param>
     /// <param name="timerBytes">The <see cref="Timers.TimerTable.BytesEverSet"/> so far.</param>
@@ -79,7 +89,7 @@ internal sealed class UndoPoints(MachineType type)
         Invariant.Require(timerBytes >= _timerBytes, $"{timerBytes} bytes of timers after {_timerBytes}");
         _commands.Weigh(_replays ? timerBytes - _timerBytes : 0);
         _timerBytes = timerBytes;
-        if (_commands.Slots >= (_hasUndone ? MostLinkedSlots : MostSlots) || _commands.Bytes > MostCommandBytes + Bytes)
+        if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes || _applied > MostTime + TimeSpan.FromMicroseconds(Bytes / ExportBytesPerMicrosecond))
         {
             _wasFull = true;
             DropCommands();
@@ -88,6 +98,18 @@ internal sealed class UndoPoints(MachineType type)
         if (_replays)
         {
             _commands.Enter(stretch, _hasUndone);
+            _entered ??= _hasUndone ? notes?.Now : null;
+        }
+    }
+
+    /// <summary>The stretches that were entered have been applied.</summary>
+    public void Leave()
+    {
+        if (_entered is { } entered)
+        {
+            TimeSpan now = notes!.Now;
+            Invariant.Require(now >= entered, $"{now} after {entered}");
+            (_applied, _entered) = (_applied + (now - entered), null);
         }
     }
 
@@ -201,7 +223,7 @@ internal sealed class UndoPoints(MachineType type)
     /// <summary>The log so far is about to be cut: nothing of it is held here any more. Unless the group is busy, it gives up its memory, too.</summary>
     public void ReleaseLog()
     {
-        bool isBusy = _wasFull || _commands.Slots >= MostLinkedSlots;
+        bool isBusy = _wasFull || _commands.Slots >= BusySlots;
         DropCommands();
         if (!isBusy)
         {
@@ -218,7 +240,7 @@ internal sealed class UndoPoints(MachineType type)
     {
         if (LeadsTo(kept))
         {
-            (kept.Credit, kept.Point!.Era) = (_stamp + Math.Min(kept.Room, MostCommands), _era);
+            (kept.Credit, kept.Point!.Era) = (_stamp + kept.Room, _era);
             return true;
         }
 
@@ -274,8 +296,7 @@ internal sealed class UndoPoints(MachineType type)
         Bytes += _free.Capacity - point.Export.Capacity;
         (kept.Machine, point.Machine, point.Export, _free) = (machine, machine, _free, point.Export);
         Trim(MostBytes, point);
-        long bytes = point.Export.WrittenCount;
-        point.Room = (int)Math.Clamp(_hasUndone ? bytes / ExportBytesPerCommand : bytes * CommandsPerExportByte, LeastCommandsPerPoint, MostCommands);
+        point.Room = (int)Math.Clamp((long)point.Export.WrittenCount * CommandsPerExportByte, LeastCommandsPerPoint, MostSlots);
         (kept.Credit, kept.Last, point.Era) = (_stamp + point.Room, 0, _era);
     }
 
@@ -311,6 +332,7 @@ internal sealed class UndoPoints(MachineType type)
     private void DropCommands()
     {
         _commands.Clear();
+        _applied = TimeSpan.Zero;
         EndEra();
     }
 

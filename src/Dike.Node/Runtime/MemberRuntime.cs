@@ -185,7 +185,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         var reads = new EntryReads(parts.Queue, error => onFailed(error, false));
         files.Rest = snapshots.Rest;
         Roster roster = parts.Local.Roster!;
-        var running = new RunningHandler((call, bytes) => NodeLog.CheckIsCostly(parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key));
+        var running = new RunningHandler((call, bytes) => NodeLog.CheckIsCostly(parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key), hasClock: true);
         var caller = new GroupCaller(parts, membership.ClusterId);
         var shard = new Shard(new ShardSetup
         {

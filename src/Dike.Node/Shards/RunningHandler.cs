@@ -5,7 +5,8 @@ namespace Dike.Node.Shards;
 
 /// <summary>The handler that the shard's thread is in, readable from any thread. Written for each command: nothing is allocated, no clock is read, nobody is waited for.</summary>
 /// <param name="onCostly">Told once of each command that has a large state checked behind it, with the bytes of that.</param>
-internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null) : IHandlerNotes
+/// <param name="hasClock">Without it no time passes, as a simulation needs it.</param>
+internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null, bool hasClock = false) : IHandlerNotes
 {
     /// <summary>To export so much takes several times as long as all else that a node does for a command.</summary>
     public const int CostlyBytes = 16 << 10;
@@ -18,6 +19,9 @@ internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null) 
 
     /// <summary>Which of all handlers runs or has run last; odd while it runs.</summary>
     public long Number => Volatile.Read(ref _number);
+
+    /// <summary>The coarse clock, which is several times as quick to read. Most batches take none of its ticks and a few a whole one, so their sum is about right.</summary>
+    public TimeSpan Now => hasClock ? TimeSpan.FromMilliseconds(Environment.TickCount64) : TimeSpan.Zero;
 
     public void Enter(in HandlerCall call)
     {

@@ -14,6 +14,11 @@ internal static class AnalyzedProject
     public static string ToBeProven(string file) =>
         file.Replace("int Count);", "int Count) { public int Count { get; set; } = Count; }", StringComparison.Ordinal).Replace("[Command]", "[Command(Proven = true)]", StringComparison.Ordinal);
 
+    /// <summary>Each command may reject, by a condition of its own and by a helper's.</summary>
+    public static string Guarded(string file) => file
+        .Replace("{ long now", """{ if (n < 0) return Reply.Reject("negative", $"{n} is below 0"); if (!IsInStock(item)) return Reply.Reject("sold-out"); long now""", StringComparison.Ordinal)
+        .Replace("private long sum;", "private long sum; private bool IsInStock(Item item) => items.TryGetValue(item.Name, out var known) && known.Count >= item.Count;", StringComparison.Ordinal);
+
     private static string Machine(int machine) => $$"""
         {{Usings}}
         namespace Shop{{machine}};

@@ -13,11 +13,12 @@ namespace Dike.Benchmarks.Analysis;
 /// Compiles one project in turns without analyzers, with Dike's, with <see cref="FloorAnalyzer"/>, and with BannedApiAnalyzers on the same catalogue: with the generator alone (<c>bare</c>), beside those
 /// of the framework, which a project cannot turn off (<c>least</c>), and beside the analyzers that the SDK runs in every build (<c>sdk</c>).
 /// With and without Dike's also the latter as a library whose helpers are all public (<c>library</c>), the same asking for the facts of all of them (<c>facts</c>),
-/// optimized and with items that can change and all commands marked, so that all of it has to be proven (<c>proofs</c>), and with <c>[StateMachine]</c> taken away (<c>idle</c>). What an empty file takes, mostly the start of the client, is subtracted.
+/// optimized and with items that can change and all commands marked, so that all of it has to be proven (<c>proofs</c>), with two guards in front of each command (<c>guards</c>),
+/// and with <c>[StateMachine]</c> taken away (<c>idle</c>). What an empty file takes, mostly the start of the client, is subtracted.
 /// </summary>
 internal sealed class CompileRuns
 {
-    public static readonly string[] Projects = ["bare", "least", "sdk", "library", "facts", "proofs", "idle"];
+    public static readonly string[] Projects = ["bare", "least", "sdk", "library", "facts", "proofs", "guards", "idle"];
 
     private readonly CompilerServer _compiler;
     private readonly string[] _always;
@@ -28,7 +29,7 @@ internal sealed class CompileRuns
         _compiler = compiler;
         IEnumerable<string> references = Net100.ReferenceInfos.All.Select(one => compiler.Write(one.FileName, one.ImageBytes)).Concat(EditRuns.Libraries);
         string config = compiler.Write(".globalconfig", "is_global = true\ndotnet_diagnostic.DIKE0001.severity = warning"u8);
-        _always = [.. references.Select(path => $"-r:\"{path}\""), $"-a:\"{typeof(DikeGenerator).Assembly.Location}\"", $"-analyzerconfig:\"{config}\""];
+        _always = [.. references.Select(path => $"-r:\"{path}\""), $"-a:\"{typeof(DikeGenerator).Assembly.Location}\"", $"-analyzerconfig:\"{config}\"", "-d:DIKE_GUARDS"];
         using var catalogue = new StreamReader(typeof(FactsGenerator).Assembly.GetManifestResourceStream("symbols.tsv")!);
         IEnumerable<string> ids = catalogue.ReadToEnd().Split('\n').Select(line => line.Split('\t')).Where(cells => cells is [_, "error" or "warning", _, "always", _]).Select(cells => cells[2]);
         string banned = compiler.Write("BannedSymbols.txt", Encoding.UTF8.GetBytes(string.Join('\n', ids.Where(id => !id.Contains('*', StringComparison.Ordinal) && id != "T:System.GC"))));
@@ -74,6 +75,7 @@ internal sealed class CompileRuns
         "facts" => [.. SourcesOf("library", machines), "-d:DIKE_FACTS"],
         "proofs" =>
             [.. Write("Changing", AnalyzedProject.Files(machines).Select(AnalyzedProject.ToBeProven)), .. AnalyzersIn("NetAnalyzers"), "-optimize", "-d:DIKE_PROOFS"],
+        "guards" => [.. Write("Guarded", AnalyzedProject.Files(machines).Select(AnalyzedProject.Guarded)), .. AnalyzersIn("NetAnalyzers")],
         _ => [.. Write("Idle", AnalyzedProject.Files(machines).Select(text => text.Replace("[StateMachine]", "", StringComparison.Ordinal))), .. AnalyzersIn("NetAnalyzers")],
     };
 

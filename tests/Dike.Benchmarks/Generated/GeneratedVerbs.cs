@@ -22,7 +22,10 @@ internal static class GeneratedVerbs
         GeneratorRuns.Measure);
 
     public static Command Codec() => Make(
-        new Command("codec", "Measures generated codecs beside MemoryPack's, and what a command pays for being undoable."), null, warmSeconds: 1, options => CodecRuns.Measure(options).Concat(UndoRuns.Measure(options)));
+        new Command("codec", "Measures generated codecs beside MemoryPack's, and what a command pays for being undoable, and for failing."),
+        null,
+        warmSeconds: 1,
+        options => CodecRuns.Measure(options).Concat(UndoRuns.Measure(options)).Concat(FailureRuns.Measure(options)));
 
     public static Command Analyzers() => Make(
         new Command("analyzers", "Measures a compile with and without the analyzers, beside one that does nothing and BannedApiAnalyzers, and the heap after many edits."),

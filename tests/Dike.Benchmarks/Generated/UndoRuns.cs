@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Dike.Benchmarks.Figures;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Timers;
+using Dike.Node.Shards;
 using Dike.Paxos;
 
 namespace Dike.Benchmarks.Generated;
@@ -51,6 +52,13 @@ internal sealed partial class AccountSum
         return account.Balance += n;
     }
 
+    [Command(Proven = true)]
+    public Reply<long> Take(long n) => Accounts.TryGetValue(n, out Account? account) && account.Balance >= n ? account.Balance -= n : Reply.Reject<long>("too-little");
+
+    /// <summary>Writes before it rejects.</summary>
+    [Command(Proven = true)]
+    public Reply<long> TakeFirst(long n) => (Accounts[0].Balance -= n) >= 0 ? n : Reply.Reject<long>("too-little");
+
     internal sealed class Account
     {
         public long Balance { get; set; }
@@ -63,6 +71,9 @@ internal static class UndoRuns
     private const int BatchSlots = 64;
     private const string Plain = nameof(ListSum.Add);
     private const string WithContext = nameof(ListSum.AddWithContext);
+
+    /// <summary>As large as that of a real batch: its bytes count towards the next export.</summary>
+    private static readonly byte[] Payload = new byte[BatchCodec.HeaderBytes + (BatchSlots * BatchCodec.SizeOf(new LogEntry { Kind = LogEntryKind.Command, Key = "key", Arguments = new byte[sizeof(long)] }))];
 
     public static IEnumerable<Figure> Measure(GeneratedOptions options) =>
     [
@@ -108,7 +119,7 @@ internal static class UndoRuns
     /// <param name="isInLog">False for the command of a timer, which has to be kept.</param>
     private sealed class Load(MachineType type, object machine, string command, bool isInLog)
     {
-        private readonly UndoPoints _points = new(type);
+        private readonly UndoPoints _points = new(type, new RunningHandler(hasClock: true));
         private readonly MachineCallScratch _scratch = NewScratch();
         private readonly LogEntry _entry = new()
         {
@@ -122,7 +133,7 @@ internal static class UndoRuns
 
         // The same ones again and again, so that what is allocated is the undo's own.
         private readonly EntryBatch[] _batches =
-            [.. Enumerable.Range(0, new GroupOptions().SnapshotEverySlots / BatchSlots).Select(index => new EntryBatch(Slot.First + (index * BatchSlots), BatchSlots, EntryKind.Commands, new byte[1]))];
+            [.. Enumerable.Range(0, new GroupOptions().SnapshotEverySlots / BatchSlots).Select(index => new EntryBatch(Slot.First + (index * BatchSlots), BatchSlots, EntryKind.Commands, Payload))];
 
         // What a snapshot exports in any case. Only its size counts here.
         private readonly ArrayBufferWriter<byte> _snapshot = ExportOf(type, machine);
@@ -159,6 +170,8 @@ internal static class UndoRuns
                 Run();
                 _points.Add(ref _kept, _entry, _timer, new Slot(slot));
             }
+
+            _points.Leave();
         }
 
         /// <summary>Counts also the search for what a wrong proof has let through, which each snapshot makes and no undo needs.</summary>
@@ -168,7 +181,7 @@ internal static class UndoRuns
             return this;
         }
 
-        /// <summary>A group that has had to undo a command notes more of the next ones.</summary>
+        /// <summary>A group that has had to undo a command notes more of the next ones, and times their batches.</summary>
         public Load AfterFailure()
         {
             _points.TryPrepare(ref _kept);

@@ -1,18 +1,20 @@
 using Dike.Generators.Shapes;
 using Dike.Node.Groups;
+using Dike.Node.Groups.Poison;
 using Dike.Paxos;
 using Dike.Storage;
 
 namespace Dike.Generators.Tests.Consumers;
 
 /// <summary>A generated machine under the node's own applier: each command is decided at once.</summary>
-internal sealed class LoneReplica(MachineProbe probe, MachineType? type = null)
+internal sealed class LoneReplica(MachineProbe probe, MachineType? type = null, IHandlerNotes? notes = null)
 {
     public Applier Applier { get; } = new(
         new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node")], new ReplicaId(1)),
         type ?? probe.Type,
         new Holder(1, 1),
-        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)]));
+        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)]),
+        notes: notes);
 
     public static LogEntry Command(ulong sequence, string command, byte[] arguments, string key = "key") =>
         new(LogEntryKind.Command, 0, new CommandId(1, 1, sequence), 0, default, WireNames.TagOf(command), key, arguments);

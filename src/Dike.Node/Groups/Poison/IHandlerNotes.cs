@@ -8,6 +8,9 @@ namespace Dike.Node.Groups.Poison;
 /// </summary>
 internal interface IHandlerNotes
 {
+    /// <summary>A clock that never goes back, for choices that change a cost and no result. Not read for each command.</summary>
+    TimeSpan Now { get; }
+
     void Enter(in HandlerCall call);
 
     /// <summary>The state was exported behind the command that runs, in so many bytes, which a proof would have spared.</summary>
