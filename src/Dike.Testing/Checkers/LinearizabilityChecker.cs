@@ -93,7 +93,7 @@ internal static class LinearizabilityChecker
     {
         OperationKind.LinearizableQuery => operation.End == OperationEnd.Done,
         OperationKind.Command when operation.End is OperationEnd.Unknown or OperationEnd.Open =>
-            SequentialModel.Parse(operation.Method) is not (ModelMethod.RejectAfterWrite or ModelMethod.ThrowAfterWrite),
+            SequentialModel.Parse(operation.Method) is not (ModelMethod.RejectAfterWrite or ModelMethod.RejectFirst or ModelMethod.ThrowAfterWrite),
         OperationKind.Command => operation.End != OperationEnd.NotApplied,
         OperationKind.BoundedQuery or OperationKind.LocalQuery => false,
     };

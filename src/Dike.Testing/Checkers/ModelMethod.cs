@@ -35,4 +35,7 @@ internal enum ModelMethod
 
     /// <summary>As <see cref="Add"/>; the answer comes later, but it is the value of then.</summary>
     AddTimed = 11,
+
+    /// <summary>As <see cref="RejectAfterWrite"/>, without the change.</summary>
+    RejectFirst = 12,
 }

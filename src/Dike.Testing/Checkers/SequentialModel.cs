@@ -24,6 +24,7 @@ internal sealed class SequentialModel
         nameof(ModelMethod.Add) => ModelMethod.Add,
         nameof(ModelMethod.Swap) => ModelMethod.Swap,
         nameof(ModelMethod.RejectAfterWrite) => ModelMethod.RejectAfterWrite,
+        nameof(ModelMethod.RejectFirst) => ModelMethod.RejectFirst,
         nameof(ModelMethod.ThrowAfterWrite) => ModelMethod.ThrowAfterWrite,
         nameof(ModelMethod.AddWithThen) => ModelMethod.AddWithThen,
         nameof(ModelMethod.AddFrom) => ModelMethod.AddFrom,
@@ -38,12 +39,12 @@ internal sealed class SequentialModel
     /// <summary>Executes one method on a key that holds <paramref name="state"/>. Sums wrap around, as the machine's do. From version 2 on nothing is rejected any more.</summary>
     public static ModelStep Step(long state, ModelMethod method, long argument, int version = 1) => method switch
     {
-        ModelMethod.RejectAfterWrite when version >= 2 => new ModelStep(OperationEnd.Done, unchecked(state + argument), unchecked(state + argument)),
+        ModelMethod.RejectAfterWrite or ModelMethod.RejectFirst when version >= 2 => new ModelStep(OperationEnd.Done, unchecked(state + argument), unchecked(state + argument)),
         ModelMethod.Drop => new ModelStep(OperationEnd.Done, unchecked(state + argument), 0),
         ModelMethod.Add or ModelMethod.AddWithThen or ModelMethod.AddFrom or ModelMethod.AddPadded or ModelMethod.AddLater or ModelMethod.AddTimed =>
             new ModelStep(OperationEnd.Done, unchecked(state + argument), unchecked(state + argument)),
         ModelMethod.Swap => new ModelStep(OperationEnd.Done, state, argument),
-        ModelMethod.RejectAfterWrite => new ModelStep(OperationEnd.Rejected, 0, state),
+        ModelMethod.RejectAfterWrite or ModelMethod.RejectFirst => new ModelStep(OperationEnd.Rejected, 0, state),
         ModelMethod.ThrowAfterWrite => new ModelStep(OperationEnd.Failed, 0, state),
         ModelMethod.Read => new ModelStep(OperationEnd.Done, state, state),
     };

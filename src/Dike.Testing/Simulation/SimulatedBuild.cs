@@ -8,7 +8,7 @@ namespace Dike.Testing.Simulation;
 /// must not apply what it does not know keeps its state right.
 /// </summary>
 /// <param name="version">The newest version that it knows.</param>
-/// <param name="hasProofs">Whether it undoes commands by running others again, as a build with commands that are marked as proven does, or exports the state behind each.</param>
+/// <param name="hasProofs">Whether it undoes commands by running others again, as a build with commands that are marked as proven does, and leaves out the undo of a guarded one; or exports the state behind each.</param>
 internal sealed class SimulatedBuild(int version, bool hasProofs) : MachineType
 {
     private readonly MachineType<SimulatedMachine> _inner = new();
@@ -16,9 +16,12 @@ internal sealed class SimulatedBuild(int version, bool hasProofs) : MachineType
     /// <inheritdoc/>
     public override MachineContract Contract { get; } = Of(new MachineType<SimulatedMachine>().Contract, version);
 
-    /// <summary>All but the one that reads a transient member.</summary>
+    /// <summary>All but those that read a transient member.</summary>
     protected override uint[] ProvenCommands =>
-        [.. Contract.Methods.Where(method => hasProofs && method is { IsQuery: false, Name: not nameof(SimulatedMachine.RejectAfterWrite) }).Select(method => method.Tag)];
+        [.. Contract.Methods.Where(method => hasProofs && method is { IsQuery: false, Name: not (nameof(SimulatedMachine.RejectAfterWrite) or nameof(SimulatedMachine.RejectFirst)) }).Select(method => method.Tag)];
+
+    /// <inheritdoc/>
+    protected override uint[] GuardedCommands => [.. Contract.Methods.Where(method => hasProofs && method.Name == nameof(SimulatedMachine.RejectFirst)).Select(method => method.Tag)];
 
     /// <inheritdoc/>
     public override object Create() => Bind(_inner.Create());

@@ -111,6 +111,10 @@ internal sealed partial class SimulatedMachine
         return Reply.Reject<long>("refused-on-purpose");
     }
 
+    /// <summary>As <see cref="RejectAfterWrite"/> to its callers, but it rejects before it has changed anything.</summary>
+    [Command]
+    public Reply<long> RejectFirst(long n, CommandContext context) => context.Version >= 2 && KnownVersion >= 2 ? Reply.With(_value = unchecked(_value + n)) : Reply.Reject<long>("refused-on-purpose");
+
     /// <summary>Changes the value, answers all who wait, sets a timer, then throws.</summary>
     [Command]
     public Reply<long> ThrowAfterWrite(long n, CommandContext context)
