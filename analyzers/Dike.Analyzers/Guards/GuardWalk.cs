@@ -158,5 +158,5 @@ internal sealed class GuardWalk(Reads reads, BodyLocator bodies)
 
     /// <summary><c>var later = Reply.Defer(out var ticket); waiting.Add(ticket); return later;</c></summary>
     private bool HoldsAcceptance(ILocalReferenceOperation variable) => bodies.UsesOf(variable.Local, variable) is var uses
-        && uses.First() is IVariableDeclaratorOperation { Initializer: { } first } && IsAccepting(first.Value) && uses.Skip(1).All(use => use.Parent is IReturnOperation);
+        && uses.First() is IVariableDeclaratorOperation { Initializer: { } first } && IsAccepting(first.Value) && uses.Skip(1).All(use => use.Parent is IReturnOperation && use.Function() == first.Function());
 }

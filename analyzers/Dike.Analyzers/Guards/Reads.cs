@@ -74,10 +74,13 @@ internal sealed class Reads(IMethodSymbol command, BodyLocator bodies, Cancellat
 
     /// <summary>The body that a call runs; null if that is not certain. The command itself is not followed, for its parameters are known to come from the wire.</summary>
     public IBlockOperation? Follow(IMethodSymbol method, IOperation use) =>
-        method.IsAsync || MayBindAnew(use) || !MayBind(method.Definition()) ? null : BodyOf(bodies.OperationsOf(method.Definition(), cancellation));
+        method.IsAsync || MayBindAnew(method, use) || !MayBind(method.Definition()) ? null : BodyOf(bodies.OperationsOf(method.Definition(), cancellation));
 
     /// <summary>What generators add to a partial class, as an interface to each machine, is not there yet, and may make another overload the better one.</summary>
-    private static bool MayBindAnew(IOperation use) => use.Arguments().Any(argument => FrameworkReads.IsPartial(argument.Value.Unconverted().Type));
+    private static bool MayBindAnew(IMethodSymbol method, IOperation use) => use.ChildOperations
+        .Where(operand => operand is not IObjectOrCollectionInitializerOperation && (operand != use.Receiver() || method.ContainingType.IsExtension))
+        .SelectMany(operand => operand is IArgumentOperation { ArgumentKind: ArgumentKind.ParamArray or ArgumentKind.ParamCollection } ? operand.Descendants() : [(operand as IArgumentOperation)?.Value ?? operand])
+        .Any(operand => FrameworkReads.IsPartial(operand.Unconverted().Type));
 
     /// <summary>
     /// A variable, which a parameter of a primary constructor may not be. An <c>out</c> parameter stands for one, because nothing else may be given for it.
@@ -114,6 +117,9 @@ internal sealed class Reads(IMethodSymbol command, BodyLocator bodies, Cancellat
 
     private static bool IsOfValues(IOperation operation, IMethodSymbol? method) => method?.IsOfFramework() != false && operation.ChildOperations.All(FrameworkReads.IsInert);
 
+    /// <summary>Of anything else an extension does it, which is not in the tree.</summary>
+    private static bool EnumeratesItself(ITypeSymbol type) => type.IsRefLikeType || type.AllInterfaces.Any(one => one.SpecialType == SpecialType.System_Collections_IEnumerable);
+
     /// <summary>Or as <c>var (key, value)</c> of a dictionary.</summary>
     private static bool TakesItemsAsTheyAre(CommonForEachStatementSyntax loop, SemanticModel model) =>
         model.GetForEachStatementInfo(loop) is { ElementConversion.IsIdentity: true, GetEnumeratorMethod: { } start } steps && start.IsOfFramework()
@@ -141,7 +147,7 @@ internal sealed class Reads(IMethodSymbol command, BodyLocator bodies, Cancellat
         IInterpolationOperation hole => FrameworkReads.IsInert(hole.Expression),
         IRecursivePatternOperation pattern => pattern.DeconstructSymbol is null && pattern.DeconstructionSubpatterns.IsEmpty,
         ICollectionExpressionOperation items => FrameworkReads.IsFilledByFramework(items),
-        ISpreadOperation spread => spread.ElementConversion.IsIdentity && _framework.IsCollection(spread.Operand),
+        ISpreadOperation spread => spread.ElementConversion.IsIdentity && _framework.IsCollection(spread.Operand) && EnumeratesItself(spread.Operand.Type!),
         IForEachLoopOperation loop => _framework.IsCollection(loop.Collection) && TakesItemsAsTheyAre((CommonForEachStatementSyntax)loop.Syntax, loop.SemanticModel!),
         _ => operation is IForLoopOperation or IWhileLoopOperation,
     };
@@ -158,7 +164,7 @@ internal sealed class Reads(IMethodSymbol command, BodyLocator bodies, Cancellat
             return true;
         }
 
-        if (MayBindAnew(use))
+        if (MayBindAnew(method, use))
         {
             return false;
         }

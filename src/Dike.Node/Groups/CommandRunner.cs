@@ -301,7 +301,7 @@ internal sealed class CommandRunner
                 throw FoundTooLate();
             }
         }
-        catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
+        catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure) && failure is not InvariantViolatedException)
         {
             throw new GroupHaltedException(
                 _at.Slot,

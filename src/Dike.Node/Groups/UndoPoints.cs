@@ -201,7 +201,7 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
         kept.Credit = kept.Last == 0 ? kept.Credit : 0;
         if (!_hasUndone)
         {
-            _hasUndone = true;
+            (_hasUndone, _entered) = (true, notes?.Now);
             _commands.MakeRoomForLinks();
             EndEra();
         }

@@ -9,7 +9,13 @@ internal static class GuardCases
         public sealed record Wrapped(Order Inner);
         public sealed record Shown(int Cents) { public Order? Inner { get; init; } }
         public sealed partial class Split(Order order) { public partial int Seen { get; } public partial int Seen { get => field; } = order.Next; }
-        public static class Queues { public static void Add(this Queue<Order> queue, Order order) => order.Amount++; }
+        public static class Extensions
+        {
+            public static void Add(this Queue<Order> queue, Order order) => order.Amount++;
+            public static IEnumerator<int> GetEnumerator(this KeyValuePair<int, Order> pair) { yield return pair.Value.Next; }
+            extension(object any) { public bool IsFine() => true; }
+            extension<T>(IStateMachine<T> machine) where T : class, IStateMachine<T> { public bool IsFine() => ((Order)typeof(T).GetField("Current")!.GetValue(machine)!).Next > 0; }
+        }
         public sealed class Order : System.Numerics.IAdditionOperators<Order, Order, Order>
         {
             public int Amount { get; set; }
@@ -181,6 +187,10 @@ internal static class GuardCases
         "return Late(); Reply Late() { if (N > 0) return No; while (N++ < 5) { return No; } return Reply.Done; }",
         "Queue<Order> all = [Current]; return No;",
         "if (N < 0) return No; N++; return End(this); § private static Reply End(object any) => Reply.Done; private static Reply End(IStateMachine<M> machine) => No;",
+        "if (N < 0) return No; N++; return End(this); § private static Reply End(params object[] any) => Reply.Done; private static Reply End(IStateMachine<M> machine) => No;",
+        "_ = this.IsFine(); return No;",
+        "int[] all = [.. Orders.First()]; return No;",
+        "foreach (int n in Orders.First()) { } return No;",
         "_ = new Look(this); return No; § private sealed class Look { public Look(object any) { } public Look(IStateMachine<M> machine) => ((M)machine).N++; }",
         "_ = Enumerable.InfiniteSequence(Current, Current).Take(3).Count(one => one.IsOpen); return No;",
         "_ = new Split(Current); return No;",

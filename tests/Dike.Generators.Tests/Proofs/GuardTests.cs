@@ -120,6 +120,7 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
     [InlineData("_ = Late;", "private partial int Late { get; }")]
     [InlineData("Late();", "partial void Late();")]
     [InlineData("_ = new Late(items);", "private partial class Late { public partial Late(List<int> all); }")]
+    [InlineData("if (items.Remove(1)) { Reply reply = Reply.Done; Get() = Reply.Reject(\"no\"); return reply; unsafe ref Reply Get() { return ref reply; } }", "")]
     [InlineData("_ = Unknown.Call(this);", "")]
     [InlineData("if (items.Count > 1) return Again();", "private Reply Again() => Again();")]
     [InlineData("_ = Deep();", "private int Deep() => Deep();")]
