@@ -72,7 +72,7 @@ internal sealed class Reads(IMethodSymbol command, BodyLocator bodies, Cancellat
     /// <summary>Whether it is <c>TryAdd</c>, <c>Remove</c> or the like, with operands that only read.</summary>
     public bool WritesOnlyIfTrue(IInvocationOperation call) => _framework.WritesOnlyIfTrue(call) && call.ChildOperations.All(OnlyReads);
 
-    /// <summary>The body that a call runs; null if that is not certain. The command itself is not followed, for its parameters are known to come from the wire.</summary>
+    /// <summary>The body that a call runs; null if that is not certain.</summary>
     public IBlockOperation? Follow(IMethodSymbol method, IOperation use) =>
         method.IsAsync || MayBindAnew(method, use) || !MayBind(method.Definition()) ? null : BodyOf(bodies.OperationsOf(method.Definition(), cancellation));
 
@@ -185,6 +185,6 @@ internal sealed class Reads(IMethodSymbol command, BodyLocator bodies, Cancellat
         && constructor.ContainingType.GetMembers().Where(member => member is { IsStatic: false } and (IFieldSymbol or IPropertySymbol or IEventSymbol)).Append(constructor)
             .SelectMany(member => bodies.OperationsOf(member, cancellation)).All(OnlyReads);
 
-    private bool MayBind(ISymbol helper) => helper.ContainingAssembly.IsSame(command.ContainingAssembly) && !helper.CanBeOverridden() && !helper.IsExtern && !helper.IsSame(command)
+    private bool MayBind(ISymbol helper) => helper.ContainingAssembly.IsSame(command.ContainingAssembly) && !helper.CanBeOverridden() && !helper.IsExtern
         && (_bound.Contains(helper) || (_bound.Count < MostHelpers && _bound.Add(helper)));
 }

@@ -116,6 +116,8 @@ internal static class GuardCases
         "if (Seen.Add(2)) return No; return Reply.Done;",
         "return !Seen.Add(2) ? Reply.Done : No;",
         "if (!Seen.Add(2) || N == 0) return No; return Reply.Done;",
+        "if (Seen.Add(2) || N > 0) return No; return Reply.Done;",
+        "if (context is not null) _ = Do(new Meter(Current), null!); _ = sent.Count; return No;",
         "if (Seen.Add(2) && N > 0) return Reply.Done; return No;",
         "if (!Seen.Add(++N)) return No; return Reply.Done;",
         "N = 0; Slots[0] = 0; if (!Seen.Add(1)) return No; return Reply.Done;",

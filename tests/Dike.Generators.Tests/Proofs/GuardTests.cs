@@ -115,16 +115,17 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
     public void Generate_InAnEditor_WritesNothing() =>
         Assert.Single(Consumer.Built(Consumer.Compile($"[StateMachine] public partial class M {{ {Counter} }}"), "DIKE_PROOFS").Files);
 
-    /// <summary>Their code is not there yet, or cannot be followed to its end.</summary>
+    /// <summary>Their code is not there yet, cannot be followed to its end, or writes what no export shows.</summary>
     [Theory]
     [InlineData("_ = Late;", "private partial int Late { get; }")]
     [InlineData("Late();", "partial void Late();")]
     [InlineData("_ = new Late(items);", "private partial class Late { public partial Late(List<int> all); }")]
     [InlineData("if (items.Remove(1)) { Reply reply = Reply.Done; Get() = Reply.Reject(\"no\"); return reply; unsafe ref Reply Get() { return ref reply; } }", "")]
+    [InlineData("_ = tally.Next();", "[Transient] private readonly Tally tally = new(0); private sealed class Tally(int n) { public int Next() => ++n; }")]
     [InlineData("_ = Unknown.Call(this);", "")]
     [InlineData("if (items.Count > 1) return Again();", "private Reply Again() => Again();")]
     [InlineData("_ = Deep();", "private int Deep() => Deep();")]
-    public void Generate_CodeThatCannotBeSeen_IsNotGuarded(string statement, string members) => Assert.DoesNotContain("DikeGuards.g.cs", Before(statement, members).Files.Keys);
+    public void Generate_CodeThatMayWrite_IsNotGuarded(string statement, string members) => Assert.DoesNotContain("DikeGuards.g.cs", Before(statement, members).Files.Keys);
 
     [Theory]
     [InlineData("request.Lines.Count == 0", true)]
