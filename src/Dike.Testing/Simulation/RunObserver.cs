@@ -85,7 +85,7 @@ internal sealed class RunObserver
     {
         node.Store.Durable = record => OnDurable(node, record);
         node.Store.KeepsSnapshot = (group, slot) => node.Snapshots.List(group).Contains(slot);
-        node.Store.Salvaged = record => DiskOf(record.Group.Value, node).Salvage(((CheckpointWrite)record.Write).State);
+        node.Store.Salvaged = (record, unsynced) => OnSalvaged(node, record, unsynced);
         foreach (KeyValuePair<GroupId, RecoveredState> pair in recovered.Where(_ => !node.RunsOldCopy).OrderBy(pair => pair.Key.Value))
         {
             int group = pair.Key.Value;
@@ -301,6 +301,18 @@ internal sealed class RunObserver
         {
             _agreement.Synced(seen.Replica, disk.ToVote());
         }
+    }
+
+    /// <summary>The last batch of a process may have reached the disk although nobody was told. Then it is durable now, all of it.</summary>
+    private void OnSalvaged(SimulatedNode node, LogRecord record, IEnumerable<LogRecord> unsynced)
+    {
+        (DiskView disk, RecoveredState state) = (DiskOf(record.Group.Value, node), ((CheckpointWrite)record.Write).State);
+        if (state.IsVoter ? disk.Difference(state) is not null || state.Decided > disk.Decided : state.Configuration != disk.Configuration)
+        {
+            unsynced.ToList().ForEach(late => OnDurable(node, late));
+        }
+
+        disk.Salvage(state);
     }
 
     private DiskView DiskOf(int group, SimulatedNode node)

@@ -76,8 +76,8 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
     /// <summary>Whether the node has a group's snapshot of a slot.</summary>
     public Func<GroupId, Slot, bool> KeepsSnapshot { get; set; } = static (_, _) => false;
 
-    /// <summary>Told of each record with which a damaged journal was started anew.</summary>
-    public Action<LogRecord> Salvaged { get; set; } = static _ => { };
+    /// <summary>Told of each record with which a damaged journal was started anew, and of the group's records that the last process wrote as it died: they may be in it.</summary>
+    public Action<LogRecord, IEnumerable<LogRecord>> Salvaged { get; set; } = static (_, _) => { };
 
     /// <summary>Damages synced data: a bit rots, or the next write lands on others.</summary>
     /// <returns>False if there is nothing yet whose damage a start could notice, or something is damaged already.</returns>
@@ -262,10 +262,11 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
         List<LogRecord> found = journal.Recover(KeepsSnapshot, out bool isSalvaged);
         if (isSalvaged)
         {
+            ILookup<GroupId, LogRecord> unsynced = Unsynced(_records.Count).ToLookup(static record => record.Group);
             _records.Clear();
             _records.AddRange(found.Select(record => (_lastPosition, record)));
             _syncedCount = _writing = found.Count;
-            found.ForEach(Salvaged);
+            found.ForEach(record => Salvaged(record, unsynced[record.Group]));
         }
 
         int givenUp = SimulatedJournal.CountGivenUp([.. _records.Select(entry => entry.Record)], found);

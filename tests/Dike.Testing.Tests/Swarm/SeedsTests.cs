@@ -32,6 +32,17 @@ public sealed class SeedsTests
         Assert.False(summary.IsClean);
     }
 
+    /// <summary>n1 dies as it writes a promise, and its next start finds the damage of a misdirected write.</summary>
+    [Fact]
+    public void Run_JournalIsSalvagedWithABatchThatWasNotReportedAsSynced_IsClean()
+    {
+        FaultPlan plan = PlanText.Parse(
+            "seed=100994 nodes=3 replicas=3 groups=4 clients=2 commands=294 snapshot=12 until=25529 faults=aimed-crash@10624+485:n2,v3;membership-change@10775:v3;misdirected-write@14804:n1;"
+            + "disk-error@15110:n0,v3;clogged-link@15284+983:n1,o0;crash@15874:n1;clogged-link@16706+652:n2,o1;aimed-crash@18836:n1,v2");
+
+        Assert.Null(Simulator.Run(plan, null).Failure);
+    }
+
     private static Task<SwarmSummary> RunAsync(int seeds, PlanRunner runner) =>
         new SwarmRun(new SwarmOptions(From, seeds, Environment.ProcessorCount, false), seed => SwarmPlans.Draw(seed, PlanLimits.None), runner)
             .RunAsync(_ => { }, TestContext.Current.CancellationToken);
