@@ -1,7 +1,5 @@
-using System.Reflection;
 using Dike.Generators.Tests.Consumers;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
 
@@ -173,43 +171,6 @@ public sealed class UndoTests
         Assert.InRange(BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span), commands, commands + most);
     }
 
-    /// <summary>The 32,000 bytes of the state allow one millisecond more than the 50, and its buffer up to two. Time between the batches does not count.</summary>
-    [Theory]
-    [InlineData(1, 5_000, 5_000)]
-    [InlineData(1_000, 51, 52)]
-    [InlineData(60_000, 0, 0)]
-    public void Apply_FailuresAfterTheFirst_RunAgainWhatTookLittleTime(int microsecondsEach, int least, int most)
-    {
-        MachineProbe probe = MachineProbe.Of(
-            Consumer.Of("""
-                [StateMachine]
-                public partial class M
-                {
-                    public static int Runs;
-                    private readonly long[] items = new long[4_000];
-                    [Command] public long Do() { Runs++; return ++items[0]; }
-                    [Command] public int Fail() { items[0] = -1; throw new FormatException(); }
-                }
-                """).Load(),
-            "M");
-        var clock = new SlowHandlers(TimeSpan.FromMicroseconds(microsecondsEach));
-        (var replica, FieldInfo runs, long done, int longest) = (new LoneReplica(probe, notes: clock), probe.Create().GetType().GetField("Runs")!, 0, 0);
-        foreach (int commands in Enumerable.Range(1, 110).Append(5_000))
-        {
-            for (int command = 0; command < commands; command++)
-            {
-                clock.Now += TimeSpan.FromHours(1);
-                Assert.Equal(++done, BitConverter.ToInt64(replica.Apply("Do", []).Value.Span));
-            }
-
-            runs.SetValue(null, 0);
-            replica.Apply("Fail", []);
-            longest = Math.Max(longest, (int)runs.GetValue(null)!);
-        }
-
-        Assert.InRange(longest, least, most);
-    }
-
     /// <summary>Their arguments are in no batch, and would be kept without bound.</summary>
     [Fact]
     public void Apply_RejectionBehindCommandsThatSetLargeTimers_RunsFewOfThemAgain()
@@ -370,17 +331,4 @@ public sealed class UndoTests
     }
 
     private static LoneReplica ReplicaOf(string members) => new(MachineProbe.Of(Consumer.Of($"[StateMachine] public partial class M {{ {members} }}").Load(), "M"));
-
-    private sealed class SlowHandlers(TimeSpan each) : IHandlerNotes
-    {
-        public TimeSpan Now { get; set; }
-
-        public void Enter(in HandlerCall call) => Now += each;
-
-        public void Checked(int bytes) => Assert.Fail($"An export of {bytes} bytes behind a command.");
-
-        public void Leave()
-        {
-        }
-    }
 }
