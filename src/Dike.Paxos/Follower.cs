@@ -122,6 +122,7 @@ internal sealed class Follower(Membership members, Acceptor acceptor, Outbox out
             return true;
         }
 
+        _question.ClosePromise();
         if (sync.Keep < acceptor.Decided && acceptor.Accepted != sync.Ballot)
         {
             // It answers a promise from before a snapshot was installed or something was learned here.
@@ -203,11 +204,13 @@ internal sealed class Follower(Membership members, Acceptor acceptor, Outbox out
         }
     }
 
-    /// <summary>A candidate was turned away because of the leader: it is asked whether it leads, in case it silently does not.</summary>
+    /// <summary>
+    /// A candidate was turned away because of the leader: it is asked whether it leads, in case it silently does not. Not during a pull, which would begin anew: its requests ask the same.
+    /// </summary>
     public void VerifyLeader()
     {
         Invariant.Require(HasLivingLeader);
-        if (_question.HasRested && _sinceHeard >= options.ElectionTimeoutTicks)
+        if (_pull is null && _question.HasRested && _sinceHeard >= options.ElectionTimeoutTicks)
         {
             _question.Ask(_leader);
         }
@@ -265,7 +268,7 @@ internal sealed class Follower(Membership members, Acceptor acceptor, Outbox out
         }
         else if (_pull is null)
         {
-            _question.Ask(_leader);
+            _question.AskAgain(_leader);
         }
         else if (_sinceProgress % options.ElectionTimeoutTicks == 0)
         {
@@ -358,6 +361,7 @@ internal sealed class Follower(Membership members, Acceptor acceptor, Outbox out
         _session = 0;
         _pull = null;
         _sinceProgress = 0;
+        _question.ClosePromise();
     }
 
     /// <summary>A vote: everything through the log's end is accepted in the promised ballot, in whose session it arrived.</summary>

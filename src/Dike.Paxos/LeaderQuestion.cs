@@ -7,14 +7,18 @@ namespace Dike.Paxos;
 internal sealed class LeaderQuestion(Membership members, Acceptor acceptor, PaxosOptions options)
 {
     private int _sinceAsked = options.ElectionTimeoutTicks;
+    private bool _isPromiseOpen;
 
     /// <summary>Whether nobody was asked, and no Prepare came, for an election timeout.</summary>
     public bool HasRested => _sinceAsked >= options.ElectionTimeoutTicks;
 
     public void OnTick() => _sinceAsked = Math.Min(_sinceAsked + 1, options.ElectionTimeoutTicks);
 
-    /// <summary>A Prepare has come.</summary>
-    public void OnPrepare() => _sinceAsked = 0;
+    /// <summary>A Prepare has come, and is answered with a promise.</summary>
+    public void OnPrepare() => (_sinceAsked, _isPromiseOpen) = (0, true);
+
+    /// <summary>No answer to the promise is waited for any more.</summary>
+    public void ClosePromise() => _isPromiseOpen = false;
 
     public void Ask(int peer)
     {
@@ -23,6 +27,18 @@ internal sealed class LeaderQuestion(Membership members, Acceptor acceptor, Paxo
             Invariant.Require(peer != members.Self, $"replica {members[peer].Id} asks itself");
             _sinceAsked = 0;
             acceptor.SendAfterPromise(members[peer].Id, new AskPrepare(acceptor.Configuration, acceptor.Promised));
+        }
+    }
+
+    /// <summary>
+    /// Asks because time has passed, unless the answer to a promise may still be on its way. The leader would begin anew behind that answer, and the next promise would fare alike: a
+    /// follower that is further away than the time between two questions would never come to rest, nor get a log that takes more than one message.
+    /// </summary>
+    public void AskAgain(int peer)
+    {
+        if (!_isPromiseOpen || HasRested)
+        {
+            Ask(peer);
         }
     }
 
@@ -39,7 +55,7 @@ internal sealed class LeaderQuestion(Membership members, Acceptor acceptor, Paxo
         int owner = members.IndexOf(acceptor.Promised.Owner);
         if (owner >= 0 && owner != members.Self && members.IsUp(owner))
         {
-            Ask(owner);
+            AskAgain(owner);
         }
     }
 }

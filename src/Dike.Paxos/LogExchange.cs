@@ -14,7 +14,8 @@ internal sealed class LogExchange(Roles roles, Membership members, Acceptor acce
     {
         if (pull.Ballot.Owner == Self)
         {
-            return roles.Leading?.OnPullLog(sender, pull) ?? true;
+            // One that pulls does not ask whether its leader leads: it is told all the same.
+            return roles.Leading?.OnPullLog(sender, pull) ?? roles.OnAskPrepare(sender, new AskPrepare(pull.Configuration, pull.Ballot));
         }
 
         if (!Owns(sender, pull.Ballot) || pull.Ballot != acceptor.Promised)

@@ -76,6 +76,48 @@ public sealed class FollowerTests
         Assert.Equal(pulls + 2, Pulls());
     }
 
+    /// <summary>Its leader has been restarted, say. The one that pulls asks nothing else.</summary>
+    [Fact]
+    public void OnPullLog_ForAnOwnBallotThatIsOver_IsRefused()
+    {
+        var own = new Ballot(1, 2, new ReplicaId(2));
+
+        Send(new PullLog(One, own, 1, Slot.None));
+
+        Assert.Contains(_effects.SendsAfterSync, held => held.Message is Refuse refuse && refuse.Asked == own);
+    }
+
+    /// <summary>The leader's answer is lost, and the leader waits for a request.</summary>
+    [Fact]
+    public void OnTick_PromiseIsNotAnswered_AsksAfterAnElectionTimeout()
+    {
+        Send(new Prepare(One, Ballot, 2));
+        int questions = Questions();
+
+        Tick(Options.ElectionTimeoutTicks - 1);
+        Assert.Equal(questions, Questions());
+
+        Tick(2);
+        Assert.Equal(questions + 1, Questions());
+    }
+
+    /// <summary>The answer has come, so nothing is under way that a question could cross.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void OnTick_PromiseWasAnsweredWithWhatCannotBeUsed_AsksSoon(bool isOffer)
+    {
+        Send(new Prepare(One, Ballot, 2));
+        int questions = Questions();
+
+        Send(isOffer
+            ? new OfferSnapshot(One, Ballot, 2, new SnapshotInfo(new Slot(3), One, StopSigns.Members(1, 2, 3), 1, 1))
+            : new AcceptSync(One, Ballot, 2, 3, Slot.None, new Slot(2), [Batch(3)], Slot.None));
+        Tick(Options.ResendTicks);
+
+        Assert.Equal(questions + 1, Questions());
+    }
+
     [Fact]
     public void RareBranches_FollowerMissesAPartOfTheStream_HoldsThatOne()
     {
@@ -94,6 +136,8 @@ public sealed class FollowerTests
     private static LogChunk Chunk(long after, long nonce = 1) => new(One, Ballot, nonce, new Slot(after), [Batch(after + 1)], new Slot(3));
 
     private int Pulls() => _effects.SendsNow.Count(send => send.Message is PullLog);
+
+    private int Questions() => _effects.SendsAfterSync.Count(held => held.Message is AskPrepare);
 
     private void Send(PeerMessage message) => _replica.Receive(Leader, message, _effects);
 
