@@ -42,7 +42,15 @@ internal sealed class HealingWatch(SimulatedWorld world)
 
     private void Look(Healing healing, int looks)
     {
-        if (healing.HealedAt is null && IsHealed(healing.Group))
+        GroupCore? newest = world.Nodes.Where(node => node.IsAlive).Select(node => node.Shard.Groups.Find(healing.Group)?.Core).MaxBy(core => core?.Members.Configuration);
+        if (healing.RecoveredAt is null && newest is not null && newest.Members.Configuration.Value > healing.Configuration.Value)
+        {
+            // A change that was under way has come through, and the links among the new members may not be whole yet.
+            healing.Configuration = newest.Members.Configuration;
+            healing.HealedAt = IsHealed(newest) ? healing.HealedAt : null;
+        }
+
+        if (healing.HealedAt is null && newest is not null && IsHealed(newest))
         {
             healing.HealedAt = world.Time.Now;
             looks = 0;
@@ -64,7 +72,7 @@ internal sealed class HealingWatch(SimulatedWorld world)
     private static void Ended(Healing healing, Operation operation)
     {
         healing.Open--;
-        if (HistoryForm.IsAcknowledged(operation))
+        if (HistoryForm.IsAcknowledged(operation) && operation.CalledAt >= healing.HealedAt)
         {
             healing.RecoveredAt ??= operation.ReturnedAt;
         }
@@ -74,14 +82,8 @@ internal sealed class HealingWatch(SimulatedWorld world)
     /// Whether a group could go on: one of its members has whole links with a quorum of them, and all of these run and go on running. What nobody could know of a node, such as how long ago it
     /// started or how far its log goes, is no excuse. Where entries are not synced, those that may have forgotten some are in no quorum, and it may take all members.
     /// </summary>
-    private bool IsHealed(int group)
+    private bool IsHealed(GroupCore newest)
     {
-        GroupCore? newest = world.Nodes.Where(node => node.IsAlive).Select(node => node.Shard.Groups.Find(group)?.Core).MaxBy(core => core?.Members.Configuration);
-        if (newest is null)
-        {
-            return false;
-        }
-
         int[] running =
         [
             .. world.Nodes.Where(node => node.IsAlive && !world.IsEnding(node.Index))
@@ -101,6 +103,8 @@ internal sealed class HealingWatch(SimulatedWorld world)
         public int Group => group;
 
         public string Key => key;
+
+        public ConfigurationId Configuration { get; set; }
 
         public long? HealedAt { get; set; }
 

@@ -43,6 +43,30 @@ public sealed class SeedsTests
         Assert.Null(Simulator.Run(plan, null).Failure);
     }
 
+    /// <summary>After a crash of all nodes the followers have to pull the leader's log, over links with a delay of about 100 ms.</summary>
+    [Fact]
+    public void Run_FollowersPullALongLogFromAfar_IsClean()
+    {
+        FaultPlan plan = PlanText.Parse(
+            "seed=102045 nodes=5 replicas=5 groups=2 clients=2 commands=291 snapshot=8 until=107100 faults=delay@2000+97020:r106.846;full-partition@2387+2359:v19;crash-all@5709+491;"
+            + "leader-isolation@8461+838:r0.955,v5;mixed-versions@17230+14362:v1;clock-drift@22961+6087:n4,r1.004;session-expiry@23894+14368;crash-all@38008+2671");
+
+        Assert.Null(Simulator.Run(plan, null).Failure);
+    }
+
+    /// <summary>When the faults end a change is under way that leaves n0 and n1 as members, and what n0 has sent to n1 is held up for two more seconds.</summary>
+    [Fact]
+    public void Run_MembersChangeToThoseWhoseLinkIsStillClogged_IsClean()
+    {
+        FaultPlan plan = PlanText.Parse(
+            "seed=103875 nodes=6 replicas=6 groups=1 clients=7 commands=228 snapshot=31 until=93200 faults=clock-jump@11661:n1,r4.347;clogged-link@12684+259:n0,o1;membership-change@16319:v1;"
+            + "snapshot@18058:n3;clock-jump@18880:n2,r-330.958;leadership-transfer@22383:n3;loss@25857+6385:r0.007;clock-jump@26545:n3,r-49.248;crash@26808+95:n3;clogged-link@38688+329:n0,o1;"
+            + "clogged-link@41490+726:n4,o3;crash@42340+304:n5,v3;suspend@44587+6059:n2;crash@48758+951:n1;crash@54652+797:n4,v1;crash@60338+55:n2,v2;crash@61057+692:n3,v1;"
+            + "crash@62959+448:n0,v2;crash@70859+80:n0,v2");
+
+        Assert.Null(Simulator.Run(plan, null).Failure);
+    }
+
     private static Task<SwarmSummary> RunAsync(int seeds, PlanRunner runner) =>
         new SwarmRun(new SwarmOptions(From, seeds, Environment.ProcessorCount, false), seed => SwarmPlans.Draw(seed, PlanLimits.None), runner)
             .RunAsync(_ => { }, TestContext.Current.CancellationToken);
