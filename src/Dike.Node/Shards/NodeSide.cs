@@ -24,6 +24,7 @@ internal sealed class NodeSide
     private bool _mayLead = true;
     private bool _mayBeSuperseded;
     private bool _isStopping;
+    private bool _isClockOff;
 
     public NodeSide(ShardSetup setup, int self, GroupTable groups, PeerOutbox[] outboxes)
     {
@@ -131,6 +132,7 @@ internal sealed class NodeSide
 
         Core.Tick(now, Disk.OldestMs(oldestAppendMs), _outputs, unread);
         CarryOut(now);
+        LogClock();
         TellMayLead(now);
         if (_mayBeSuperseded)
         {
@@ -171,6 +173,20 @@ internal sealed class NodeSide
 
     /// <summary>A clock that has jumped by less than a lease leaves for drift harms none.</summary>
     private static long JumpMs(PaxosOptions options) => options.LeaseMs == 0 ? ClusterClock.DefaultJumpMs : options.DriftMs;
+
+    private void LogClock()
+    {
+        if (Core.IsClockOff && !_isClockOff)
+        {
+            NodeLog.ClockIsOff(_setup.Logger, _setup.Identity.Name);
+        }
+        else if (!Core.IsClockOff && _isClockOff)
+        {
+            NodeLog.ClockIsAccepted(_setup.Logger, _setup.Identity.Name);
+        }
+
+        _isClockOff = Core.IsClockOff;
+    }
 
     private void TellMayLead(in Moment now)
     {

@@ -1,5 +1,6 @@
 using Dike.Node.Groups;
 using Dike.Node.Tests.Groups;
+using Dike.Node.Tests.Running;
 using Dike.Storage;
 using Dike.Wire;
 
@@ -9,6 +10,8 @@ namespace Dike.Node.Tests.Shards;
 public sealed class ShardLogTimeTests
 {
     private const long Year = 365L * 86_400_000;
+    private const int ClockIsOff = 2115;
+    private const int ClockIsAccepted = 2116;
     private static readonly GroupId Ring = new(1);
     private readonly ShardCluster _cluster = new(3);
     private readonly Caller _caller = new(DateTime.UnixEpoch.Ticks, 7);
@@ -32,6 +35,23 @@ public sealed class ShardLogTimeTests
         long after = Write(1);
 
         Assert.InRange(after - before, 1, 20 * TimeSpan.TicksPerSecond);
+    }
+
+    [Fact]
+    public void Tick_ClockGoesOffAndIsSetAgain_SaysEachOnce()
+    {
+        using var log = new RecordingLoggers();
+        _cluster.Equip = (_, setup) => setup with { Logger = log.CreateLogger("node") };
+        _cluster.Crash(1);
+        _cluster.Start(1);
+
+        _cluster.ClockSkew[1] = (Year, 0);
+        _cluster.Run(40);
+        Assert.Equal((1, 0), (log.Count(ClockIsOff), log.Count(ClockIsAccepted)));
+
+        _cluster.ClockSkew[1] = (0, 0);
+        _cluster.Run(40);
+        Assert.Equal((1, 1), (log.Count(ClockIsOff), log.Count(ClockIsAccepted)));
     }
 
     /// <summary>The log time of a new command.</summary>
