@@ -160,8 +160,7 @@ internal sealed class Candidate(Ballot ballot, Membership members, Acceptor acce
     /// <summary>A snapshot was installed: the own log is another now, so the newest one is looked for again.</summary>
     public void OnInstalled()
     {
-        _pull = null;
-        _source = -1;
+        DropPull();
         IsComplete = false;
         Evaluate();
     }
@@ -175,7 +174,7 @@ internal sealed class Candidate(Ballot ballot, Membership members, Acceptor acce
         if (_isLossy && _pull is not null)
         {
             // It may know what the others have lost, and is there in time to say so.
-            (_pull, _source) = (null, -1);
+            DropPull();
         }
 
         SendFreshPrepare(peer);
@@ -218,7 +217,8 @@ internal sealed class Candidate(Ballot ballot, Membership members, Acceptor acce
     /// <summary>How many members are waited for: they have not promised, whether that would count or not, and are not given up.</summary>
     private int Silent => Enumerable.Range(0, members.Count).Count(member => member != members.Self && _promises[member] is null && !members.IsGone(member));
 
-    private int Patience => 2 * options.ElectionTimeoutTicks;
+    /// <summary>A source that has begun to give a whole log is waited for as long as a leader is: its parts <see cref="ChunkPace">grow</see> until one is late, and all of them would be dropped then.</summary>
+    private int Patience => (_pull is not null && _pull.End > _pull.Keep && _promises[_source]!.Faulty == Slot.None ? FollowerStream.PullTimeouts : 2) * options.ElectionTimeoutTicks;
 
     private void GiveUpWaiting()
     {
@@ -349,9 +349,15 @@ internal sealed class Candidate(Ballot ballot, Membership members, Acceptor acce
         if (peer == _source)
         {
             outbox.Mark(RareBranch.NewestLogIsLost);
-            _source = -1;
-            _pull = null;
+            DropPull();
         }
+    }
+
+    /// <summary>Whoever is pulled from next gets time to answer, however long this one was waited for.</summary>
+    private void DropPull()
+    {
+        (_pull, _source) = (null, -1);
+        _sinceProgress = Math.Min(_sinceProgress, options.ElectionTimeoutTicks);
     }
 
     private void SendPull()

@@ -66,6 +66,8 @@ internal sealed class Follower(Membership members, Acceptor acceptor, Outbox out
             LosePlace();
         }
 
+        // A repeated one shows as well that its sender has not given up.
+        _sinceProgress = 0;
         _question.OnPrepare();
         Invariant.Require(members[sender].Id == prepare.Ballot.Owner, $"{prepare.Ballot} is asked for by replica {members[sender].Id}");
         acceptor.FlushDecided();

@@ -23,6 +23,7 @@ internal sealed class FollowerStream(int member, LeaderEpoch epoch, Membership m
     private long _bytesUnderWay;
     private Slot _forgotten;
     private long _start;
+    private ChunkPace _pace;
 
     private enum Phase
     {
@@ -123,7 +124,7 @@ internal sealed class FollowerStream(int member, LeaderEpoch epoch, Membership m
             return;
         }
 
-        SendLog(keep);
+        SendLog(keep, options.MaxChunkBytes);
     }
 
     /// <returns>False if the request makes no sense.</returns>
@@ -139,7 +140,7 @@ internal sealed class FollowerStream(int member, LeaderEpoch epoch, Membership m
             return false;
         }
 
-        SendLog(pull.After);
+        SendLog(pull.After, _pace.OnRequest(pull.After, options.MaxChunkBytes));
         return true;
     }
 
@@ -272,7 +273,7 @@ internal sealed class FollowerStream(int member, LeaderEpoch epoch, Membership m
     /// claimed this ballot with only part of the log could be elected and lose what was decided behind that part. A longer log goes ahead in chunks
     /// that the follower holds aside: never more than the leader's own log in memory, which starts behind its snapshot, and of which the snapshot covers the rest.
     /// </summary>
-    private void SendLog(Slot after)
+    private void SendLog(Slot after, int mostBytes)
     {
         _sinceHeard = 0;
         if (after < acceptor.Log.Base)
@@ -283,7 +284,7 @@ internal sealed class FollowerStream(int member, LeaderEpoch epoch, Membership m
             return;
         }
 
-        ImmutableArray<EntryBatch> batches = acceptor.Log.Behind(after, options.MaxChunkBytes);
+        ImmutableArray<EntryBatch> batches = acceptor.Log.Behind(after, mostBytes);
         Slot end = batches.IsEmpty ? after : batches[^1].Last;
         if (end < acceptor.Log.Last)
         {

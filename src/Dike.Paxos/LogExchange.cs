@@ -6,6 +6,9 @@ namespace Dike.Paxos;
 /// </summary>
 internal sealed class LogExchange(Roles roles, Membership members, Acceptor acceptor, Outbox outbox, PaxosOptions options)
 {
+    // For whichever candidate has this replica's promise, and over its candidacies: one that has given up tries again.
+    private ChunkPace _pace;
+
     private ReplicaId Self => members[members.Self].Id;
 
     /// <summary>From a candidate to a promiser, or from a follower to its leader.</summary>
@@ -37,10 +40,8 @@ internal sealed class LogExchange(Roles roles, Membership members, Acceptor acce
             return false;
         }
 
-        acceptor.SendAfterLog(
-            to,
-            new LogChunk(
-                acceptor.Configuration, pull.Ballot, pull.Nonce, pull.After, acceptor.Log.Behind(pull.After, options.MaxChunkBytes), acceptor.Log.Last));
+        int mostBytes = _pace.OnRequest(pull.After, options.MaxChunkBytes);
+        acceptor.SendAfterLog(to, new LogChunk(acceptor.Configuration, pull.Ballot, pull.Nonce, pull.After, acceptor.Log.Behind(pull.After, mostBytes), acceptor.Log.Last));
         return true;
     }
 

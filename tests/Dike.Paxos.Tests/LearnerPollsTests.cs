@@ -49,6 +49,22 @@ public sealed class LearnerPollsTests
         Assert.False(_polls.IsCaughtUp(Newcomer));
     }
 
+    /// <summary>Slot 3 is its goal from the first question on.</summary>
+    [Theory]
+    [InlineData(9, true)]
+    [InlineData(10, false)]
+    public void IsCaughtUp_AsksAgainBeforeItHasReachedItsGoal_TheGoalStaysForOneTimeout(int ticks, bool isCaughtUp)
+    {
+        Ask(1);
+        Decide(5);
+        Tick(ticks);
+        Ask(2);
+
+        Ask(3);
+
+        Assert.Equal(isCaughtUp, _polls.IsCaughtUp(Newcomer));
+    }
+
     [Fact]
     public void IsCaughtUp_AnotherLearnerOrIncarnation_CountsForItself()
     {

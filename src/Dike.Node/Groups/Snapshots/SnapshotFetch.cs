@@ -115,6 +115,12 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
             return;
         }
 
+        // What was asked of it behind these blocks waits behind them on the link. Asked for again, it would fill a narrow link with copies.
+        foreach (int later in _asked.Where(asked => asked.Value.Donor == from && asked.Key > message.First).Select(asked => asked.Key).ToArray())
+        {
+            _asked[later] = (from, 0);
+        }
+
         int index = message.First;
         foreach (SnapshotBlock block in message.Blocks)
         {

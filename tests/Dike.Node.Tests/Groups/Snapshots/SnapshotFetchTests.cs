@@ -69,6 +69,45 @@ public sealed class SnapshotFetchTests
         Assert.Equal(Bytes, _store.Read(Group, Info.Slot, Info.ContentHash, out _).SelectMany(block => block.ToArray()));
     }
 
+    /// <summary>The link takes three ticks for a block, and a block is waited for four: the last of the window comes after nine.</summary>
+    [Fact]
+    public void Tick_BlocksComeOneByOneOverANarrowLink_NoneIsAskedForTwice()
+    {
+        _fetch.AddDonor(A);
+        var asked = new List<int>();
+        for (int tick = 0; tick < 30; tick++)
+        {
+            asked.AddRange(Ask().Select(request => request.Block));
+            _fetch.Tick();
+            if (tick % 3 == 2)
+            {
+                Give(A, tick / 3);
+            }
+        }
+
+        Assert.Equal(Enumerable.Range(0, 10), asked);
+    }
+
+    [Fact]
+    public void Tick_LaterBlocksComeOrThoseOfAnotherDonor_TheLostOneIsAskedForInTime()
+    {
+        _fetch.AddDonor(A);
+        _fetch.AddDonor(B);
+        Assert.Equal([(A, 0), (B, 1), (A, 2)], Ask());
+        _fetch.Tick();
+        Give(A, 2);
+        Assert.Equal([(B, 3)], Ask());
+        _fetch.Tick();
+        Give(A, 0);
+        Give(B, 3);
+        Ask();
+
+        _fetch.Tick();
+        _fetch.Tick();
+
+        Assert.Equal([(A, 1)], Ask());
+    }
+
     /// <summary>Seed 4002137: its node ran another replica by then, and a fetch that waited for it kept out every newer snapshot.</summary>
     [Fact]
     public void Tick_DonorAnswersNothing_IsGivenUpInTheEndAndOneThatIsSlowIsNot()
