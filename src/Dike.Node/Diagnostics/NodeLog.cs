@@ -52,7 +52,7 @@ internal static partial class NodeLog
         + "Delete {Place} when it is not needed any more")]
     public static partial void Salvaged(ILogger logger, string node, int wholeGroups, int learners, string groups, string place);
 
-    [LoggerMessage(2115, LogLevel.Warning, "Node {Node} declines to lead: its clock is more than a second off that of the cluster. A group that has only such members has no leader. Set the clock")]
+    [LoggerMessage(2115, LogLevel.Warning, "Node {Node} declines to lead: its clock is more than a second off that of the cluster. A group of several that has only such members elects nobody. Set the clock")]
     public static partial void ClockIsOff(ILogger logger, string node);
 
     [LoggerMessage(2116, LogLevel.Information, "Node {Node} may lead again: its clock is not found to be off any more")]

@@ -45,9 +45,10 @@ internal sealed class HealingWatch(SimulatedWorld world)
         GroupCore? newest = world.Nodes.Where(node => node.IsAlive).Select(node => node.Shard.Groups.Find(healing.Group)?.Core).MaxBy(core => core?.Members.Configuration);
         if (healing.RecoveredAt is null && newest is not null && newest.Members.Configuration.Value > healing.Configuration.Value)
         {
-            // A change that was under way has come through, and the links among the new members may not be whole yet.
+            // A change that was under way has come through, and the links among the new members may not be whole yet. That excuses nothing that was late before.
             healing.Configuration = newest.Members.Configuration;
-            healing.HealedAt = IsHealed(newest) ? healing.HealedAt : null;
+            bool isLate = world.Time.Now - healing.HealedAt > ConvergenceChecker.RecoveryTimeouts * (long)SimulatedWorld.ElectionTimeout.TotalMicroseconds;
+            healing.HealedAt = isLate || IsHealed(newest) ? healing.HealedAt : null;
         }
 
         if (healing.HealedAt is null && newest is not null && IsHealed(newest))
