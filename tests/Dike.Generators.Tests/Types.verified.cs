@@ -3523,6 +3523,18 @@ file static class AllCodec
         shared.Refuse(value, "System.Collections.Generic.Queue<short>");
     }
 
+    private static class FieldOfReadOnly_Number
+    {
+        [global::System.Runtime.CompilerServices.UnsafeAccessorAttribute(global::System.Runtime.CompilerServices.UnsafeAccessorKind.Field, Name = "<Number>k__BackingField")]
+        internal static extern ref int In(global::Shapes.ReadOnly owner);
+    }
+
+    private static class FieldOfReadOnly_Text
+    {
+        [global::System.Runtime.CompilerServices.UnsafeAccessorAttribute(global::System.Runtime.CompilerServices.UnsafeAccessorKind.Field, Name = "<Text>k__BackingField")]
+        internal static extern ref string In(global::Shapes.ReadOnly owner);
+    }
+
     internal static void WriteReadOnly(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.ReadOnly value)
     {
         if (value is null)
@@ -3532,8 +3544,8 @@ file static class AllCodec
         }
 
         writer.WriteObjectHeader(2);
-        WriteInt32(ref writer, value.Number);
-        WriteString(ref writer, value.Text);
+        WriteInt32(ref writer, FieldOfReadOnly_Number.In(value));
+        WriteString(ref writer, FieldOfReadOnly_Text.In(value));
     }
 
     internal static global::Shapes.ReadOnly ReadReadOnly(ref global::MemoryPack.MemoryPackReader reader)
@@ -3545,7 +3557,10 @@ file static class AllCodec
 
         int member0 = ReadInt32(ref reader);
         string member1 = ReadString(ref reader);
-        return new global::Shapes.ReadOnly(member0, member1);
+        global::Shapes.ReadOnly value = new global::Shapes.ReadOnly(member0, member1);
+        FieldOfReadOnly_Number.In(value) = member0;
+        FieldOfReadOnly_Text.In(value) = member1;
+        return value;
     }
 
     internal static void WriteReadOnlyMemoryOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlyMemory<byte> value)

@@ -40,6 +40,7 @@ internal static class DIKE0013_HandlerSignature
         HandlerProblem.Generic => "it is generic, and a call on the wire names no types; write one handler per type",
         HandlerProblem.NotAccessible => "generated code must be able to call it; make it public or internal",
         HandlerProblem.Outranked => "an overload with a higher [OverloadResolutionPriority] would be called in its place; rename one of them",
+        HandlerProblem.Conditional => "it is [Conditional], so some builds would answer without running it; remove that attribute",
         HandlerProblem.NotOrdinary => "it is no ordinary method; give it a name",
         HandlerProblem.ReturnsByReference => "it returns a reference, and references do not travel; return the value",
         HandlerProblem.QueryWithoutValue => "a query returns its value as a plain T, neither void nor a Reply",

@@ -40,6 +40,7 @@ internal static class DIKE0014_MachineClass
     {
         MachineProblem.Struct => "it is a struct, and a machine is one object with one state; make it a class",
         MachineProblem.Generic => "it is generic, or nested in a generic type, and a kind of machine has one state shape; write a class per type",
+        MachineProblem.FileLocal => "it is local to its file, and the generated part is in another one; make it internal",
         MachineProblem.Static => "it is static, so it has no state; remove 'static'",
         MachineProblem.Abstract => "it is abstract, and the runtime has to make instances; remove 'abstract'",
         MachineProblem.HasBaseClass => MachineLevels.FindProblem(machine.Type),

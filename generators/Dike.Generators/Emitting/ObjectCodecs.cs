@@ -97,7 +97,10 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             CodecPart part = codec.Parts[index];
             string field = MemberOf(codec, part, "value");
             emitter.EmitAccessor(AccessorOf(codec, part), part.Field!, codec.IsReference);
-            read.Line($"{field} = {(IsFilledLater(part) ? $"{IfAbsent(codec, index)}{emitter.MethodOfPart(codec, index, "Fill")}({locals[index]}, {field})" : locals[index])};");
+
+            // Where old data lack it, what the constructor makes of the default counts, as when their commands run again: Tags = tags ?? [].
+            string ifGiven = part.IsAppended && codec.ConstructorParts.Contains(index) ? $"if (count > {Number(index)}) " : "";
+            read.Line($"{ifGiven}{field} = {(IsFilledLater(part) ? $"{IfAbsent(codec, index)}{emitter.MethodOfPart(codec, index, "Fill")}({locals[index]}, {field})" : locals[index])};");
         }
 
         read.Line("return value;");

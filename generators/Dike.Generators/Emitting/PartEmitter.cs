@@ -55,7 +55,10 @@ internal static class PartEmitter
         EmitMember(writer, machine, $"static void {self}.Invoke({machine.Type} machine, ref global::Dike.MachineCall call) => {stub}");
         EmitMember(writer, machine, $"static void {self}.Export({machine.Type} machine, ref {Writer} writer) => {stub}");
         EmitMember(writer, machine, $"static void {self}.Import({machine.Type} machine, ref {Reader} reader) => {stub}");
-        writer.Line("partial void OnRestored();");
+        if (!machine.HasOrdinaryOnRestored)
+        {
+            writer.Line("partial void OnRestored();");
+        }
     }
 
     /// <summary>The symbol is that of <c>Dike.targets</c>, which knows whether the analyzers run.</summary>

@@ -24,8 +24,12 @@ internal static class StateEmitter
         EmitExport(writer, machine, self, codecs);
         EmitImport(writer, machine, self, codecs);
         EmitVisit(writer, machine, self, codecs);
-        writer.Line("/// <summary>Called after the state was restored, to rebuild transient members from it.</summary>");
-        writer.Line("partial void OnRestored();");
+        if (!machine.HasOrdinaryOnRestored)
+        {
+            writer.Line("/// <summary>Called after the state was restored, to rebuild transient members from it.</summary>");
+            writer.Line("partial void OnRestored();");
+        }
+
         EmitPrivateClass(writer, machine, codecs);
     }
 
@@ -185,8 +189,8 @@ internal static class StateEmitter
     public static string Reference(StateMemberModel member, string machine) =>
         member.Access == StateAccess.Accessor ? $"{PrivateClass}.{AccessorOf(member)}({machine})" : $"{machine}.{member.Name}";
 
-    /// <summary>The name of a property that implements an interface explicitly contains dots.</summary>
-    private static string AccessorOf(StateMemberModel member) => "FieldOf" + member.Name.TrimStart('@').Replace('.', '_');
+    /// <summary>The name of a property that implements an interface explicitly contains dots, and that interface's type arguments.</summary>
+    private static string AccessorOf(StateMemberModel member) => "FieldOf" + string.Concat(member.Name.TrimStart('@').Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'));
 
     private static string ClassOf(CodecModel codec, MachineModel machine) => codec.IsPrivate ? PrivateClass : machine.CodecClass;
 }

@@ -22,7 +22,7 @@ internal sealed record CodecPart(string Codec, string Member, decimal Id, string
     /// <summary>Stands for the expression where that is the member of a newly made object.</summary>
     public const string Initial = "initial";
 
-    /// <summary>Null unless it is a member that neither constructor nor initializer can set.</summary>
+    /// <summary>Null unless it is a member whose field is assigned behind constructor and initializer.</summary>
     public FieldModel? Field { get; init; }
 }
 

@@ -110,6 +110,9 @@ internal sealed record MachineModel(
     bool CanBeNamed,
     bool IsValid)
 {
+    /// <inheritdoc cref="Shapes.MachineShape.HasOrdinaryOnRestored"/>
+    public bool HasOrdinaryOnRestored { get; init; }
+
     /// <inheritdoc cref="ClientModel.Name"/>
     public string ClientName => Client.Name;
 

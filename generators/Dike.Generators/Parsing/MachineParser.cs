@@ -55,7 +55,10 @@ internal static class MachineParser
             new(book.Deferred),
             machine.CanBeExtended,
             CanBeNamed(type, compilation),
-            valid);
+            valid)
+        {
+            HasOrdinaryOnRestored = machine.HasOrdinaryOnRestored,
+        };
     }
 
     /// <summary>For a machine whose client would have the names of another one's: it gets names that nobody else has, so that the rest compiles.</summary>

@@ -29,22 +29,17 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
     }
 
     /// <summary>Whether the machine's export or import runs code of its own, apart from constructor and <c>OnRestored</c>.</summary>
-    public static bool RunsOwnCode(MachineShape machine) => !machine.Snapshots.IsEmpty || machine.State.Any(member => RunsCode(member.Field.AssociatedSymbol));
+    public static bool RunsOwnCode(MachineShape machine) => !machine.Snapshots.IsEmpty || machine.State.Any(member => ObjectMember.HasAccessorBody(member.Field.AssociatedSymbol));
 
     /// <summary>Whether an object of exactly this type is its members and no more. Of a class of another assembly not all fields can be seen, and a transient one may hold anything.</summary>
     public static bool IsAllSeen(INamedTypeSymbol type, ObjectShape shape) =>
-        FieldsOf(type).Count() == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty) && !shape.Members.Any(member => RunsCode(member.Symbol));
+        FieldsOf(type).Count() == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty) && !shape.Members.Any(member => ObjectMember.HasAccessorBody(member.Symbol));
 
     private static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic);
 
     /// <summary>An initializer cannot name another field; a constructor or a handler can.</summary>
     private static bool MayShare(INamedTypeSymbol machine, IEnumerable<IFieldSymbol> fields) =>
         fields.Any(field => !field.IsReadOnly) || MachineLevels.Of(machine).Any(level => level.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared));
-
-    /// <summary>An accessor that was written by hand may throw, or give another value than it got.</summary>
-    private static bool RunsCode(ISymbol? member) => member is IPropertySymbol && member.DeclaringSyntaxReferences.Any(reference =>
-        reference.GetSyntax() is PropertyDeclarationSyntax property
-        && (property.AccessorList is null || property.Modifiers.Any(SyntaxKind.PartialKeyword) || property.AccessorList.Accessors.Any(one => one.Body is not null || one.ExpressionBody is not null)));
 
     /// <summary>What one level allows: <see cref="UndoKind.Export"/> if some of its values cannot be written, <see cref="UndoKind.Fields"/> if none can change once a field holds it.</summary>
     private UndoKind OfLevel(TypeShape shape) => shape.Form switch

@@ -22,6 +22,7 @@ internal enum HandlerProblem
     NotAccessible,
     NotOrdinary,
     Outranked,
+    Conditional,
     Asynchronous,
     ReturnsByReference,
     QueryWithoutValue,

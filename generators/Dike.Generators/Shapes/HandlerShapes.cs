@@ -7,6 +7,9 @@ namespace Dike.Generators.Shapes;
 /// <summary>Finds the handlers of a machine, those of its base classes among them, and checks each. The result is in ordinal order of wire names, whatever the order in the source.</summary>
 internal sealed class HandlerShapes(TypeClassifier types)
 {
+    /// <summary>Neither nullability nor the names in a tuple tell two signatures apart.</summary>
+    private static readonly SymbolDisplayFormat SignatureFormat = SymbolDisplayFormat.FullyQualifiedFormat.AddMiscellaneousOptions(SymbolDisplayMiscellaneousOptions.ExpandValueTuple);
+
     /// <summary>The signatures of handlers made of these would wait for something, and a handler may not.</summary>
     private static readonly ImmutableHashSet<string> Awaitables = ImmutableHashSet.Create(
         StringComparer.Ordinal,
@@ -61,7 +64,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
     }
 
     private static string ClientSignature(HandlerShape handler) =>
-        handler.ClientMethod + "(" + string.Join(",", handler.WireParameters.Select(parameter => parameter.Type.ToDisplayString())) + ")";
+        handler.ClientMethod + "(" + string.Join(",", handler.WireParameters.Select(parameter => parameter.Type.ToDisplayString(SignatureFormat))) + ")";
 
     /// <summary>
     /// A method with the same attributes, which may be bound already. A bare <c>[Command]</c> means the same on all methods of a class, and to bind each was a quarter of the generator's time.
@@ -92,7 +95,9 @@ internal sealed class HandlerShapes(TypeClassifier types)
         string wireName = SymbolNames.WireNameOf(method, attribute);
         (ResultForm form, ITypeSymbol? result) = ResultOf(method);
         var shape = new HandlerShape(method, attribute, command is null, wireName, form, result, HandlerProblem.None, "");
-        (HandlerProblem problem, string detail) = command is not null && query is not null ? (HandlerProblem.CommandAndQuery, "") : Check(shape);
+        (HandlerProblem problem, string detail) = command is not null && query is not null ? (HandlerProblem.CommandAndQuery, "")
+            : SymbolNames.HasAttribute(marked, KnownNames.Conditional) ? (HandlerProblem.Conditional, "")
+            : Check(shape);
         return shape with { Problem = problem, Detail = detail, Obsolete = SymbolNames.FindAttribute(marked, KnownNames.Obsolete) };
     }
 

@@ -17,6 +17,9 @@ internal static class KnownNames
     public const string MemoryPackable = "MemoryPack.MemoryPackableAttribute";
     public const string MemoryPackUnion = "MemoryPack.MemoryPackUnionAttribute";
     public const string Obsolete = "System.ObsoleteAttribute";
+    public const string Conditional = "System.Diagnostics.ConditionalAttribute";
+    public const string InlineArray = "System.Runtime.CompilerServices.InlineArrayAttribute";
+    public const string SetsRequiredMembers = "System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute";
     public const string CompilerGenerated = "System.Runtime.CompilerServices.CompilerGeneratedAttribute";
 
     /// <summary>The property that the compiler gives every record: automatic by its looks, but without a field.</summary>

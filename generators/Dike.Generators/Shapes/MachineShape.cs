@@ -11,6 +11,7 @@ internal enum MachineProblem
     None,
     NotPartial,
     Generic,
+    FileLocal,
     Static,
     Struct,
     Abstract,
@@ -84,13 +85,17 @@ internal sealed class MachineShape
     public string Detail { get; private set; } = "";
 
     /// <summary>Whether generated code can add a part to the class at all.</summary>
-    public bool CanBeExtended => Problem is not (MachineProblem.NotPartial or MachineProblem.Generic or MachineProblem.Static or MachineProblem.Struct);
+    public bool CanBeExtended => Problem is not (MachineProblem.NotPartial or MachineProblem.Generic or MachineProblem.FileLocal or MachineProblem.Static or MachineProblem.Struct);
 
     /// <summary>A type that would be generated and that the user has already, or null.</summary>
     public string? TakenName { get; }
 
     /// <summary>Whether it has fields that are no members of the state.</summary>
     public bool HasOtherFields => MachineLevels.Of(Type).SelectMany(level => level.GetMembers()).Count(member => member is IFieldSymbol { IsStatic: false }) > State.Length;
+
+    /// <summary>Whether its <c>OnRestored</c> is an ordinary method, which is called as the partial one would be.</summary>
+    public bool HasOrdinaryOnRestored => Type.GetMembers("OnRestored").Any(member => member is IMethodSymbol { Parameters.IsEmpty: true, Arity: 0, IsStatic: false }
+        && member.DeclaringSyntaxReferences.All(reference => reference.GetSyntax() is MethodDeclarationSyntax method && !method.Modifiers.Any(SyntaxKind.PartialKeyword)));
 
     public static MachineShape Of(INamedTypeSymbol type, AttributeData attribute, Compilation compilation)
     {
@@ -144,9 +149,9 @@ internal sealed class MachineShape
 
         for (INamedTypeSymbol? level = Type; level is not null; level = level.ContainingType)
         {
-            if (level.Arity > 0)
+            if (level.Arity > 0 || level.IsFileLocal)
             {
-                return MachineProblem.Generic;
+                return level.IsFileLocal ? MachineProblem.FileLocal : MachineProblem.Generic;
             }
 
             bool partial = level.DeclaringSyntaxReferences.All(reference =>

@@ -22,7 +22,9 @@ internal static class MemberComparers
 {
     public static ComparerSource Of(ObjectShape shape, int index, TypeClassifier types)
     {
-        if (!shape.FieldMembers.Contains(index) || !CollectionForms.HasComparer(types.Classify(shape.Members[index].Type).Form))
+        // What is given to the constructor or a setter is there before the object.
+        bool isGiven = shape.ConstructorMembers.Contains(index) || shape.InitializerMembers.Contains(index);
+        if (isGiven || !shape.FieldMembers.Contains(index) || !CollectionForms.HasComparer(types.Classify(shape.Members[index].Type).Form))
         {
             return ComparerSource.Default;
         }

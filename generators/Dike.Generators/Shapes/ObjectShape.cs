@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Shapes;
@@ -14,8 +15,27 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
 {
     public string Name => Symbol.Name;
 
+    /// <summary>Whether code that was written by hand stands between the member and its <see cref="Field"/>. It may throw, or store something else, or change other members.</summary>
+    public bool RunsCode { get; init; }
+
+    /// <summary>The type that is written, which may have inherited the member.</summary>
+    public INamedTypeSymbol? Owner { get; init; }
+
+    /// <summary>Whether its setter or the constructor may be what rebuilds a transient member, of the same object or of those that the member holds.</summary>
+    public bool MayFeedTransients => HasTransients(Owner) || HasTransients(Type);
+
+    public bool IsSetByInitializer => IsSettable && (IsRequired || !RunsCode || MayFeedTransients);
+
     public SyntaxNode? Initializer => Symbol.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax())
         .Select(declared => (declared as PropertyDeclarationSyntax)?.Initializer ?? (declared as VariableDeclaratorSyntax)?.Initializer).FirstOrDefault(found => found is not null);
+
+    public static bool HasAccessorBody(ISymbol? member) => member is IPropertySymbol && member.DeclaringSyntaxReferences.Any(reference =>
+        reference.GetSyntax() is PropertyDeclarationSyntax property
+        && (property.AccessorList is null || property.Modifiers.Any(SyntaxKind.PartialKeyword) || property.AccessorList.Accessors.Any(one => one.Body is not null || one.ExpressionBody is not null)));
+
+    private static bool HasTransients(ITypeSymbol? type) => type is IArrayTypeSymbol array ? HasTransients(array.ElementType)
+        : type is INamedTypeSymbol named && (named.TypeArguments.Any(HasTransients) || (!named.DeclaringSyntaxReferences.IsEmpty
+            && MachineLevels.Of(named).SelectMany(level => level.GetMembers()).Any(member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute))));
 }
 
 /// <summary>The members of a user type in the order of their names, and how to construct it.</summary>
@@ -23,7 +43,7 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
 /// <param name="Members">In ordinal order of names.</param>
 /// <param name="ConstructorMembers">For each constructor parameter the index of its member.</param>
 /// <param name="InitializerMembers">The indices of the members that are set behind the constructor.</param>
-/// <param name="FieldMembers">The indices of those that neither can set: they are read and written through their fields.</param>
+/// <param name="FieldMembers">The indices of those that neither can set, or not for sure to what they are given: they are read through their fields, and those are assigned last.</param>
 internal sealed record ObjectShape(
     IMethodSymbol Constructor, ImmutableArray<ObjectMember> Members, ImmutableArray<int> ConstructorMembers, ImmutableArray<int> InitializerMembers, ImmutableArray<int> FieldMembers)
 {

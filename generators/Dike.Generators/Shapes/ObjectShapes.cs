@@ -29,6 +29,11 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return TypeShape.Unsupported(type, "it is abstract, so a reader would not know which class to make");
         }
 
+        if (type.IsValueType && SymbolNames.HasAttribute(type, KnownNames.InlineArray))
+        {
+            return TypeShape.Unsupported(type, "it is an inline array, of which only the first element is a member; use an array or an ImmutableArray");
+        }
+
         var members = new List<ObjectMember>();
         if (FindMembers(type, members) is { } problem)
         {
@@ -46,9 +51,43 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return TypeShape.Unsupported(type, "it has no readable members");
         }
 
-        return FindConstruction(type, members) is { } shape
-            ? TypeShape.OfObject(type, shape)
-            : TypeShape.Unsupported(type, "it has no accessible constructor from which all members can be set, by parameters of their names or by setters");
+        if (FindConstruction(type, members) is not { } shape)
+        {
+            return TypeShape.Unsupported(type, "it has no accessible constructor from which all members can be set, by parameters of their names or by setters");
+        }
+
+        return FindRequiredWithoutValue(type, shape) is { } required
+            ? TypeShape.Unsupported(type, $"its member {required.Name} is required, but is not written, so a reader has no value for it; remove 'required'")
+            : TypeShape.OfObject(type, WithoutOwnCode(shape));
+    }
+
+    private static ISymbol? FindRequiredWithoutValue(INamedTypeSymbol type, ObjectShape shape) =>
+        MachineLevels.Of(type).SelectMany(level => level.GetMembers()).FirstOrDefault(member =>
+            member is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true }
+            && !shape.Members.Any(written => written.Name == member.Name)
+            && !SymbolNames.HasAttribute(shape.Constructor, KnownNames.SetsRequiredMembers));
+
+    /// <summary>
+    /// A constructor may store something else than it is given, <c>Id = "order-" + id</c>, and would do so once more with each reading. So the fields of its members are assigned behind it,
+    /// and those of all members where a setter runs that is written by hand. Not so an object to which something transient may refer by then, or which may refer back.
+    /// </summary>
+    private static ObjectShape WithoutOwnCode(ObjectShape shape)
+    {
+        bool runsSetter = shape.InitializerMembers.Any(index => shape.Members[index].RunsCode);
+        bool isOfRecord = shape.Constructor.ContainingType.IsRecord && IsPrimary(shape.Constructor);
+        return shape with
+        {
+            FieldMembers =
+            [
+                .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { Field: not null } member
+                    && (shape.FieldMembers.Contains(index) || ((runsSetter || (shape.ConstructorMembers.Contains(index) && !(isOfRecord && IsPositional(member)))) && !IsTied(member)))),
+            ],
+        };
+
+        static bool IsTied(ObjectMember member) => member.Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String } && member.MayFeedTransients;
+
+        bool IsPositional(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType)
+            && member.Symbol.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is ParameterSyntax);
     }
 
     private string? FindMembers(INamedTypeSymbol type, List<ObjectMember> members)
@@ -76,8 +115,9 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
                 return $"its member {covered.Name} hides the one of its base class {level.Name}, and members are known by name; rename one of them";
             }
 
-            // What is there already overrides the one here.
-            members.AddRange([.. own.Where(member => !members.Exists(other => other.Name == member.Name))]);
+            // What is there already overrides the one here. An override without a field of its own is code in front of this one's.
+            members.AddRange([.. own.Where(member => !members.Exists(other => other.Name == member.Name))
+                .Select(member => member with { RunsCode = member.Field is not null && (ObjectMember.HasAccessorBody(member.Symbol) || IsOverridden(member.Symbol, type)), Owner = type })]);
         }
 
         return null;
@@ -85,6 +125,9 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
     private static bool IsHidden(ISymbol member, INamedTypeSymbol level) =>
         !SymbolEqualityComparer.Default.Equals(level, member.ContainingType) && (level.GetMembers(member.Name).Any(other => !other.IsOverride) || IsHidden(member, level.BaseType!));
+
+    private static bool IsOverridden(ISymbol member, INamedTypeSymbol level) =>
+        !SymbolEqualityComparer.Default.Equals(level, member.ContainingType) && (!level.GetMembers(member.Name).IsEmpty || IsOverridden(member, level.BaseType!));
 
     private string? FindMember(ISymbol member, List<ObjectMember> members)
     {
@@ -156,10 +199,10 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         IMethodSymbol? empty = constructors.FirstOrDefault(constructor => constructor.Parameters.IsEmpty);
         if (empty is not null && IsAccessible(empty) && members.All(member => member.IsSettable))
         {
-            return new ObjectShape(empty, [.. members], [], [.. Enumerable.Range(0, members.Count)], []);
+            return Match(empty, members);
         }
 
-        // To write fields goes round the type's own code, so it is the last resort.
+        // A member that is only set through its field has what the constructor made up until then, so a constructor that takes it is preferred.
         ObjectShape[] ways = [.. constructors.Where(IsAccessible).Select(constructor => Match(constructor, members)).OfType<ObjectShape>()];
         return Array.Find(ways, way => way.FieldMembers.IsEmpty) ?? ways.FirstOrDefault();
     }
@@ -180,10 +223,10 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             indices.Add(index);
         }
 
-        // A required member must stand in the initializer even if the constructor has set it.
-        ILookup<bool, int> bySetter = Enumerable.Range(0, members.Count).Where(index => !indices.Contains(index) || members[index].IsRequired).ToLookup(index => members[index].IsSettable);
+        // A required member must stand in the initializer even if the constructor has set it. A setter may check its value against the plain members, so it runs behind them.
+        ILookup<bool, int> bySetter = Enumerable.Range(0, members.Count).Where(index => !indices.Contains(index) || members[index].IsRequired).ToLookup(index => members[index].IsSetByInitializer);
         return bySetter[false].All(index => members[index] is { Field: not null, IsRequired: false })
-            ? new ObjectShape(constructor, [.. members], [.. indices], [.. bySetter[true]], [.. bySetter[false]])
+            ? new ObjectShape(constructor, [.. members], [.. indices], [.. bySetter[true].OrderBy(index => members[index].RunsCode)], [.. bySetter[false]])
             : null;
     }
 

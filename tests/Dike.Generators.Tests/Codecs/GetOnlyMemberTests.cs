@@ -3,7 +3,7 @@ using MemoryPack;
 
 namespace Dike.Generators.Tests.Codecs;
 
-/// <summary>Members of a user type that neither a constructor nor an accessible setter takes are restored through their fields.</summary>
+/// <summary>Members of a user type that neither a constructor nor an accessible setter takes as they are, are restored through their fields.</summary>
 public sealed class GetOnlyMemberTests
 {
     private const string IgnoreCase = "StringComparer.OrdinalIgnoreCase";
@@ -21,15 +21,48 @@ public sealed class GetOnlyMemberTests
     [InlineData($"class T {{ public T() => A = new({IgnoreCase}); public HashSet<string> A {{ get; }} }}", "new()", "t.A.Add(\"a\");", "t.A.Contains(\"A\")")]
     [InlineData($"class T {{ public ImmutableHashSet<string> A {{ get; private set; }} = ImmutableHashSet.Create<string>({IgnoreCase}); public void Up() => A = A.Add(\"a\"); }}", "new()", "t.Up();", "t.A.Contains(\"A\")")]
     [InlineData("record T(int Z) { public SortedSet<K> A { get; } = new(Comparer<K>.Create((x, y) => y.N - x.N)); } record K(int N);", "new(1)", "t.A.Add(new(1)); t.A.Add(new(2));", "t.A.Min!.N == 2")]
-    public void Import_MemberWithoutASetter_HasItsValueAndItsComparer(string types, string value, string change, string holds)
+    public void Import_MemberWithoutASetter_HasItsValueAndItsComparer(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
+
+    [Theory]
+    [InlineData("class T { public T(string id) => Id = \"o-\" + id; public string Id { get; } }", "new(\"1\")", "", "t.Id == \"o-1\"")]
+    [InlineData("class T { public T(string name) => Name = name.Trim(); public string Name { get; set; } }", "new(\"a\")", "t.Name = \" b \";", "t.Name == \" b \"")]
+    [InlineData("class T(int cents) { public readonly int Cents = 100 * cents; }", "new(2)", "", "t.Cents == 200")]
+    [InlineData("readonly struct T { public T(int a) => A = a + 1; public int A { get; } }", "new(1)", "", "t.A == 2")]
+    [InlineData("record T(int A) { public int A { get; init; } = 2 * A; }", "new(3)", "", "t.A == 6")]
+    [InlineData("record B(int A); record T(int A) : B(A + 1);", "new(3)", "", "t.A == 4")]
+    [InlineData("record T(int A, int B) { public T(int a, int b, int c) : this(a + 1, b) => C = c; public int C { get; } }", "new(1, 2, 3)", "", "t is { A: 2, B: 2, C: 3 }")]
+    [InlineData("class T { public T(HashSet<int> a) { } public HashSet<int> A { get; } = []; }", "new([])", "t.A.Add(1);", "t.A.Contains(1)")]
+    [InlineData("class T { public bool Dirty { get; set; } public string Name { get; set { field = value; Dirty = true; } } = \"\"; }", "new()", "", "!t.Dirty")]
+    [InlineData("class T { public bool Dirty { get; set; } public required int N { get; set { field = value + 1; Dirty = true; } } }", "new() { N = 1 }", "t.Dirty = false;", "t is { Dirty: false, N: 2 }")]
+    [InlineData("class T { public int Count { get; set => field = value <= Max ? value : throw new FormatException(); } public int Max { get; set; } }", "new() { Max = 5, Count = 3 }", "", "t.Count == 3")]
+    [InlineData("class B { public virtual int X { get; set; } } class T : B { public override int X => 2 * base.X; }", "new()", "((B)t).X = 2;", "t.X == 4")]
+    public void Import_ConstructorOrAccessorChangesWhatItIsGiven_HasWhatWasExported(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
+
+    [Theory]
+    [InlineData("class T { public int N { get; set { field = value + 1; Key = 7; Dirty = true; } } public bool Dirty { get; set; } [Transient] public int Key; }", "new() { N = 1 }", "t.Dirty = false;", "t is { N: 2, Key: 7, Dirty: false }")]
+    [InlineData("class T { public int A { get; set => field = Key = value <= Max ? value : throw new FormatException(); } public int Max { get; set; } [Transient] public int Key; }", "new() { Max = 5, A = 3 }", "", "t.Key == 3")]
+    [InlineData("class T { public C[] All { get; set => field = [.. value.Select(c => new C { N = c.N, Up = this })]; } = []; } class C { public int N; [Transient] public T? Up; }", "new() { All = [new()] }", "", "t.All[0].Up == t")]
+    [InlineData("class T { public T(List<int> all) => View = (All = [.. all]).AsReadOnly(); public List<int> All { get; } [Transient] public IReadOnlyList<int> View { get; } }", "new([1])", "", "t.All.Remove(1) && t.View.Count == 0")]
+    public void Import_OwnCodeRebuildsATransientMember_Runs(string types, string value, string change, string holds)
     {
         MachineProbe probe = ProbeOf(types, value, change, holds);
-        byte[] bytes = probe.Export(Changed(probe));
 
-        object restored = probe.Import(bytes);
+        object restored = probe.Import(probe.Export(Changed(probe)));
 
         Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
-        Assert.Equal(bytes, probe.Export(restored));
+    }
+
+    [Fact]
+    public void Import_DataFromBeforeAParameterWasAppended_KeepsWhatTheConstructorMakesOfItsDefault()
+    {
+        const string Machine = "[StateMachine] public partial class M { public T Held = new(1); public bool Holds() => true; }";
+        MachineProbe old = MachineProbe.Of(Consumer.Of("public class T(int z) { public int Z { get; } = z; } " + Machine).Load(), "M");
+        string after = "public class T(int z, List<int>? a = null, int b = 0) { public int Z { get; } = z; public List<int> A { get; } = a ?? [7]; public int B { get; } = b > 0 ? b : 9; } "
+            + Machine.Replace("true", "Held is { A: [7], B: 9 }", StringComparison.Ordinal);
+
+        object restored = MachineProbe.Of(Consumer.Recorded(old.Contract.Text, after).Load(), "M").Import(old.Export(old.Create()));
+
+        Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
     }
 
     [Theory]
@@ -60,6 +93,17 @@ public sealed class GetOnlyMemberTests
     [Fact]
     public void Generate_MembersWithoutSetters_ExactText() => Verified.Matches(
         Consumer.Of("public sealed record Order<T>(int Id) { public HashSet<T> Tags { get; } = []; } [StateMachine] public partial class M { public Order<int>? Held; }").SingleFile(), "GetOnly");
+
+    private static void AssertRestored(string types, string value, string change, string holds)
+    {
+        MachineProbe probe = ProbeOf(types, value, change, holds);
+        byte[] bytes = probe.Export(Changed(probe));
+
+        object restored = probe.Import(bytes);
+
+        Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
+        Assert.Equal(bytes, probe.Export(restored));
+    }
 
     private static MachineProbe ProbeOf(string types, string value, string change, string holds) => MachineProbe.Of(
         Consumer.Of($$"""

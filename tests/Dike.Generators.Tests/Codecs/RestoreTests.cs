@@ -86,6 +86,21 @@ public sealed class RestoreTests
         Assert.StartsWith("True 0 True", (string)Call(restored, "Show")!, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("[Transient] private int n; private void OnRestored() => n = 7; public int Show() => n;")]
+    [InlineData("int IHolder<int>.N { get; set; } = 7; public int Show() => ((IHolder<int>)this).N;", " : IHolder<int>")]
+    [InlineData("public Fixed Held = new(); public int Show() => Held.T;")]
+    public void Import_UnusualDeclaration_CompilesAndRestores(string members, string bases = "")
+    {
+        const string Types = """
+            public interface IHolder<T> { T N { get; set; } }
+            public class Fixed { [System.Diagnostics.CodeAnalysis.SetsRequiredMembers] public Fixed() { } public int N; [Transient] public required int T { get; init; } = 7; }
+            """;
+        MachineProbe probe = MachineProbe.Of(Consumer.Of($"{Types} [StateMachine] public partial class M{bases} {{ {members} }}").Load(), "M");
+
+        Assert.Equal(7, Call(probe.Import(probe.Export(probe.Create())), "Show"));
+    }
+
     [Fact]
     public void Export_SixtyFourLevels_Written()
     {

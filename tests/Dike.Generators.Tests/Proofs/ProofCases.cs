@@ -11,7 +11,7 @@ internal static class ProofCases
         public record Shape(int Sides);
         public sealed record Circle() : Shape(0);
         public sealed class Tree { public Tree? Next { get; set; } }
-        public sealed class Picky : IValued { public int Value { get => field < 0 ? throw new InvalidOperationException() : field; set; } }
+        public sealed class Picky : IValued { public DateTime At; public int Value { get; set => At = new DateTime(0, (field = value) < 0 ? DateTimeKind.Local : DateTimeKind.Utc); } }
         public struct Pair { public List<int>? Items; }
         public static class Pairs { extension(ref Pair pair) { public void Set(Pair other) => pair = other; } }
         public readonly record struct Corners(int Count) { public static implicit operator Shape(Corners corners) => new Circle(); }

@@ -256,16 +256,19 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     [Fact]
     public void Apply_TheFirstCommandOfAKey_IsCheckedAlthoughItIsProven()
     {
-        MachineProbe probe = Build("public sealed class C { public int X { get => field == 0 ? throw new FormatException() : field; set; } } public C A = new(); [Command] public void Do() { }");
+        MachineProbe probe = Build(
+            "public sealed record R(int N); public sealed class C { [Transient] public int T; public R X { get => field ?? throw new FormatException(); set; } } public C A = new(); [Command] public void Do() { }");
 
         Assert.Equal((true, CallStatus.Failed), (IsProven(probe, "Do"), new LoneReplica(probe).Apply("Do", []).Status));
     }
 
+    /// <summary>An export calls the getter that counts, because its class has a transient member.</summary>
     [Fact]
     public void Apply_ProvenCommands_ExportNothingThatASnapshotHas()
     {
         MachineProbe probe = Build("""
-            public sealed class C { public static int Exports; public int X { get { Exports++; return field; } set; } }
+            public sealed record R(int N);
+            public sealed class C { public static int Exports; [Transient] public int T; public R? X { get { Exports++; return field; } set; } }
             public readonly C A = new();
             public readonly List<byte[]> B = [new byte[1000]];
             [Command] public void Do() => B[0][0]++;
