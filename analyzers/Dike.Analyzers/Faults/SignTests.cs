@@ -13,7 +13,7 @@ internal sealed class SignTests(IOperation value, Func<IOperation, bool> isNever
     /// <summary>Ends the look into long conditions.</summary>
     private const int MaxDepth = 32;
 
-    public bool RuleOutNegative(DeterminismEngine engine) => IsJustCompared() || (Stays(value, engine) && value.Ancestors().Prepend(value).Any(part => part.Parent switch
+    public bool RuleOutNegative(DeterminismEngine engine) => IsJustCompared() || IsCountedDown() || (Stays(value, engine) && value.Ancestors().Prepend(value).Any(part => part.Parent switch
     {
         IConditionalOperation choice when part != choice.Condition => Shows(choice.Condition, part == choice.WhenTrue, MaxDepth),
         IBlockOperation block => block.Operations.TakeWhile(earlier => earlier != part).Any(IsGuard),
@@ -46,6 +46,12 @@ internal sealed class SignTests(IOperation value, Func<IOperation, bool> isNever
         && ((choice.WhenTrue as IBlockOperation)?.Operations.FirstOrDefault() ?? choice.WhenTrue) is not (ILoopOperation or ISwitchOperation or ITryOperation) and var first && first.Contains(value)
         && ((IsLowerBound(test.OperatorKind, isTrue: true) && IsSame(test.LeftOperand, gap.LeftOperand) && IsSame(test.RightOperand, gap.RightOperand))
             || (IsLowerBound(test.OperatorKind, isTrue: false) && IsSame(test.LeftOperand, gap.RightOperand) && IsSame(test.RightOperand, gap.LeftOperand)));
+
+    /// <summary><c>for (int row = rows; row > 0; row--)</c>, whose body leaves it as it is. A function that is made there may run when the loop is over.</summary>
+    private bool IsCountedDown() => value is ILocalReferenceOperation { Local: var counter }
+        && value.Ancestors().OfType<IForLoopOperation>().FirstOrDefault(outer => outer.Locals.Any(counter.IsSame)) is { Condition: { } test, Body: var body } loop
+        && body.Contains(value) && value.Function() == loop.Function() && Shows(test, isTrue: true, MaxDepth)
+        && !body.Descendants().Any(use => use.Symbol().IsSame(counter) && (use.Assignment() is not null || use.Parent is IArgumentOperation { Parameter.RefKind: RefKind.Ref }));
 
     private bool IsGuard(IOperation statement) => statement switch
     {

@@ -11,6 +11,7 @@ internal sealed class Signs
     private static readonly HashSet<string> Counts =
     [
         "Count", "LongCount", "Length", "LongLength", "Abs", "Year", "Month", "Day", "DayOfYear", "DaysInMonth", "DayNumber", "Hour", "Minute", "Second", "Millisecond", "UtcTicks", "Index", "Partition", "Version",
+        "GetWeekOfYear", "GetWeeksInYear", "PopCount", "LeadingZeroCount", "TrailingZeroCount",
     ];
 
     private readonly DeterminismEngine _engine;
@@ -30,16 +31,28 @@ internal sealed class Signs
         IConversionOperation { OperatorMethod: null, Conversion.IsImplicit: true } widening => IsNeverNegative(widening.Operand),
         IBinaryOperation { OperatorKind: BinaryOperatorKind.Add or BinaryOperatorKind.Multiply or BinaryOperatorKind.Divide } sum => IsNeverNegative(sum.LeftOperand) && IsNeverNegative(sum.RightOperand),
         IBinaryOperation { OperatorKind: BinaryOperatorKind.Remainder } rest => IsNeverNegative(rest.LeftOperand),
+        IBinaryOperation { OperatorKind: BinaryOperatorKind.Subtract, RightOperand.ConstantValue.Value: 1 } less when less.LeftOperand.Symbol() is { Name: "Year" or "Month" or "Day" or "DayOfYear" } part
+            && part.IsOfFramework() && !part.ContainingType.IsTupleType => true,
+        IFieldReferenceOperation { Field: { Name: "Index", ContainingType: { IsTupleType: true, TupleElements: { Length: 2 } pair } }, Instance: var indexed } when pair[1].Name == "Item" =>
+            indexed.Symbol() is ILocalSymbol { IsForEach: true } or IParameterSymbol { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } },
         IIncrementOrDecrementOperation { Kind: OperationKind.Increment } next => IsNeverNegative(next.Target),
         ICompoundAssignmentOperation { OperatorKind: BinaryOperatorKind.Add or BinaryOperatorKind.Multiply } sum => IsNeverNegative(sum.Target) && IsNeverNegative(sum.Value),
         ICoalesceOperation either => IsNeverNegative(either.Value) && IsNeverNegative(either.WhenNull),
         IConditionalAccessOperation access => IsNeverNegative(access.WhenNotNull),
         IConditionalOperation { WhenFalse: { } otherwise } choice => IsNeverNegative(choice.WhenTrue) && IsNeverNegative(otherwise),
         ILocalReferenceOperation local => _origins.Assuming(local.Local, () => _engine.Bodies.UsesOf(local.Local, local).All(KeepsSign)),
-        IParameterReferenceOperation { Parameter: { Ordinal: 1, ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } owner } } =>
-            value.Function() is IAnonymousFunctionOperation { Parent: { } selector } lambda && lambda.Symbol.IsSame(owner) && selector.User().Symbol() is { Name: "Select" or "Where" } query && query.IsOfFramework(),
+        IParameterReferenceOperation { Parameter: { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } owner } parameter } when QueryOf(value, owner) is { } query =>
+            parameter.Ordinal == 1 ? query.TargetMethod.Name is "Select" or "Where" : Origins.IsNeverChanged(value, _engine) && CountsUp(query.Subject()),
         _ => value.Symbol() is { } member && (member.IsOfFramework() ? IsCount(member, value) : _origins.AllHold(value, holdsOfDefault: true)),
     };
+
+    /// <summary>The call of LINQ for whose items a lambda runs, inside which a value stands.</summary>
+    private static IInvocationOperation? QueryOf(IOperation value, IMethodSymbol lambda) =>
+        value.Ancestors().OfType<IAnonymousFunctionOperation>().FirstOrDefault(outer => outer.Symbol.IsSame(lambda))?.Parent?.User()
+            is IInvocationOperation { TargetMethod: { Name: "Select" or "SelectMany" or "Where" or "ToDictionary" } method } query && method.IsOfFramework() ? query : null;
+
+    private bool CountsUp(IOperation? items) => items?.Unconverted() is IInvocationOperation { TargetMethod.ContainingType.Name: "Enumerable" } query
+        && (query.TargetMethod.Name == "Range" ? IsNeverNegative(query.Arguments[0].Value) : query.TargetMethod.Name is "Where" or "Reverse" && CountsUp(query.Subject()));
 
     private bool IsCount(ISymbol member, IOperation use) => member.Name switch
     {
@@ -54,8 +67,7 @@ internal sealed class Signs
 
     private bool KeepsSign(IOperation use) => (use.Assignment() ?? use) switch
     {
-        IVariableDeclaratorOperation { Parent: IForEachLoopOperation loop } =>
-            loop.Collection.Unconverted() is IInvocationOperation { TargetMethod: { Name: "Range", ContainingType.Name: "Enumerable" } } range && IsNeverNegative(range.Arguments[0].Value),
+        IVariableDeclaratorOperation { Parent: IForEachLoopOperation loop } => CountsUp(loop.Collection),
         ILocalReferenceOperation { IsDeclaration: true, Parent: ITupleOperation { Parent.Parent: IForEachLoopOperation loop } pair } =>
             pair.Elements[0] == use && loop.Collection.Unconverted().Symbol() is { Name: "Index", ContainingType.Name: "Enumerable" },
         IDeclarationPatternOperation { Parent.Parent: ISwitchExpressionOperation choice } => IsNeverNegative(choice.Value),

@@ -28,6 +28,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
     ];
 
     private readonly HashSet<ISymbol> _followed = new(SymbolEqualityComparer.Default);
+    private ISymbol[] _groupedBy = [];
 
     /// <param name="items">The collection.</param>
     /// <param name="type">What it is to whoever takes it.</param>
@@ -36,6 +37,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         IConversionOperation { OperatorMethod: null } conversion => Follow(conversion, conversion.Type),
         IConversionOperation or ICoalesceOperation or IConditionalOperation or ITupleOperation or ITranslatedQueryOperation or ISwitchExpressionArmOperation or ISwitchExpressionOperation => Follow(items.Parent, type),
         IConditionalAccessOperation access => Follow(access.Operation == items ? access.WhenNotNull.Descendants().FirstOrDefault(part => part is IConditionalAccessInstanceOperation) ?? access : access, type),
+        IPropertyReferenceOperation { Property: { GetMethod: not null, ContainingType.OriginalDefinition.ExtensionParameter: { } receiver } } extension => OfHelper(extension, receiver),
         IPropertyReferenceOperation { Property.Name: "Keys" or "Values" or "UnorderedItems" } part => Follow(part, part.Type),
         IPropertyReferenceOperation { Property.IsIndexer: true } or IArrayElementReferenceOperation or IImplicitIndexerReferenceOperation => SequenceTypes.KeepsOrderOfArrival(type) ? OfElement(items.Parent) : null,
         IInvocationOperation call => OfOwnMethod(call),
@@ -100,7 +102,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
     private static bool IsAlone(IOperation? items) => items?.Unconverted() is IPropertyReferenceOperation { Property.Name: "Keys" or "Values" } part
         ? IsAlone(part.Instance)
         : items?.Unconverted().Symbol() is { } name && items.Root().Descendants().OfType<IBinaryOperation>().Any(test =>
-            test is { RightOperand.ConstantValue.Value: 1, LeftOperand: var size } && size.Symbol()?.Name is "Count" or "Length" && size.Receiver().Symbol().IsSame(name) && Guards(test, items));
+            test is { RightOperand.ConstantValue.Value: 1, LeftOperand: var size } && size.Symbol()?.Name is "Count" or "Length" && size.Arguments().Length <= 1 && size.Subject()?.Unconverted().Symbol().IsSame(name) == true && Guards(test, items));
 
     private static bool Guards(IBinaryOperation test, IOperation use)
     {
@@ -178,26 +180,73 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
     private ShownOrder? OfQuery(IInvocationOperation call) => call.TargetMethod.Name switch
     {
         "First" or "FirstOrDefault" or "Last" or "LastOrDefault" =>
-            IsAlone(call.Subject()) ? null : Kept(call, isSearch: call.Given("Func") is not null || call.Subject()?.Unconverted().Symbol()?.Name == "Where"),
+            IsAlone(call.Subject()) || IsAlikeInItsGroup(call) ? null : Kept(call, isSearch: call.Given("Func") is not null || call.Subject()?.Unconverted().Symbol()?.Name == "Where"),
         "Skip" or "Take" when call.User() is IInvocationOperation { TargetMethod.Name: "Any" or "Count", Arguments.Length: 1 } => null,
         "DistinctBy" when Ties.AreDroppedBy(call) => Kept(call, isSearch: true),
         "MinBy" or "MaxBy" => Ties.AreLeftBy(call, engine) ? Kept(call, isSearch: true) : null,
         _ when Ties.AreLeftBy(call, engine) => Follow(call, call.Type) is { } ranked ? ranked with { IsSearch = true } : null,
         var name when ByPosition.Contains(name) || IsFoldedInOrder(call) => Kept(call),
         _ when LambdaOf(call) is { } each && new OrderedLoop(engine, this, each).Find() is { } shown => shown,
+        "GroupBy" or "ToLookup" => OfGrouping(call),
         var name => OfGroups(call) ?? (StillUnordered.Contains(name) ? Follow(call, call.Type) : null),
+    };
+
+    private static bool IsGroup(ITypeSymbol? type) => type?.Name == "IGrouping";
+
+    private static IEnumerable<ISymbol> MembersOf(IOperation? key) => key?.Unconverted() switch
+    {
+        IAnonymousObjectCreationOperation several => several.Initializers.OfType<IAssignmentOperation>().SelectMany(part => MembersOf(part.Value)),
+        ITupleOperation several => several.Elements.SelectMany(MembersOf),
+        IMemberReferenceOperation one => [one.Member],
+        _ => [],
+    };
+
+    /// <summary>The body has kept only the groups of one item.</summary>
+    private static bool HasOnlySingles(IOperation group) => group.Root().Descendants().OfType<IBinaryOperation>().Any(test =>
+        test is { OperatorKind: BinaryOperatorKind.Equals, RightOperand.ConstantValue.Value: 1, Parent: IReturnOperation, LeftOperand: IInvocationOperation { TargetMethod.Name: "Count", Arguments.Length: 1 } size }
+        && size.Subject()!.Unconverted().Type.IsSame(group.Type) && test.Function()?.Parent?.User().Symbol()?.Name == "Where");
+
+    /// <summary><c>GroupBy(order => order.Buyer).Select(same => same.First().Buyer)</c>.</summary>
+    private bool IsAlikeInItsGroup(IInvocationOperation pick) =>
+        pick.Subject()?.Unconverted() is { } group && IsGroup(group.Type) && (HasOnlySingles(group) || (pick.User() is IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local }
+            ? aliases.Variables.UsesOf(local.Symbol, pick).Skip(1).All(LeadsToKey)
+            : LeadsToKey(pick)));
+
+    private bool LeadsToKey(IOperation item) => item.User() is IMemberReferenceOperation part && (_groupedBy.Any(part.Member.IsSame) || LeadsToKey(part));
+
+    /// <summary>Neither the groups have an order, nor the items of each. Those that are grouped by themselves are all the same.</summary>
+    private ShownOrder? OfGrouping(IInvocationOperation call)
+    {
+        (IOperation? key, ISymbol[] outer) = (Ties.SelectedBy(call), _groupedBy);
+        _groupedBy = [.. MembersOf(key)];
+        ShownOrder? shown = ShownOrder.Worst([OfGroups(call) ?? Follow(call, call.Type), key is IParameterReferenceOperation && call.Arguments.Length == 2 ? null : InsideGroups(call)]);
+        _groupedBy = outer;
+        return shown;
+    }
+
+    /// <summary>To sort groups, or to pick one, leaves the items of each as they came.</summary>
+    private ShownOrder? InsideGroups(IOperation groups) => groups.User() switch
+    {
+        IInvocationOperation { TargetMethod.ContainingType.Name: "Enumerable" } query when query.Subject()!.Contains(groups) => OfGroups(query)
+            ?? (IsGroup(query.Type) ? Follow(query, query.Type) : IsGroup(query.Type!.Parts().FirstOrDefault()) ? InsideGroups(query) : null),
+        IPropertyReferenceOperation { Property: { IsIndexer: true, ContainingType.Name: "ILookup" } } group => Follow(group, group.Type),
+        IForEachLoopOperation { LoopControlVariable: IVariableDeclaratorOperation { Symbol: var group } } loop when IsGroup(group.Type) => OfVariable(group, loop.Body),
+        ITranslatedQueryOperation query => InsideGroups(query),
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } =>
+            ShownOrder.Worst(aliases.Variables.UsesOf(local.Symbol, groups).Where(use => use is ILocalReferenceOperation && !local.Contains(use) && !engine.Types.IsInReply(use)).Select(InsideGroups)),
+        _ => null,
     };
 
     /// <summary>The items of a group are in the order of the sequence that was grouped.</summary>
     private ShownOrder? OfGroups(IInvocationOperation call) => ShownOrder.Worst(
         from argument in call.Arguments
         from given in ((argument.Value as IDelegateCreationOperation)?.Target as IAnonymousFunctionOperation)?.Symbol.Parameters ?? []
-        where given.Type.Name == "IGrouping"
+        where IsGroup(given.Type)
         select OfVariable(given, call));
 
     private ShownOrder? OfHelper(IOperation call, IParameterSymbol parameter)
     {
-        var helper = (IMethodSymbol)call.Symbol()!.Definition();
+        var helper = (IMethodSymbol)((call.Symbol() as IPropertySymbol)?.GetMethod ?? call.Symbol()!).Definition();
         if (helper.IsExtensionMethod && helper.Parameters[0].Type.Is(KnownNames.ScheduleOfT))
         {
             return SequenceTypes.KeepsOrderOfArrival(parameter.Type) ? ShownOrder.At(call) : null;
@@ -236,9 +285,14 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         return ShownOrder.Worst(uses.Where(use => sorts.Length == 0 || use.Syntax.SpanStart < sorts[0].Syntax.SpanStart || skipped?.Contains(use) == false).Select(use => Follow(use, use.Type)));
     }
 
-    /// <summary>The <c>if</c> by which a sort can be left out, for another reason than the size of the list, after that was filled.</summary>
+    /// <summary>The <c>if</c> by which a sort can be left out, for another reason than that the list has no second item, after that was filled.</summary>
     private static IOperation? BranchAround(IOperation sorted, IOperation filling) => sorted.Ancestors().OfType<IConditionalOperation>().FirstOrDefault(choice =>
-        choice.WhenFalse is null && !choice.Contains(filling) && !choice.Condition.Descendants().Any(part => part.Symbol().IsSame(sorted.Symbol()) || part.Symbol()?.Name is "Count" or "Length"));
+        choice.WhenFalse is null && !choice.Contains(filling)
+        && (AsksForMany(choice.Condition) || !choice.Condition.Descendants().Any(part => part.Symbol().IsSame(sorted.Symbol()) || part.Symbol()?.Name is "Count" or "Length")));
+
+    private static bool AsksForMany(IOperation test) =>
+        test is IBinaryOperation { OperatorKind: BinaryOperatorKind.GreaterThan or BinaryOperatorKind.GreaterThanOrEqual, RightOperand: var least } size
+        && (!least.ConstantValue.HasValue || (least.ConstantValue.Value is int number && number > (size.OperatorKind == BinaryOperatorKind.GreaterThan ? 1 : 2)));
 
     private static bool IsReplacedBySorted(IOperation variable) =>
         variable.Assignment() is ISimpleAssignmentOperation assignment && assignment.Value.DescendantsAndSelf().Any(part => part.Type?.Name == "IOrderedEnumerable" || SequenceTypes.IsSorted(part.Type));

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Faults;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -67,7 +68,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
             ShownOrder.At(operation),
         IDeconstructionAssignmentOperation both when IsOutside(both.Target) && DependsOnItem(both.Value) && !IsAccumulated(both) =>
             ShownOrder.At(operation, isSearch: true),
-        IPropertyReferenceOperation { Property.Name: "Count", Instance: { } counted } when IsOutside(counted) && IsResized(counted)
+        IPropertyReferenceOperation { Property.Name: "Count" or "Min" or "Max", Instance: { } counted } read when IsOutside(counted) && IsResized(counted, countsGrowth: read.Property.Name == "Count")
             && !(operation.Parent is ISimpleAssignmentOperation last && IsOutside(last.Target)) && !IsOnlyReasonToLeave(operation) => ShownOrder.At(operation),
         ICoalesceAssignmentOperation first when IsOutside(first.Target) && DependsOnItem(first.Value) => ShownOrder.At(operation, isSearch: true),
         ICompoundAssignmentOperation sum when IsOutside(sum.Target) && ((IsInexact(sum.Type) && DependsOnItem(sum.Value)) || IsUsed(sum, sum.Target) || IsMixed(sum)) => ShownOrder.At(operation),
@@ -118,8 +119,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         && DependsOnItem(change)
         && (countsLocals || change.Receiver() is not ILocalReferenceOperation local || DependsOnItem(local)));
 
-    private bool IsResized(IOperation collection) => Inside.Any(change => change.Receiver().Symbol()?.IsSame(collection.Symbol()) == true
-        && change is IInvocationOperation call && (Mutators.Stores(call.TargetMethod) || Mutators.TakesOut(call.TargetMethod)));
+    private bool IsResized(IOperation collection, bool countsGrowth) => Inside.Any(change => change.Receiver().Symbol()?.IsSame(collection.Symbol()) == true
+        && change is IInvocationOperation call && ((countsGrowth && Mutators.Stores(call.TargetMethod)) || Mutators.TakesOut(call.TargetMethod)));
 
     /// <summary><c>hash *= 31; hash += x</c>.</summary>
     private bool IsMixed(ICompoundAssignmentOperation one) =>
@@ -155,7 +156,21 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
 
     /// <summary><c>sum = sum + x</c>, or <c>if (x > most) most = x</c>: the outcome is the same in any order.</summary>
     private bool IsAccumulated(ISimpleAssignmentOperation assignment) =>
-        assignment.Target.Name() is { } target && (Mentions(assignment.Value, target) ? Accumulates(assignment.Value, target) : IsChosenByRank(assignment, target));
+        assignment.Target.Name() is { } target && (Mentions(assignment.Value, target) ? Accumulates(assignment.Value, target) && !LosesPartOf(target, assignment.Value) : IsChosenByRank(assignment, target));
+
+    /// <summary>
+    /// <c>Math.Round(sum * rate)</c> and <c>Math.Max(0, sum + change)</c> cut off what depends on the steps before. Not so <c>Math.Max(0, sum - cost)</c>, as long as no cost is negative, and sums of
+    /// what has few digits.
+    /// </summary>
+    private bool LosesPartOf(ISymbol total, IOperation value) =>
+        value.Unconverted() is IInvocationOperation { TargetMethod: { IsStatic: true, ContainingType.Name: "Math" or "MathF" or "Decimal" } cut } step && step.Arguments.Any(argument =>
+            argument.Value.Unconverted() is IBinaryOperation inner && Mentions(inner, total) && inner.ChildOperations.FirstOrDefault(side => !Mentions(side, total)) is { } other && DependsOnItem(other)
+            && (cut.Name, inner.OperatorKind) switch
+            {
+                ("Round" or "Floor" or "Ceiling" or "Truncate", BinaryOperatorKind.Multiply or BinaryOperatorKind.Divide) => true,
+                ("Max", BinaryOperatorKind.Add) or ("Min", BinaryOperatorKind.Subtract) => !new Signs(engine).IsNeverNegative(other),
+                _ => false,
+            });
 
     private bool IsAccumulated(IDeconstructionAssignmentOperation several) =>
         several.Target.ChildOperations.Any(part => Mentions(several.Value, part.Symbol()))

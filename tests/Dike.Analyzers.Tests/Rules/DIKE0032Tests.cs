@@ -41,6 +41,12 @@ public sealed class DIKE0032Tests
     [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(Rev given) => rev = given; [Command] public string A() => $"{[|rev.N|]}";""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(string a, string b) => stock[a] < stock[b] ? $"{[|stock[a] - stock[b]|]} {stock[b] - stock[a]}" : "";""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(string t) { if (t.Length > 40) return $"{[|t.Length - 4000|]} too many"; return t; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string[] A(int first) => [.. Enumerable.Range(first, 3).Select(n => $"A{[|n|]}")];""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string[] A() => [.. Enumerable.Range(0, 3).Select(n => -n).Select(n => $"A{[|n|]}")];""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() { for (int row = 3; row > 0; row--) { row -= 5; name = $"R{[|row|]}"; } }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() { for (int row = 3; row > -5; row--) name = $"R{[|row|]}"; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(CommandContext context) => $"H{[|context.Time.Hour - 1|]}";""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { var found = (Index: numbers.IndexOf(3), Item: 3); return $"{[|found.Index|]}"; }""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
 
     [Theory]
@@ -76,6 +82,11 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string A(int n) { if (count < n) { return $"{n - count} short"; } count -= n; return ""; }""")]
     [InlineData("""[Command] public Reply A(decimal d, int n, CommandContext c) => Reply.Reject("late", $"{d:N2} of {n,4} " + $"at {c.Time:t}");""")]
     [InlineData("""[Command] public string A(string t) { if (t.Length > 4000) return $"{t.Length - 4000} too many"; return t; }""")]
+    [InlineData("""[Command] public string[] A() => [.. Enumerable.Range(1, 9).Where(n => n != 4).SelectMany(row => Enumerable.Range(1, 6).Select(seat => $"{row}-{seat}"))];""")]
+    [InlineData("""[Command] public string[] A() => [.. open.Index().Select(line => $"{line.Index + 1}: {line.Item.Id}")];""")]
+    [InlineData("""[Command] public void A() { for (int row = open.Count; row > 0; row--) name += $"R{row}"; }""")]
+    [InlineData("""[Command] public string A(CommandContext context, DateOnly day) => $"Q{((context.Time.Month - 1) / 3) + 1} W{System.Globalization.ISOWeek.GetWeekOfYear(day)}";""")]
+    [InlineData("""[Command] public string A(ulong free) => $"S{System.Numerics.BitOperations.TrailingZeroCount(free)}";""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]
