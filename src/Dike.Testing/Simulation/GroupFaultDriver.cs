@@ -39,7 +39,11 @@ internal sealed class GroupFaultDriver(SimulatedWorld world, OpenFaults open)
         string? obstacle = core.Transfer(to >= 0 ? SimulatedNode.NameOf(to) : null, now, outputs);
         to = -1; // If that node cannot lead now, any other may.
         return obstacle is null;
-    }, done);
+    }, () =>
+    {
+        world.Observer.TransferBegan(group);
+        done();
+    });
 
     /// <summary>Changes a group's members; see <see cref="FaultKind.MembershipChange"/>. <paramref name="done"/> when the next configuration is there.</summary>
     public void Change(int group, long variant, Action done)

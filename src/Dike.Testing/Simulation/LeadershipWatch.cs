@@ -113,6 +113,9 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
         }
     }
 
+    /// <summary>A leader has taken an order to hand over. That may have been given again for long, and is carried out between two looks.</summary>
+    public void TransferBegan(int group) => _checker.Asked(group, world.Time.Now);
+
     /// <summary>Those that the fault may touch; of a partition, whose shape is drawn only when it begins, all.</summary>
     private void DoubtLinks(PlannedFault fault)
     {

@@ -144,6 +144,9 @@ internal sealed class RunObserver
     /// <summary>A fault has begun.</summary>
     public void FaultBegan(PlannedFault fault) => _leadership.FaultBegan(fault);
 
+    /// <inheritdoc cref="LeadershipWatch.TransferBegan"/>
+    public void TransferBegan(int group) => _leadership.TransferBegan(group);
+
     /// <summary>A node's turn has ended: looks at all its groups.</summary>
     public void AfterTurn(SimulatedNode node)
     {

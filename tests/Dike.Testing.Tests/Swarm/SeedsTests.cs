@@ -67,6 +67,31 @@ public sealed class SeedsTests
         Assert.Null(Simulator.Run(plan, null).Failure);
     }
 
+    /// <summary>n0 is offered the snapshot of slot 64 while it saves that of 74, and has taken its own at 80 when that has come: the store would keep none of it.</summary>
+    [Fact]
+    public void Run_FetchIsOvertakenBetweenTwoTicks_IsClean()
+    {
+        FaultPlan plan = PlanText.Parse(
+            "seed=208635 nodes=5 replicas=3 groups=1 clients=4 commands=251 snapshot=8 until=23200 faults=duplicate-request@2000+20828:r0.222;aimed-replay@2012+8593;pause@2223+20977:n0;"
+            + "clogged-link@2377+741:n4,o1;aimed-crash@4271:n3,v4;clogged-link@4355+684:n2,o4;aimed-crash@5573+2294:n1;full-partition@5797+1711:v4;aimed-crash@6332:n1,v1;aimed-crash@6366+218:n3,v2;"
+            + "clock-drift-beyond-bound@7409+5229:n4,r1.23;slow-link@9177+7089:n1,o2,r160.006;clock-drift-beyond-bound@10069+9114:n0,r1.255;leadership-transfer@10323:n1;delay@11105+10286:r1.247;"
+            + "clock-jump@13207:n4,r-1.656;slow-link@13403+9453:n3,o4,r20.78;aimed-crash@13515+106:n2,v1;leadership-transfer@14016;delay@14364+4418:r3.429;aimed-replay@14609+45;"
+            + "aimed-replay@14647+3454:v1;delay@14880+8073:r25.024;clogged-link@15038+2405:n3,o4;membership-change@15621;pause@16931+6269:n2;clogged-link@17603+306:n1,o4;delay@18545+1601:r9.48");
+
+        Assert.Null(Simulator.Run(plan, null).Failure);
+    }
+
+    /// <summary>The order finds no leader for some 15 s.</summary>
+    [Fact]
+    public void Run_LeaderTakesAnOrderToHandOverLate_IsClean()
+    {
+        FaultPlan plan = PlanText.Parse(
+            "seed=206565 nodes=3 replicas=3 groups=4 clients=2 commands=1 snapshot=8 until=20002 faults=pause@4977+8116:n1;old-copy@7725+5270:n0;restart@8573+1:n1;session-expiry@8592;"
+            + "crash@12968+5307:n1;pause@13612+4653:n1;leadership-transfer@13867:n1;leadership-transfer@15000");
+
+        Assert.Null(Simulator.Run(plan, null).Failure);
+    }
+
     private static Task<SwarmSummary> RunAsync(int seeds, PlanRunner runner) =>
         new SwarmRun(new SwarmOptions(From, seeds, Environment.ProcessorCount, false), seed => SwarmPlans.Draw(seed, PlanLimits.None), runner)
             .RunAsync(_ => { }, TestContext.Current.CancellationToken);

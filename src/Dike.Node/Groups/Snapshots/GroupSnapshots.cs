@@ -362,7 +362,8 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     /// <summary>Has a snapshot that is complete loaded and made durable, once the store is free.</summary>
     private void Finish(GroupOutputs outputs)
     {
-        if (_fetch is not { IsComplete: true } fetch || _saving is not null || _standsAt > 0)
+        // One that the log has overtaken is dropped by the next tick.
+        if (_fetch is not { IsComplete: true } fetch || fetch.Info.Slot <= replica.Decided || _saving is not null || _standsAt > 0)
         {
             return;
         }
