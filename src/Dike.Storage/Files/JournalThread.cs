@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Dike.Paxos;
 
 namespace Dike.Storage.Files;
@@ -133,13 +132,13 @@ internal sealed class JournalThread
     /// <summary>Says on disk that the last records are synced, once nothing has come for a while; and looks after a full disk, however much is written meanwhile.</summary>
     private void Mark()
     {
-        if (_isMarked || Stopwatch.GetElapsedTime(_lookedForSpaceAt) >= _options.FullDiskDelay)
+        if (_isMarked || _options.Clock.GetElapsedTime(_lookedForSpaceAt) >= _options.FullDiskDelay)
         {
-            _lookedForSpaceAt = Stopwatch.GetTimestamp();
+            _lookedForSpaceAt = _options.Clock.GetTimestamp();
             _writer.RetryPreparation();
         }
 
-        if (!_isMarked && Stopwatch.GetElapsedTime(_writtenAt) >= _options.IdleMarkDelay && _options.IdleMarkDelay != Timeout.InfiniteTimeSpan)
+        if (!_isMarked && _options.Clock.GetElapsedTime(_writtenAt) >= _options.IdleMarkDelay && _options.IdleMarkDelay != Timeout.InfiniteTimeSpan)
         {
             _writer.Write([], _synced, BatchKind.Idle);
             _isMarked = true;
@@ -199,11 +198,11 @@ internal sealed class JournalThread
             Invariant.Require(last == _synced + queued.Length, $"position {last}, synced {_synced}, {queued.Length} records");
             int count = bytes <= _options.MaxBatchBytes ? queued.Length : CountOfBatch(queued);
             long position = _synced + count;
-            long begun = Stopwatch.GetTimestamp();
+            long begun = _options.Clock.GetTimestamp();
             _writer.Write(queued[..count], position, BatchKind.Records);
             queued = queued[count..];
-            _writtenAt = Stopwatch.GetTimestamp();
-            _lastWrite = Stopwatch.GetElapsedTime(begun, _writtenAt);
+            _writtenAt = _options.Clock.GetTimestamp();
+            _lastWrite = _options.Clock.GetElapsedTime(begun, _writtenAt);
             _synced = position;
             _isMarked = false;
             if (!_queue.IsDropping)

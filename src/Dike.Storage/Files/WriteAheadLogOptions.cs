@@ -25,6 +25,9 @@ public sealed record WriteAheadLogOptions
     /// <summary>How often a full disk is tried again.</summary>
     internal TimeSpan FullDiskDelay { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>Measures how long a write took, and how long ago that was.</summary>
+    internal TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <summary>Whether the next segment is prepared at once instead of in the background: for a journal that is simulated in one thread.</summary>
     internal bool PreparesAtOnce { get; init; }
 

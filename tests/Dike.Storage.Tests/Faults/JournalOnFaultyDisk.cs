@@ -12,13 +12,12 @@ internal sealed class JournalOnFaultyDisk : IAsyncDisposable
     public static readonly StoreIdentity Identity = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"), "node-1", 0xABCDEF0123456789);
     private readonly FaultyFileSystem _disk;
 
-    private JournalOnFaultyDisk(FaultyFileSystem disk, DataDirectory directory, WriteAheadLog log, List<LogRecord> recovered, SyncWatcher watcher)
+    private JournalOnFaultyDisk(FaultyFileSystem disk, DataDirectory directory, WriteAheadLog log, List<LogRecord> recovered)
     {
         _disk = disk;
         Directory = directory;
         Log = log;
         Recovered = recovered;
-        Watcher = watcher;
     }
 
     public DataDirectory Directory { get; }
@@ -27,7 +26,10 @@ internal sealed class JournalOnFaultyDisk : IAsyncDisposable
 
     public List<LogRecord> Recovered { get; }
 
-    public SyncWatcher Watcher { get; }
+    public SyncWatcher Watcher { get; } = new();
+
+    /// <summary>The thread on which the last sync was reported.</summary>
+    public Thread? Reporter { get; private set; }
 
     public static WriteAheadLogOptions Options { get; } = new() { SegmentBytes = SegmentBytes, IdleMarkDelay = Timeout.InfiniteTimeSpan };
 
@@ -37,10 +39,9 @@ internal sealed class JournalOnFaultyDisk : IAsyncDisposable
         try
         {
             WriteAheadLog log = WriteAheadLog.Open(directory, Identity, options ?? Options, NullLogger.Instance);
-            List<LogRecord> recovered = LogWrites.Recover(log);
-            SyncWatcher watcher = new();
-            log.Start(watcher.OnSynced, watcher.OnFailed);
-            return new JournalOnFaultyDisk(disk, directory, log, recovered, watcher);
+            JournalOnFaultyDisk journal = new(disk, directory, log, LogWrites.Recover(log));
+            log.Start(journal.OnSynced, journal.Watcher.OnFailed);
+            return journal;
         }
         catch (IOException)
         {
@@ -80,5 +81,11 @@ internal sealed class JournalOnFaultyDisk : IAsyncDisposable
         _disk.ReleaseWrites();
         await Log.DisposeAsync();
         Directory.Dispose();
+    }
+
+    private void OnSynced(LogPosition position)
+    {
+        Reporter = Thread.CurrentThread;
+        Watcher.OnSynced(position);
     }
 }
