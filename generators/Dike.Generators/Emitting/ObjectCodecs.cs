@@ -84,7 +84,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     /// <summary>A collection in a field is replaced, not refilled: the one that the constructor gave may be a static one, or another member's.</summary>
     private void EmitConstruction(CodecModel codec, CodeWriter read)
     {
-        if (codec.Parts.All(part => part.Field is null))
+        if (codec.Parts.All(part => part is { Field: null, Correction: null }))
         {
             read.Line($"return {Construct(codec)};");
             return;
@@ -92,15 +92,17 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
 
         read.Line($"{codec.Type} value = {Construct(codec)};");
         string[] locals = LocalsOf(codec);
-        foreach (int index in Enumerable.Range(0, locals.Length).Where(index => codec.Parts[index].Field is not null))
+        foreach (int index in Enumerable.Range(0, locals.Length).Where(index => codec.Parts[index] is not { Field: null, Correction: null }))
         {
             CodecPart part = codec.Parts[index];
-            string field = MemberOf(codec, part, "value");
-            emitter.EmitAccessor(AccessorOf(codec, part), part.Field!, codec.IsReference);
+            FieldModel model = part.Field ?? part.Correction!;
+            string field = FieldOf(codec, part, model, "value");
+            emitter.EmitAccessor(AccessorOf(codec, part), model, codec.IsReference);
 
             // Where old data lack it, what the constructor makes of the default counts, as when their commands run again: Tags = tags ?? [].
             string ifGiven = part.IsAppended && codec.ConstructorParts.Contains(index) ? $"if (count > {Number(index)}) " : "";
-            read.Line($"{ifGiven}{field} = {(IsFilledLater(part) ? $"{IfAbsent(codec, index)}{emitter.MethodOfPart(codec, index, "Fill")}({locals[index]}, {field})" : locals[index])};");
+            string ifChanged = part.Correction is null ? "" : $"if (!{emitter.Shared(codec, $"HaveSameBits(value.{part.Member}, {locals[index]})")}) ";
+            read.Line($"{ifGiven}{ifChanged}{field} = {(IsFilledLater(part) ? $"{IfAbsent(codec, index)}{emitter.MethodOfPart(codec, index, "Fill")}({locals[index]}, {field})" : locals[index])};");
         }
 
         read.Line("return value;");
@@ -138,7 +140,9 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     private static bool IsFilledLater(CodecPart part) => part.Field is { Comparer: not ComparerSource.Default };
 
     public static string MemberOf(CodecModel codec, CodecPart part, string owner) =>
-        part.Field is null ? $"{owner}.{part.Member}" : $"{AccessorOf(codec, part)}{part.Field.TypeArguments}.In({(codec.IsReference ? "" : "ref ")}{owner})";
+        part.Field is null ? $"{owner}.{part.Member}" : FieldOf(codec, part, part.Field, owner);
+
+    private static string FieldOf(CodecModel codec, CodecPart part, FieldModel field, string owner) => $"{AccessorOf(codec, part)}{field.TypeArguments}.In({(codec.IsReference ? "" : "ref ")}{owner})";
 
     private static string AccessorOf(CodecModel codec, CodecPart part) => $"FieldOf{codec.Name}_{part.Member.TrimStart('@')}";
 

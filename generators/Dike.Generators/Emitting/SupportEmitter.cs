@@ -12,6 +12,7 @@ internal static class SupportEmitter
         ("RequireNoReferences", RequireNoReferences),
         ("RequireComparer", RequireComparer),
         ("RequireDepth", RequireDepth),
+        ("HaveSameBits", HaveSameBits),
         ("TryReadMembers", TryReadMembers),
         ("TryReadLength", TryReadLength),
         ("WriteRaw", WriteRaw),
@@ -158,6 +159,13 @@ internal static class SupportEmitter
                 throw new global::MemoryPack.MemoryPackSerializationException("Values of " + type + " are nested deeper than 64 levels, or contain themselves.");
             }
         }
+        """;
+
+    private const string HaveSameBits = """
+        /// <summary>Not Equals, for which 1.0 is 1.00. Equal values may differ here, by their padding or an address; to assign those does no harm.</summary>
+        internal static bool HaveSameBits<T>(T one, T other) => global::System.MemoryExtensions.SequenceEqual(
+            global::System.Runtime.InteropServices.MemoryMarshal.CreateReadOnlySpan(ref global::System.Runtime.CompilerServices.Unsafe.As<T, byte>(ref one), global::System.Runtime.CompilerServices.Unsafe.SizeOf<T>()),
+            global::System.Runtime.InteropServices.MemoryMarshal.CreateReadOnlySpan(ref global::System.Runtime.CompilerServices.Unsafe.As<T, byte>(ref other), global::System.Runtime.CompilerServices.Unsafe.SizeOf<T>()));
         """;
 
     private const string TryReadMembers = """

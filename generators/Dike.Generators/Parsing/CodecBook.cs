@@ -131,24 +131,26 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     {
         { Object: { } members } => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? DefaultValues.OfMember(members, index) : null)
         {
-            Field = members.FieldMembers.Contains(index) ? ToModel(members.Members[index].Field!, MemberComparers.Of(members, index, types)) : null,
+            Field = members.FieldMembers.Contains(index) ? ToModel(members.Members[index], MemberComparers.Of(members, index, types)) : null,
+            Correction = members.CorrectedMembers.Contains(index) ? ToModel(members.Members[index], ComparerSource.Default) : null,
         },
         { Form: TypeForm.Union } => new(codec, shape.Tags[index].ToString(CultureInfo.InvariantCulture), shape.Tags[index]),
         _ => new(codec, "", index + 1),
     };
 
-    private static FieldModel ToModel(IFieldSymbol field, ComparerSource comparer)
+    private static FieldModel ToModel(ObjectMember member, ComparerSource comparer)
     {
+        ISymbol declared = member.Symbol.OriginalDefinition;
         var levels = new Stack<INamedTypeSymbol>();
-        for (INamedTypeSymbol? level = field.ContainingType; level is not null; level = level.ContainingType)
+        for (INamedTypeSymbol? level = member.Symbol.ContainingType; level is not null; level = level.ContainingType)
         {
             levels.Push(level);
         }
 
         return new FieldModel(
-            field.Name,
-            TypeNames.ForCodec(field.OriginalDefinition.Type),
-            TypeNames.ForCodec(field.OriginalDefinition.ContainingType),
+            member.Field?.Name ?? member.ForeignField!,
+            TypeNames.ForCodec(declared is IPropertySymbol property ? property.Type : ((IFieldSymbol)declared).Type),
+            TypeNames.ForCodec(declared.ContainingType),
             TypeNames.Declare([.. levels.SelectMany(level => level.OriginalDefinition.TypeParameters)]),
             TypeNames.InBrackets([.. levels.SelectMany(level => level.TypeArguments)]),
             comparer);

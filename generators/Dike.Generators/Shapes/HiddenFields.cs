@@ -26,6 +26,12 @@ internal static class HiddenFields
             .FirstOrDefault(hidden => !whole.GetMembers(hidden.Name).Append(hidden.Field).Any(IsNoContent)).Name;
     }
 
+    /// <summary>The name of a compiled field, or of the one behind a compiled automatic property; null unless a compiler of C# 11 or later has left its mark on the module.</summary>
+    public static string? CompiledFieldOf(ISymbol member) =>
+        !member.DeclaringSyntaxReferences.IsEmpty || !SymbolNames.HasAttribute(member.ContainingModule, KnownNames.RefSafetyRules) ? null
+        : member is IFieldSymbol ? member.Name
+        : "<" + member.Name + Backing;
+
     private static INamedTypeSymbol? Opened(INamedTypeSymbol level, Compilation compilation) =>
         level.DeclaringSyntaxReferences.IsEmpty && compilation.GetMetadataReference(level.ContainingAssembly) is PortableExecutableReference reference
             ? (CSharpCompilation.Create(null, references: [reference], options: Everything).GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol)

@@ -19,6 +19,7 @@ internal static class KnownNames
     public const string Obsolete = "System.ObsoleteAttribute";
     public const string Conditional = "System.Diagnostics.ConditionalAttribute";
     public const string InlineArray = "System.Runtime.CompilerServices.InlineArrayAttribute";
+    public const string RefSafetyRules = "System.Runtime.CompilerServices.RefSafetyRulesAttribute";
     public const string SetsRequiredMembers = "System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute";
     public const string CompilerGenerated = "System.Runtime.CompilerServices.CompilerGeneratedAttribute";
 

@@ -18,6 +18,9 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
     /// <summary>Whether code that was written by hand stands between the member and its <see cref="Field"/>. It may throw, or store something else, or change other members.</summary>
     public bool RunsCode { get; init; }
 
+    /// <summary>In another assembly: the name of the field in which C# keeps it; null if another language wrote it, or an override stands in front of it.</summary>
+    public string? ForeignField { get; init; }
+
     /// <summary>The type that is written, which may have inherited the member.</summary>
     public INamedTypeSymbol? Owner { get; init; }
 
@@ -25,6 +28,9 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
     public bool MayFeedTransients => HasTransients(Owner) || HasTransients(Type);
 
     public bool IsSetByInitializer => IsSettable && (IsRequired || !RunsCode || MayFeedTransients);
+
+    /// <summary>Whether it is neither a value nor a text: something else may refer to it.</summary>
+    public bool HasIdentity => Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String };
 
     public SyntaxNode? Initializer => Symbol.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax())
         .Select(declared => (declared as PropertyDeclarationSyntax)?.Initializer ?? (declared as VariableDeclaratorSyntax)?.Initializer).FirstOrDefault(found => found is not null);
@@ -47,6 +53,9 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
 internal sealed record ObjectShape(
     IMethodSymbol Constructor, ImmutableArray<ObjectMember> Members, ImmutableArray<int> ConstructorMembers, ImmutableArray<int> InitializerMembers, ImmutableArray<int> FieldMembers)
 {
+    /// <summary>The indices of members of another assembly that its code may have changed. Only those that it has are assigned behind it: its next version may have other fields.</summary>
+    public ImmutableArray<int> CorrectedMembers { get; init; } = [];
+
     /// <summary>Whether <c>new T()</c> makes one.</summary>
     public bool IsMadeOfNothing => Constructor.Parameters.IsEmpty && !Members.Any(member => member.IsRequired);
 }

@@ -69,11 +69,12 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
     /// <summary>
     /// A constructor may store something else than it is given, <c>Id = "order-" + id</c>, and would do so once more with each reading. So the fields of its members are assigned behind it,
-    /// and those of all members where a setter runs that is written by hand. Not so an object to which something transient may refer by then, or which may refer back.
+    /// and those of all members where a setter runs that is written by hand. Not so an object to which something transient may refer by then, or which may refer back:
+    /// in another assembly, whose private fields may not be seen, that is any object.
     /// </summary>
     private static ObjectShape WithoutOwnCode(ObjectShape shape)
     {
-        bool runsSetter = shape.InitializerMembers.Any(index => shape.Members[index].RunsCode);
+        bool runsSetter = shape.InitializerMembers.Any(index => shape.Members[index].RunsCode || HasForeignSetter(shape.Members[index]));
         bool isOfRecord = shape.Constructor.ContainingType.IsRecord && IsPrimary(shape.Constructor);
         return shape with
         {
@@ -82,9 +83,16 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
                 .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { Field: not null } member
                     && (shape.FieldMembers.Contains(index) || ((runsSetter || (shape.ConstructorMembers.Contains(index) && !(isOfRecord && IsPositional(member)))) && !IsTied(member)))),
             ],
+            CorrectedMembers =
+            [
+                .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { ForeignField: not null, HasIdentity: false } && (runsSetter || shape.ConstructorMembers.Contains(index))),
+            ],
         };
 
-        static bool IsTied(ObjectMember member) => member.Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String } && member.MayFeedTransients;
+        static bool IsTied(ObjectMember member) => member.HasIdentity && member.MayFeedTransients;
+
+        static bool HasForeignSetter(ObjectMember member) =>
+            member.Symbol is IPropertySymbol { DeclaringSyntaxReferences.IsEmpty: true, SetMethod: { } setter } && !SymbolNames.HasAttribute(setter, KnownNames.CompilerGenerated);
 
         bool IsPositional(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType)
             && member.Symbol.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is ParameterSyntax);
@@ -116,8 +124,12 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             }
 
             // What is there already overrides the one here. An override without a field of its own is code in front of this one's.
-            members.AddRange([.. own.Where(member => !members.Exists(other => other.Name == member.Name))
-                .Select(member => member with { RunsCode = member.Field is not null && (ObjectMember.HasAccessorBody(member.Symbol) || IsOverridden(member.Symbol, type)), Owner = type })]);
+            members.AddRange([.. own.Where(member => !members.Exists(other => other.Name == member.Name)).Select(member => member with
+            {
+                RunsCode = member.Field is not null && (ObjectMember.HasAccessorBody(member.Symbol) || IsOverridden(member.Symbol, type)),
+                ForeignField = IsOverridden(member.Symbol, type) ? null : HiddenFields.CompiledFieldOf(member.Symbol),
+                Owner = type,
+            })]);
         }
 
         return null;

@@ -128,12 +128,33 @@ internal sealed class Consumer
         return Load(Compile([.. sources, .. files.Select(file => file.Replace(generated, replacement, StringComparison.Ordinal))]));
     }
 
-    private static Assembly Load(CSharpCompilation compilation)
+    /// <summary>As <see cref="Load()"/>, for a project that is built against the reference assembly of a library and runs with that library, or with a later version of it.</summary>
+    public static Assembly LoadWithLibrary(string source, string library, string? later = null)
     {
-        using var image = new MemoryStream();
-        EmitResult result = compilation.Emit(image, cancellationToken: TestContext.Current.CancellationToken);
+        EmitOptions surface = new(metadataOnly: true, includePrivateMembers: false);
+        using MemoryStream reference = Emit(Compile(library).WithAssemblyName("Library"), surface);
+        Consumer project = Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)));
+        project.AssertClean();
+        return Load(Compile(later ?? library).WithAssemblyName("Library"), project._output);
+    }
+
+    /// <summary>Loads all into one context and gives the last.</summary>
+    private static Assembly Load(params CSharpCompilation[] compilations)
+    {
+        AssemblyLoadContext context = new("Consumer", isCollectible: true);
+        return Array.ConvertAll(compilations, compilation =>
+        {
+            using MemoryStream image = Emit(compilation);
+            return context.LoadFromStream(image);
+        })[^1];
+    }
+
+    private static MemoryStream Emit(CSharpCompilation compilation, EmitOptions? options = null)
+    {
+        var image = new MemoryStream();
+        EmitResult result = compilation.Emit(image, options: options, cancellationToken: TestContext.Current.CancellationToken);
         Assert.True(result.Success, string.Join('\n', result.Diagnostics.Take(20)));
         image.Position = 0;
-        return new AssemblyLoadContext("Consumer", isCollectible: true).LoadFromStream(image);
+        return image;
     }
 }

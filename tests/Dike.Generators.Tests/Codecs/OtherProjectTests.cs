@@ -1,0 +1,45 @@
+using Dike.Generators.Tests.Consumers;
+
+namespace Dike.Generators.Tests.Codecs;
+
+/// <summary>Of a type in another project a build sees neither code nor private fields.</summary>
+public sealed class OtherProjectTests
+{
+    [Theory]
+    [InlineData("class T { public T(string id) => Id = \"o-\" + id; public string Id { get; } }", "new(\"1\")", "t.Id == \"o-1\"")]
+    [InlineData("class T { public T(string name) => Name = name.Trim(); public string Name { get; set; } }", "new(\"a\") { Name = \" b \" }", "t.Name == \" b \"")]
+    [InlineData("class T(int cents) { public readonly int Cents = 100 * cents; }", "new(2)", "t.Cents == 200")]
+    [InlineData("readonly struct T { public T(int? a) => A = a + 1; public int? A { get; } }", "new(1)", "t.A == 2")]
+    [InlineData("record T(decimal A) { public decimal A { get; } = 1.0m * A; }", "new(3)", "t.A.Scale == 1")]
+    [InlineData("record B(int A); public record T(int A) : B(A + 1);", "new(3)", "t.A == 4")]
+    [InlineData("record B<X>(X A, int N) { public int N { get; } = N + 1; } public record T(string A, int N) : B<string>(A + \"!\", N);", "new(\"a\", 1)", "t is { A: \"a!\", N: 2 }")]
+    [InlineData("record T(ImmutableArray<int> A) { public ImmutableArray<int> A { get; } = [0, .. A]; }", "new([1])", "t.A is [0, 1]")]
+    [InlineData("class T { public bool Dirty { get; set; } public int N { get; set { field = value + 1; Dirty = true; } } }", "new() { N = 1, Dirty = false }", "t is { Dirty: false, N: 2 }")]
+    [InlineData("class T { public T(List<int> all) => View = (All = [.. all]).AsReadOnly(); public List<int> All { get; } [Transient] public IReadOnlyList<int> View { get; } }", "new([1])", "t.All.Remove(1) && t.View.Count == 0")]
+    public void Import_ConstructorOrSetterChangesWhatItIsGiven_HasWhatWasExported(string types, string value, string holds) =>
+        AssertRestored(MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf(value, holds), "public " + types), "M"));
+
+    [Fact]
+    public void Import_OwnClassPassesSomethingElseToItsBase_HasWhatWasExported() => AssertRestored(
+        MachineProbe.Of(Consumer.LoadWithLibrary("public sealed record T(string Id) : B(\"o-\" + Id);" + MachineOf("new(\"1\")", "t.Id == \"o-1\""), "public record B(string Id);"), "M"));
+
+    [Fact]
+    public void Import_LaterVersionOfTheLibraryHasOtherFields_DoesNotAskForTheOldOnes() => AssertRestored(MachineProbe.Of(
+        Consumer.LoadWithLibrary(
+            MachineOf("new(\"a\", 1)", "t is { Id: \"a\", N: 1 }"),
+            "public class T(string id, int n) { public string Id { get; } = id; public int N { get; } = n; }",
+            later: "public class T(string id, int n) { public string Id => id; public int N => n; }"),
+        "M"));
+
+    private static string MachineOf(string value, string holds) => $"[StateMachine] public partial class M {{ public T t = {value}; public bool Holds() => {holds}; }}";
+
+    private static void AssertRestored(MachineProbe probe)
+    {
+        byte[] bytes = probe.Export(probe.Create());
+
+        object restored = probe.Import(bytes);
+
+        Assert.Equal(bytes, probe.Export(restored));
+        Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
+    }
+}
