@@ -11,7 +11,7 @@ namespace Dike.Analyzers.State;
 /// </summary>
 internal static class SameObjects
 {
-    private static readonly HashSet<string> Searching = ["Contains", "ContainsKey", "ContainsValue", "TryGetValue", "IndexOf", "LastIndexOf", "Remove"];
+    private static readonly HashSet<string> Searching = ["Contains", "ContainsKey", "ContainsValue", "TryGetValue", "GetValueOrDefault", "TryAdd", "IndexOf", "LastIndexOf", "Remove"];
 
     public static void Add(IOperation operation, BodyCollector body)
     {
@@ -26,6 +26,10 @@ internal static class SameObjects
                 break;
             case OperationKind.Invocation when operation is IInvocationOperation call && call.Given("IEqualityComparer") is null:
                 AddCall(call, body);
+                break;
+            case OperationKind.PropertyReference when operation is IPropertyReferenceOperation { Arguments.Length: 1 } entry
+                && entry.Arguments[0] is { Parameter.OriginalDefinition.Type: ITypeParameterSymbol, Value: var key } && entry.Property.IsOfFramework() && IsEqualByIdentity(key.Type):
+                Compare(entry, key, body.Aliases.Of(entry.Instance).Enter(key.Type), body);
                 break;
         }
     }

@@ -27,6 +27,9 @@ public sealed class DIKE0063Tests
     [InlineData("[Command] public bool A() => [|Has()|]; bool Has() => leases.AsEnumerable().Contains(newest);")]
     [InlineData("static readonly Lease None = new(); [Command] public bool A() => [|newest == None|];")]
     [InlineData("public sealed record Pair(Lease A, Lease B); Pair pair = new(new(), new()); [Command] public bool A() => [|pair.A == pair.B|];")]
+    [InlineData("readonly Dictionary<Lease, int> uses = []; [Query] public int A() => [|uses[leases[0]]|];")]
+    [InlineData("static readonly Lease None = new(); readonly Dictionary<Lease, int> uses = []; [Command] public int A() => [|uses.GetValueOrDefault(None)|];")]
+    [InlineData("readonly Dictionary<Lease, int> uses = []; [Command] public bool A() => [|uses.TryAdd(newest, 1)|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]
@@ -36,6 +39,8 @@ public sealed class DIKE0063Tests
     [InlineData("[Command] public bool A(bool renew) { Lease next = renew ? new() : newest; return next == newest; }")]
     [InlineData("[Command] public bool A(Lease given) => leases.Contains(given) || given == newest;")]
     [InlineData("[Command] public bool A() => open.Contains(current) || current == open[0];")]
+    [InlineData("readonly Dictionary<Lease, int> uses = []; [Query] public int A() => uses.Keys.Sum(lease => uses[lease]);")]
+    [InlineData("readonly Dictionary<Item, int> uses = []; [Query] public int A() => uses[first];")]
     [InlineData("[Transient] Lease? cached; [Query] public bool A() => cached == newest;")]
     [InlineData("[Command] public bool A() => leases.Contains(newest, EqualityComparer<Lease>.Create((a, b) => a!.Number == b!.Number));")]
     [InlineData("[Command] public bool A() => new Pair().IsSame(); class Pair { Lease a = new(), b = new(); public bool IsSame() => a == b; }")]
