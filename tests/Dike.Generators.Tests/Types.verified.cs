@@ -2145,6 +2145,7 @@ file static class AllCodec
             return;
         }
 
+        RequireKeysFound<global::Shapes.Circle>(value, value.Comparer, value.Contains, "System.Collections.Generic.HashSet<Shapes.Circle>");
         using var sorted = global::Dike.SortedEntries.Rent();
         using var references = global::MemoryPack.MemoryPackWriterOptionalStatePool.Rent(writer.Options);
         var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, references);
@@ -3288,7 +3289,7 @@ file static class AllCodec
 
     internal static global::System.DateTimeOffset? ReadNullableOfDateTimeOffset(ref global::MemoryPack.MemoryPackReader reader)
     {
-        return ReadFlag(ref reader) ? ReadDateTimeOffset(ref reader) : null;
+        return ReadFlag(ref reader) ? ReadDateTimeOffset(ref reader) : default(global::System.DateTimeOffset?);
     }
 
     internal static void WriteNullableOfDecimal(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, decimal? value)
@@ -3302,7 +3303,7 @@ file static class AllCodec
 
     internal static decimal? ReadNullableOfDecimal(ref global::MemoryPack.MemoryPackReader reader)
     {
-        return ReadFlag(ref reader) ? ReadDecimal(ref reader) : null;
+        return ReadFlag(ref reader) ? ReadDecimal(ref reader) : default(decimal?);
     }
 
     internal static void WriteNullableOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, int? value)
@@ -3316,7 +3317,7 @@ file static class AllCodec
 
     internal static int? ReadNullableOfInt32(ref global::MemoryPack.MemoryPackReader reader)
     {
-        return ReadFlag(ref reader) ? ReadInt32(ref reader) : null;
+        return ReadFlag(ref reader) ? ReadInt32(ref reader) : default(int?);
     }
 
     internal static void WriteNullableOfMemoryOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Memory<int>? value)
@@ -3330,7 +3331,7 @@ file static class AllCodec
 
     internal static global::System.Memory<int>? ReadNullableOfMemoryOfInt32(ref global::MemoryPack.MemoryPackReader reader)
     {
-        return ReadFlag(ref reader) ? ReadMemoryOfInt32(ref reader) : null;
+        return ReadFlag(ref reader) ? ReadMemoryOfInt32(ref reader) : default(global::System.Memory<int>?);
     }
 
     internal static void VisitNullableOfMemoryOfInt32(global::Dike.SharedObjects shared, global::System.Memory<int>? value)
@@ -3354,7 +3355,7 @@ file static class AllCodec
 
     internal static global::Shapes.Point? ReadNullableOfPoint(ref global::MemoryPack.MemoryPackReader reader)
     {
-        return ReadFlag(ref reader) ? ReadPoint(ref reader) : null;
+        return ReadFlag(ref reader) ? ReadPoint(ref reader) : default(global::Shapes.Point?);
     }
 
     internal static void WriteNullableOfSmall(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Small? value)
@@ -3368,7 +3369,7 @@ file static class AllCodec
 
     internal static global::Shapes.Small? ReadNullableOfSmall(ref global::MemoryPack.MemoryPackReader reader)
     {
-        return ReadFlag(ref reader) ? ReadSmall(ref reader) : null;
+        return ReadFlag(ref reader) ? ReadSmall(ref reader) : default(global::Shapes.Small?);
     }
 
     internal static void WriteNullableOfTupleOfStringAndArrayOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ValueTuple<string, int[]>? value)
@@ -3382,7 +3383,7 @@ file static class AllCodec
 
     internal static global::System.ValueTuple<string, int[]>? ReadNullableOfTupleOfStringAndArrayOfInt32(ref global::MemoryPack.MemoryPackReader reader)
     {
-        return ReadFlag(ref reader) ? ReadTupleOfStringAndArrayOfInt32(ref reader) : null;
+        return ReadFlag(ref reader) ? ReadTupleOfStringAndArrayOfInt32(ref reader) : default(global::System.ValueTuple<string, int[]>?);
     }
 
     internal static void VisitNullableOfTupleOfStringAndArrayOfInt32(global::Dike.SharedObjects shared, global::System.ValueTuple<string, int[]>? value)
@@ -3820,6 +3821,11 @@ file static class AllCodec
             return;
         }
 
+        if (value.GetType() != typeof(global::System.Collections.Generic.SortedSet<string>))
+        {
+            throw new global::MemoryPack.MemoryPackSerializationException("A view of a System.Collections.Generic.SortedSet<string> would be restored without its bounds and its set. Keep a copy: new(view, view.Comparer).");
+        }
+
         shared.Refuse(value, "System.Collections.Generic.SortedSet<string>");
     }
 
@@ -4088,7 +4094,8 @@ file static class AllCodec
 
     internal static void WriteUri(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Uri value)
     {
-        WriteText(ref writer, value?.OriginalString);
+        // The path of a file would be read as a relative address.
+        WriteText(ref writer, value is { IsAbsoluteUri: true, OriginalString: ['/', ..] } ? value.AbsoluteUri : value?.OriginalString);
     }
 
     internal static global::System.Uri ReadUri(ref global::MemoryPack.MemoryPackReader reader)
@@ -4268,13 +4275,29 @@ file static class AllCodec
             throw new global::MemoryPack.MemoryPackSerializationException(
                 "A " + type + " has the comparer " + actual + ", but a restored one would have " + expected
                 + ", which is not equal to it. Set the comparer where the state machine's constructor makes the collection, and make the field readonly;"
-                + " or keep the comparer in a static field, so that there is only one, or give its class an Equals.");
+                + " or keep the comparer in a static field, so that there is only one, or give its class an Equals. As an argument or a result, pass a copy that has the expected one.");
         }
 
         // Both compare text alike.
         static bool IsOrdinal(object comparer) => comparer.Equals(global::System.StringComparer.Ordinal)
             || comparer.Equals(global::System.Collections.Generic.EqualityComparer<string>.Default);
     }
+
+    internal static void RequireKeysFound<T>(
+        global::System.Collections.Generic.IEnumerable<T> keys, global::System.Collections.Generic.IEqualityComparer<T> comparer, global::System.Func<T, bool> isFound, string type)
+    {
+        var seen = new global::System.Collections.Generic.HashSet<T>(comparer);
+        foreach (T key in keys)
+        {
+            if (!isFound(key) || !seen.Add(key))
+            {
+                throw KeyChanged(type);
+            }
+        }
+    }
+
+    private static global::MemoryPack.MemoryPackSerializationException KeyChanged(string type) => new global::MemoryPack.MemoryPackSerializationException(
+        "A " + type + " no longer finds one of its keys, or has two equal ones, and a restored one would differ. Remove a key before you change what it is compared by, and add it again.");
 
     internal static void RequireDepth(int depth, string type)
     {

@@ -20,7 +20,7 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
             new KeyedWriter(codec, emitter).Emit();
             var reader = new KeyedReader(codec, emitter);
             EmitRead(codec, reader);
-            if (codec.IsFilledLater)
+            if (codec.IsFilledLater || codec.IsRefilledLast)
             {
                 reader.EmitInTwoSteps(HasLength(codec));
             }

@@ -11,7 +11,7 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
 
     public void Emit(CodeWriter read) => EmitFilling(read, index => emitter.ReadPart(codec, index));
 
-    /// <summary>Emits the same in two steps, for a collection whose comparer is known only later: the entries as they come, and a new collection of them with the comparer of another.</summary>
+    /// <summary>Emits the same in two steps, for a collection whose comparer is known or works only later: the entries as they come, and a collection of them with the comparer of another.</summary>
     public void EmitInTwoSteps(string hasLength)
     {
         bool isSet = CollectionForms.IsSet(codec.Form);
@@ -23,15 +23,28 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
         read.Line($"entries.Add({(isSet ? emitter.ReadPart(codec, 0) : $"({emitter.ReadPart(codec, 0)}, {emitter.ReadPart(codec, 1)})")});").Close().Line().Line("return entries;");
         emitter.EmitMethod($"{entries} ReadEntriesOf{codec.Name}(ref {Reader} reader{CodecEmitter.DepthParameter(codec)})", read.ToBody());
 
+        if (codec.IsFilledLater)
+        {
+            EmitSecondStep("Fill", entries, isNew: CollectionForms.IsRefilled(codec.Form));
+        }
+
+        if (codec.IsRefilledLast)
+        {
+            EmitSecondStep("Refill", entries, isNew: false);
+        }
+    }
+
+    private void EmitSecondStep(string verb, string entries, bool isNew)
+    {
         var fill = new CodeWriter();
         fill.Open("if (entries is null)").Line("return null;").Close().Line().Line("int length = entries.Count;");
-        if (CollectionForms.IsRefilled(codec.Form))
+        if (isNew)
         {
             fill.Line($"existing = existing is null ? null : new {codec.Type}(existing.Comparer);");
         }
 
-        EmitFilling(fill, index => isSet ? "entries[index]" : "entries[index].Item" + Number(index + 1));
-        emitter.EmitMethod($"{codec.Type} Fill{codec.Name}({entries} entries, {codec.Type} existing)", fill.ToBody());
+        EmitFilling(fill, index => CollectionForms.IsSet(codec.Form) ? "entries[index]" : "entries[index].Item" + Number(index + 1));
+        emitter.EmitMethod($"{codec.Type} {verb}{codec.Name}({entries} entries, {codec.Type} existing)", fill.ToBody());
     }
 
     private void EmitFilling(CodeWriter read, Func<int, string> partOfEntry)

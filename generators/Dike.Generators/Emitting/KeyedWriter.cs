@@ -39,6 +39,11 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
         bool isValueLate = !_isSet && emitter.Part(codec, 1).HoldsReferences;
         var write = new CodeWriter();
         emitter.EmitAbsence(write, codec, "value is null");
+        if (_key.CanChange && CollectionForms.HasComparer(codec.Form))
+        {
+            write.Line(emitter.Shared(codec, KeyCheck()));
+        }
+
         write.Line("using var sorted = global::Dike.SortedEntries.Rent();");
         if (_key.HoldsReferences)
         {
@@ -83,6 +88,13 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
     {
         string call = emitter.Shared(codec, $"RequireComparer(value.{Comparer()}, {expected}, {Text(codec.ContractType)});");
         return new CodeWriter().Open("if (value is not null)").Line(call).Close().End();
+    }
+
+    /// <summary>A key that was changed in place is not where it belongs. A restore would put it there, or fail on two that have become equal.</summary>
+    private string KeyCheck()
+    {
+        string keys = $"<{_key.Type}>({(_isSet ? "value" : "value.Keys")}, value.{Comparer()}, ";
+        return (CollectionForms.IsSorted(codec.Form) ? $"RequireKeysInOrder{keys}" : $"RequireKeysFound{keys}value.{(_isSet ? "Contains" : "ContainsKey")}, ") + $"{Text(codec.ContractType)});";
     }
 
     private string DefaultComparer()

@@ -32,7 +32,9 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         var write = new CodeWriter();
         write.Line("writer.WriteUnmanaged(value.HasValue ? (byte)1 : (byte)0);");
         write.Open("if (value.HasValue)").Line(emitter.WritePart(codec, 0, "value.GetValueOrDefault()")).Close();
-        emitter.EmitPair(codec, write.ToBody(), $"return {emitter.Shared(codec, "ReadFlag(ref reader)")} ? {emitter.ReadPart(codec, 0)} : null;");
+
+        // Not null: that would go through an implicit conversion of the value's type, from a text or an array, and come out as a value.
+        emitter.EmitPair(codec, write.ToBody(), $"return {emitter.Shared(codec, "ReadFlag(ref reader)")} ? {emitter.ReadPart(codec, 0)} : default({codec.Type});");
     }
 
     private void EmitValue(CodecModel codec, string[] members, Func<string[], string> construct)
@@ -90,7 +92,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             return;
         }
 
-        read.Line($"{codec.Type} value = {Construct(codec)};");
+        read.Line($"{codec.Type} value = {(codec.SkipsConstructor ? WithoutConstructor(codec) : Construct(codec))};");
         string[] locals = LocalsOf(codec);
         foreach (int index in Enumerable.Range(0, locals.Length).Where(index => codec.Parts[index] is not { Field: null, Correction: null }))
         {
@@ -145,6 +147,11 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     private static string FieldOf(CodecModel codec, CodecPart part, FieldModel field, string owner) => $"{AccessorOf(codec, part)}{field.TypeArguments}.In({(codec.IsReference ? "" : "ref ")}{owner})";
 
     private static string AccessorOf(CodecModel codec, CodecPart part) => $"FieldOf{codec.Name}_{part.Member.TrimStart('@')}";
+
+    /// <summary>What stands for a member that old data lack is still the constructor's to say.</summary>
+    private static string WithoutConstructor(CodecModel codec) => !codec.IsReference ? "default"
+        : (codec.Parts.Any(part => part.IsAppended) ? $"count < {Number(codec.Parts.Count)} ? {Construct(codec)} : " : "")
+            + $"({codec.Type})global::System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof({codec.Type}))";
 
     private static string Construct(CodecModel codec)
     {

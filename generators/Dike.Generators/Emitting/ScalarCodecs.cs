@@ -38,7 +38,7 @@ internal static class ScalarCodecs
         "TimeSpan" or "TimeOnly" => "WriteNumber(ref writer, value.Ticks);",
         "DateOnly" => "WriteNumber(ref writer, value.DayNumber);",
         "BigInteger" => "byte[] bytes = value.ToByteArray();\nWriteNumber(ref writer, bytes.Length);\nWriteBytes(ref writer, bytes);",
-        "Uri" => "WriteText(ref writer, value?.OriginalString);",
+        "Uri" => WriteUri,
         "Version" => "WriteText(ref writer, value?.ToString());",
         "Guid" => WriteGuid,
         "Byte" or "SByte" => "writer.WriteUnmanaged(value);",
@@ -146,6 +146,11 @@ internal static class ScalarCodecs
         byte[] bytes = new byte[length];
         ReadBytes(ref reader, bytes);
         return new global::System.Numerics.BigInteger(bytes);
+        """;
+
+    private const string WriteUri = """
+        // The path of a file would be read as a relative address.
+        WriteText(ref writer, value is { IsAbsoluteUri: true, OriginalString: ['/', ..] } ? value.AbsoluteUri : value?.OriginalString);
         """;
 
     private const string ReadUri = """

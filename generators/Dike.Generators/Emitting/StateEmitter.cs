@@ -74,17 +74,7 @@ internal static class StateEmitter
             writer.Line($"{PrivateClass}.Separate(machine);");
         }
 
-        foreach (StateMemberModel member in machine.State)
-        {
-            CodecModel codec = codecs[member.Codec];
-            string depth = codec.IsRecursive ? ", 0" : "";
-            string value = Reference(member, "machine");
-            string read = CollectionForms.IsRestorable(codec.Form)
-                ? $"{ClassOf(codec, machine)}.Restore{codec.Name}(ref reader, {value}{depth})"
-                : $"{ClassOf(codec, machine)}.Read{codec.Name}(ref reader{depth})";
-            writer.Line($"{(member.IsAppended ? "if (reader.Remaining > 0) " : "")}{Target(member)} = {read};");
-        }
-
+        EmitMembers(writer, machine, codecs);
         if (machine.Snapshot is { } snapshot)
         {
             CodecModel codec = codecs[snapshot.Codec];
@@ -93,6 +83,37 @@ internal static class StateEmitter
         }
 
         writer.Line("machine.OnRestored();").Close().Line();
+    }
+
+    /// <summary>Of those that are refilled last, dictionaries come first: a set may be ranked by one.</summary>
+    private static void EmitMembers(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
+    {
+        var last = new List<(bool IsSet, string Line)>();
+        foreach (StateMemberModel member in machine.State)
+        {
+            CodecModel codec = codecs[member.Codec];
+            (string owner, string depth, string value) = (ClassOf(codec, machine), codec.IsRecursive ? ", 0" : "", Reference(member, "machine"));
+            if (member.IsRefilledLast)
+            {
+                string number = Number(last.Count);
+                if (member.IsAppended)
+                {
+                    writer.Line($"bool has{number} = reader.Remaining > 0;");
+                }
+
+                writer.Line($"var entries{number} = {(member.IsAppended ? $"!has{number} ? null : " : "")}{owner}.ReadEntriesOf{codec.Name}(ref reader{depth});");
+                last.Add((CollectionForms.IsSet(codec.Form), $"{(member.IsAppended ? $"if (has{number}) " : "")}{Target(member)} = {owner}.Refill{codec.Name}(entries{number}, {value});"));
+                continue;
+            }
+
+            string read = CollectionForms.IsRestorable(codec.Form) ? $"{owner}.Restore{codec.Name}(ref reader, {value}{depth})" : $"{owner}.Read{codec.Name}(ref reader{depth})";
+            writer.Line($"{(member.IsAppended ? "if (reader.Remaining > 0) " : "")}{Target(member)} = {read};");
+        }
+
+        foreach ((_, string line) in last.OrderBy(one => one.IsSet))
+        {
+            writer.Line(line);
+        }
     }
 
     private static void EmitVisit(CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs)

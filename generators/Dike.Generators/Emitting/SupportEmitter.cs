@@ -11,6 +11,9 @@ internal static class SupportEmitter
         ("ReadText", ReadText),
         ("RequireNoReferences", RequireNoReferences),
         ("RequireComparer", RequireComparer),
+        ("RequireKeysFound", RequireKeysFound),
+        ("RequireKeysInOrder", RequireKeysInOrder),
+        ("KeyChanged", KeyChanged),
         ("RequireDepth", RequireDepth),
         ("HaveSameBits", HaveSameBits),
         ("TryReadMembers", TryReadMembers),
@@ -142,13 +145,49 @@ internal static class SupportEmitter
                 throw new global::MemoryPack.MemoryPackSerializationException(
                     "A " + type + " has the comparer " + actual + ", but a restored one would have " + expected
                     + ", which is not equal to it. Set the comparer where the state machine's constructor makes the collection, and make the field readonly;"
-                    + " or keep the comparer in a static field, so that there is only one, or give its class an Equals.");
+                    + " or keep the comparer in a static field, so that there is only one, or give its class an Equals. As an argument or a result, pass a copy that has the expected one.");
             }
 
             // Both compare text alike.
             static bool IsOrdinal(object comparer) => comparer.Equals(global::System.StringComparer.Ordinal)
                 || comparer.Equals(global::System.Collections.Generic.EqualityComparer<string>.Default);
         }
+        """;
+
+    private const string RequireKeysFound = """
+        internal static void RequireKeysFound<T>(
+            global::System.Collections.Generic.IEnumerable<T> keys, global::System.Collections.Generic.IEqualityComparer<T> comparer, global::System.Func<T, bool> isFound, string type)
+        {
+            var seen = new global::System.Collections.Generic.HashSet<T>(comparer);
+            foreach (T key in keys)
+            {
+                if (!isFound(key) || !seen.Add(key))
+                {
+                    throw KeyChanged(type);
+                }
+            }
+        }
+        """;
+
+    private const string RequireKeysInOrder = """
+        internal static void RequireKeysInOrder<T>(global::System.Collections.Generic.IEnumerable<T> keys, global::System.Collections.Generic.IComparer<T> comparer, string type)
+        {
+            (T last, bool isFirst) = (default(T), true);
+            foreach (T key in keys)
+            {
+                if (!isFirst && comparer.Compare(last, key) >= 0)
+                {
+                    throw KeyChanged(type);
+                }
+
+                (last, isFirst) = (key, false);
+            }
+        }
+        """;
+
+    private const string KeyChanged = """
+        private static global::MemoryPack.MemoryPackSerializationException KeyChanged(string type) => new global::MemoryPack.MemoryPackSerializationException(
+            "A " + type + " no longer finds one of its keys, or has two equal ones, and a restored one would differ. Remove a key before you change what it is compared by, and add it again.");
         """;
 
     private const string RequireDepth = """

@@ -18,6 +18,12 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
             body.Open($"if ({absence})").Line("return;").Close().Line();
         }
 
+        if (codec.Form == TypeForm.SortedSet)
+        {
+            string message = $"A view of a {codec.ContractType} would be restored without its bounds and its set. Keep a copy: new(view, view.Comparer).";
+            body.Open($"if (value.GetType() != typeof({codec.Type}))").Line($"throw new {Malformed}({Text(message)});").Close().Line();
+        }
+
         if (codec.Sharing != Sharing.Free)
         {
             body.Line(Note());

@@ -83,6 +83,15 @@ internal sealed record CodecModel(
 {
     public Sharing Sharing { get; init; }
 
+    /// <summary>Whether a value can change, or holds what can.</summary>
+    public bool CanChange { get; init; }
+
+    /// <summary>Whether a reader makes objects without their constructor: every part is assigned through its field.</summary>
+    public bool SkipsConstructor { get; init; }
+
+    /// <summary>Whether a member of the state uses it that is refilled behind all others.</summary>
+    public bool IsRefilledLast { get; init; }
+
     /// <summary>Whether values are searched for what is in two places: they are in a state where that may be, and can change or hold what can.</summary>
     public bool IsVisited { get; init; }
 }

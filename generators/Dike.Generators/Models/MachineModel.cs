@@ -24,6 +24,9 @@ internal sealed record StateMemberModel(string Name, string FieldName, string Cl
 {
     public decimal Id { get; init; }
 
+    /// <summary>Whether it is a sorted collection whose comparer may look at other members, so that an import fills it behind them.</summary>
+    public bool IsRefilledLast { get; init; }
+
     /// <summary>Whether the contract file says that states may lack it.</summary>
     public bool IsAppended { get; init; }
 }

@@ -20,11 +20,12 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private readonly HashSet<Entry> _searched = [];
 
     /// <summary>Adds a type and all it is made of. The type must be free of problems.</summary>
-    public void Add(ITypeSymbol type, bool needsDelegates = false, bool isReplaceable = false)
+    public void Add(ITypeSymbol type, bool needsDelegates = false, bool isReplaceable = false, bool isRefilledLast = false)
     {
         Entry entry = AddEntry(type);
         entry.NeedsDelegates |= needsDelegates;
         entry.IsReplaceable |= isReplaceable;
+        entry.IsRefilledLast |= isRefilledLast;
     }
 
     /// <summary>The type is that of a member of a state in which something may be in two places.</summary>
@@ -66,12 +67,13 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         string key = TypeNames.ForCodec(type);
         if (!_entries.TryGetValue(key, out entry))
         {
-            entry = new Entry(key, types.Classify(type));
+            TypeShape shape = types.Classify(type);
+            entry = new Entry(key, shape) { SkipsConstructor = shape.Object is not null && SkippedConstructors.Applies(shape.Object, types) };
             _entries.Add(key, entry);
             entry.Parts = [.. entry.Shape.Arguments.Select(AddEntry)];
-            foreach (int index in entry.Shape.Object?.FieldMembers ?? [])
+            foreach (int index in entry.SkipsConstructor ? [] : shape.Object?.FieldMembers ?? [])
             {
-                ComparerSource comparer = MemberComparers.Of(entry.Shape.Object!, index, types);
+                ComparerSource comparer = MemberComparers.Of(shape.Object!, index, types);
                 entry.Parts[index].IsFilledLater |= comparer != ComparerSource.Default;
                 entry.Parts[index].IsReplaceable |= comparer == ComparerSource.Constructor;
             }
@@ -91,13 +93,14 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     {
         TypeShape shape = entry.Shape;
         ObjectShape? members = shape.Object;
+        bool canChange = CanChange(entry, new HashSet<Entry>());
         return new CodecModel(
             entry.Name,
             entry.Key,
             entry.ContractType,
             shape.Form,
             shape.Scalar,
-            new(entry.Parts.Select((part, index) => PartOf(shape, index, part.Name))),
+            new(entry.Parts.Select((part, index) => PartOf(entry, index, part.Name))),
             new(members?.ConstructorMembers ?? []),
             new(members?.InitializerMembers ?? []),
             MinimumSizeOf(entry),
@@ -112,7 +115,10 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             new(shape.Form == TypeForm.Enum ? NamesOf(shape.Type) : []))
         {
             Sharing = SharingRules.Of(shape, types),
-            IsVisited = _searched.Contains(entry) && CanChange(entry, new HashSet<Entry>()),
+            CanChange = canChange,
+            SkipsConstructor = entry.SkipsConstructor,
+            IsRefilledLast = entry.IsRefilledLast,
+            IsVisited = canChange && _searched.Contains(entry),
         };
     }
 
@@ -127,14 +133,16 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private bool CanChange(Entry entry, HashSet<Entry> visited) =>
         SharingRules.Of(entry.Shape, types) != Sharing.Free || entry.Parts.Any(part => visited.Add(part) && CanChange(part, visited));
 
-    private CodecPart PartOf(TypeShape shape, int index, string codec) => shape switch
+    private CodecPart PartOf(Entry entry, int index, string codec) => entry.Shape switch
     {
-        { Object: { } members } => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? DefaultValues.OfMember(members, index) : null)
+        { Object: { } members } shape => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? DefaultValues.OfMember(members, index) : null)
         {
-            Field = members.FieldMembers.Contains(index) ? ToModel(members.Members[index], MemberComparers.Of(members, index, types)) : null,
+            Field = entry.SkipsConstructor ? ToModel(members.Members[index], ComparerSource.Default)
+                : members.FieldMembers.Contains(index) ? ToModel(members.Members[index], MemberComparers.Of(members, index, types))
+                : null,
             Correction = members.CorrectedMembers.Contains(index) ? ToModel(members.Members[index], ComparerSource.Default) : null,
         },
-        { Form: TypeForm.Union } => new(codec, shape.Tags[index].ToString(CultureInfo.InvariantCulture), shape.Tags[index]),
+        { Form: TypeForm.Union } shape => new(codec, shape.Tags[index].ToString(CultureInfo.InvariantCulture), shape.Tags[index]),
         _ => new(codec, "", index + 1),
     };
 
@@ -196,5 +204,9 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         public bool IsReplaceable { get; set; }
 
         public bool IsFilledLater { get; set; }
+
+        public bool IsRefilledLast { get; set; }
+
+        public bool SkipsConstructor { get; init; }
     }
 }

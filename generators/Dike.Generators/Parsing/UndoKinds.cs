@@ -35,11 +35,13 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
     public static bool IsAllSeen(INamedTypeSymbol type, ObjectShape shape) =>
         FieldsOf(type).Count() == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty) && !shape.Members.Any(member => ObjectMember.HasAccessorBody(member.Symbol));
 
-    private static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic);
+    public static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic);
 
     /// <summary>An initializer cannot name another field; a constructor or a handler can.</summary>
     private static bool MayShare(INamedTypeSymbol machine, IEnumerable<IFieldSymbol> fields) =>
-        fields.Any(field => !field.IsReadOnly) || MachineLevels.Of(machine).Any(level => level.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared));
+        fields.Any(field => !field.IsReadOnly) || HasConstructor(machine);
+
+    public static bool HasConstructor(INamedTypeSymbol machine) => MachineLevels.Of(machine).Any(level => level.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared));
 
     /// <summary>What one level allows: <see cref="UndoKind.Export"/> if some of its values cannot be written, <see cref="UndoKind.Fields"/> if none can change once a field holds it.</summary>
     private UndoKind OfLevel(TypeShape shape) => shape.Form switch

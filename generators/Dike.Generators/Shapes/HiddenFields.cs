@@ -26,6 +26,10 @@ internal static class HiddenFields
             .FirstOrDefault(hidden => !whole.GetMembers(hidden.Name).Append(hidden.Field).Any(IsNoContent)).Name;
     }
 
+    /// <summary>The first event that keeps its subscribers in a field of the compiler's, which is not among the members.</summary>
+    public static IEventSymbol? FindEvent(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IEventSymbol>()
+        .FirstOrDefault(one => one is { IsStatic: false, IsAbstract: false, AddMethod: { } add } && (add.IsImplicitlyDeclared || SymbolNames.HasAttribute(add, KnownNames.CompilerGenerated)));
+
     /// <summary>The name of a compiled field, or of the one behind a compiled automatic property; null unless a compiler of C# 11 or later has left its mark on the module.</summary>
     public static string? CompiledFieldOf(ISymbol member) =>
         !member.DeclaringSyntaxReferences.IsEmpty || !SymbolNames.HasAttribute(member.ContainingModule, KnownNames.RefSafetyRules) ? null

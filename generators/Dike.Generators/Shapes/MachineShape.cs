@@ -191,7 +191,7 @@ internal sealed class MachineShape
                     (field.AssociatedSymbol ?? field).Name,
                     field,
                     field.AssociatedSymbol is IPropertySymbol,
-                    field.AssociatedSymbol is IEventSymbol ? "an event is not content" : types.FindProblem(field.Type, inState: true)))
+                    types.FindProblem(field.Type, inState: true)))
                 .OrderBy(member => member.Name, StringComparer.Ordinal),
         ];
         for (int index = 1; index < members.Length; index++)

@@ -32,7 +32,9 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
     /// <summary>Whether it is neither a value nor a text: something else may refer to it.</summary>
     public bool HasIdentity => Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String };
 
-    public SyntaxNode? Initializer => Symbol.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax())
+    public SyntaxNode? Initializer => InitializerOf(Symbol);
+
+    public static SyntaxNode? InitializerOf(ISymbol member) => member.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax())
         .Select(declared => (declared as PropertyDeclarationSyntax)?.Initializer ?? (declared as VariableDeclaratorSyntax)?.Initializer).FirstOrDefault(found => found is not null);
 
     public static bool HasAccessorBody(ISymbol? member) => member is IPropertySymbol && member.DeclaringSyntaxReferences.Any(reference =>

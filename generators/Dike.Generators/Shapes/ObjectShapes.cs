@@ -151,7 +151,6 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         return member switch
         {
             IFieldSymbol { AssociatedSymbol: IPropertySymbol property } field => AddProperty(property, field, members),
-            IFieldSymbol { AssociatedSymbol: not null } => $"its event {member.Name} is not content",
             // The compiler shows the private fields of a struct of another assembly too; one that backs a property counts with the property.
             IFieldSymbol { DeclaringSyntaxReferences.IsEmpty: true, CanBeReferencedByName: false } => null,
             IFieldSymbol { IsImplicitlyDeclared: false } field => AddField(field, members),

@@ -91,6 +91,11 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
             problem = "as part of the state a collection must be named by its class, because comparer and order are unknown behind the interface";
         }
 
+        if (problem is null && inState && shape.Object is not null && HiddenFields.FindEvent((INamedTypeSymbol)type) is { } subscribed)
+        {
+            problem = $"a restore would lose the subscribers of its event {subscribed.Name}; keep them in a [Transient] field behind accessors of your own, and subscribe again in OnRestored";
+        }
+
         // A ticket is a value whatever it waits for, but the value that comes later must be one that a caller can get.
         if (problem is null && DeferredValueOf(type) is { } value)
         {
@@ -133,7 +138,7 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
             return TypeShape.Of(type, TypeForm.Nullable, type.TypeArguments[0]);
         }
 
-        if (type.IsTupleType)
+        if (type is { IsTupleType: true, Arity: > 0 })
         {
             return TypeShape.Of(type, TypeForm.Tuple, [.. type.TupleElements.Select(element => element.Type)]);
         }

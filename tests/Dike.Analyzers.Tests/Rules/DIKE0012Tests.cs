@@ -25,6 +25,8 @@ public sealed class DIKE0012Tests
     [InlineData("public class B { public int X; } public class D : B { public new int X => 1; } private D? {|DIKE0012:held|};")]
     [InlineData("public class B { private int X { get; set; } } public class D : B { public int X { get; set; } } private D? {|DIKE0012:held|};")]
     [InlineData("public class B(int n) { public int Next() => n++; } public class D() : B(1) { public int X { get; set; } } private D? {|DIKE0012:held|};")]
+    [InlineData("public class B { public event Action? Opened; } public class D : B { public int X; } private List<D> {|DIKE0012:held|} = [];")]
+    [InlineData("private ValueTuple {|DIKE0012:nothing|};")]
     public Task Type_WithoutContent_IsFlaggedOnce(string members) => Verify.MachineAsync(members);
 
     [Theory]
@@ -35,6 +37,8 @@ public sealed class DIKE0012Tests
     [InlineData("public enum Colour { Red } [Command] public void Paint(Colour colour, Colour? other, byte[] raw, int[][] jagged, Int128 big) { }")]
     [InlineData("[Query] public IReadOnlyList<KeyValuePair<string, Uri>> All() => [];")]
     [InlineData("public class B { public virtual int X { get; set; } } public class D : B { public override int X { get; set; } } private D? held;")]
+    [InlineData("public class D { public int X; public event Action? Opened; } [Command] public int Do(D door) => door.X;")]
+    [InlineData("public class D { public int X; [Transient] private Action? opened; public event Action Opened { add => opened += value; remove => opened -= value; } } private D? held;")]
     public Task Data_IsQuiet(string members) => Verify.MachineAsync(members);
 
     [Fact]

@@ -353,7 +353,7 @@ file static class MCodec
             throw new global::MemoryPack.MemoryPackSerializationException(
                 "A " + type + " has the comparer " + actual + ", but a restored one would have " + expected
                 + ", which is not equal to it. Set the comparer where the state machine's constructor makes the collection, and make the field readonly;"
-                + " or keep the comparer in a static field, so that there is only one, or give its class an Equals.");
+                + " or keep the comparer in a static field, so that there is only one, or give its class an Equals. As an argument or a result, pass a copy that has the expected one.");
         }
 
         // Both compare text alike.

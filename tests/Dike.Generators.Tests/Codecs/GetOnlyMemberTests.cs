@@ -39,6 +39,22 @@ public sealed class GetOnlyMemberTests
     public void Import_ConstructorOrAccessorChangesWhatItIsGiven_HasWhatWasExported(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
     [Theory]
+    [InlineData("class T { public T(int n) => N = n > 0 ? n : throw new FormatException(); public int N { get; private set; } public void Down() => N--; }", "new(1)", "t.Down();", "t.N == 0")]
+    [InlineData("struct T { public T(int n) => N = n > 0 ? n : throw new FormatException(); public int N; public string? S { get; set; } }", "new(1) { S = \"s\" }", "t.N--;", "t is { N: 0, S: \"s\" }")]
+    [InlineData("record T(int N) { public int N { get; init; } = N > 0 ? N : throw new FormatException(); }", "new(1)", "t = t with { N = 0 };", "t.N == 0")]
+    [InlineData("class T { public T(List<int> a) => A = a is [] ? throw new FormatException() : a; public List<int> A { get; } }", "new([1])", "t.A.Clear();", "t.A is []")]
+    [InlineData("class T { public T(List<int> a) => (A = a).Add(7); public List<int> A { get; } }", "new([])", "", "t.A is [7]")]
+    [InlineData("class T(int n) { public int N = n > 0 ? n : throw new FormatException(); public HashSet<string> A { get; } = []; }", "new(1)", "t.N--; t.A.Add(\"a\");", "t.N == 0 && t.A.Contains(\"a\")")]
+    public void Import_ConstructorWouldNotTakeWhatItsObjectHasBecome_IsNotRun(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
+
+    [Theory]
+    [InlineData($"class T(int n) {{ public int N = n; public HashSet<string> A {{ get; }} = new({IgnoreCase}); }}", "new(1)", "t.A.Add(\"a\");", "t.A.Contains(\"A\")")]
+    [InlineData("class T(int n) { public int N = n; [Transient] public int Key = 7; }", "new(1)", "", "t.Key == 7")]
+    [InlineData("class T { public T(C c) => (C = c).D.Up = this; public C C; } class C { public D D = new(); } class D { public int N; [Transient] public T? Up; }", "new(new())", "", "t.C.D.Up == t")]
+    [InlineData("class T { public static int Made; public T(int n) => (N, Made) = (n, Made + 1); public int N { get; } }", "new(1)", "", "T.Made == 2")]
+    public void Import_ConstructorIsNeededOrTakesNothingThatChanges_Runs(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
+
+    [Theory]
     [InlineData("class T { public int N { get; set { field = value + 1; Key = 7; Dirty = true; } } public bool Dirty { get; set; } [Transient] public int Key; }", "new() { N = 1 }", "t.Dirty = false;", "t is { N: 2, Key: 7, Dirty: false }")]
     [InlineData("class T { public int A { get; set => field = Key = value <= Max ? value : throw new FormatException(); } public int Max { get; set; } [Transient] public int Key; }", "new() { Max = 5, A = 3 }", "", "t.Key == 3")]
     [InlineData("class T { public C[] All { get; set => field = [.. value.Select(c => new C { N = c.N, Up = this })]; } = []; } class C { public int N; [Transient] public T? Up; }", "new() { All = [new()] }", "", "t.All[0].Up == t")]
@@ -64,6 +80,18 @@ public sealed class GetOnlyMemberTests
 
         Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
     }
+
+    [Theory]
+    [InlineData("struct T { public E? A; } readonly record struct E(string? V) { public static implicit operator E(string? v) => new(v); }")]
+    [InlineData("struct T { public E? A; } readonly record struct E(string? V) { public static implicit operator E(string? v) => new(v); public static implicit operator E(Uri? v) => default; }")]
+    [InlineData("struct T { public ReadOnlyMemory<byte>? A; }")]
+    public void Import_NullOfAValueThatAReferenceConvertsTo_IsNull(string types) => AssertRestored(types, "new()", "t.A = null;", "!t.A.HasValue");
+
+    [Theory]
+    [InlineData("Absolute", "true")]
+    [InlineData("Relative", "false")]
+    public void Import_UriThatBeginsWithASlash_KeepsItsKind(string kind, string isAbsolute) =>
+        AssertRestored("record T(Uri A);", $"new(new(\"//host/a\", UriKind.{kind}))", "", $"t.A.IsAbsoluteUri == {isAbsolute}");
 
     [Theory]
     [InlineData($"class T {{ public HashSet<string> A {{ get; private set; }} = new({IgnoreCase}); public void Up() => A = []; }}", "new()", "t.Up();")]
