@@ -46,7 +46,10 @@ public sealed class NodeBenchmarkTests
         Dictionary<string, double> figures = document.RootElement.GetProperty("figures").EnumerateArray().ToDictionary(
             figure => $"{(figure.TryGetProperty("system", out JsonElement system) ? system.GetString() : "")} {figure.GetProperty("metric").GetString()}",
             figure => figure.GetProperty("median").GetDouble());
-        Assert.All(positive, name => Assert.True(figures.GetValueOrDefault(name) > 0, $"{name} is {figures.GetValueOrDefault(name)}; {error}"));
+
+        // No call need have ended in the few milliseconds before a small snapshot.
+        Assert.All(positive, name => Assert.True(
+            figures.TryGetValue(name, out double figure) && (figure > 0 || name.EndsWith("longest_before_ms", StringComparison.Ordinal)), $"{name} is {figures.GetValueOrDefault(name)}; {error}"));
         Assert.Empty(Directory.EnumerateFileSystemEntries(directory.Path, "dike-*"));
     }
 }

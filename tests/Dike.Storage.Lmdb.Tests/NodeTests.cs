@@ -43,8 +43,12 @@ public sealed class NodeTests : IDisposable
     public async Task StartAsync_PayloadOfACommandLost_GetsItFromTheOthers()
     {
         (string[] seeds, DikeNode[] running) = await FoundAsync(nodes: 3, partitions: 1);
+
+        // A node that joins late gets the commands in a record of another kind, and one that is behind may be stopped without them.
+        await RequireEqualReplicasAsync(running[0]);
         await running[0].Client.Sum("key").AddAsync(3).WaitAsync(Bound);
         await running[0].Client.Sum("key").AddAsync(4).WaitAsync(Bound);
+        await RequireEqualReplicasAsync(running[0]);
         await StopAsync(running);
         string file = Path.Combine(_root, "node-1", "log.lmdb");
         (byte[] position, byte[] record) = StoredRecords.Read(file).Last(
@@ -53,15 +57,7 @@ public sealed class NodeTests : IDisposable
         StoredRecords.Put(file, position, record);
 
         running = await StartAsync(seeds);
-        using var bound = new CancellationTokenSource(Bound);
-        IReadOnlyList<ReplicaCheck> replicas;
-        do
-        {
-            replicas = await running[0].Client.Admin.CompareReplicasAsync("Sum", 0, bound.Token);
-        }
-        while (replicas.Count(replica => replica.IsCompared) < 3);
-
-        Assert.Single(replicas.Select(replica => replica.StateHash).Distinct());
+        await RequireEqualReplicasAsync(running[0]);
         await StopAsync(running);
         Assert.Contains(StoredRecords.Read(file), one => one.Position.AsSpan().SequenceCompareTo(position) > 0 && LogRecordCodec.Read(one.Record).Write is RepairWrite);
         Assert.Empty(Directory.GetDirectories(Path.Combine(_root, "node-1"), "damaged-*"));
@@ -114,6 +110,19 @@ public sealed class NodeTests : IDisposable
         }
 
         await StopAsync(running);
+    }
+
+    private static async Task RequireEqualReplicasAsync(DikeNode node)
+    {
+        using var bound = new CancellationTokenSource(Bound);
+        IReadOnlyList<ReplicaCheck> replicas;
+        do
+        {
+            replicas = await node.Client.Admin.CompareReplicasAsync("Sum", 0, bound.Token);
+        }
+        while (replicas.Count(replica => replica.IsCompared) < 3);
+
+        Assert.Single(replicas.Select(replica => replica.StateHash).Distinct());
     }
 
     private static Task StopAsync(DikeNode[] running) => Task.WhenAll(running.Select(node => node.DisposeAsync().AsTask())).WaitAsync(Bound);

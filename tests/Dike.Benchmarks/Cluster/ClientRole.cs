@@ -59,7 +59,7 @@ internal sealed class ClientRole(int payload, int groups)
         IRegister register = _client!.Register(string.Create(CultureInfo.InvariantCulture, $"caller-{caller}"));
         byte[] value = new byte[payload];
         var length = TimeSpan.FromSeconds(load.Seconds);
-        while (Stopwatch.GetElapsedTime(start) < length)
+        do
         {
             long begun = Stopwatch.GetTimestamp();
             try
@@ -72,5 +72,6 @@ internal sealed class ClientRole(int payload, int groups)
                 _tally.RecordError(error.Message);
             }
         }
+        while (Stopwatch.GetElapsedTime(start) < length);
     }
 }

@@ -40,7 +40,7 @@ public sealed class GetOnlyMemberTests
 
     [Theory]
     [InlineData("class T { public T(int n) => N = n > 0 ? n : throw new FormatException(); public int N { get; private set; } public void Down() => N--; }", "new(1)", "t.Down();", "t.N == 0")]
-    [InlineData("struct T { public T(int n) => N = n > 0 ? n : throw new FormatException(); public int N; public string? S { get; set; } }", "new(1) { S = \"s\" }", "t.N--;", "t is { N: 0, S: \"s\" }")]
+    [InlineData("struct T { public T(int n) => N = n > 0 ? n : throw new FormatException(); public int N { get; private set; } public string? S; public void Down() => N--; }", "new(1) { S = \"s\" }", "t.Down();", "t is { N: 0, S: \"s\" }")]
     [InlineData("record T(int N) { public int N { get; init; } = N > 0 ? N : throw new FormatException(); }", "new(1)", "t = t with { N = 0 };", "t.N == 0")]
     [InlineData("class T { public T(List<int> a) => A = a is [] ? throw new FormatException() : a; public List<int> A { get; } }", "new([1])", "t.A.Clear();", "t.A is []")]
     [InlineData("class T { public T(List<int> a) => (A = a).Add(7); public List<int> A { get; } }", "new([])", "", "t.A is [7]")]

@@ -91,7 +91,10 @@ public sealed class BroadcastTests
         await using TestCluster cluster = await StartAsync(1, "Tally", partitions: 1, replicas: 1);
         long lost = 0;
         using var listener = new MeterListener { InstrumentPublished = (instrument, self) => self.EnableMeasurementEvents(instrument) };
-        listener.SetMeasurementEventCallback<long>((instrument, count, _, _) => Interlocked.Add(ref lost, instrument.Name == "dike.calls.oneway.lost" ? count : 0));
+
+        // The counter belongs to the process, in which other tests lose calls, too.
+        AsyncLocal<bool> isOurs = new() { Value = true };
+        listener.SetMeasurementEventCallback<long>((instrument, count, _, _) => Interlocked.Add(ref lost, isOurs.Value && instrument.Name == "dike.calls.oneway.lost" ? count : 0));
         listener.Start();
 
         cluster.Client.TallyOneWay("k").Reject();

@@ -27,7 +27,7 @@ public sealed class BrokenHandlerTests
     [Fact]
     public async Task DisposeAsync_ACommandHasHaltedItsGroup_TheNextStartSearchesForIt()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1, (_, options) => options.Client.Timeout = TimeSpan.FromSeconds(1));
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
         await cluster.StopNodeAsync(0);
         Assert.False(NextStart(cluster, boot: 2).IsUnclean);

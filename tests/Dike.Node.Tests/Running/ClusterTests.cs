@@ -152,12 +152,12 @@ public sealed class ClusterTests
     [Fact]
     public async Task Add_MajorityIsGone_UnavailableAndNotAnswered()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.Client.Timeout = TimeSpan.FromSeconds(2));
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.AbortNodeAsync(1);
         await cluster.AbortNodeAsync(2);
 
-        DikeException error = await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Tally("k").AddAsync(1));
+        DikeException error = await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Tally("k", TestCluster.InVain).AddAsync(1));
 
         Assert.True(error is DikeUnavailableException or DikeTimeoutException, error.ToString());
     }
@@ -165,7 +165,7 @@ public sealed class ClusterTests
     [Fact]
     public async Task Exhaust_OneGroupBreaks_HaltedLoudlyAndTheOthersGoOn()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1, (_, options) => options.Client.Timeout = TimeSpan.FromSeconds(1));
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
         await cluster.Client.Admin.CreateRingAsync("Tally", 2, 1);
         string[] keys = [KeyOf(0), KeyOf(1)];
 
@@ -174,7 +174,7 @@ public sealed class ClusterTests
         LogLine halted = cluster.Logs[0].Single(2400);
         Assert.Contains("planted by the test", halted.Exception!.ToString(), StringComparison.Ordinal);
         Assert.Equal(1, await cluster.Client.Tally(keys[1], Patient).AddAsync(1));
-        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Tally(keys[0]).ReadAsync());
+        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Tally(keys[0], TestCluster.InVain).ReadAsync());
     }
 
     [Fact]

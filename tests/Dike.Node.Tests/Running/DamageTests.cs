@@ -42,6 +42,7 @@ public sealed class DamageTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.OpenStore = OpenSmall);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
+        await cluster.RequireEqualReplicasAsync("the ring was made");
         await cluster.Client.Admin.CreateRingAsync("Tally", 3, 1, "alone");
         ITally[] alone = [.. Enumerable.Range(0, 20).Select(key => cluster.Client.Tally($"k{key}", Patient with { Ring = "alone" }))];
         await Task.WhenAll(alone.Select(static tally => tally.AddAsync(7)));
@@ -71,6 +72,7 @@ public sealed class DamageTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.OpenStore = OpenSmall);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
+        await cluster.RequireEqualReplicasAsync("the ring was made");
         await AddAsync(cluster, after: 0);
         await cluster.StopNodeAsync(1);
         string file = await LoseEntryAsync(cluster, 1, ^2);
@@ -91,6 +93,7 @@ public sealed class DamageTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.OpenStore = OpenSmall);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
+        await cluster.RequireEqualReplicasAsync("the ring was made");
         await AddAsync(cluster, after: 0);
         await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.StopNodeAsync));
         await LoseEntryAsync(cluster, 1, 1);
@@ -149,6 +152,7 @@ public sealed class DamageTests
     }
 
     /// <summary>Changes a bit in the payload of commands of the first partition, or in the header before it: of one of the records that hold any, in their order. Returns the file.</summary>
+    /// <remarks>The node must have been in step before those commands: one that joins late gets them all in a record of another kind.</remarks>
     private static async Task<string> LoseEntryAsync(TestCluster cluster, int node, Index record, bool isInHeader = false)
     {
         string file = Newest(cluster, node, "journal/0000000001.segment")!;

@@ -154,7 +154,7 @@ public sealed class FoundingTests
     [Fact]
     public async Task StartAsync_MajorityWiped_NothingIsAnsweredFromEmptyVoters()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.Client.Timeout = TimeSpan.FromSeconds(2));
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.Client.Tally("k").AddAsync(4);
         await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.AbortNodeAsync));
@@ -167,10 +167,10 @@ public sealed class FoundingTests
         foreach (DikeNode node in wiped)
         {
             await node.Ready.WaitAsync(TestCluster.Bound);
-            await Assert.ThrowsAnyAsync<DikeException>(() => node.Client.Tally("k").ReadAsync());
+            await Assert.ThrowsAnyAsync<DikeException>(() => node.Client.Tally("k", TestCluster.InVain).ReadAsync());
         }
 
-        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Nodes[0]!.Client.Tally("k").ReadAsync());
+        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Nodes[0]!.Client.Tally("k", TestCluster.InVain).ReadAsync());
         Assert.All([1, 2], index => Assert.Empty(Admissions(cluster.Logs[index])));
     }
 
@@ -243,6 +243,7 @@ public sealed class FoundingTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
+        await Eventually.TrueAsync(() => BootsSeen(cluster.Logs[0], cluster.Logs[1], 1), "the others to see the node");
         await cluster.AbortNodeAsync(2);
         using var copy = new TemporaryDirectory();
         Copy(cluster.DirectoryOf(2), copy.Path);

@@ -22,9 +22,10 @@ public sealed class OlderCopyTests
         await AddAsync(cluster, after: 0);
         string identity = Path.Combine(cluster.DirectoryOf(2), "identity.dike");
         byte[] older = await File.ReadAllBytesAsync(identity);
+        await Eventually.TrueAsync(() => IsSeen(starts: 1), "the first start");
         await cluster.AbortNodeAsync(2);
         await cluster.StartNodeAsync(2);
-        await Eventually.TrueAsync(() => cluster.Logs[..2].All(log => log.Lines.Count(line => line.EventId == 2300 && line.Text.Contains("node-2 is up", StringComparison.Ordinal)) >= 2), "the second start");
+        await Eventually.TrueAsync(() => IsSeen(starts: 2), "the second start");
         await cluster.AbortNodeAsync(2);
         await File.WriteAllBytesAsync(identity, older);
 
@@ -33,6 +34,8 @@ public sealed class OlderCopyTests
         await Eventually.TrueAsync(() => cluster.Logs[..2].All(log => log.Lines.Any(line => line.Text.Contains("its data directory is an old copy", StringComparison.Ordinal))), "the refusal by both");
         await AddAsync(cluster, after: Adds);
         Tried.Damages(1);
+
+        bool IsSeen(int starts) => cluster.Logs[..2].All(log => log.Lines.Count(line => line.EventId == 2300 && line.Text.Contains("node-2 is up", StringComparison.Ordinal)) >= starts);
     }
 
     /// <summary>

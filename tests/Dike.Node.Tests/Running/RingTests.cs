@@ -101,7 +101,7 @@ public sealed class RingTests
     [Fact]
     public async Task CompareReplicas_OneNodeStopped_ItsRowIsNotCompared()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.Client.Timeout = TimeSpan.FromSeconds(3));
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.Client.Tally("k").AddAsync(1);
         int stopped = (await cluster.LeaderOfAsync("Tally", 0) + 1) % 3;

@@ -35,7 +35,7 @@ public sealed class SlotOrderTests
     [Fact]
     public async Task RetryAsync_SlotInQuarantine_AppliedAfterAll()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1, (_, options) => options.Client.Timeout = TimeSpan.FromSeconds(2));
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
         long slot = await QuarantineAsync(cluster);
 
         Assert.Equal("node-0", await cluster.Client.Admin.RetryAsync(Group, slot));

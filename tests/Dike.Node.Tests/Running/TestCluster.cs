@@ -11,6 +11,9 @@ internal sealed class TestCluster : IAsyncDisposable
 {
     public static readonly TimeSpan Bound = TimeSpan.FromSeconds(30);
 
+    /// <summary>For a call that has to fail by waiting. Not for the whole client: what a test sets up with that would fail on a busy machine.</summary>
+    public static readonly DikeCallOptions InVain = new() { Timeout = TimeSpan.FromSeconds(2) };
+
     private readonly string _root = System.IO.Directory.CreateTempSubdirectory("dike-node-").FullName;
     private readonly DikeListener?[] _listeners;
     private readonly Action<int, DikeNodeOptions> _configure;

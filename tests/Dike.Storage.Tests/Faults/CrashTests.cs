@@ -189,6 +189,8 @@ public sealed class CrashTests
         }
         catch (IOException)
         {
+            // The journal refuses appends before it reports.
+            await journal.Watcher.FailedAsync();
             Assert.Equal(1, journal.Watcher.Failures);
         }
 

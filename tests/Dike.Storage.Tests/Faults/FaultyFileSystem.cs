@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Dike.Storage.Files;
 
 namespace Dike.Storage.Tests.Faults;
@@ -143,19 +142,28 @@ internal sealed class FaultyFileSystem : IFileSystem
     }
 
     /// <summary>A file's bytes, for a test to look at or to damage.</summary>
-    public byte[] BytesOf(string path) => _names[path].Content;
+    public byte[] BytesOf(string path)
+    {
+        lock (_gate)
+        {
+            return _names[path].Content;
+        }
+    }
 
     /// <summary>Replaces a file's bytes, or removes the file.</summary>
     public void Damage(string path, byte[]? bytes)
     {
-        if (bytes is null)
+        lock (_gate)
         {
-            _names.Remove(path);
-            _durableNames.Remove(path);
-            return;
-        }
+            if (bytes is null)
+            {
+                _names.Remove(path);
+                _durableNames.Remove(path);
+                return;
+            }
 
-        _names[path] = _durableNames[path] = new FaultyFile(this, path, bytes);
+            _names[path] = _durableNames[path] = new FaultyFile(this, path, bytes);
+        }
     }
 
     /// <summary>All files and their bytes, to see that nothing changed.</summary>
@@ -353,40 +361,5 @@ internal sealed class FaultyFileSystem : IFileSystem
     private sealed class HeldLock(Action release) : IDisposable
     {
         public void Dispose() => release();
-    }
-}
-
-/// <summary>A file of a <see cref="FaultyFileSystem"/> under one of its names.</summary>
-internal sealed class FaultyFile(FaultyFileSystem disk, string path, StrongBox<byte[]> content) : IStorageFile
-{
-    public FaultyFile(FaultyFileSystem disk, string path, byte[] content)
-        : this(disk, path, new StrongBox<byte[]>(content))
-    {
-    }
-
-    public string Path => path;
-
-    public byte[] Content { get => content.Value!; set => content.Value = value; }
-
-    public long Length => Content.Length;
-
-    public int Read(Span<byte> into, long offset)
-    {
-        disk.CountRead(this, offset);
-        ReadOnlySpan<byte> from = Content.AsSpan((int)Math.Min(offset, Content.Length));
-        int read = Math.Min(into.Length, from.Length);
-        from[..read].CopyTo(into);
-        return read;
-    }
-
-    public void Write(ReadOnlySpan<byte> blocks, long offset) => disk.Write(this, blocks.ToArray(), offset);
-
-    public void Sync() => disk.Sync(this);
-
-    /// <summary>The same file under another name: what is written under either is there under both.</summary>
-    public FaultyFile Renamed(string to) => new(disk, to, content);
-
-    public void Dispose()
-    {
     }
 }

@@ -274,7 +274,8 @@ public sealed class DikeClientTests
         long start = Stopwatch.GetTimestamp();
         DikeUnavailableException e = await Assert.ThrowsAsync<DikeUnavailableException>(() => DikeClient.ConnectAsync([dead], Impatient).WaitAsync(Bound.Time));
 
-        Assert.Contains($"{dead}: Connection refused", e.Message, StringComparison.Ordinal);
+        // Another attempt may be under way at the deadline.
+        Assert.Matches($@"{dead}: (no connection yet \()?Connection refused", e.Message);
         Assert.True(Stopwatch.GetElapsedTime(start) >= Impatient.Timeout);
     }
 
@@ -284,7 +285,7 @@ public sealed class DikeClientTests
         await using var node = new ScriptedNode("a") { Refusal = "node 'a' belongs to cluster 'orders', not to 'billing'" };
 
         DikeConfigurationException e = await Assert.ThrowsAsync<DikeConfigurationException>(
-            () => DikeClient.ConnectAsync([node.Address], new DikeClientOptions { Timeout = Impatient.Timeout, ClusterName = "billing" }).WaitAsync(Bound.Time));
+            () => DikeClient.ConnectAsync([node.Address], new DikeClientOptions { ClusterName = "billing" }).WaitAsync(Bound.Time));
 
         Assert.Contains("belongs to cluster 'orders', not to 'billing'", e.Message, StringComparison.Ordinal);
     }
