@@ -24,6 +24,10 @@ public sealed class CleanCompilationTests
     [InlineData("[StateMachine] public partial class One { private int x; [Command] public int F() => x; } [StateMachine] public partial class Two { private int x; [Command] public int F() => x; }")]
     [InlineData("public record Text(string Value); public record Bytes(byte[] Value); public record Number(int Value); public record Raw(long[] Value); public enum Flag { Up } public record Sorted(HashSet<bool> Value); "
         + "[StateMachine] public partial class M { private Text? t; [Command] public Text? F(Text t, Bytes b, Number n, Raw r, Flag f, Sorted s) => b.Value.Length + n.Value + r.Value.Length + (int)f + s.Value.Count > 0 ? this.t = t : null; }")]
+    [InlineData("using System.Runtime.InteropServices; [StateMachine] public partial class M { [Command] public int F([Optional, DefaultParameterValue(3)] int a, int b, int c = 1) => a + b + c; }")]
+    [InlineData("[StateMachine] public partial class M { [Command] public int F(int a = 1, params int[] more) => a + more.Length; }")]
+    [InlineData("public class Part { public int N; public new string GetType() => \"part\"; } [StateMachine] public partial class M { public Part? Held; }")]
+    [InlineData("[StateMachine] public partial class M {\n/// <summary>One&#x2028;two&#x85;three</summary>\n[Query] public int F() => 1; }")]
     [InlineData("internal sealed record Hidden(int X); [StateMachine] public partial class M { private Hidden? h; [Command] internal Hidden? Put(Hidden? x) => h = x; }")]
     [InlineData("public record MContract(int X); public record MCodec(int X); public record MProxy(int X); [StateMachine] public partial class M { [Command] public MCodec? F(MContract a, MProxy b) => null; }")]
     [InlineData("[StateMachine] public partial class M { [Obsolete(\"No.\", true)] public readonly List<int> Old = []; [Command] public void F(CommandContext c) => c.After(this, default).F(); }")]

@@ -109,6 +109,16 @@ public sealed class DispatchTests
     }
 
     [Fact]
+    public void Invoke_NullThatAnAttributeAllows_TravelsAndStandsInTheInterface()
+    {
+        Consumer consumer = Consumer.Of("using System.Diagnostics.CodeAnalysis; [StateMachine] public partial class M { [Query] [return: MaybeNull] public string Echo([AllowNull] string text) => text; }");
+        MachineProbe probe = MachineProbe.Of(consumer.Load(), "M");
+
+        Assert.Equal("FFFFFFFF", Convert.ToHexString(probe.Invoke(probe.Create(), WireNames.TagOf("Echo"), [0xFF, 0xFF, 0xFF, 0xFF]).Value));
+        Assert.Contains("Task<string?> EchoAsync(string? text,", consumer.SingleFile(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Invoke_BytesBehindTheArguments_Refused() =>
         Assert.Throws<MemoryPackSerializationException>(() => Probe.Invoke(Probe.Create(), WireNames.TagOf("Last"), [0]));
 

@@ -1014,7 +1014,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() != typeof(global::Shapes.Box<global::Shapes.Box<int>>))
+        if (((object)value).GetType() != typeof(global::Shapes.Box<global::Shapes.Box<int>>))
         {
             throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Box<Shapes.Box<int>> would lose what the derived class adds.");
         }
@@ -1042,7 +1042,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() != typeof(global::Shapes.Box<int>))
+        if (((object)value).GetType() != typeof(global::Shapes.Box<int>))
         {
             throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Box<int> would lose what the derived class adds.");
         }
@@ -1070,7 +1070,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() != typeof(global::Shapes.Box<global::Shapes.Outer.Person>))
+        if (((object)value).GetType() != typeof(global::Shapes.Box<global::Shapes.Outer.Person>))
         {
             throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Box<Shapes.Outer.Person> would lose what the derived class adds.");
         }
@@ -1243,7 +1243,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() != typeof(global::Shapes.Derived))
+        if (((object)value).GetType() != typeof(global::Shapes.Derived))
         {
             throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Derived would lose what the derived class adds.");
         }
@@ -1812,14 +1812,14 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() == typeof(global::Shapes.Circle))
+        if (((object)value).GetType() == typeof(global::Shapes.Circle))
         {
             writer.WriteUnionHeader(0);
             WriteCircle(ref writer, (global::Shapes.Circle)value);
             return;
         }
 
-        if (value.GetType() == typeof(global::Shapes.Square))
+        if (((object)value).GetType() == typeof(global::Shapes.Square))
         {
             writer.WriteUnionHeader(300);
             WriteSquare(ref writer, (global::Shapes.Square)value);
@@ -1854,12 +1854,12 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() == typeof(global::Shapes.Circle))
+        if (((object)value).GetType() == typeof(global::Shapes.Circle))
         {
             VisitCircle(shared, (global::Shapes.Circle)value);
         }
 
-        if (value.GetType() == typeof(global::Shapes.Square))
+        if (((object)value).GetType() == typeof(global::Shapes.Square))
         {
             VisitSquare(shared, (global::Shapes.Square)value);
         }
@@ -2460,7 +2460,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() == typeof(global::Shapes.Circle))
+        if (((object)value).GetType() == typeof(global::Shapes.Circle))
         {
             writer.WriteUnionHeader(7);
             WriteCircle(ref writer, (global::Shapes.Circle)value);
@@ -2493,7 +2493,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() == typeof(global::Shapes.Circle))
+        if (((object)value).GetType() == typeof(global::Shapes.Circle))
         {
             VisitCircle(shared, (global::Shapes.Circle)value);
         }
@@ -3442,7 +3442,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() != typeof(global::Shapes.Person))
+        if (((object)value).GetType() != typeof(global::Shapes.Person))
         {
             throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Person would lose what the derived class adds.");
         }
@@ -3604,7 +3604,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() != typeof(global::Shapes.Settable))
+        if (((object)value).GetType() != typeof(global::Shapes.Settable))
         {
             throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Settable would lose what the derived class adds.");
         }
@@ -4143,7 +4143,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() != typeof(global::Shapes.Wife))
+        if (((object)value).GetType() != typeof(global::Shapes.Wife))
         {
             throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Wife would lose what the derived class adds.");
         }
@@ -4177,7 +4177,7 @@ file static class AllCodec
             return;
         }
 
-        if (value.GetType() != typeof(global::Shapes.@class))
+        if (((object)value).GetType() != typeof(global::Shapes.@class))
         {
             throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.@class would lose what the derived class adds.");
         }

@@ -56,7 +56,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             write.Open("if (value is null)").Line("writer.WriteNullObjectHeader();").Line("return;").Close().Line();
             if (!codec.IsSealed)
             {
-                write.Open($"if (value.GetType() != typeof({codec.Type}))");
+                write.Open($"if (((object)value).GetType() != typeof({codec.Type}))");
                 string message = $"A value of a class derived from {codec.ContractType} would lose what the derived class adds.";
                 write.Line($"throw new {Malformed}({Text(message)});").Close().Line();
             }

@@ -20,7 +20,7 @@ internal static class UnionCodecs
         {
             string type = emitter.Part(codec, index).Type;
             string tag = codec.Parts[index].Member;
-            write.Open($"if (value.GetType() == typeof({type}))");
+            write.Open($"if (((object)value).GetType() == typeof({type}))");
             write.Line($"writer.WriteUnionHeader({tag});").Line(emitter.WritePart(codec, index, $"({type})value")).Line("return;").Close().Line();
             read.Line($"case {tag}:").Line($"    return {emitter.ReadPart(codec, index)};");
         }

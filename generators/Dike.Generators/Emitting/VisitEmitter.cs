@@ -67,7 +67,7 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
             string call = $"{emitter.MethodOfPart(codec, index, "Visit")}(shared, {PartOf(index)});";
             if (codec.Form == TypeForm.Union)
             {
-                body.Open($"if (value.GetType() == typeof({emitter.Part(codec, index).Type}))").Line(call).Close().Line();
+                body.Open($"if (((object)value).GetType() == typeof({emitter.Part(codec, index).Type}))").Line(call).Close().Line();
             }
             else
             {

@@ -71,5 +71,5 @@ internal static class Documentation
     private static IEnumerable<string> LinesOf(XElement element) => LinesOf([element]);
 
     private static IEnumerable<string> LinesOf(IEnumerable<XNode> nodes) => string.Concat(nodes.Select(node => node.ToString(SaveOptions.DisableFormatting)))
-        .Split('\r', '\n').Select(line => line.Trim()).Where(line => line.Length > 0);
+        .Split('\r', '\n', '\u0085', '\u2028', '\u2029').Select(line => line.Trim()).Where(line => line.Length > 0);
 }

@@ -77,7 +77,7 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             handler.IsQuery,
             SymbolNames.NamedArgument(handler.Attribute, "Consistency", 0),
             handler.Form,
-            handler.Result is null ? "" : valid ? Spell(handler.Result) : StubResultOf(handler.Result),
+            handler.Result is null ? "" : valid ? Spell(NullableIf(handler.Result, MayReturnNull(method))) : StubResultOf(handler.Result),
             handler.Result is null || !valid ? "" : codecs.NameOf(handler.Result),
             valid ? SignatureOf(handler) : "",
             new(method.Parameters.Select(parameter => ToModel(parameter, valid))),
@@ -94,15 +94,27 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     private int ArityOf(IMethodSymbol method) => method.Arity > 0 && method.TypeParameters.SelectMany(parameter => parameter.ConstraintTypes)
         .All(type => type is not INamedTypeSymbol named || (!named.IsFileLocal && SymbolNames.IsVisibleIn(compilation, named))) ? method.Arity : 0;
 
-    private ParameterModel ToModel(IParameterSymbol parameter, bool valid) => new(
-        TypeNames.Identifier(parameter.Name),
-        Spell(valid ? parameter.Type : StubTypeOf(parameter)),
-        HandlerShape.IsContext(parameter) ? "" : valid ? codecs.NameOf(parameter.Type) : "-",
-        TypeNames.ExcludesNull(parameter.Type),
-        valid || IsSpellable(parameter.Type) ? DefaultValues.Of(parameter) : parameter.HasExplicitDefaultValue ? "default" : null)
+    private ParameterModel ToModel(IParameterSymbol parameter, bool valid)
     {
-        TakesNull = parameter.Type.IsReferenceType ? !TypeNames.ExcludesNull(parameter.Type) : SymbolNames.Is(parameter.Type, "System.Collections.Immutable.ImmutableArray`1"),
-    };
+        ITypeSymbol type = NullableIf(parameter.Type, SymbolNames.HasAttribute(parameter, KnownNames.AllowNull));
+
+        // Only an attribute can give a default to a parameter in front of one that has none.
+        bool hasDefault = parameter.HasExplicitDefaultValue
+            && ((IMethodSymbol)parameter.ContainingSymbol).Parameters.Skip(parameter.Ordinal).All(later => later.HasExplicitDefaultValue || HandlerShape.IsContext(later));
+        return new ParameterModel(
+            TypeNames.Identifier(parameter.Name),
+            Spell(valid ? type : StubTypeOf(parameter)),
+            HandlerShape.IsContext(parameter) ? "" : valid ? codecs.NameOf(type) : "-",
+            TypeNames.ExcludesNull(type),
+            !hasDefault ? null : valid || IsSpellable(type) ? DefaultValues.Of(parameter) : "default")
+        {
+            TakesNull = type.IsReferenceType ? !TypeNames.ExcludesNull(type) : SymbolNames.Is(type, "System.Collections.Immutable.ImmutableArray`1"),
+        };
+    }
+
+    private static ITypeSymbol NullableIf(ITypeSymbol type, bool takesNull) => takesNull && type.IsReferenceType ? type.WithNullableAnnotation(NullableAnnotation.Annotated) : type;
+
+    private static bool MayReturnNull(IMethodSymbol method) => method.GetReturnTypeAttributes().Any(attribute => attribute.AttributeClass is { } type && SymbolNames.Is(type, KnownNames.MaybeNull));
 
     private string Spell(ITypeSymbol type) => _spelled.TryGetValue(type, out string? text) ? text : _spelled[type] = TypeNames.ForClient(type);
 
