@@ -110,6 +110,19 @@ public sealed class BaseClassTests
         Assert.Equal(["Close", "Own", "Owner"], probe.Contract.Methods.Select(method => method.Name));
     }
 
+    [Fact]
+    public void Invoke_OverrideBesideAHelperThatTakesItsArguments_RunsTheOverride()
+    {
+        MachineProbe probe = MachineProbe.Of(
+            Consumer.Of("""
+                public abstract class B { [Command] public virtual int Add(int n) => 1; }
+                [StateMachine] public partial class M : B { [Command] public override int Add(int n) => 2; private int Add(decimal n) => 3; }
+                """).Load(),
+            "M");
+
+        Assert.Equal("02000000", Convert.ToHexString(probe.Invoke(probe.Create(), WireNames.TagOf("Add"), new byte[4]).Value));
+    }
+
     private static string Show(object machine) => (string)machine.GetType().GetMethod("Show", BindingFlags.Instance | BindingFlags.NonPublic)!.Invoke(machine, null)!;
 
     private static string Invoke(object machine, string method, string arguments)

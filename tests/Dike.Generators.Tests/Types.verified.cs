@@ -3814,19 +3814,24 @@ file static class AllCodec
         return RestoreSortedSetOfString(ref reader, null);
     }
 
-    internal static void VisitSortedSetOfString(global::Dike.SharedObjects shared, global::System.Collections.Generic.SortedSet<string> value)
+    internal static void VisitViewOrSortedSetOfString(global::Dike.SharedObjects shared, global::System.Collections.Generic.SortedSet<string> value)
     {
         if (value is null)
         {
             return;
         }
 
-        if (value.GetType() != typeof(global::System.Collections.Generic.SortedSet<string>))
+        shared.Refuse(value, "System.Collections.Generic.SortedSet<string>");
+    }
+
+    internal static void VisitSortedSetOfString(global::Dike.SharedObjects shared, global::System.Collections.Generic.SortedSet<string> value)
+    {
+        if (value is not null && value.GetType() != typeof(global::System.Collections.Generic.SortedSet<string>))
         {
             throw new global::MemoryPack.MemoryPackSerializationException("A view of a System.Collections.Generic.SortedSet<string> would be restored without its bounds and its set. Keep a copy: new(view, view.Comparer).");
         }
 
-        shared.Refuse(value, "System.Collections.Generic.SortedSet<string>");
+        VisitViewOrSortedSetOfString(shared, value);
     }
 
     internal static void WriteSquare(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Square value)

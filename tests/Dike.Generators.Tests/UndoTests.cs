@@ -57,6 +57,7 @@ public sealed class UndoTests
     [InlineData("public R? A; [Serializable] public record R(int X);", "Export")]
     [InlineData("public R<int>? A; public record R<T>(T X); public record More() : global::M.R<int>(1);", "Export")]
     [InlineData("public readonly R A = new([]); public sealed record R(List<R> More);", "Export")]
+    [InlineData("public readonly R A = new(); public sealed class R { public int X; [field: Transient] public event Action? Changed; public void Raise() => Changed?.Invoke(); }", "Export")]
     public void Generate_State_GetsTheCheapestWayThatIsSafe(string members, string kind) =>
         Assert.Contains($"UndoKind.{kind},", Consumer.Of($"[StateMachine] public partial class M {{ {members} }}").SingleFile(), StringComparison.Ordinal);
 

@@ -35,7 +35,10 @@ internal static class CommandProofs
         IEnumerable<IMethodSymbol> restoring = machine.Type.GetMembers().OfType<IMethodSymbol>()
             .Where(method => method is { MethodKind: MethodKind.Constructor, Parameters.IsEmpty: true } || KnownTypes.IsOnRestored(method))
             .Concat(state.Shapes.Select(shape => shape.Object?.Constructor).OfType<IMethodSymbol>().Where(setUp.HasBody));
-        Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport)) : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque)) : FindInAny(restoring, setUp, setUp);
+        Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport))
+            : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque))
+            : state.RanksWhatCanChange ? Say(new Flaw(null, Flaws.Ranking))
+            : FindInAny(restoring, setUp, setUp);
         return
         [
             .. from handler in machine.Handlers

@@ -43,6 +43,9 @@ internal sealed class StateGraph
     /// <summary>Such a one comes into being, as its default, without any code that names it.</summary>
     public bool HasOpaqueStruct => _opaque.Exists(type => type.IsValueType && ShapeOf(type).Form == TypeForm.Object);
 
+    /// <summary>An export checks the order of such keys, and a command that touches none of them may upset it.</summary>
+    public bool RanksWhatCanChange => Rankings.Of(_machine).Any(member => Below([ShapeOf(member.Field.Type).Arguments[0]]).Any(HasIdentity));
+
     public bool WatchesAny => _watched.Count > 0;
 
     public TypeShape ShapeOf(ITypeSymbol type) => _machine.Types.Classify(type);

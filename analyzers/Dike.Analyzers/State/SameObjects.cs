@@ -28,7 +28,7 @@ internal static class SameObjects
                 AddCall(call, body);
                 break;
             case OperationKind.PropertyReference when operation is IPropertyReferenceOperation { Arguments.Length: 1 } entry
-                && entry.Arguments[0] is { Parameter.OriginalDefinition.Type: ITypeParameterSymbol, Value: var key } && entry.Property.IsOfFramework() && IsEqualByIdentity(key.Type):
+                && entry.Arguments[0] is { Parameter.OriginalDefinition.Type: ITypeParameterSymbol, Value: var key } && entry.Property.IsOfFramework() && !IsSorted(entry.Instance) && IsEqualByIdentity(key.Type):
                 Compare(entry, key, body.Aliases.Of(entry.Instance).Enter(key.Type), body);
                 break;
         }
@@ -44,7 +44,7 @@ internal static class SameObjects
                 Compare(call, call.Subject()!, body.Aliases.Of(call.Arguments.Last().Value), body);
             }
         }
-        else if (Searching.Contains(method.Name) && method.IsOfFramework()
+        else if (Searching.Contains(method.Name) && method.IsOfFramework() && (method.Name == "ContainsValue" || !IsSorted(call.Subject()))
             && call.Arguments.FirstOrDefault(argument => argument.Parameter is { RefKind: RefKind.None, OriginalDefinition.Type: ITypeParameterSymbol }) is { Value: var sought }
             && IsEqualByIdentity(sought.Type))
         {
@@ -73,6 +73,9 @@ internal static class SameObjects
     private static IEnumerable<ISymbol> MembersOf(Alias alias) => alias.Hops.Select(hop => hop.Member).Prepend(alias.Root).OfType<ISymbol>();
 
     private static string NameOf(Alias alias) => string.Join(".", MembersOf(alias).Select(member => member.Name));
+
+    /// <summary>Such a collection finds its keys by their order.</summary>
+    private static bool IsSorted(IOperation? collection) => collection?.Unconverted().Type is { } type && type.IsOfFramework() && type.Name.Contains("Sorted");
 
     private static bool IsImmutableArray(ITypeSymbol? type) => type.Is("System.Collections.Immutable.ImmutableArray`1");
 

@@ -79,9 +79,32 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         }
 
         EmitMembers(codec, [.. codec.Parts.Select(part => MemberOf(codec, part, "value"))], write, read);
+        if (codec.SkipsConstructorOfDefault)
+        {
+            read.Open($"if ({AreDefault(codec, codec, LocalsOf(codec))})").Line("return default;").Close().Line();
+        }
+
         EmitConstruction(codec, read);
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
     }
+
+    private string AreDefault(CodecModel reader, CodecModel owner, IEnumerable<string> values) =>
+        string.Join(" && ", values.Select((value, index) => IsDefault(reader, emitter.Part(owner, index), value)));
+
+    /// <summary>Part by part, for padding is no content. What MemoryPack writes is not looked into.</summary>
+    private string IsDefault(CodecModel reader, CodecModel codec, string value) => codec switch
+    {
+        { IsReference: true } or { Form: TypeForm.Nullable } => $"{value} is null",
+        { Form: TypeForm.ImmutableArray } => $"{value}.IsDefault",
+        { Form: TypeForm.RawMemory } => $"{value}.IsEmpty",
+        { Scalar: "BigInteger" } => $"{value}.IsZero",
+        { Scalar: "DateTimeOffset" } => $"{value}.EqualsExact(default)",
+        { Form: TypeForm.Scalar or TypeForm.Enum } => emitter.Shared(reader, $"HaveSameBits({value}, default({codec.Type}))"),
+        { Form: TypeForm.Tuple } => AreDefault(reader, codec, codec.Parts.Select((_, index) => $"{value}.Item{Number(index + 1)}")),
+        { Form: TypeForm.KeyValuePair } => AreDefault(reader, codec, [value + ".Key", value + ".Value"]),
+        { Form: TypeForm.Object } => AreDefault(reader, codec, codec.Parts.Select(part => $"{value}.{part.Member}")),
+        _ => $"global::System.Collections.Generic.EqualityComparer<{codec.Type}>.Default.Equals({value}, default)",
+    };
 
     /// <summary>A collection in a field is replaced, not refilled: the one that the constructor gave may be a static one, or another member's.</summary>
     private void EmitConstruction(CodecModel codec, CodeWriter read)
@@ -148,10 +171,14 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
 
     private static string AccessorOf(CodecModel codec, CodecPart part) => $"FieldOf{codec.Name}_{part.Member.TrimStart('@')}";
 
-    /// <summary>What stands for a member that old data lack is still the constructor's to say.</summary>
-    private static string WithoutConstructor(CodecModel codec) => !codec.IsReference ? "default"
-        : (codec.Parts.Any(part => part.IsAppended) ? $"count < {Number(codec.Parts.Count)} ? {Construct(codec)} : " : "")
-            + $"({codec.Type})global::System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof({codec.Type}))";
+    /// <summary>What stands for a parameter that the data lack is still the constructor's to say.</summary>
+    private static string WithoutConstructor(CodecModel codec)
+    {
+        int last = codec.ConstructorParts.Where(index => codec.Parts[index].IsAppended).DefaultIfEmpty(-1).Max();
+        return !codec.IsReference ? "default"
+            : (last < 0 ? "" : $"count <= {Number(last)} ? {Construct(codec)} : ")
+                + $"({codec.Type})global::System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof({codec.Type}))";
+    }
 
     private static string Construct(CodecModel codec)
     {

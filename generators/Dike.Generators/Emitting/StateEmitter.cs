@@ -85,24 +85,23 @@ internal static class StateEmitter
         writer.Line("machine.OnRestored();").Close().Line();
     }
 
-    /// <summary>Of those that are refilled last, dictionaries come first: a set may be ranked by one.</summary>
     private static void EmitMembers(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
     {
-        var last = new List<(bool IsSet, string Line)>();
+        var last = new List<(int Ranking, string Line)>();
         foreach (StateMemberModel member in machine.State)
         {
             CodecModel codec = codecs[member.Codec];
             (string owner, string depth, string value) = (ClassOf(codec, machine), codec.IsRecursive ? ", 0" : "", Reference(member, "machine"));
-            if (member.IsRefilledLast)
+            if (member.Ranking > 0)
             {
-                string number = Number(last.Count);
+                string number = Number(member.Ranking);
                 if (member.IsAppended)
                 {
                     writer.Line($"bool has{number} = reader.Remaining > 0;");
                 }
 
                 writer.Line($"var entries{number} = {(member.IsAppended ? $"!has{number} ? null : " : "")}{owner}.ReadEntriesOf{codec.Name}(ref reader{depth});");
-                last.Add((CollectionForms.IsSet(codec.Form), $"{(member.IsAppended ? $"if (has{number}) " : "")}{Target(member)} = {owner}.Refill{codec.Name}(entries{number}, {value});"));
+                last.Add((member.Ranking, $"{(member.IsAppended ? $"if (has{number}) " : "")}{Target(member)} = {owner}.Refill{codec.Name}(entries{number}, {value});"));
                 continue;
             }
 
@@ -110,7 +109,7 @@ internal static class StateEmitter
             writer.Line($"{(member.IsAppended ? "if (reader.Remaining > 0) " : "")}{Target(member)} = {read};");
         }
 
-        foreach ((_, string line) in last.OrderBy(one => one.IsSet))
+        foreach ((_, string line) in last.OrderBy(one => one.Ranking))
         {
             writer.Line(line);
         }
@@ -129,7 +128,10 @@ internal static class StateEmitter
         foreach (StateMemberModel member in visited)
         {
             writer.Line($"shared.Enter({Text(member.Name)});");
-            writer.Line($"{ClassOf(codecs[member.Codec], machine)}.Visit{member.Codec}(shared, {Reference(member, "machine")});");
+
+            // A view that the constructor has made is made again for a restore.
+            string verb = member.IsReadOnly && codecs[member.Codec].Form == TypeForm.SortedSet ? "VisitViewOr" : "Visit";
+            writer.Line($"{ClassOf(codecs[member.Codec], machine)}.{verb}{member.Codec}(shared, {Reference(member, "machine")});");
         }
 
         writer.Close().Line();

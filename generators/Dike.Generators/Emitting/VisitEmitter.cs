@@ -18,12 +18,6 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
             body.Open($"if ({absence})").Line("return;").Close().Line();
         }
 
-        if (codec.Form == TypeForm.SortedSet)
-        {
-            string message = $"A view of a {codec.ContractType} would be restored without its bounds and its set. Keep a copy: new(view, view.Comparer).";
-            body.Open($"if (value.GetType() != typeof({codec.Type}))").Line($"throw new {Malformed}({Text(message)});").Close().Line();
-        }
-
         if (codec.Sharing != Sharing.Free)
         {
             body.Line(Note());
@@ -34,7 +28,17 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
             EmitParts(body);
         }
 
-        emitter.EmitMethod($"void Visit{codec.Name}({SharedObjects} shared, {codec.Type} value)", body.ToBody());
+        string signature = $"{codec.Name}({SharedObjects} shared, {codec.Type} value)";
+        if (codec.Form == TypeForm.SortedSet)
+        {
+            emitter.EmitMethod("void VisitViewOr" + signature, body.ToBody());
+            string message = $"A view of a {codec.ContractType} would be restored without its bounds and its set. Keep a copy: new(view, view.Comparer).";
+            body = new CodeWriter();
+            body.Open($"if (value is not null && value.GetType() != typeof({codec.Type}))").Line($"throw new {Malformed}({Text(message)});").Close().Line();
+            body.Line($"VisitViewOr{codec.Name}(shared, value);");
+        }
+
+        emitter.EmitMethod("void Visit" + signature, body.ToBody());
     }
 
     /// <summary>An empty array cannot change, and most are one object.</summary>

@@ -89,6 +89,9 @@ internal sealed record CodecModel(
     /// <summary>Whether a reader makes objects without their constructor: every part is assigned through its field.</summary>
     public bool SkipsConstructor { get; init; }
 
+    /// <summary>Whether it is a struct whose default a reader makes without the constructor, and only that.</summary>
+    public bool SkipsConstructorOfDefault { get; init; }
+
     /// <summary>Whether a member of the state uses it that is refilled behind all others.</summary>
     public bool IsRefilledLast { get; init; }
 

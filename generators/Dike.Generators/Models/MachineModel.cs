@@ -24,8 +24,8 @@ internal sealed record StateMemberModel(string Name, string FieldName, string Cl
 {
     public decimal Id { get; init; }
 
-    /// <summary>Whether it is a sorted collection whose comparer may look at other members, so that an import fills it behind them.</summary>
-    public bool IsRefilledLast { get; init; }
+    /// <summary>From 1: its place among the sorted collections whose comparer may look at other members, and that an import fills behind those. 0 for any other member.</summary>
+    public int Ranking { get; init; }
 
     /// <summary>Whether the contract file says that states may lack it.</summary>
     public bool IsAppended { get; init; }

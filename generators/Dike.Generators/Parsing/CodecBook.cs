@@ -68,7 +68,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         if (!_entries.TryGetValue(key, out entry))
         {
             TypeShape shape = types.Classify(type);
-            entry = new Entry(key, shape) { SkipsConstructor = shape.Object is not null && SkippedConstructors.Applies(shape.Object, types) };
+            entry = new Entry(key, shape) { SkipsConstructor = shape.Object is not null && SkippedConstructors.Always(shape.Object, types) };
             _entries.Add(key, entry);
             entry.Parts = [.. entry.Shape.Arguments.Select(AddEntry)];
             foreach (int index in entry.SkipsConstructor ? [] : shape.Object?.FieldMembers ?? [])
@@ -117,6 +117,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             Sharing = SharingRules.Of(shape, types),
             CanChange = canChange,
             SkipsConstructor = entry.SkipsConstructor,
+            SkipsConstructorOfDefault = members is not null && SkippedConstructors.ForDefault(members, types),
             IsRefilledLast = entry.IsRefilledLast,
             IsVisited = canChange && _searched.Contains(entry),
         };

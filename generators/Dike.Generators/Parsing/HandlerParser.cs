@@ -66,11 +66,12 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
         bool valid = handler.Problem == HandlerProblem.None;
         IMethodSymbol method = handler.Method;
         string[] omitted = [.. method.Parameters.Where(HandlerShape.IsContext).Select(parameter => parameter.Name)];
+        INamedTypeSymbol declaring = FirstDeclarationOf(method).ContainingType;
         string kind = handler.IsQuery ? "Query" : "Command";
         string wireName = WireNames.IsLegal(handler.WireName) ? handler.WireName : method.Name;
         return new HandlerModel(
             TypeNames.Identifier(method.Name),
-            SymbolEqualityComparer.Default.Equals(method.ContainingType, machine) ? "" : TypeNames.ForCodec(method.ContainingType),
+            SymbolEqualityComparer.Default.Equals(declaring, machine) ? "" : TypeNames.ForCodec(declaring),
             TypeNames.Identifier(handler.ClientMethod),
             wireName,
             handler.Tag,
@@ -89,6 +90,10 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             IsProven = valid && handler.IsProven,
         };
     }
+
+    /// <summary>C# chooses among overloads as if an override were not there, and would rather call any other method of its class that can take the arguments.</summary>
+    private static IMethodSymbol FirstDeclarationOf(IMethodSymbol method) =>
+        method.OverriddenMethod is { } earlier && SymbolEqualityComparer.Default.Equals(earlier.ReturnType, method.ReturnType) ? FirstDeclarationOf(earlier) : method;
 
     /// <summary>A stub has no type parameters if it cannot have their constraints.</summary>
     private int ArityOf(IMethodSymbol method) => method.Arity > 0 && method.TypeParameters.SelectMany(parameter => parameter.ConstraintTypes)

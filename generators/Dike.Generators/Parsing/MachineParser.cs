@@ -20,7 +20,7 @@ internal static class MachineParser
         bool valid = machine.Problem == MachineProblem.None;
         StateMember[] state = valid ? [.. machine.State] : [];
         UndoKind undo = valid ? UndoKinds.Of(machine, compilation) : UndoKind.Export;
-        StateMember[] ranked = [.. state.Where(member => MayBeRankedByOthers(member, machine))];
+        StateMember[] ranked = valid ? Rankings.Of(machine) : [];
         AddState(book, state, ranked, undo);
         SnapshotShape? snapshot = valid ? machine.Snapshots.FirstOrDefault() : null;
         if (snapshot is not null)
@@ -50,7 +50,7 @@ internal static class MachineParser
             stateShape,
             undo,
             handlers,
-            new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1, IsRefilledLast = ranked.Contains(member) })),
+            new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1, Ranking = Array.IndexOf(ranked, member) + 1 })),
             snapshot is null ? null : new SnapshotModel(book.NameOf(snapshot.Type), TypeNames.ExcludesNull(snapshot.Type)),
             codecs,
             new(book.Deferred),
@@ -103,10 +103,6 @@ internal static class MachineParser
         };
         return $"partial {kind} {TypeNames.Identifier(type.Name)}";
     }
-
-    /// <summary>As players are by their scores. An initializer cannot name another field.</summary>
-    private static bool MayBeRankedByOthers(StateMember member, MachineShape machine) =>
-        CollectionForms.IsSorted(machine.Types.Classify(member.Field.Type).Form) && ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null && UndoKinds.HasConstructor(machine.Type);
 
     /// <summary>With any other way to undo, the types leave no room for something that can change to be in two places.</summary>
     private static void AddState(CodecBook book, StateMember[] state, StateMember[] ranked, UndoKind undo)

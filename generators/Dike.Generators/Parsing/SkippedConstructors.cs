@@ -11,21 +11,40 @@ namespace Dike.Generators.Parsing;
 /// </summary>
 internal static class SkippedConstructors
 {
-    public static bool Applies(ObjectShape shape, TypeClassifier types) =>
-        shape.ConstructorMembers.Intersect(shape.FieldMembers).Any()
-        && shape.ConstructorMembers.Any(index => CanChange(shape.Members[index], types))
+    public static bool Always(ObjectShape shape, TypeClassifier types) =>
+        shape.ConstructorRunsCode
         && shape.Members.All(member => member.Field is not null)
+        && shape.ConstructorMembers.Any(index => CanChange(shape.Members[index], types))
         && Enumerable.Range(0, shape.Members.Length).All(index => MemberComparers.Of(shape, index, types) == ComparerSource.Default || HasDefaultComparer(shape.Members[index], types))
-        && IsAllContent(types.Classify(shape.Constructor.ContainingType), types, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default));
+        && Below(shape.Constructor.ContainingType, types).All(part => IsAllContent(part, shape.Constructor.ContainingAssembly));
 
-    private static bool CanChange(ObjectMember member, TypeClassifier types) =>
-        member.Field is { IsReadOnly: false } || member.Symbol is IPropertySymbol { SetMethod: not null } || SharingRules.Of(types.Classify(member.Type), types) == Sharing.Refused;
+    /// <summary>The default of a struct comes into being without its constructor, in every field that nobody has assigned.</summary>
+    public static bool ForDefault(ObjectShape shape, TypeClassifier types) =>
+        shape is { ConstructorRunsCode: true, Constructor.ContainingType: { IsValueType: true } type }
+        && Below(type, types).All(part => part is not { Object: { } members, Type: INamedTypeSymbol { IsValueType: true } inner } || UndoKinds.IsAllSeen(inner, members))
+        && !Always(shape, types);
 
-    private static bool HasDefaultComparer(ObjectMember member, TypeClassifier types) => !CollectionForms.IsSorted(types.Classify(member.Type).Form)
-        && member.Initializer is EqualsValueClauseSyntax { Value: CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax { ArgumentList: null or { Arguments.Count: 0 } } };
+    private static bool CanChange(ObjectMember member, TypeClassifier types) => member.Field is { IsReadOnly: false } || member.Symbol is IPropertySymbol { SetMethod: not null }
+        || Below(member.Type, types).Any(part => part.Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory || SharingRules.Of(part, types) == Sharing.Refused);
 
-    /// <summary>What is not written may be the constructor's to rebuild, also in the objects that it is given.</summary>
-    private static bool IsAllContent(TypeShape shape, TypeClassifier types, HashSet<ITypeSymbol> visited) =>
-        (shape is not { Object: { } members, Type: INamedTypeSymbol type } || (UndoKinds.FieldsOf(type).Count() <= members.Members.Length && HiddenFields.FindEvent(type) is null))
-        && shape.Arguments.All(part => !visited.Add(part) || IsAllContent(types.Classify(part), types, visited));
+    private static bool HasDefaultComparer(ObjectMember member, TypeClassifier types) =>
+        !CollectionForms.IsSorted(types.Classify(member.Type).Form) && member.Initializer is EqualsValueClauseSyntax initializer && Rankings.HasNoComparer(initializer.Value);
+
+    /// <summary>What is not written may be the constructor's to rebuild, also in the objects that it is given. Of a class in another assembly that cannot be seen.</summary>
+    private static bool IsAllContent(TypeShape shape, IAssemblySymbol own) => shape is not { Object: { } members, Type: INamedTypeSymbol type }
+        || (UndoKinds.FieldsOf(type).Count() == members.Members.Length && !HiddenFields.EventsOf(type).Any() && (type.IsValueType || SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own)));
+
+    private static IEnumerable<TypeShape> Below(ITypeSymbol type, TypeClassifier types)
+    {
+        var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default) { type };
+        for (var open = new Stack<ITypeSymbol>([type]); open.Count > 0;)
+        {
+            TypeShape shape = types.Classify(open.Pop());
+            yield return shape;
+            foreach (ITypeSymbol part in shape.Arguments.Where(seen.Add))
+            {
+                open.Push(part);
+            }
+        }
+    }
 }

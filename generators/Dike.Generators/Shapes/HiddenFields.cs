@@ -1,5 +1,6 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Shapes;
 
@@ -26,9 +27,18 @@ internal static class HiddenFields
             .FirstOrDefault(hidden => !whole.GetMembers(hidden.Name).Append(hidden.Field).Any(IsNoContent)).Name;
     }
 
-    /// <summary>The first event that keeps its subscribers in a field of the compiler's, which is not among the members.</summary>
-    public static IEventSymbol? FindEvent(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IEventSymbol>()
-        .FirstOrDefault(one => one is { IsStatic: false, IsAbstract: false, AddMethod: { } add } && (add.IsImplicitlyDeclared || SymbolNames.HasAttribute(add, KnownNames.CompilerGenerated)));
+    /// <summary>The events that keep their subscribers in a field of the compiler's, which is not among the members.</summary>
+    public static IEnumerable<IEventSymbol> EventsOf(INamedTypeSymbol type)
+    {
+        IEnumerable<IEventSymbol> own = type.GetMembers().OfType<IEventSymbol>()
+            .Where(one => one is { IsStatic: false, IsAbstract: false, AddMethod: { } add } && (add.IsImplicitlyDeclared || SymbolNames.HasAttribute(add, KnownNames.CompilerGenerated)));
+        return type.BaseType is { } level ? own.Concat(EventsOf(level)) : own;
+    }
+
+    /// <summary>Whether that field has the attribute; the compiler shows it in the source alone.</summary>
+    public static bool IsTransient(IEventSymbol subscribed) => subscribed.DeclaringSyntaxReferences
+        .SelectMany(reference => reference.GetSyntax().FirstAncestorOrSelf<EventFieldDeclarationSyntax>()?.AttributeLists ?? default).SelectMany(list => list.Attributes)
+        .Any(attribute => attribute.Name.GetLastToken().ValueText is "Transient" or "TransientAttribute");
 
     /// <summary>The name of a compiled field, or of the one behind a compiled automatic property; null unless a compiler of C# 11 or later has left its mark on the module.</summary>
     public static string? CompiledFieldOf(ISymbol member) =>

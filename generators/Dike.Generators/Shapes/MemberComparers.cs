@@ -49,5 +49,5 @@ internal static class MemberComparers
             && !owner.InstanceConstructors.Where(ObjectShapes.IsPrimary).SelectMany(constructor => constructor.Parameters).Any(parameter => Mentions(initializer, parameter.Name));
     }
 
-    private static bool Mentions(SyntaxNode node, string name) => node.DescendantNodes().Any(inner => inner is IdentifierNameSyntax identifier && identifier.Identifier.ValueText == name);
+    public static bool Mentions(SyntaxNode node, string name) => node.DescendantNodes().Any(inner => inner is IdentifierNameSyntax identifier && identifier.Identifier.ValueText == name);
 }

@@ -58,6 +58,9 @@ internal sealed record ObjectShape(
     /// <summary>The indices of members of another assembly that its code may have changed. Only those that it has are assigned behind it: its next version may have other fields.</summary>
     public ImmutableArray<int> CorrectedMembers { get; init; } = [];
 
+    /// <summary>Whether the constructor has parameters and may do more than to store them: all but that of a record whose other members make no use of them.</summary>
+    public bool ConstructorRunsCode { get; init; }
+
     /// <summary>Whether <c>new T()</c> makes one.</summary>
     public bool IsMadeOfNothing => Constructor.Parameters.IsEmpty && !Members.Any(member => member.IsRequired);
 }

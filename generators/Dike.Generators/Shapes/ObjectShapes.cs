@@ -83,6 +83,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
                 .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { Field: not null } member
                     && (shape.FieldMembers.Contains(index) || ((runsSetter || (shape.ConstructorMembers.Contains(index) && !(isOfRecord && IsPositional(member)))) && !IsTied(member)))),
             ],
+            ConstructorRunsCode = !shape.ConstructorMembers.IsEmpty && !(isOfRecord && shape.Members.All(member => IsPositional(member) || IgnoresParameters(member))),
             CorrectedMembers =
             [
                 .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { ForeignField: not null, HasIdentity: false } && (runsSetter || shape.ConstructorMembers.Contains(index))),
@@ -93,6 +94,9 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
         static bool HasForeignSetter(ObjectMember member) =>
             member.Symbol is IPropertySymbol { DeclaringSyntaxReferences.IsEmpty: true, SetMethod: { } setter } && !SymbolNames.HasAttribute(setter, KnownNames.CompilerGenerated);
+
+        bool IgnoresParameters(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType)
+            && !shape.Constructor.Parameters.Any(parameter => member.Initializer is { } initializer && MemberComparers.Mentions(initializer, parameter.Name));
 
         bool IsPositional(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType)
             && member.Symbol.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is ParameterSyntax);

@@ -91,9 +91,10 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
             problem = "as part of the state a collection must be named by its class, because comparer and order are unknown behind the interface";
         }
 
-        if (problem is null && inState && shape.Object is not null && HiddenFields.FindEvent((INamedTypeSymbol)type) is { } subscribed)
+        if (problem is null && inState && shape.Object is not null && HiddenFields.EventsOf((INamedTypeSymbol)type).FirstOrDefault(one => !HiddenFields.IsTransient(one)) is { } subscribed)
         {
-            problem = $"a restore would lose the subscribers of its event {subscribed.Name}; keep them in a [Transient] field behind accessors of your own, and subscribe again in OnRestored";
+            problem = $"a restore would lose the subscribers of its event {subscribed.Name}; subscribe again in OnRestored, and mark it [field: Transient] "
+                + "or, in another project, give it accessors and a [Transient] field";
         }
 
         // A ticket is a value whatever it waits for, but the value that comes later must be one that a caller can get.

@@ -39,6 +39,7 @@ public sealed class DIKE0012Tests
     [InlineData("public class B { public virtual int X { get; set; } } public class D : B { public override int X { get; set; } } private D? held;")]
     [InlineData("public class D { public int X; public event Action? Opened; } [Command] public int Do(D door) => door.X;")]
     [InlineData("public class D { public int X; [Transient] private Action? opened; public event Action Opened { add => opened += value; remove => opened -= value; } } private D? held;")]
+    [InlineData("public class D { public int X; [field: Transient] public event Action? Opened; } private D? held;")]
     public Task Data_IsQuiet(string members) => Verify.MachineAsync(members);
 
     [Fact]

@@ -41,6 +41,7 @@ public sealed class DIKE0063Tests
     [InlineData("[Command] public bool A() => open.Contains(current) || current == open[0];")]
     [InlineData("readonly Dictionary<Lease, int> uses = []; [Query] public int A() => uses.Keys.Sum(lease => uses[lease]);")]
     [InlineData("readonly Dictionary<Item, int> uses = []; [Query] public int A() => uses[first];")]
+    [InlineData("readonly SortedDictionary<Lease, int> uses = new(Comparer<Lease>.Create((a, b) => a.Number.CompareTo(b.Number))); [Query] public int A() => uses.ContainsKey(newest) ? uses[newest] : 0;")]
     [InlineData("[Transient] Lease? cached; [Query] public bool A() => cached == newest;")]
     [InlineData("[Command] public bool A() => leases.Contains(newest, EqualityComparer<Lease>.Create((a, b) => a!.Number == b!.Number));")]
     [InlineData("[Command] public bool A() => new Pair().IsSame(); class Pair { Lease a = new(), b = new(); public bool IsSame() => a == b; }")]

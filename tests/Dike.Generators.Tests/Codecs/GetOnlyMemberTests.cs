@@ -45,6 +45,12 @@ public sealed class GetOnlyMemberTests
     [InlineData("class T { public T(List<int> a) => A = a is [] ? throw new FormatException() : a; public List<int> A { get; } }", "new([1])", "t.A.Clear();", "t.A is []")]
     [InlineData("class T { public T(List<int> a) => (A = a).Add(7); public List<int> A { get; } }", "new([])", "", "t.A is [7]")]
     [InlineData("class T(int n) { public int N = n > 0 ? n : throw new FormatException(); public HashSet<string> A { get; } = []; }", "new(1)", "t.N--; t.A.Add(\"a\");", "t.N == 0 && t.A.Contains(\"a\")")]
+    [InlineData("class T { public T(IReadOnlyList<L> a) => A = a[0].N > 0 ? a : throw new FormatException(); public IReadOnlyList<L> A { get; } } class L { public int N = 1; }", "new([new()])", "t.A[0].N--;", "t.A[0].N == 0")]
+    [InlineData("class T { public T(int[] a) => A = a[0] > 0 ? a : throw new FormatException(); public int[] A { get; } }", "new([1])", "t.A[0]--;", "t.A is [0]")]
+    [InlineData("record T(List<int> A) { public int First { get; init; } = A[0]; }", "new([7])", "t.A.Clear();", "t is { A: [], First: 7 }")]
+    [InlineData("readonly struct T { public T(string s) => S = s ?? throw new FormatException(); public string S { get; } }", "default", "", "t.S is null")]
+    [InlineData("readonly struct T { public T(I i, (int?, DateTimeOffset) p) => throw new FormatException(); public I I { get; } public (int?, DateTimeOffset) P { get; } } "
+        + "readonly record struct I(byte A, long B, ImmutableArray<int> C, System.Numerics.BigInteger D, KeyValuePair<DayOfWeek, Guid> E);", "default", "", "t.I.C.IsDefault")]
     public void Import_ConstructorWouldNotTakeWhatItsObjectHasBecome_IsNotRun(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
     [Theory]
@@ -52,6 +58,8 @@ public sealed class GetOnlyMemberTests
     [InlineData("class T(int n) { public int N = n; [Transient] public int Key = 7; }", "new(1)", "", "t.Key == 7")]
     [InlineData("class T { public T(C c) => (C = c).D.Up = this; public C C; } class C { public D D = new(); } class D { public int N; [Transient] public T? Up; }", "new(new())", "", "t.C.D.Up == t")]
     [InlineData("class T { public static int Made; public T(int n) => (N, Made) = (n, Made + 1); public int N { get; } }", "new(1)", "", "T.Made == 2")]
+    [InlineData("readonly struct T { public T(decimal d) => D = d; public decimal D { get; } }", "new(0.00m)", "", "t.D.Scale == 2")]
+    [InlineData("readonly struct T { public T(int n) => (N, Key) = (n, 7); public int N { get; } [Transient] public int Key { get; } }", "new(0)", "", "t.Key == 7")]
     public void Import_ConstructorIsNeededOrTakesNothingThatChanges_Runs(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
     [Theory]
@@ -79,6 +87,20 @@ public sealed class GetOnlyMemberTests
         object restored = MachineProbe.Of(Consumer.Recorded(old.Contract.Text, after).Load(), "M").Import(old.Export(old.Create()));
 
         Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
+    }
+
+    [Fact]
+    public void Import_DataFromBeforeAMemberWasAppended_IsNotGivenToTheConstructorEither()
+    {
+        const string Before = """
+            public class T { public T(int z) => Z = z > 0 ? z : throw new FormatException(); public int Z { get; set; } /**/ }
+            [StateMachine] public partial class M { public T Held = new(1) { Z = 0 }; }
+            """;
+        MachineProbe old = MachineProbe.Of(Consumer.Of(Before).Load(), "M");
+        MachineProbe probe = MachineProbe.Of(Consumer.Recorded(old.Contract.Text, Before.Replace("/**/", "public string? Note { get; set; }", StringComparison.Ordinal)).Load(), "M");
+        byte[] bytes = old.Export(old.Create());
+
+        Assert.Equal(bytes, probe.Export(probe.Import(bytes)));
     }
 
     [Theory]

@@ -56,14 +56,30 @@ public sealed class KeyTests
         Assert.True(replica.Apply("Copy", []).KeepsChanges);
     }
 
+    [Fact]
+    public void Apply_ConstructorHasMadeAViewOfASortedSet_ItStaysOne()
+    {
+        LoneReplica replica = ReplicaOf("""
+            readonly SortedSet<int> all = [], low;
+            public M() => low = all.GetViewBetween(0, 5);
+            [Command] public void Add(byte n) { all.Add(n); if (low.Count != n) throw new FormatException(); }
+            """);
+        Assert.True(replica.Apply("Add", [1]).KeepsChanges);
+
+        replica.Restore();
+
+        Assert.True(replica.Apply("Add", [2]).KeepsChanges);
+    }
+
     [Theory]
-    [InlineData("readonly Dictionary<int, int> scores = [];", "")]
-    [InlineData("readonly SortedDictionary<int, int> scores;", "scores = [];")]
-    public void Import_SetIsRankedByALaterMember_HasItsOrder(string scores, string made)
+    [InlineData("readonly Dictionary<int, int> scores = []; readonly SortedSet<int> ranking;", "")]
+    [InlineData("readonly Dictionary<int, int> scores = []; readonly SortedSet<int> ranking = [];", "")]
+    [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "scores = [];")]
+    [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "this.scores = new(Comparer<int>.Default);")]
+    public void Import_SetIsRankedByALaterMember_HasItsOrder(string members, string made)
     {
         LoneReplica replica = ReplicaOf($$"""
-            {{scores}}
-            readonly SortedSet<int> ranking;
+            {{members}}
             [Transient] readonly IEnumerable<int> view;
             public M() { {{made}} view = ranking = new(Comparer<int>.Create((a, b) => (scores[b], a).CompareTo((scores[a], b)))); }
             [Command] public void Enter(byte player) { scores[player] = player; ranking.Add(player); }
@@ -84,7 +100,7 @@ public sealed class KeyTests
     {
         const string Before = "[StateMachine] public partial class M { public int Z; /**/ }";
         MachineProbe old = MachineProbe.Of(Consumer.Of(Before).Load(), "M");
-        MachineProbe probe = MachineProbe.Of(Consumer.Recorded(old.Contract.Text, Before.Replace("/**/", "public SortedSet<int> A; public M() => A = [7];", StringComparison.Ordinal)).Load(), "M");
+        MachineProbe probe = MachineProbe.Of(Consumer.Recorded(old.Contract.Text, Before.Replace("/**/", "public SortedSet<int> A; public M() => A = new([7]);", StringComparison.Ordinal)).Load(), "M");
         object changed = probe.Create();
         SetOf(changed).Add(8);
 

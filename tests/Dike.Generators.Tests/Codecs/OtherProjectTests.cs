@@ -16,12 +16,20 @@ public sealed class OtherProjectTests
     [InlineData("record T(ImmutableArray<int> A) { public ImmutableArray<int> A { get; } = [0, .. A]; }", "new([1])", "t.A is [0, 1]")]
     [InlineData("class T { public bool Dirty { get; set; } public int N { get; set { field = value + 1; Dirty = true; } } }", "new() { N = 1, Dirty = false }", "t is { Dirty: false, N: 2 }")]
     [InlineData("class T { public T(List<int> all) => View = (All = [.. all]).AsReadOnly(); public List<int> All { get; } [Transient] public IReadOnlyList<int> View { get; } }", "new([1])", "t.All.Remove(1) && t.View.Count == 0")]
+    [InlineData("readonly struct T { public T(string s) => S = s ?? throw new FormatException(); public string S { get; } }", "default", "t.S is null")]
     public void Import_ConstructorOrSetterChangesWhatItIsGiven_HasWhatWasExported(string types, string value, string holds) =>
         AssertRestored(MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf(value, holds), "public " + types), "M"));
 
     [Fact]
     public void Import_OwnClassPassesSomethingElseToItsBase_HasWhatWasExported() => AssertRestored(
         MachineProbe.Of(Consumer.LoadWithLibrary("public sealed record T(string Id) : B(\"o-\" + Id);" + MachineOf("new(\"1\")", "t.Id == \"o-1\""), "public record B(string Id);"), "M"));
+
+    [Fact]
+    public void Import_OwnConstructorSetsATransientMemberOfTheLibrary_Runs() => AssertRestored(MachineProbe.Of(
+        Consumer.LoadWithLibrary(
+            "public class T { public T(L line) => (Line = line).Rate = 7; public L Line { get; } }" + MachineOf("new(new())", "t.Line.Rate == 7"),
+            "public class L { public int N { get; set; } [Transient] public int Rate { get; set; } }"),
+        "M"));
 
     [Fact]
     public void Import_LaterVersionOfTheLibraryHasOtherFields_DoesNotAskForTheOldOnes() => AssertRestored(MachineProbe.Of(

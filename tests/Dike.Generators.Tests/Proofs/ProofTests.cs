@@ -73,6 +73,8 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     [InlineData("public HashSet<string> B = new(StringComparer.OrdinalIgnoreCase); [Command] public void Do() => B = [];", false)]
     [InlineData("public readonly HashSet<string> B = new(StringComparer.OrdinalIgnoreCase); [Command] public void Do() => B.Add(\"a\");", true)]
     [InlineData("public readonly HashSet<C> B = []; [Command] public void Do() => B.Add(new());", false)]
+    [InlineData("public readonly SortedSet<C> B; public M() => B = new(Comparer<C>.Create((a, b) => A[a.X].X - A[b.X].X)); [Command] public void Do() => A[0].X++;", false)]
+    [InlineData("public readonly SortedSet<int> B; public M() => B = new(Comparer<int>.Create((a, b) => b - a)); [Command] public void Do() => A[0].X++;", true)]
     [InlineData("public static C? S; [Command] public void Do() => S!.X++;", false)]
     [InlineData("public sealed record T(int X, T? Next); public sealed record U(T Deep); public U? B; [Command] public void Do(U u) => B = u;", false)]
     [InlineData("public record S(int X); public sealed record T() : S(0); public S? B; [Command] public void Do(T t) => B = t;", false)]

@@ -1,0 +1,35 @@
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Generators.Parsing;
+
+/// <summary>Finds the sorted collections of a state whose comparer may look at other members, as a ranking does at scores. Only a constructor can give them such a one: an initializer cannot name a field.</summary>
+internal static class Rankings
+{
+    /// <summary>In the order in which the constructors make them, since one may be ranked by another. Those that a helper makes come last.</summary>
+    public static StateMember[] Of(MachineShape machine)
+    {
+        StateMember[] sorted = [.. machine.State.Where(member => CollectionForms.IsSorted(machine.Types.Classify(member.Field.Type).Form))];
+        if (sorted.Length == 0 || !UndoKinds.HasConstructor(machine.Type))
+        {
+            return [];
+        }
+
+        AssignmentExpressionSyntax[] assignments =
+        [
+            .. MachineLevels.Of(machine.Type).Reverse().SelectMany(level => level.InstanceConstructors.OrderBy(constructor => constructor, SymbolNames.ByDisplay))
+                .SelectMany(constructor => constructor.DeclaringSyntaxReferences).SelectMany(reference => reference.GetSyntax().DescendantNodes()).OfType<AssignmentExpressionSyntax>(),
+        ];
+        IEnumerable<StateMember> made = assignments.Where(assignment => !HasNoComparer(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member)));
+        IEnumerable<StateMember> unseen = sorted.Where(member =>
+            ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null && !assignments.Any(assignment => Assigns(assignment, member)));
+        return [.. made.Concat(unseen).Distinct()];
+    }
+
+    /// <summary>Whether it makes a collection without being given a comparer.</summary>
+    public static bool HasNoComparer(ExpressionSyntax value) => value is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax { ArgumentList: null or { Arguments.Count: 0 } };
+
+    private static bool Assigns(AssignmentExpressionSyntax assignment, StateMember member) =>
+        assignment.Left.DescendantNodesAndSelf().Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name && name.Parent is not ElementAccessExpressionSyntax);
+}
