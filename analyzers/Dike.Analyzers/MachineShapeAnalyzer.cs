@@ -23,6 +23,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
+        DIKE0028_PackableLosesContent.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -91,6 +92,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0019_PrivateStateUnseen.Check(parts))
                 .Concat(DIKE0025_WireNameShared.Check(machine, names))
                 .Concat(DIKE0026_PackableNotCanonical.Check(parts))
-                .Concat(DIKE0027_PackableNotBounded.Check(machine));
+                .Concat(DIKE0027_PackableNotBounded.Check(machine))
+                .Concat(DIKE0028_PackableLosesContent.Check(parts));
     }
 }

@@ -24,41 +24,15 @@ internal static class DIKE0026_PackableNotCanonical
         "FrozenDictionary", "FrozenSet", "ConcurrentDictionary", "ConcurrentBag", "PriorityQueue",
     };
 
-    public static IEnumerable<Diagnostic> Check(IEnumerable<TypePart> parts)
-    {
-        var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
-        foreach (TypePart part in parts.Where(part => part is { IsCompared: true, Shape.Form: TypeForm.Packable }))
-        {
-            if (Find(part.Shape.Type, part.Path, seen) is var (path, fault))
-            {
-                yield return Diagnostic.Create(Descriptor, part.Location, path, fault, part.Shape.Type.Name);
-            }
-        }
-    }
+    public static IEnumerable<Diagnostic> Check(IEnumerable<TypePart> parts) =>
+        from part in parts
+        where part is { IsCompared: true, Shape.Form: TypeForm.Packable }
+        let found = PackableParts.Below(part.Shape.Type, part.Path, new(SymbolEqualityComparer.Default)).Select(met => (met.Path, Fault: FaultOf(met.Type))).FirstOrDefault(met => met.Fault is not null)
+        where found.Fault is not null
+        select Diagnostic.Create(Descriptor, part.Location, found.Path, found.Fault, part.Shape.Type.Name);
 
-    /// <summary>Breadth first, so that the path is short.</summary>
-    private static (string Path, string Fault)? Find(ITypeSymbol root, string rootPath, HashSet<ITypeSymbol> seen)
-    {
-        var open = new Queue<(ITypeSymbol Type, string Path, int Depth)>([(root, rootPath, 0)]);
-        for (int met = 0; met < PackableParts.MostTypes && open.Count > 0; met++)
-        {
-            (ITypeSymbol type, string path, int depth) = open.Dequeue();
-            if (PackableParts.IsOfBaseLibrary(type) && Unordered.Contains(type.Name))
-            {
-                return (path, $"in the order of its {type.Name}");
-            }
-
-            if (type.IsUnmanagedType && StructLayouts.IsPadded(type))
-            {
-                return (path, $"with the padding of {type.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat)}");
-            }
-
-            foreach ((ITypeSymbol inner, string step) in !type.IsUnmanagedType && depth < TypeClassifier.MaxTypeDepth && seen.Add(type) ? PackableParts.Of(type) : [])
-            {
-                open.Enqueue((inner, path + step, depth + 1));
-            }
-        }
-
-        return null;
-    }
+    private static string? FaultOf(ITypeSymbol type) =>
+        PackableParts.IsOfBaseLibrary(type) && Unordered.Contains(type.Name) ? $"in the order of its {type.Name}"
+        : type.IsUnmanagedType && StructLayouts.IsPadded(type) ? $"with the padding of {type.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat)}"
+        : null;
 }

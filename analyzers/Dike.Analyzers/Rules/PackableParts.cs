@@ -9,30 +9,47 @@ internal static class PackableParts
     /// <summary>A search ends after so many: a generic type may be made of more and more of itself.</summary>
     public const int MostTypes = 1_000;
 
+    public const string Ignore = "MemoryPack.MemoryPackIgnoreAttribute";
+
     /// <summary>The types one level down, each with what it adds to a path.</summary>
     public static IEnumerable<(ITypeSymbol Type, string Step)> Of(ITypeSymbol type) => type switch
     {
         IArrayTypeSymbol array => [(array.ElementType, "")],
         INamedTypeSymbol named when IsOfBaseLibrary(named) => named.TypeArguments.Select(argument => (argument, "")),
-        INamedTypeSymbol named when PackableShapes.Find(named) is { } shape => shape.Form == TypeForm.Union ? shape.Arguments.Select(listed => (listed, "")) : MembersOf(named),
+        INamedTypeSymbol named when PackableShapes.Find(named) is { } shape => shape.Form == TypeForm.Union
+            ? shape.Arguments.Select(listed => (listed, ""))
+            : MembersOf(named).Where(IsWritten).Select(member => (TypeOf(member), "." + member.Name)),
         _ => [],
     };
 
-    private static IEnumerable<(ITypeSymbol Type, string Step)> MembersOf(INamedTypeSymbol type)
+    /// <summary>The type and all that is written with it, breadth first, so that paths are short. What is in <paramref name="seen"/> is left out.</summary>
+    public static IEnumerable<(ITypeSymbol Type, string Path)> Below(ITypeSymbol root, string rootPath, HashSet<ITypeSymbol> seen)
     {
-        for (INamedTypeSymbol? level = type; level is not null; level = level.BaseType)
+        var open = new Queue<(ITypeSymbol Type, string Path, int Depth)>([(root, rootPath, 0)]);
+        for (int met = 0; met < MostTypes && open.Count > 0; met++)
         {
-            foreach (ISymbol member in level.GetMembers().Where(IsWritten))
+            (ITypeSymbol type, string path, int depth) = open.Dequeue();
+            if (!seen.Add(type))
             {
-                yield return ((member as IFieldSymbol)?.Type ?? ((IPropertySymbol)member).Type, "." + member.Name);
+                continue;
+            }
+
+            yield return (type, path);
+            foreach ((ITypeSymbol inner, string step) in !type.IsUnmanagedType && depth < TypeClassifier.MaxTypeDepth ? Of(type) : [])
+            {
+                open.Enqueue((inner, path + step, depth + 1));
             }
         }
     }
 
-    private static bool IsWritten(ISymbol member) =>
+    public static IEnumerable<ISymbol> MembersOf(INamedTypeSymbol type) => type.BaseType is { } level ? type.GetMembers().Concat(MembersOf(level)) : type.GetMembers();
+
+    public static ITypeSymbol TypeOf(ISymbol member) => (member as IFieldSymbol)?.Type ?? ((IPropertySymbol)member).Type;
+
+    public static bool IsWritten(ISymbol member) =>
         member is { IsStatic: false } and (IFieldSymbol or IPropertySymbol { IsIndexer: false, GetMethod: not null })
         && (member.DeclaredAccessibility == Accessibility.Public || SymbolNames.HasAttribute(member, "MemoryPack.MemoryPackIncludeAttribute"))
-        && !SymbolNames.HasAttribute(member, "MemoryPack.MemoryPackIgnoreAttribute");
+        && !SymbolNames.HasAttribute(member, Ignore);
 
     public static bool IsOfBaseLibrary(ITypeSymbol type) => type is INamedTypeSymbol named && ObjectShapes.IsOfBaseLibrary(named);
 }

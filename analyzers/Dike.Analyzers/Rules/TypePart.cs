@@ -10,6 +10,9 @@ namespace Dike.Analyzers.Rules;
 /// <param name="IsCompared">Whether replicas compare its bytes: those of the state, and of what commands answer.</param>
 internal sealed record TypePart(TypeShape Shape, string Path, Location Location, bool IsCompared)
 {
+    /// <summary>Whether it is a part of the state, or of the machine's own snapshot.</summary>
+    public bool IsState { get; init; }
+
     /// <summary>Each type once; nothing of a member or handler that is at fault.</summary>
     public static List<TypePart> AllOf(MachineShape machine) => Behind(
         machine,
@@ -46,7 +49,7 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
                 return;
             }
 
-            parts.Add(new TypePart(shape, path, MachineLocation.Of(machine, root.Symbol), root.IsCompared));
+            parts.Add(new TypePart(shape, path, MachineLocation.Of(machine, root.Symbol), root.IsCompared) { IsState = root.Symbol is not (IMethodSymbol or IParameterSymbol) });
             for (int index = 0; index < shape.Arguments.Length; index++)
             {
                 Add(shape.Arguments[index], shape.Object is null ? path : $"{path}.{shape.Object.Members[index].Name}", root);

@@ -74,7 +74,7 @@ internal sealed class CodecEmitter
                 EmitPair(codec, WriteNumber(codec, $"({underlying})value"), $"return ({codec.Type}){Shared(codec, $"ReadNumber<{underlying}>(ref reader)")};");
                 break;
             case TypeForm.Packable:
-                EmitPair(codec, "writer.WritePackable(value);", $"return reader.ReadPackable<{codec.Type}>();");
+                new ObjectCodecs(this).EmitPackable(codec);
                 break;
             case TypeForm.Union:
                 UnionCodecs.Emit(codec, this);

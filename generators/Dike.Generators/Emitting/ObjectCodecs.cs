@@ -27,6 +27,24 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         }
     }
 
+    /// <summary>MemoryPack, too, writes a value as its declared class.</summary>
+    public void EmitPackable(CodecModel codec)
+    {
+        var write = new CodeWriter();
+        EmitClassCheck(write, codec, "value is not null && ");
+        emitter.EmitPair(codec, write.Line("writer.WritePackable(value);").ToBody(), $"return reader.ReadPackable<{codec.Type}>();");
+    }
+
+    private static void EmitClassCheck(CodeWriter write, CodecModel codec, string unlessNull = "")
+    {
+        if (!codec.IsSealed)
+        {
+            write.Open($"if ({unlessNull}((object)value).GetType() != typeof({codec.Type}))");
+            string message = $"A value of a class derived from {codec.ContractType} would lose what the derived class adds.";
+            write.Line($"throw new {Malformed}({Text(message)});").Close().Line();
+        }
+    }
+
     private void EmitNullable(CodecModel codec)
     {
         var write = new CodeWriter();
@@ -54,13 +72,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         if (codec.IsReference)
         {
             write.Open("if (value is null)").Line("writer.WriteNullObjectHeader();").Line("return;").Close().Line();
-            if (!codec.IsSealed)
-            {
-                write.Open($"if (((object)value).GetType() != typeof({codec.Type}))");
-                string message = $"A value of a class derived from {codec.ContractType} would lose what the derived class adds.";
-                write.Line($"throw new {Malformed}({Text(message)});").Close().Line();
-            }
-
+            EmitClassCheck(write, codec);
             string header = emitter.Shared(codec, $"TryReadMembers(ref reader, {Number(codec.Parts.Count(part => !part.IsAppended))}, {count}, {Text(codec.ContractType)}, out int count)");
             read.Open($"if (!{header})").Line("return null;").Close().Line();
         }
@@ -91,7 +103,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     private string AreDefault(CodecModel reader, CodecModel owner, IEnumerable<string> values) =>
         string.Join(" && ", values.Select((value, index) => IsDefault(reader, emitter.Part(owner, index), value)));
 
-    /// <summary>Part by part, for padding is no content. What MemoryPack writes is not looked into.</summary>
+    /// <summary>Part by part, for padding is no content.</summary>
     private string IsDefault(CodecModel reader, CodecModel codec, string value) => codec switch
     {
         { IsReference: true } or { Form: TypeForm.Nullable } => $"{value} is null",
@@ -102,8 +114,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         { Form: TypeForm.Scalar or TypeForm.Enum } => emitter.Shared(reader, $"HaveSameBits({value}, default({codec.Type}))"),
         { Form: TypeForm.Tuple } => AreDefault(reader, codec, codec.Parts.Select((_, index) => $"{value}.Item{Number(index + 1)}")),
         { Form: TypeForm.KeyValuePair } => AreDefault(reader, codec, [value + ".Key", value + ".Value"]),
-        { Form: TypeForm.Object } => AreDefault(reader, codec, codec.Parts.Select(part => $"{value}.{part.Member}")),
-        _ => $"global::System.Collections.Generic.EqualityComparer<{codec.Type}>.Default.Equals({value}, default)",
+        _ => AreDefault(reader, codec, codec.Parts.Select(part => $"{value}.{part.Member}")),
     };
 
     /// <summary>A collection in a field is replaced, not refilled: the one that the constructor gave may be a static one, or another member's.</summary>

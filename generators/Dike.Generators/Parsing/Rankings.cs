@@ -21,15 +21,20 @@ internal static class Rankings
             .. MachineLevels.Of(machine.Type).Reverse().SelectMany(level => level.InstanceConstructors.OrderBy(constructor => constructor, SymbolNames.ByDisplay))
                 .SelectMany(constructor => constructor.DeclaringSyntaxReferences).SelectMany(reference => reference.GetSyntax().DescendantNodes()).OfType<AssignmentExpressionSyntax>(),
         ];
-        IEnumerable<StateMember> made = assignments.Where(assignment => !HasNoComparer(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member)));
+        IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member)));
         IEnumerable<StateMember> unseen = sorted.Where(member =>
-            ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null && !assignments.Any(assignment => Assigns(assignment, member)));
+            ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax }
+            && !assignments.Any(assignment => Assigns(assignment, member)));
         return [.. made.Concat(unseen).Distinct()];
     }
 
     /// <summary>Whether it makes a collection without being given a comparer.</summary>
     public static bool HasNoComparer(ExpressionSyntax value) => value is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax { ArgumentList: null or { Arguments.Count: 0 } };
 
-    private static bool Assigns(AssignmentExpressionSyntax assignment, StateMember member) =>
-        assignment.Left.DescendantNodesAndSelf().Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name && name.Parent is not ElementAccessExpressionSyntax);
+    /// <summary>Whether it makes a collection whose comparer is one of .NET, which knows nothing of the state.</summary>
+    private static bool IsPlain(ExpressionSyntax value) => HasNoComparer(value) || (value is BaseObjectCreationExpressionSyntax { ArgumentList: { } given }
+        && given.Arguments.All(argument => argument.Expression is MemberAccessExpressionSyntax { Expression: SimpleNameSyntax { Identifier.ValueText: "StringComparer" or "Comparer" } }));
+
+    private static bool Assigns(AssignmentExpressionSyntax assignment, StateMember member) => assignment.Left.DescendantNodesAndSelf(node => node is not ElementAccessExpressionSyntax)
+        .Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name);
 }

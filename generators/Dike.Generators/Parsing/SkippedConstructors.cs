@@ -21,7 +21,7 @@ internal static class SkippedConstructors
     /// <summary>The default of a struct comes into being without its constructor, in every field that nobody has assigned.</summary>
     public static bool ForDefault(ObjectShape shape, TypeClassifier types) =>
         shape is { ConstructorRunsCode: true, Constructor.ContainingType: { IsValueType: true } type }
-        && Below(type, types).All(part => part is not { Object: { } members, Type: INamedTypeSymbol { IsValueType: true } inner } || UndoKinds.IsAllSeen(inner, members))
+        && Below(type, types).All(part => part.Type.IsReferenceType || (part.Object is { } members ? UndoKinds.IsAllSeen((INamedTypeSymbol)part.Type, members) : part.Form != TypeForm.Packable))
         && !Always(shape, types);
 
     private static bool CanChange(ObjectMember member, TypeClassifier types) => member.Field is { IsReadOnly: false } || member.Symbol is IPropertySymbol { SetMethod: not null }
@@ -30,9 +30,9 @@ internal static class SkippedConstructors
     private static bool HasDefaultComparer(ObjectMember member, TypeClassifier types) =>
         !CollectionForms.IsSorted(types.Classify(member.Type).Form) && member.Initializer is EqualsValueClauseSyntax initializer && Rankings.HasNoComparer(initializer.Value);
 
-    /// <summary>What is not written may be the constructor's to rebuild, also in the objects that it is given. Of a class in another assembly that cannot be seen.</summary>
-    private static bool IsAllContent(TypeShape shape, IAssemblySymbol own) => shape is not { Object: { } members, Type: INamedTypeSymbol type }
-        || (UndoKinds.FieldsOf(type).Count() == members.Members.Length && !HiddenFields.EventsOf(type).Any() && (type.IsValueType || SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own)));
+    /// <summary>What is not written may be the constructor's to rebuild, also in the objects that it is given. Of a class in another assembly, or of what MemoryPack writes, that cannot be seen.</summary>
+    private static bool IsAllContent(TypeShape shape, IAssemblySymbol own) => shape is not { Object: { } members, Type: INamedTypeSymbol type } ? shape.Form != TypeForm.Packable
+        : UndoKinds.FieldsOf(type).Count() == members.Members.Length && !HiddenFields.EventsOf(type).Any() && (type.IsValueType || SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own));
 
     private static IEnumerable<TypeShape> Below(ITypeSymbol type, TypeClassifier types)
     {

@@ -27,7 +27,7 @@ public sealed class DIKE0026Tests
     [InlineData("record P((int, long, int) Tuple, byte? Small, (string, byte) Managed);")]
     [InlineData("struct P { public int A; public short B; public bool C; public byte D; }")]
     [InlineData("record P(Q Inner); [StructLayout(LayoutKind.Sequential, Pack = 1)] public struct Q { public byte A; public long B; }")]
-    [InlineData("class P { private HashSet<int>? unwritten; [MemoryPack.MemoryPackIgnore] public HashSet<int>? Index { get; set; } }")]
+    [InlineData("class P { [Transient] private HashSet<int>? unwritten; [MemoryPack.MemoryPackIgnore] public HashSet<int>? Index { get; set; } }")]
     [InlineData("class P { public Grow<int>? First; } " + Packable + "class Grow<T> { public Grow<List<T>>? Next; }")]
     public Task State_WithCanonicalBytes_IsQuiet(string types) => Verify.MachineAsync($"{Packable}{types} private readonly List<P> held = [];");
 

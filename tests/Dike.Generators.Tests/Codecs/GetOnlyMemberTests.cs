@@ -6,6 +6,17 @@ namespace Dike.Generators.Tests.Codecs;
 /// <summary>Members of a user type that neither a constructor nor an accessible setter takes as they are, are restored through their fields.</summary>
 public sealed class GetOnlyMemberTests
 {
+    private const string Packed = """
+        [MemoryPack.MemoryPackable]
+        class Packed : MemoryPack.IMemoryPackable<Packed>
+        {
+            public int N = 1;
+            public static void RegisterFormatter() { }
+            public static void Serialize<B>(ref MemoryPack.MemoryPackWriter<B> writer, scoped ref Packed? value) where B : System.Buffers.IBufferWriter<byte> => writer.WriteNullObjectHeader();
+            public static void Deserialize(ref MemoryPack.MemoryPackReader reader, scoped ref Packed? value) => value = reader.TryReadObjectHeader(out _) ? null : new();
+        }
+        """;
+
     private const string IgnoreCase = "StringComparer.OrdinalIgnoreCase";
 
     [Theory]
@@ -60,6 +71,7 @@ public sealed class GetOnlyMemberTests
     [InlineData("class T { public static int Made; public T(int n) => (N, Made) = (n, Made + 1); public int N { get; } }", "new(1)", "", "T.Made == 2")]
     [InlineData("readonly struct T { public T(decimal d) => D = d; public decimal D { get; } }", "new(0.00m)", "", "t.D.Scale == 2")]
     [InlineData("readonly struct T { public T(int n) => (N, Key) = (n, 7); public int N { get; } [Transient] public int Key { get; } }", "new(0)", "", "t.Key == 7")]
+    [InlineData("class T { public T(Packed p) => (P = p).N = 7; public Packed P; }" + Packed, "new(new())", "", "t.P.N == 7")]
     public void Import_ConstructorIsNeededOrTakesNothingThatChanges_Runs(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
     [Theory]
@@ -123,6 +135,13 @@ public sealed class GetOnlyMemberTests
     {
         MachineProbe probe = ProbeOf(types, value, change, "true");
         Assert.Contains("but a restored one would have", Assert.Throws<MemoryPackSerializationException>(() => probe.Export(Changed(probe))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Export_HeirOfAClassThatMemoryPackWrites_Refused()
+    {
+        MachineProbe probe = ProbeOf("record T(Packed P); class Heir : Packed;" + Packed, "new(new Heir())", "", "true");
+        Assert.Contains("derived from Packed", Assert.Throws<MemoryPackSerializationException>(() => probe.Export(Changed(probe))).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -75,13 +75,15 @@ public sealed class KeyTests
     [InlineData("readonly Dictionary<int, int> scores = []; readonly SortedSet<int> ranking;", "")]
     [InlineData("readonly Dictionary<int, int> scores = []; readonly SortedSet<int> ranking = [];", "")]
     [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "scores = [];")]
-    [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "this.scores = new(Comparer<int>.Default);")]
-    public void Import_SetIsRankedByALaterMember_HasItsOrder(string members, string made)
+    [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "this.scores = new(Comparer<int>.Create((a, b) => a - b));")]
+    [InlineData("readonly SortedDictionary<int, int> scores = []; readonly SortedSet<int> ranking;", "", "this.scores[0] = 0;")]
+    [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "scores = [];", "scores = new(Comparer<int>.Default);")]
+    public void Import_SetIsRankedByALaterMember_HasItsOrder(string members, string made, string later = "")
     {
         LoneReplica replica = ReplicaOf($$"""
             {{members}}
             [Transient] readonly IEnumerable<int> view;
-            public M() { {{made}} view = ranking = new(Comparer<int>.Create((a, b) => (scores[b], a).CompareTo((scores[a], b)))); }
+            public M() { {{made}} view = ranking = new(Comparer<int>.Create((a, b) => (scores[b], a).CompareTo((scores[a], b)))); {{later}} }
             [Command] public void Enter(byte player) { scores[player] = player; ranking.Add(player); }
             [Command] public void Check() { if (!view.SequenceEqual([2, 1])) throw new FormatException(); }
             """);

@@ -1,0 +1,42 @@
+using Dike.Analyzers.Tests.Verification;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0028Tests
+{
+    private const string Packable = "[MemoryPack.MemoryPackable] public partial ";
+
+    [Theory]
+    [InlineData("class P { public List<int> Lines { get; } = []; }", "'held.Lines'", "setter")]
+    [InlineData("class P { public readonly int Count; public P() => Count = 1; }", "'held.Count'", "setter")]
+    [InlineData("class P { private long balance; public long Balance => balance; public void Add() => balance++; }", "'held.balance'", "not public")]
+    [InlineData("class P { private readonly List<int> lines = []; }", "'held.lines'", "not public")]
+    [InlineData("class P : B; public class B { internal int N { get; set; } }", "'held.N'", "not public")]
+    [InlineData("record P(string Name) { private int visits; public void Visit() => visits++; }", "'held.visits'", "not public")]
+    [InlineData("record P(Q[] Inner, P? Next); " + Packable + "class Q { protected int N; }", "'held.Inner.N'", "not public")]
+    [InlineData("record P(SortedSet<string> Names);", "'held.Names'", "culture")]
+    [InlineData("class P { public SortedDictionary<string, int> Map { get; set; } = new(StringComparer.Ordinal); }", "'held.Map'", "culture")]
+    [InlineData("class P { public SortedSet<int> Top { get; set; } = new(Comparer<int>.Create((a, b) => b - a)); }", "'held.Top'", "default comparer")]
+    public async Task State_WithContentThatIsNotReadBack_IsReportedWithItsPath(string types, string path, string why)
+    {
+        Microsoft.CodeAnalysis.Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"{Packable}{types} private readonly List<P> held = [];")));
+        Assert.Equal("DIKE0028", said.Id);
+        Assert.StartsWith(path, said.GetMessage(null), StringComparison.Ordinal);
+        Assert.Contains(why, said.GetMessage(null), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("record P(string Name, List<int> Lines, SortedSet<int> Numbers) { public int Count => Lines.Count; }")]
+    [InlineData("class P { public int Visits { get; private set; } public string Name { get; init; } = \"\"; public int Version { get; } = 1; private static readonly int Limit = 2; }")]
+    [InlineData("class P(List<int> lines) { public List<int> Lines { get; } = lines; }")]
+    [InlineData("class P { private int count; public int Count { get => count; set => count = value; } }")]
+    [InlineData("class P { private readonly long cents; public P(long amount) => cents = amount; public long Amount => cents; }")]
+    [InlineData("class P { [MemoryPack.MemoryPackInclude] private long balance; [MemoryPack.MemoryPackIgnore] private int a; [Transient] private int b; [field: Transient] private int C { get; set; } }")]
+    [InlineData("class P { public int N; private int twice; [MemoryPack.MemoryPackOnDeserialized] private void Restored() => twice = 2 * N; }")]
+    [InlineData("struct P { private int a; public readonly int B; }")]
+    [InlineData("class P { public SortedSet<int> Numbers { get; set; } = new([1, 2]); }")]
+    public Task State_ThatComesBackWhole_IsQuiet(string types) => Verify.MachineAsync($"{Packable}{types} private readonly List<P> held = [];");
+
+    [Fact]
+    public Task ArgumentsAndResults_AreQuiet() => Verify.MachineAsync(Packable + "class P { public int N; private int cached; } [Command] public P Put(P one) => one;");
+}
