@@ -40,15 +40,17 @@ internal sealed class HealingWatch(SimulatedWorld world)
         }
     }
 
+    /// <summary>Since when a group counts as healed once a change that was under way has come through: the links among the new members may not be whole yet. That excuses nothing that was late before.</summary>
+    public static long? AfterChange(long? healedAt, long now, bool areNewMembersConnected) =>
+        areNewMembersConnected || now - healedAt > ConvergenceChecker.RecoveryTimeouts * (long)SimulatedWorld.ElectionTimeout.TotalMicroseconds ? healedAt : null;
+
     private void Look(Healing healing, int looks)
     {
         GroupCore? newest = world.Nodes.Where(node => node.IsAlive).Select(node => node.Shard.Groups.Find(healing.Group)?.Core).MaxBy(core => core?.Members.Configuration);
         if (healing.RecoveredAt is null && newest is not null && newest.Members.Configuration.Value > healing.Configuration.Value)
         {
-            // A change that was under way has come through, and the links among the new members may not be whole yet. That excuses nothing that was late before.
             healing.Configuration = newest.Members.Configuration;
-            bool isLate = world.Time.Now - healing.HealedAt > ConvergenceChecker.RecoveryTimeouts * (long)SimulatedWorld.ElectionTimeout.TotalMicroseconds;
-            healing.HealedAt = isLate || IsHealed(newest) ? healing.HealedAt : null;
+            healing.HealedAt = AfterChange(healing.HealedAt, world.Time.Now, IsHealed(newest));
         }
 
         if (healing.HealedAt is null && newest is not null && IsHealed(newest))

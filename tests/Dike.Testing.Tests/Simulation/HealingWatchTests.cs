@@ -67,6 +67,14 @@ public sealed class HealingWatchTests
         Assert.False(_world.Time.Run(_world.Time.Now + 4_000_000, () => _watch.IsOver));
     }
 
+    /// <summary>A group has four election timeouts, 2 s.</summary>
+    [Theory]
+    [InlineData(2_000_000, true, true)]
+    [InlineData(2_000_000, false, false)]
+    [InlineData(2_000_001, false, true)]
+    public void AfterChange_NewMembers_ExcuseOnlyAGroupThatIsCutOffAndNotYetLate(long waitedUs, bool areConnected, bool goesOnCounting) =>
+        Assert.Equal(goesOnCounting ? 7 : (long?)null, HealingWatch.AfterChange(7, 7 + waitedUs, areConnected));
+
     /// <summary>A group that does not wait for its disks is left as a chain: all three are needed, and only the one in doubt reaches all.</summary>
     [Fact]
     public void Run_ChainWhoseMiddleIsInDoubt_RecoversInTime() => Assert.Null(Simulator.Run(SwarmPlans.Draw(90_000_571, PlanLimits.None)).Failure);
