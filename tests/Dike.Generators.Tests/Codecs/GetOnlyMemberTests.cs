@@ -137,6 +137,15 @@ public sealed class GetOnlyMemberTests
         Assert.Contains("but a restored one would have", Assert.Throws<MemoryPackSerializationException>(() => probe.Export(Changed(probe))).Message, StringComparison.Ordinal);
     }
 
+    /// <summary>Of what MemoryPack writes nobody knows the members, so such a struct is never taken for the default.</summary>
+    [Fact]
+    public void Import_StructHoldsOneThatMemoryPackWrites_HasItsValue() => AssertRestored(
+        "readonly struct T { public T(Packed p) => P = p; public Packed P { get; } }" + Packed.Replace("class", "struct", StringComparison.Ordinal).Replace("Packed?", "Packed", StringComparison.Ordinal)
+            .Replace("? null :", "? default :", StringComparison.Ordinal).Replace("public int N = 1;", "public int N = 1; public Packed() { }", StringComparison.Ordinal),
+        "new(new Packed())",
+        "",
+        "t.P.N == 1");
+
     [Fact]
     public void Export_HeirOfAClassThatMemoryPackWrites_Refused()
     {

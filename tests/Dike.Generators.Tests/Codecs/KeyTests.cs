@@ -95,6 +95,32 @@ public sealed class KeyTests
         Assert.True(replica.Apply("Check", []).KeepsChanges);
     }
 
+    [Fact]
+    public void Import_HelperOfTheConstructorMakesTheRanking_HasItsOrder()
+    {
+        LoneReplica replica = ReplicaOf("""
+            readonly Dictionary<int, int> scores = [];
+            SortedSet<int> ranking = null!;
+            public M() => Make();
+            void Make() => ranking = new(new ByScore(scores));
+            sealed class ByScore(Dictionary<int, int> scores) : IComparer<int>
+            {
+                public int Compare(int a, int b) => scores[b].CompareTo(scores[a]);
+                public override bool Equals(object? other) => other is ByScore;
+                public override int GetHashCode() => 0;
+            }
+
+            [Command] public void Enter(byte player) { scores[player] = player; ranking.Add(player); }
+            [Command] public void Check() { if (!ranking.SequenceEqual([2, 1])) throw new FormatException(); }
+            """);
+        replica.Apply("Enter", [1]);
+        replica.Apply("Enter", [2]);
+
+        replica.Restore();
+
+        Assert.True(replica.Apply("Check", []).KeepsChanges);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

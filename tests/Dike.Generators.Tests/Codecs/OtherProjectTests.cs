@@ -17,6 +17,8 @@ public sealed class OtherProjectTests
     [InlineData("class T { public bool Dirty { get; set; } public int N { get; set { field = value + 1; Dirty = true; } } }", "new() { N = 1, Dirty = false }", "t is { Dirty: false, N: 2 }")]
     [InlineData("class T { public T(List<int> all) => View = (All = [.. all]).AsReadOnly(); public List<int> All { get; } [Transient] public IReadOnlyList<int> View { get; } }", "new([1])", "t.All.Remove(1) && t.View.Count == 0")]
     [InlineData("readonly struct T { public T(string s) => S = s ?? throw new FormatException(); public string S { get; } }", "default", "t.S is null")]
+    [InlineData("class B { public virtual string Id { get; set; } = \"\"; } public class T : B { public T(string id) => Id = id; public override string Id { get => \"o-\" + base.Id; set => base.Id = value[2..]; } }",
+        "new(\"o-1\")", "t.Id == \"o-1\"")]
     public void Import_ConstructorOrSetterChangesWhatItIsGiven_HasWhatWasExported(string types, string value, string holds) =>
         AssertRestored(MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf(value, holds), "public " + types), "M"));
 
