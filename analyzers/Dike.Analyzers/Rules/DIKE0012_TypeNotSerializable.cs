@@ -35,7 +35,7 @@ internal static class DIKE0012_TypeNotSerializable
         }
 
         foreach (IEventSymbol subscribers in MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers()).OfType<IEventSymbol>()
-            .Where(member => machine.Snapshots.IsEmpty && HasField(member)))
+            .Where(member => machine.Snapshots.IsEmpty && HiddenFields.HasField(member)))
         {
             yield return Create(MachineLocation.Of(machine, subscribers), $"State member '{subscribers.Name}'", machine.Type.Name, subscribers.Name, "an event holds delegates, and they are not data");
         }
@@ -71,7 +71,4 @@ internal static class DIKE0012_TypeNotSerializable
 
     private static bool IsAtFault(ITypeSymbol type, HandlerShape handler, MachineShape machine) =>
         machine.Types.FindProblem(type, inState: false) == handler.Detail || handler.Detail.StartsWith(type.ToDisplayString(), StringComparison.Ordinal);
-
-    /// <summary>An event without accessors of its own keeps its subscribers in a hidden field.</summary>
-    private static bool HasField(IEventSymbol candidate) => !candidate.IsStatic && candidate.AddMethod is { IsImplicitlyDeclared: true };
 }

@@ -27,13 +27,12 @@ internal static class HiddenFields
             .FirstOrDefault(hidden => !whole.GetMembers(hidden.Name).Append(hidden.Field).Any(IsNoContent)).Name;
     }
 
-    /// <summary>The events that keep their subscribers in a field of the compiler's, which is not among the members.</summary>
-    public static IEnumerable<IEventSymbol> EventsOf(INamedTypeSymbol type)
-    {
-        IEnumerable<IEventSymbol> own = type.GetMembers().OfType<IEventSymbol>()
-            .Where(one => one is { IsStatic: false, IsAbstract: false, AddMethod: { } add } && (add.IsImplicitlyDeclared || SymbolNames.HasAttribute(add, KnownNames.CompilerGenerated)));
-        return type.BaseType is { } level ? own.Concat(EventsOf(level)) : own;
-    }
+    /// <summary>The events of a type and its base classes that have a field.</summary>
+    public static IEnumerable<IEventSymbol> EventsOf(INamedTypeSymbol? type) => type is null ? [] : type.GetMembers().OfType<IEventSymbol>().Where(HasField).Concat(EventsOf(type.BaseType));
+
+    /// <summary>An event without accessors of its own keeps its subscribers in a field of the compiler's, which is not among the members.</summary>
+    public static bool HasField(IEventSymbol candidate) =>
+        candidate is { IsStatic: false, IsAbstract: false, AddMethod: { } add } && (add.IsImplicitlyDeclared || SymbolNames.HasAttribute(add, KnownNames.CompilerGenerated));
 
     /// <summary>Whether that field has the attribute; the compiler shows it in the source alone.</summary>
     public static bool IsTransient(IEventSymbol subscribed) => subscribed.DeclaringSyntaxReferences
