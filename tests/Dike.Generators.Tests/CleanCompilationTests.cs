@@ -124,6 +124,22 @@ public sealed class CleanCompilationTests
         Assert.Equal(8, consumer.SingleFile().Split("/// <see cref=\"T:System.Int32\" />s.\n").Length - 1);
     }
 
+    [Fact]
+    public void Generate_Experimental_WarnsCallersAndNotTheGeneratedCode()
+    {
+        var consumer = Consumer.Of("""
+            using System.Diagnostics.CodeAnalysis;
+
+            [StateMachine] public partial class M { [Command, Experimental("ONE")] public void F() { } [Command] public void G() { } }
+
+            [StateMachine, Experimental("ALL", Message = "Soon.")] public partial class N { [Query] public int F() => 1; }
+
+            public static class Usage { public static object[] Use(IDikeClient dike) => [dike.M("k").FAsync(), dike.M("k").GAsync(), dike.N("k")]; }
+            """);
+
+        Assert.Equal(["ONE", "ALL"], consumer.Problems.Select(problem => problem.Id));
+    }
+
     [Theory]
     [InlineData("<inheritdoc/>", "override int A", "<inheritdoc cref=\"M:Base.A(System.Int32)\" />")]
     [InlineData("<inheritdoc/>", "int B", "<inheritdoc cref=\"M:IHas.B(System.Int32)\" />")]

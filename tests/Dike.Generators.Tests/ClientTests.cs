@@ -68,5 +68,29 @@ public sealed class ClientTests
         Assert.False(contract.Find(WireNames.TagOf("put"))!.IsQuery);
     }
 
+    [Fact]
+    public async Task Accessor_OverloadsThatDifferByADefault_ChoosesAsCSharpDoes()
+    {
+        Assembly assembly = Consumer.Of("""
+            [StateMachine]
+            public partial class M
+            {
+                [Command("one")] public int Add(int a) => a;
+                [Command("two")] public int Add(int a, int b = 20, int c = 300) => a + b + c;
+                [Query("none")] public int Get() => 0;
+                [Query("some")] public int Get(int n = 4) => n;
+
+                public static async Task<int[]> Use(IM m) =>
+                    [await m.AddAsync(1), await m.AddAsync(1, CancellationToken.None), await m.AddAsync(1, c: 0), await m.GetAsync(), await m.GetAsync(5)];
+
+                public static Task<int[]> Run(IDikeClient dike) => Use(dike.M("k"));
+            }
+            """).Load();
+
+        int[] results = await (Task<int[]>)assembly.GetType("M")!.GetMethod("Run")!.Invoke(null, [new LoopbackClient(MachineProbe.Of(assembly, "M"))])!;
+
+        Assert.Equal([1, 1, 21, 0, 5], results);
+    }
+
     private static object? Run(string method, params object[] arguments) => Assembly.GetType("Samples.Usage")!.GetMethod(method)!.Invoke(null, arguments);
 }

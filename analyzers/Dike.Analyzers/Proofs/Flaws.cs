@@ -10,7 +10,7 @@ internal static class Flaws
     public const string Reference = "it hands on a reference to a place of the state; pass a local, and assign that";
     public const string Foreign = "code whose source is not here gets something that it could store into; pass values";
     public const string Unwritable = "it may make a value that cannot be written: a local time, an object of a derived class, a collection with a comparer of its own";
-    public const string Opaque = "it touches a type that is [MemoryPackable], contains itself, or has accessors, transient members or keys that can change or have no Equals";
+    public const string Opaque = "it touches a type that is [MemoryPackable], contains itself, or has accessors, transient members, a constructor that may refuse it at a restore, or keys that can change or have no Equals";
     public const string Transient = "it touches a [Transient] member";
     public const string Identity = "it compares objects that cannot change by their identity, which a restore does not keep; compare their members";
     public const string Arguments = "code that is not followed makes a part of its arguments; copy the values that the state needs";

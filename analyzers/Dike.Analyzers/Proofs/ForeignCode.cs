@@ -31,7 +31,11 @@ internal sealed class ForeignCode(StateGraph state)
     [
         "Contains", "ContainsKey", "ContainsValue", "TryGetValue", "Remove", "IndexOf", "LastIndexOf", "Replace", "Equals", "SequenceEqual", "ToHashSet", "ToDictionary",
         "ToLookup", "GroupBy", "Join", "Distinct", "DistinctBy", "Except", "ExceptBy", "Intersect", "IntersectBy", "Union", "UnionBy", "CountBy", "AggregateBy",
+        "GroupJoin", "LeftJoin", "RightJoin",
     ];
+
+    /// <summary>Nearly all else that can be done with a span compares its items.</summary>
+    private static readonly HashSet<string> NotComparingSpans = ["AsSpan", "AsMemory", "CopyTo", "Reverse", "Sort", "BinarySearch", "Overlaps"];
 
     /// <summary>Of the generic types outside the collections, those that only pass on what they were given.</summary>
     private static readonly HashSet<string> Carriers =
@@ -104,9 +108,10 @@ internal sealed class ForeignCode(StateGraph state)
             !test.LeftOperand.IsNull() && !test.RightOperand.IsNull() && state.IsEqualByChance(test.LeftOperand.Unconverted().Type),
         OperationKind.TupleBinary => operation.Descendants().Any(part => part.Parent.Receiver() != part && state.IsEqualByChance(part.Type)),
         OperationKind.Invocation when operation is IInvocationOperation { TargetMethod: { Name: nameof(ReferenceEquals), ContainingType.SpecialType: SpecialType.System_Object } } => true,
-        OperationKind.Invocation when operation is IInvocationOperation { TargetMethod: var method } call && Comparing.Contains(method.Name) && (method.IsOfFramework() || method.IsImplicitlyDeclared) =>
+        OperationKind.Invocation when operation is IInvocationOperation { TargetMethod: var method } call && (method.IsOfFramework() || method.IsImplicitlyDeclared)
+            && (Comparing.Contains(method.Name) || (method.ContainingType.Name == nameof(MemoryExtensions) && !NotComparingSpans.Contains(method.Name))) =>
             state.IsEqualByChance(method.Name is "Equals" or "ContainsValue" ? call.Arguments.FirstOrDefault()?.Value.Unconverted().Type : FrameworkCalls.KeyOf(method)),
-        _ => operation.Type is { Name: "HashSet" or "Dictionary" or "ImmutableHashSet" or "ImmutableDictionary" or "FrozenSet" or "FrozenDictionary" } and INamedTypeSymbol { Arity: > 0 } hashed
+        _ => operation.Type is { Name: "HashSet" or "Dictionary" or "OrderedDictionary" or "ImmutableHashSet" or "ImmutableDictionary" or "FrozenSet" or "FrozenDictionary" } and INamedTypeSymbol { Arity: > 0 } hashed
             && state.IsEqualByChance(hashed.TypeArguments[0]),
     };
 

@@ -128,7 +128,7 @@ internal sealed class StateGraph
     private bool IsOpaque(TypeShape shape) => shape.Form is TypeForm.Packable or TypeForm.Union
         || Below(shape.Arguments).Any(part => part.Type.IsSame(shape.Type))
         || (CollectionForms.HasComparer(shape.Form) && (Below([shape.Arguments[0]]).Any(HasIdentity) || (!CollectionForms.IsSorted(shape.Form) && IsEqualByChance(shape.Arguments[0]))))
-        || (shape.Object is { } members && !IsAllStored((INamedTypeSymbol)shape.Type, members));
+        || (shape.Object is { } members && (!IsAllStored((INamedTypeSymbol)shape.Type, members) || TrialImports.MayRefuse(shape, _machine.Types, _compilation.Assembly)));
 
     private bool IsAllStored(INamedTypeSymbol type, ObjectShape shape) => type.IsOf(_compilation) || type.IsValueType
         ? UndoKinds.IsAllSeen(type, shape)

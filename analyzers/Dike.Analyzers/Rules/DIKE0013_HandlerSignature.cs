@@ -41,6 +41,7 @@ internal static class DIKE0013_HandlerSignature
         HandlerProblem.NotAccessible => "generated code must be able to call it; make it public or internal",
         HandlerProblem.Outranked => "an overload with a higher [OverloadResolutionPriority] would be called in its place; rename one of them",
         HandlerProblem.Conditional => "it is [Conditional], so some builds would answer without running it; remove that attribute",
+        HandlerProblem.NamedLikeObject => $"a timer for it would call object.{handler.Method.Name} instead; rename it, and keep its wire name with [Command(\"{handler.WireName}\")]",
         HandlerProblem.NotOrdinary => "it is no ordinary method; give it a name",
         HandlerProblem.ReturnsByReference => "it returns a reference, and references do not travel; return the value",
         HandlerProblem.QueryWithoutValue => "a query returns its value as a plain T, neither void nor a Reply",

@@ -46,6 +46,7 @@ internal static class DIKE0014_MachineClass
         MachineProblem.HasBaseClass => MachineLevels.FindProblem(machine.Type),
         MachineProblem.NoEmptyConstructor => "it has no constructor without parameters, or has required members; that constructor makes the initial state",
         MachineProblem.HiddenState => "parameters of a primary constructor would be hidden state; use a constructor without parameters",
+        MachineProblem.ReservedName => $"it or a member of it is named {KnownNames.PrivateClass}, as a class is that is generated into it; rename that",
         MachineProblem.SeveralSnapshots => $"it implements {InterfacesOf(machine)}, and a machine has one state; put everything into one snapshot",
         MachineProblem.WireName => $"'{machine.WireName}' is no wire name; use 1 to {WireNames.LongestName} letters, digits, '-', '_' and '.'",
         MachineProblem.ClientName => $"'{machine.ClientName}' is no identifier; change ClientName",

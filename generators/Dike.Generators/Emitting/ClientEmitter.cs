@@ -19,7 +19,7 @@ internal static class ClientEmitter
         foreach (ClientKind kind in ClientKind.Of(machine))
         {
             EmitSummary(writer, machine, kind, "");
-            EmitObsolete(writer.Line(GeneratedCode), machine.Obsolete).Open($"{machine.Accessibility} interface I{machine.ClientName}{kind.Suffix}{(kind.ListsKeys ? " : global::Dike.IKeyListing" : "")}");
+            EmitCaveats(writer.Line(GeneratedCode), machine.Caveats).Open($"{machine.Accessibility} interface I{machine.ClientName}{kind.Suffix}{(kind.ListsKeys ? " : global::Dike.IKeyListing" : "")}");
             if (kind.Suffix.Length == 0)
             {
                 ContractEmitter.EmitConstants(writer, machine);
@@ -28,6 +28,10 @@ internal static class ClientEmitter
             foreach (HandlerModel handler in machine.Handlers.Where(kind.Has))
             {
                 EmitDeclaration(writer, kind, handler);
+                if (kind.Returns is not null && handler.HasLongerOverload)
+                {
+                    EmitWithoutToken(writer, kind, handler);
+                }
             }
 
             writer.Close().Line();
@@ -48,7 +52,7 @@ internal static class ClientEmitter
             }
 
             writer.Line("/// <param name=\"options\">What to choose for calls through the result.</param>");
-            EmitObsolete(writer.Line("/// <returns>The typed client.</returns>"), machine.Obsolete);
+            EmitCaveats(writer.Line("/// <returns>The typed client.</returns>"), machine.Caveats);
             writer.Line($"public static {machine.Interface}{kind.Suffix} {Escape(machine.ClientName + kind.Suffix)}(");
             writer.Line($"    this global::Dike.IDikeClient dike, {(kind.HasKey ? "string key, " : "")}global::Dike.DikeCallOptions? options = null) =>");
             writer.Line($"    dike.Get<{machine.Interface}{kind.Suffix}>({machine.ContractClass}.{kind.Suffix}Client, {(kind.HasKey ? "key" : Text("*"))}, options);").Line();
@@ -57,7 +61,7 @@ internal static class ClientEmitter
         writer.Line($"/// <summary>The commands, on one key, as part of a transaction, of the state machine <c>{machine.WireName}</c>.</summary>");
         writer.Line("/// <param name=\"transaction\">The transaction.</param>").Line(KeyDocumentation);
         writer.Line("/// <param name=\"ring\">The ring, where the machine has several.</param>");
-        EmitObsolete(writer.Line("/// <returns>What adds commands to the transaction.</returns>"), machine.Obsolete);
+        EmitCaveats(writer.Line("/// <returns>What adds commands to the transaction.</returns>"), machine.Caveats);
         writer.Line($"public static {machine.Interface}OneWay {Escape(machine.ClientName)}(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>");
         writer.Line($"    transaction.Get<{machine.Interface}OneWay>({machine.ContractClass}.OneWayClient, key, ring);");
         writer.Close().Line();
@@ -140,7 +144,7 @@ internal static class ClientEmitter
         return separator;
     }
 
-    public static CodeWriter EmitObsolete(CodeWriter writer, string attribute) => attribute.Length == 0 ? writer : writer.Line(attribute);
+    public static CodeWriter EmitCaveats(CodeWriter writer, string attributes) => attributes.Length == 0 ? writer : writer.Line(attributes);
 
     private static void EmitSummary(CodeWriter writer, MachineModel machine, ClientKind kind, string more)
     {
@@ -169,8 +173,17 @@ internal static class ClientEmitter
         }
 
         // A stub has its body here, so that the client need not repeat a signature which may be generic.
-        EmitObsolete(writer, handler.Obsolete);
+        EmitCaveats(writer, handler.Caveats);
         EmitSignature(writer, kind, handler, owner: "", handler.IsValid ? ";" : $"{handler.Generics.Constraints} => {PartEmitter.StubBody(handler.Name)}").Line();
+    }
+
+    /// <summary>C# prefers the overload that needs no default. With the token both need one, and a call would be ambiguous.</summary>
+    private static void EmitWithoutToken(CodeWriter writer, ClientKind kind, HandlerModel handler)
+    {
+        EmitCaveats(writer.Line(string.Join("\n", handler.Documentation.Select(line => "/// " + line))), handler.Caveats).Part($"{kind.Returns!(handler.ResultType)} {handler.ClientMethod}(");
+        EmitParameters(writer, handler, "", hasDefaults: false);
+        string arguments = string.Concat(handler.WireParameters.Select(parameter => parameter.Name + ", "));
+        writer.Line($") => this.{handler.ClientMethod}({arguments}default({TokenType}));").Line();
     }
 
     /// <summary>With an owner it is that of an explicit implementation, which has no defaults.</summary>

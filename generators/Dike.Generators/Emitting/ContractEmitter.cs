@@ -63,6 +63,11 @@ internal static class ContractEmitter
             $"Undo = global::Dike.UndoKind.{machine.Undo}",
             $"HasPackables = {(machine.Codecs.Any(codec => codec.HoldsReferences) ? "true" : "false")}",
         ];
+        if (machine.NeedsTrialImport)
+        {
+            properties.Add("NeedsTrialImport = true");
+        }
+
         if (machine.Deferred.Count > 0)
         {
             string codecs = string.Join(", ", machine.Deferred.Select(codec => $"global::Dike.DeferredCodec.Of({machine.CodecClass}.Encode{codec})"));

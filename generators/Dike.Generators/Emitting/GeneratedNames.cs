@@ -1,5 +1,6 @@
 using System.Globalization;
 using Dike.Generators.Models;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Emitting;
@@ -16,9 +17,7 @@ internal static class GeneratedNames
     public const string GeneratedCode = "[global::System.CodeDom.Compiler.GeneratedCodeAttribute(\"Dike.Generators\", \"0.1\")]";
     public const string HiddenFromEditor =
         "[global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]";
-
-    /// <summary>The class inside the machine for what may touch its private members and types.</summary>
-    public const string PrivateClass = "DikeState";
+    public const string PrivateClass = KnownNames.PrivateClass;
 
     /// <summary>The attributes of generated code that users do not call. What is obsolete as an error may be named only by code that is obsolete itself.</summary>
     public static string MarksOf(MachineModel machine) => machine.NamesObsoleteError ? GeneratedCode + "\n[global::System.ObsoleteAttribute]" : GeneratedCode;

@@ -16,7 +16,7 @@ internal static class ScheduleEmitter
 
         Dictionary<string, CodecModel> codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
         writer.Line($"/// <summary>The commands of the state machine <c>{machine.WireName}</c>, to be run later: see <see cref=\"global::Dike.CommandContext.After{{T}}\"/>.</summary>");
-        ClientEmitter.EmitObsolete(writer.Line(GeneratedCode), machine.Obsolete).Open($"{machine.Accessibility} static class {machine.ClientName}ScheduleExtensions");
+        ClientEmitter.EmitCaveats(writer.Line(GeneratedCode), machine.Caveats).Open($"{machine.Accessibility} static class {machine.ClientName}ScheduleExtensions");
         foreach (HandlerModel command in commands)
         {
             EmitMethod(writer, machine, command, codecs);
@@ -34,7 +34,7 @@ internal static class ScheduleEmitter
         }
 
         writer.Line($"/// <param name=\"{schedule}\">When it runs.</param>");
-        ClientEmitter.EmitObsolete(writer, command.Obsolete);
+        ClientEmitter.EmitCaveats(writer, command.Caveats);
         writer.Part($"public static void {command.Name}{command.Generics.Parameters}(this global::Dike.Schedule<{machine.Type}> {schedule}");
         ClientEmitter.EmitParameters(writer, command, ", ", hasDefaults: true);
         writer.Line($"){command.Generics.Constraints} =>");

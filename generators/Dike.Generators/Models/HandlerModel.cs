@@ -34,7 +34,7 @@ internal sealed record ParameterModel(string Name, string Type, string Codec, bo
 /// <param name="Signature">Parameter types and result as the contract spells them.</param>
 /// <param name="Parameters">In the order of the method.</param>
 /// <param name="Documentation">The lines of its XML documentation, without slashes.</param>
-/// <param name="Obsolete">The attribute's text; empty if it has none.</param>
+/// <param name="Caveats">The text of its <c>[Obsolete]</c> and <c>[Experimental]</c>; empty if it has neither.</param>
 /// <param name="Generics">The type parameters of a faulty one.</param>
 /// <param name="IsValid">False for a stub: in the interface so that callers compile, in neither contract nor dispatch.</param>
 internal sealed record HandlerModel(
@@ -51,12 +51,15 @@ internal sealed record HandlerModel(
     string Signature,
     EquatableArray<ParameterModel> Parameters,
     EquatableArray<string> Documentation,
-    string Obsolete,
+    string Caveats,
     GenericsModel Generics,
     bool IsValid)
 {
     /// <summary>Whether it is marked as a command behind which the state needs no check.</summary>
     public bool IsProven { get; init; }
+
+    /// <summary>Whether another method of the client has its name and, by leaving out arguments, can be called with as many.</summary>
+    public bool HasLongerOverload { get; init; }
 
     /// <summary>The parameters that travel: all but the context.</summary>
     public IReadOnlyList<ParameterModel> WireParameters => Parameters.Without(static parameter => parameter.IsContext);

@@ -72,7 +72,7 @@ internal sealed record ClientModel(string Namespace, string Name, string LocalNa
 /// <param name="Type">The class as generated code spells it.</param>
 /// <param name="Accessibility">Of interface and accessor: <c>public</c> or <c>internal</c>.</param>
 /// <param name="Summary">The lines inside the summary of the class, without slashes.</param>
-/// <param name="Obsolete">The text of its attribute; empty if it has none.</param>
+/// <param name="Caveats">The text of its <c>[Obsolete]</c> and <c>[Experimental]</c>; empty if it has neither.</param>
 /// <param name="NamesObsoleteError">Whether generated code names something whose use is an error.</param>
 /// <param name="WireName">The name on the wire.</param>
 /// <param name="Scope">The scope as the number of the enum.</param>
@@ -96,7 +96,7 @@ internal sealed record MachineModel(
     string Type,
     string Accessibility,
     EquatableArray<string> Summary,
-    string Obsolete,
+    string Caveats,
     bool NamesObsoleteError,
     string WireName,
     int Scope,
@@ -115,6 +115,9 @@ internal sealed record MachineModel(
 {
     /// <inheritdoc cref="Shapes.MachineShape.HasOrdinaryOnRestored"/>
     public bool HasOrdinaryOnRestored { get; init; }
+
+    /// <summary>Whether a constructor or setter that an import runs may refuse the state.</summary>
+    public bool NeedsTrialImport { get; init; }
 
     /// <inheritdoc cref="ClientModel.Name"/>
     public string ClientName => Client.Name;

@@ -27,7 +27,15 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     }
 
     /// <summary>The handlers' models, in the order given. Call after the codecs have their names.</summary>
-    public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers) => WithoutTwins([.. handlers.Where(handler => handler.Problem != HandlerProblem.DuplicateClientMethod && !handler.ClientTypes.Any(IsUnknown))]).Select(ToModel);
+    public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers)
+    {
+        HandlerShape[] shown = [.. WithoutTwins([.. handlers.Where(handler => handler.Problem != HandlerProblem.DuplicateClientMethod && !handler.ClientTypes.Any(IsUnknown))])];
+        HandlerShape[] withDefaults = Array.FindAll(shown, handler => handler.WireParameters.Any(parameter => parameter.HasExplicitDefaultValue));
+        return shown.Select(handler => ToModel(handler, withDefaults.Any(other => IsLongerOverload(other, handler))));
+    }
+
+    private static bool IsLongerOverload(HandlerShape longer, HandlerShape handler) =>
+        longer.ClientMethod == handler.ClientMethod && longer.WireParameters.ElementAtOrDefault(handler.WireParameters.Length) is { HasExplicitDefaultValue: true };
 
     /// <summary>Another generator may yet declare it. Then no analyzer sees a fault, and a stub would let a build pass whose calls can only throw.</summary>
     private static bool IsUnknown(ITypeSymbol type) =>
@@ -61,7 +69,7 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
         _ => false,
     };
 
-    private HandlerModel ToModel(HandlerShape handler)
+    private HandlerModel ToModel(HandlerShape handler, bool hasLongerOverload)
     {
         bool valid = handler.Problem == HandlerProblem.None;
         IMethodSymbol method = handler.Method;
@@ -83,11 +91,12 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             valid ? SignatureOf(handler) : "",
             new(method.Parameters.Select(parameter => ToModel(parameter, valid))),
             new(Documentation.Of(method, $"{kind} <c>{wireName}</c>.", omitted)),
-            Obsolescence.TextOf(handler.Obsolete),
+            Obsolescence.CaveatsOf(handler),
             ArityOf(method) == 0 ? GenericsModel.None : TypeNames.Declare(method.TypeParameters),
             valid)
         {
             IsProven = valid && handler.IsProven,
+            HasLongerOverload = valid && hasLongerOverload,
         };
     }
 

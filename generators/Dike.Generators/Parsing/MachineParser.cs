@@ -41,7 +41,7 @@ internal static class MachineParser
             TypeNames.ForCodec(type),
             IsPublic(machine, handlerParser) ? "public" : "internal",
             new(Documentation.SummaryOf(type)),
-            Obsolescence.TextOf(Obsolescence.Of(type)),
+            Obsolescence.CaveatsOf(type),
             Obsolescence.HasError(machine, book.Shapes),
             WireNames.IsLegal(machine.WireName) ? machine.WireName : machine.Type.Name,
             machine.Scope,
@@ -59,6 +59,7 @@ internal static class MachineParser
             valid)
         {
             HasOrdinaryOnRestored = machine.HasOrdinaryOnRestored,
+            NeedsTrialImport = valid && undo == UndoKind.Export && TrialImports.AreNeeded(machine),
         };
     }
 

@@ -4,14 +4,25 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Parsing;
 
-/// <summary>Carries <c>[Obsolete]</c> over to what callers see, and finds the uses that it makes errors: no pragma silences those.</summary>
+/// <summary>Carries <c>[Obsolete]</c> and <c>[Experimental]</c> over to what callers see, and finds the uses that the former makes errors: no pragma silences those.</summary>
 internal static class Obsolescence
 {
-    /// <summary>The attribute of a type, or of the nearest one around it.</summary>
-    public static AttributeData? Of(INamedTypeSymbol? type) => type is null ? null : SymbolNames.FindAttribute(type, KnownNames.Obsolete) ?? Of(type.ContainingType);
+    /// <summary>The attributes of a type, or of the nearest one around it, as source text; empty for none.</summary>
+    public static string CaveatsOf(INamedTypeSymbol type) => TextOf(Nearest(type, KnownNames.Obsolete)) + TextOf(Nearest(type, KnownNames.Experimental));
 
-    /// <summary>The attribute as source text; empty for none.</summary>
-    public static string TextOf(AttributeData? attribute)
+    public static string CaveatsOf(HandlerShape handler) => TextOf(handler.Obsolete) + TextOf(handler.Experimental);
+
+    /// <summary>Whether the machine's generated code names anything whose use is an error.</summary>
+    public static bool HasError(MachineShape machine, IEnumerable<TypeShape> written) =>
+        machine.Handlers.Any(handler => IsError(handler.Obsolete))
+        || IsError(machine.Type)
+        || machine.Type.InstanceConstructors.Any(IsError)
+        || machine.State.Any(member => IsError(member.Field))
+        || written.Any(shape => shape.Form is TypeForm.Object or TypeForm.Enum or TypeForm.Packable or TypeForm.Union && HasError(shape));
+
+    private static AttributeData? Nearest(INamedTypeSymbol? type, string attribute) => type is null ? null : SymbolNames.FindAttribute(type, attribute) ?? Nearest(type.ContainingType, attribute);
+
+    private static string TextOf(AttributeData? attribute)
     {
         if (attribute is null)
         {
@@ -22,16 +33,8 @@ internal static class Obsolescence
         IEnumerable<string> named = attribute.NamedArguments
             .OrderBy(argument => argument.Key, StringComparer.Ordinal)
             .Select(argument => $"{argument.Key} = {Literal(argument.Value.Value)}");
-        return $"[global::System.ObsoleteAttribute({string.Join(", ", positional.Concat(named))})]";
+        return $"[global::{SymbolNames.MetadataNameOf(attribute.AttributeClass!)}({string.Join(", ", positional.Concat(named))})]";
     }
-
-    /// <summary>Whether the machine's generated code names anything whose use is an error.</summary>
-    public static bool HasError(MachineShape machine, IEnumerable<TypeShape> written) =>
-        machine.Handlers.Any(handler => IsError(handler.Obsolete))
-        || IsError(machine.Type)
-        || machine.Type.InstanceConstructors.Any(IsError)
-        || machine.State.Any(member => IsError(member.Field))
-        || written.Any(shape => shape.Form is TypeForm.Object or TypeForm.Enum or TypeForm.Packable or TypeForm.Union && HasError(shape));
 
     private static bool HasError(TypeShape shape) => IsError(shape.Type) || (shape.Object is { } parts && (IsError(parts.Constructor) || parts.Members.Any(member => IsError(member.Symbol))));
 

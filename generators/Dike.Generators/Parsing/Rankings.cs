@@ -16,11 +16,10 @@ internal static class Rankings
             return [];
         }
 
-        AssignmentExpressionSyntax[] assignments =
-        [
-            .. MachineLevels.Of(machine.Type).Reverse().SelectMany(level => level.InstanceConstructors.OrderBy(constructor => constructor, SymbolNames.ByDisplay))
-                .SelectMany(constructor => constructor.DeclaringSyntaxReferences).SelectMany(reference => reference.GetSyntax().DescendantNodes()).OfType<AssignmentExpressionSyntax>(),
-        ];
+        SyntaxNode[] constructors = [.. SyntaxOf(MachineLevels.Of(machine.Type).Reverse().SelectMany(level => level.InstanceConstructors.OrderBy(constructor => constructor, SymbolNames.ByDisplay)))];
+        IEnumerable<SyntaxNode> helpers = SyntaxOf(MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers())
+            .Where(member => member is IMethodSymbol && constructors.Any(constructor => MemberComparers.Mentions(constructor, member.Name))).OrderBy(member => member, SymbolNames.ByDisplay));
+        AssignmentExpressionSyntax[] assignments = [.. constructors.Concat(helpers).SelectMany(code => code.DescendantNodes()).OfType<AssignmentExpressionSyntax>()];
         IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member)));
         IEnumerable<StateMember> unseen = sorted.Where(member =>
             ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax }
@@ -29,11 +28,20 @@ internal static class Rankings
     }
 
     /// <summary>Whether it makes a collection without being given a comparer.</summary>
-    public static bool HasNoComparer(ExpressionSyntax value) => value is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax { ArgumentList: null or { Arguments.Count: 0 } };
+    public static bool HasNoComparer(ExpressionSyntax value) => value switch
+    {
+        CollectionExpressionSyntax or MemberAccessExpressionSyntax { Expression: GenericNameSyntax, Name.Identifier.ValueText: "Empty" } => true,
+        BaseObjectCreationExpressionSyntax creation => creation.ArgumentList?.Arguments.All(argument => argument.Expression is LiteralExpressionSyntax) != false,
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "ToHashSet" or "ToDictionary" or "ToImmutableHashSet" or "ToImmutableDictionary" } } call =>
+            call.ArgumentList.Arguments.All(argument => argument.Expression is LambdaExpressionSyntax),
+        _ => false,
+    };
 
     /// <summary>Whether it makes a collection whose comparer is one of .NET, which knows nothing of the state.</summary>
     private static bool IsPlain(ExpressionSyntax value) => HasNoComparer(value) || (value is BaseObjectCreationExpressionSyntax { ArgumentList: { } given }
         && given.Arguments.All(argument => argument.Expression is MemberAccessExpressionSyntax { Expression: SimpleNameSyntax { Identifier.ValueText: "StringComparer" or "Comparer" } }));
+
+    private static IEnumerable<SyntaxNode> SyntaxOf(IEnumerable<ISymbol> members) => members.SelectMany(member => member.DeclaringSyntaxReferences).Select(reference => reference.GetSyntax());
 
     private static bool Assigns(AssignmentExpressionSyntax assignment, StateMember member) => assignment.Left.DescendantNodesAndSelf(node => node is not ElementAccessExpressionSyntax)
         .Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name);

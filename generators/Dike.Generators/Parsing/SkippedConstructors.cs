@@ -16,16 +16,18 @@ internal static class SkippedConstructors
         && shape.Members.All(member => member.Field is not null)
         && shape.ConstructorMembers.Any(index => CanChange(shape.Members[index], types))
         && Enumerable.Range(0, shape.Members.Length).All(index => MemberComparers.Of(shape, index, types) == ComparerSource.Default || HasDefaultComparer(shape.Members[index], types))
-        && Below(shape.Constructor.ContainingType, types).All(part => IsAllContent(part, shape.Constructor.ContainingAssembly));
+        && Below([shape.Constructor.ContainingType], types).All(part => IsAllContent(part, shape.Constructor.ContainingAssembly));
 
-    /// <summary>The default of a struct comes into being without its constructor, in every field that nobody has assigned.</summary>
+    /// <summary>The default of a struct comes into being without its constructor or setters, in every field that nobody has assigned.</summary>
     public static bool ForDefault(ObjectShape shape, TypeClassifier types) =>
-        shape is { ConstructorRunsCode: true, Constructor.ContainingType: { IsValueType: true } type }
-        && Below(type, types).All(part => part.Type.IsReferenceType || (part.Object is { } members ? UndoKinds.IsAllSeen((INamedTypeSymbol)part.Type, members) : part.Form != TypeForm.Packable))
+        shape.Constructor.ContainingType is { IsValueType: true } type
+        && (shape.ConstructorRunsCode || shape.InitializerMembers.Any(index => shape.Members[index].RunsCode))
+        && UndoKinds.FieldsOf(type).Count() == shape.Members.Length && !HiddenFields.EventsOf(type).Any()
+        && Below(shape.Members.Select(member => member.Type), types).All(part => part.Type.IsReferenceType || (part.Object is { } members ? UndoKinds.IsAllSeen((INamedTypeSymbol)part.Type, members) : part.Form != TypeForm.Packable))
         && !Always(shape, types);
 
-    private static bool CanChange(ObjectMember member, TypeClassifier types) => member.Field is { IsReadOnly: false } || member.Symbol is IPropertySymbol { SetMethod: not null }
-        || Below(member.Type, types).Any(part => part.Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory || SharingRules.Of(part, types) == Sharing.Refused);
+    public static bool CanChange(ObjectMember member, TypeClassifier types) => member.Field is { IsReadOnly: false } || member.Symbol is IPropertySymbol { SetMethod: not null }
+        || Below([member.Type], types).Any(part => part.Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory || SharingRules.Of(part, types) == Sharing.Refused);
 
     private static bool HasDefaultComparer(ObjectMember member, TypeClassifier types) =>
         !CollectionForms.IsSorted(types.Classify(member.Type).Form) && member.Initializer is EqualsValueClauseSyntax initializer && Rankings.HasNoComparer(initializer.Value);
@@ -34,10 +36,10 @@ internal static class SkippedConstructors
     private static bool IsAllContent(TypeShape shape, IAssemblySymbol own) => shape is not { Object: { } members, Type: INamedTypeSymbol type } ? shape.Form != TypeForm.Packable
         : UndoKinds.FieldsOf(type).Count() == members.Members.Length && !HiddenFields.EventsOf(type).Any() && (type.IsValueType || SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own));
 
-    private static IEnumerable<TypeShape> Below(ITypeSymbol type, TypeClassifier types)
+    public static IEnumerable<TypeShape> Below(IEnumerable<ITypeSymbol> roots, TypeClassifier types)
     {
-        var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default) { type };
-        for (var open = new Stack<ITypeSymbol>([type]); open.Count > 0;)
+        var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
+        for (var open = new Stack<ITypeSymbol>(roots.Where(seen.Add)); open.Count > 0;)
         {
             TypeShape shape = types.Classify(open.Pop());
             yield return shape;

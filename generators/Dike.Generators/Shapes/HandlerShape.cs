@@ -23,6 +23,7 @@ internal enum HandlerProblem
     NotOrdinary,
     Outranked,
     Conditional,
+    NamedLikeObject,
     Asynchronous,
     ReturnsByReference,
     QueryWithoutValue,
@@ -59,6 +60,8 @@ internal sealed record HandlerShape(
         [.. WireParameters.Select(parameter => parameter.Type), .. Method.TypeParameters.SelectMany(parameter => parameter.ConstraintTypes), .. Result is null ? [] : new[] { Result }];
 
     public AttributeData? Obsolete { get; init; }
+
+    public AttributeData? Experimental { get; init; }
 
     /// <summary>The number on the wire.</summary>
     public uint Tag { get; } = WireNames.TagOf(WireName);

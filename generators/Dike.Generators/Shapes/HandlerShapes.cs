@@ -98,7 +98,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
         (HandlerProblem problem, string detail) = command is not null && query is not null ? (HandlerProblem.CommandAndQuery, "")
             : SymbolNames.HasAttribute(marked, KnownNames.Conditional) ? (HandlerProblem.Conditional, "")
             : Check(shape);
-        return shape with { Problem = problem, Detail = detail, Obsolete = SymbolNames.FindAttribute(marked, KnownNames.Obsolete) };
+        return shape with { Problem = problem, Detail = detail, Obsolete = SymbolNames.FindAttribute(marked, KnownNames.Obsolete), Experimental = SymbolNames.FindAttribute(marked, KnownNames.Experimental) };
     }
 
     private (HandlerProblem Problem, string Detail) Check(HandlerShape handler)
@@ -114,6 +114,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
             { IsAsync: true } => HandlerProblem.Asynchronous,
             _ when IsAwaitable(method.ReturnType) => HandlerProblem.Asynchronous,
             _ when IsOutranked(method) => HandlerProblem.Outranked,
+            _ when !handler.IsQuery && IsCalledLikeAMethodOfObject(handler) => HandlerProblem.NamedLikeObject,
             _ when handler.IsQuery && handler.Form != ResultForm.Value => HandlerProblem.QueryWithoutValue,
             _ when handler.IsQuery && method.Parameters.Any(HandlerShape.IsContext) => HandlerProblem.QueryWithContext,
             _ when method.Parameters.Count(HandlerShape.IsContext) > 1 => HandlerProblem.SeveralContexts,
@@ -126,6 +127,14 @@ internal sealed class HandlerShapes(TypeClassifier types)
     /// <summary>The dispatch table would call that overload wherever the arguments convert to its parameters, and nobody has checked it.</summary>
     private static bool IsOutranked(IMethodSymbol method) =>
         method.ContainingType.GetMembers(method.Name) is { Length: > 1 } overloads && overloads.Max(PriorityOf) > PriorityOf(method);
+
+    /// <summary>A timer is set by an extension method of the command's name, and one of the object itself would be called instead, without a word.</summary>
+    private static bool IsCalledLikeAMethodOfObject(HandlerShape handler) => handler.Method.Name switch
+    {
+        nameof(Equals) => handler.WireParameters.Length > 0 && handler.WireParameters.Skip(1).All(parameter => parameter.IsOptional),
+        nameof(GetHashCode) or nameof(GetType) or nameof(ToString) => handler.WireParameters.All(parameter => parameter.IsOptional),
+        _ => false,
+    };
 
     private static int PriorityOf(ISymbol method) =>
         SymbolNames.FindAttribute(method, "System.Runtime.CompilerServices.OverloadResolutionPriorityAttribute")?.ConstructorArguments.FirstOrDefault().Value as int? ?? 0;

@@ -17,6 +17,7 @@ internal static class KnownNames
     public const string MemoryPackable = "MemoryPack.MemoryPackableAttribute";
     public const string MemoryPackUnion = "MemoryPack.MemoryPackUnionAttribute";
     public const string Obsolete = "System.ObsoleteAttribute";
+    public const string Experimental = "System.Diagnostics.CodeAnalysis.ExperimentalAttribute";
     public const string Conditional = "System.Diagnostics.ConditionalAttribute";
     public const string InlineArray = "System.Runtime.CompilerServices.InlineArrayAttribute";
     public const string RefSafetyRules = "System.Runtime.CompilerServices.RefSafetyRulesAttribute";
@@ -31,5 +32,8 @@ internal static class KnownNames
 
     /// <summary>What the generator calls itself in that attribute.</summary>
     public const string Generator = "Dike.Generators";
+
+    /// <summary>The class that it puts inside a machine, for what may touch private members and types.</summary>
+    public const string PrivateClass = "DikeState";
     public const string CancellationToken = "System.Threading.CancellationToken";
 }

@@ -18,6 +18,7 @@ internal enum MachineProblem
     HasBaseClass,
     NoEmptyConstructor,
     HiddenState,
+    ReservedName,
     WireName,
     ClientName,
     ClientNameTaken,
@@ -131,6 +132,7 @@ internal sealed class MachineShape
             _ when MachineLevels.FindProblem(Type) is not null => MachineProblem.HasBaseClass,
             _ when HasHiddenState() => MachineProblem.HiddenState,
             _ when !HasEmptyConstructor() => MachineProblem.NoEmptyConstructor,
+            _ when Type.Name == KnownNames.PrivateClass || !Type.GetMembers(KnownNames.PrivateClass).All(IsGenerated) => MachineProblem.ReservedName,
             _ when !WireNames.IsLegal(WireName) => MachineProblem.WireName,
             _ when !SyntaxFacts.IsValidIdentifier(ClientName) => MachineProblem.ClientName,
             _ when TakenName is not null => MachineProblem.ClientNameTaken,
@@ -175,10 +177,11 @@ internal sealed class MachineShape
         && !MachineLevels.Of(Type).SelectMany(level => level.GetMembers())
             .Any(member => member is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true });
 
-    /// <summary>Analyzers see what the generator has made for the machine, which does not take its own name.</summary>
     private bool TakesTheName(INamedTypeSymbol other) =>
-        other.Arity == 0 && !other.IsFileLocal && SymbolEqualityComparer.Default.Equals(other.ContainingAssembly, Type.ContainingAssembly)
-        && SymbolNames.FindAttribute(other, KnownNames.GeneratedCode)?.ConstructorArguments.FirstOrDefault().Value is not KnownNames.Generator;
+        other.Arity == 0 && !other.IsFileLocal && SymbolEqualityComparer.Default.Equals(other.ContainingAssembly, Type.ContainingAssembly) && !IsGenerated(other);
+
+    /// <summary>Analyzers see what the generator has made for the machine, which does not take its own name.</summary>
+    private static bool IsGenerated(ISymbol symbol) => SymbolNames.FindAttribute(symbol, KnownNames.GeneratedCode)?.ConstructorArguments.FirstOrDefault().Value is KnownNames.Generator;
 
     private static ImmutableArray<StateMember> FindState(INamedTypeSymbol machine, TypeClassifier types)
     {

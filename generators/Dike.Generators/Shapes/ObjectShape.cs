@@ -34,8 +34,12 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
 
     public SyntaxNode? Initializer => InitializerOf(Symbol);
 
-    public static SyntaxNode? InitializerOf(ISymbol member) => member.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax())
+    public static SyntaxNode? InitializerOf(ISymbol member) => DeclarationsOf(member).Select(reference => reference.GetSyntax())
         .Select(declared => (declared as PropertyDeclarationSyntax)?.Initializer ?? (declared as VariableDeclaratorSyntax)?.Initializer).FirstOrDefault(found => found is not null);
+
+    /// <summary>Either part of a partial property may have the initializer.</summary>
+    public static ImmutableArray<SyntaxReference> DeclarationsOf(ISymbol member) =>
+        member is IPropertySymbol { PartialImplementationPart: { } other } ? member.DeclaringSyntaxReferences.AddRange(other.DeclaringSyntaxReferences) : member.DeclaringSyntaxReferences;
 
     public static bool HasAccessorBody(ISymbol? member) => member is IPropertySymbol && member.DeclaringSyntaxReferences.Any(reference =>
         reference.GetSyntax() is PropertyDeclarationSyntax property

@@ -92,15 +92,15 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
         static bool IsTied(ObjectMember member) => member.HasIdentity && member.MayFeedTransients;
 
-        static bool HasForeignSetter(ObjectMember member) =>
-            member.Symbol is IPropertySymbol { DeclaringSyntaxReferences.IsEmpty: true, SetMethod: { } setter } && !SymbolNames.HasAttribute(setter, KnownNames.CompilerGenerated);
-
         bool IgnoresParameters(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType)
             && !shape.Constructor.Parameters.Any(parameter => member.Initializer is { } initializer && MemberComparers.Mentions(initializer, parameter.Name));
 
         bool IsPositional(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType)
             && member.Symbol.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is ParameterSyntax);
     }
+
+    public static bool HasForeignSetter(ObjectMember member) =>
+        member.Symbol is IPropertySymbol { DeclaringSyntaxReferences.IsEmpty: true, SetMethod: { } setter } && !SymbolNames.HasAttribute(setter, KnownNames.CompilerGenerated);
 
     private string? FindMembers(INamedTypeSymbol type, List<ObjectMember> members)
     {

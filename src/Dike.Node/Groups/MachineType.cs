@@ -77,6 +77,24 @@ internal abstract class MachineType
         }
     }
 
+    /// <summary>Why an import of what was just exported would not give that state again; null if it would. Only the bytes decide, so it is alike on every replica.</summary>
+    public Exception? FindImportFault(ReadOnlySpan<byte> state)
+    {
+        if (!TryImport(state, out object? machine, out Exception? refusal))
+        {
+            return new InvalidOperationException(
+                $"The state that the command leaves could not be restored, for code that a restore runs throws {refusal.GetType()}: {refusal.Message} "
+                + "A constructor or setter must accept all that its object can become; check what only a new one must be in a factory method.",
+                refusal);
+        }
+
+        // The bytes that MemoryPack writes may differ by chance, in padding or the order of a hash collection.
+        var again = new ArrayBufferWriter<byte>(Contract.HasPackables ? 1 : state.Length);
+        return Contract.HasPackables || (TryExport(machine, again, out _) && again.WrittenSpan.SequenceEqual(state)) ? null : new InvalidOperationException(
+            "The state that the command leaves would come back from a restore as another one. A constructor or setter must store the object or collection that it is given, or an equal copy, "
+            + "and OnRestored may change only transient members.");
+    }
+
     private FrozenDictionary<uint, UndoKind> WaysOfCommands() =>
         Contract.Methods.Where(method => !method.IsQuery).ToFrozenDictionary(method => method.Tag, method => ProvenCommands.Contains(method.Tag) ? UndoKind.Replay : Contract.Undo);
 }

@@ -11,6 +11,7 @@ internal enum Settlement
 {
     Done,
     NotExported,
+    NotImported,
 
     /// <summary>Something is in two places that may not be, or the import that would have parted them has failed.</summary>
     Shared,
@@ -131,6 +132,12 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
         if (Parted(kept.Machine, mayCopy: true) is not { } machine)
         {
             return Settlement.Shared;
+        }
+
+        if (type.Contract.NeedsTrialImport && type.FindImportFault(_free.WrittenSpan) is { } fault)
+        {
+            Failure = fault;
+            return Settlement.NotImported;
         }
 
         Keep(ref kept, machine);

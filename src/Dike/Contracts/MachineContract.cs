@@ -79,6 +79,13 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool HasPackables { get; init; } = true;
 
+    /// <summary>
+    /// Whether an import runs constructors or setters that may refuse or change what they are given. A node then imports the state behind each command that it checks, and fails the command unless that
+    /// gives the same state. Default: false.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool NeedsTrialImport { get; init; }
+
     internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
 
     /// <summary>Finds a method by its number on the wire.</summary>

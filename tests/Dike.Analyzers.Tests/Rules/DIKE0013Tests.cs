@@ -22,11 +22,14 @@ public sealed class DIKE0013Tests
     [InlineData("[Command] private void {|DIKE0013:Add|}(int n) { }")]
     [InlineData("private int v; [Command] public ref int {|DIKE0013:Add|}() => ref v;")]
     [InlineData("[Command(\"no good\")] public void {|DIKE0013:Add|}(int n) { }")]
+    [InlineData("[Command] public void {|DIKE0013:Equals|}(int n, CommandContext context, int more = 0) { }")]
+    [InlineData("[Command] public void {|DIKE0013:ToString|}(CommandContext context) { }")]
     public Task Signature_NotCallable_IsFlaggedOnce(string members) => Verify.MachineAsync(members);
 
     [Theory]
     [InlineData("[Command] public void Add(int n = 1) { } [Command(\"add-long\")] public void Add(long n) { }")]
     [InlineData("[Command] public void Add(CommandContext context, int n) { } [Query] internal int Read() => 1;")]
     [InlineData("private static T Same<T>(T value) => value; private void Swap(ref int a, params int[] b) { }")]
+    [InlineData("[Command] public void Equals() { } [Command(\"two\")] public void Equals(int a, int b) { } [Command] public void GetType(int id) { } [Query(\"same\")] public bool Equals(int n) => n == 0;")]
     public Task Signature_Callable_IsQuiet(string members) => Verify.MachineAsync(members);
 }

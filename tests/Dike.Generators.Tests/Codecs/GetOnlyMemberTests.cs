@@ -59,6 +59,9 @@ public sealed class GetOnlyMemberTests
     [InlineData("class T { public T(IReadOnlyList<L> a) => A = a[0].N > 0 ? a : throw new FormatException(); public IReadOnlyList<L> A { get; } } class L { public int N = 1; }", "new([new()])", "t.A[0].N--;", "t.A[0].N == 0")]
     [InlineData("class T { public T(int[] a) => A = a[0] > 0 ? a : throw new FormatException(); public int[] A { get; } }", "new([1])", "t.A[0]--;", "t.A is [0]")]
     [InlineData("record T(List<int> A) { public int First { get; init; } = A[0]; }", "new([7])", "t.A.Clear();", "t is { A: [], First: 7 }")]
+    [InlineData("class T(int n) { public int N = n > 0 ? n : throw new FormatException(); public HashSet<int> A { get; } = new(16); public ImmutableHashSet<int> B { get; } = ImmutableHashSet<int>.Empty; "
+        + "public Dictionary<int, int> C { get; } = new[] { 1 }.ToDictionary(key => key, _ => 2); }", "new(1)", "t.N--;", "t.N == 0 && t.C[1] == 2")]
+    [InlineData("readonly struct T { public required string S { get; init => field = value.Trim(); } }", "default", "", "t.S is null")]
     [InlineData("readonly struct T { public T(string s) => S = s ?? throw new FormatException(); public string S { get; } }", "default", "", "t.S is null")]
     [InlineData("readonly struct T { public T(I i, (int?, DateTimeOffset) p) => throw new FormatException(); public I I { get; } public (int?, DateTimeOffset) P { get; } } "
         + "readonly record struct I(byte A, long B, ImmutableArray<int> C, System.Numerics.BigInteger D, KeyValuePair<DayOfWeek, Guid> E);", "default", "", "t.I.C.IsDefault")]
@@ -66,6 +69,7 @@ public sealed class GetOnlyMemberTests
 
     [Theory]
     [InlineData($"class T(int n) {{ public int N = n; public HashSet<string> A {{ get; }} = new({IgnoreCase}); }}", "new(1)", "t.A.Add(\"a\");", "t.A.Contains(\"A\")")]
+    [InlineData($"class T(int n) {{ public int N = n; public HashSet<string> A {{ get; }} = new[] {{ \"a\" }}.ToHashSet({IgnoreCase}); }}", "new(1)", "", "t.A.Contains(\"A\")")]
     [InlineData("class T(int n) { public int N = n; [Transient] public int Key = 7; }", "new(1)", "", "t.Key == 7")]
     [InlineData("class T { public T(C c) => (C = c).D.Up = this; public C C; } class C { public D D = new(); } class D { public int N; [Transient] public T? Up; }", "new(new())", "", "t.C.D.Up == t")]
     [InlineData("class T { public static int Made; public T(int n) => (N, Made) = (n, Made + 1); public int N { get; } }", "new(1)", "", "T.Made == 2")]

@@ -95,12 +95,14 @@ public sealed class KeyTests
         Assert.True(replica.Apply("Check", []).KeepsChanges);
     }
 
-    [Fact]
-    public void Import_HelperOfTheConstructorMakesTheRanking_HasItsOrder()
+    [Theory]
+    [InlineData("null!")]
+    [InlineData("new()")]
+    public void Import_HelperOfTheConstructorMakesTheRanking_HasItsOrder(string initial)
     {
-        LoneReplica replica = ReplicaOf("""
+        LoneReplica replica = ReplicaOf($$"""
             readonly Dictionary<int, int> scores = [];
-            SortedSet<int> ranking = null!;
+            SortedSet<int> ranking = {{initial}};
             public M() => Make();
             void Make() => ranking = new(new ByScore(scores));
             sealed class ByScore(Dictionary<int, int> scores) : IComparer<int>

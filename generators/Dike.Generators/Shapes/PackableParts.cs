@@ -1,7 +1,6 @@
-using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
-namespace Dike.Analyzers.Rules;
+namespace Dike.Generators.Shapes;
 
 /// <summary>What MemoryPack's own code writes of a type.</summary>
 internal static class PackableParts

@@ -1,0 +1,83 @@
+using Dike.Generators.Tests.Consumers;
+using Dike.Node.Groups;
+using Dike.Wire;
+
+namespace Dike.Generators.Tests.Codecs;
+
+/// <summary>A constructor that a restore has to run may refuse what its object has become. The command that brings that about fails; the group must not halt at its next undo.</summary>
+public sealed class TrialImportTests
+{
+    private const string Machine = """
+        [StateMachine]
+        public partial class M
+        {
+            public readonly List<T> All = [new(2)];
+            [Command] public void Take() => All[0].Take();
+            [Command] public Reply Fail() { All.Clear(); return Reply.Reject("no"); }
+        }
+        """;
+
+    private const string Checks = "public T(int n) { ArgumentOutOfRangeException.ThrowIfZero(n); N = n; } public int N { get; private set; } public void Take() => N--;";
+
+    [Theory]
+    [InlineData("class T { " + Checks + " [Transient] public int Seen; }")]
+    [InlineData("class T { " + Checks + " public SortedSet<int> Tags { get; } = []; }")]
+    [InlineData("class T(int n) { public int N { get; set; } = 2 / n * 0 + n; public void Take() => N--; [Transient] public int Seen; }")]
+    [InlineData("class T { public T(int n) => N = this.Checked(n); int Checked(int x) => x > 0 ? x : throw new FormatException(); public int N; public void Take() => N--; [Transient] public int Seen; }")]
+    [InlineData("class B { protected B(int n) => N = n > 0 ? n : throw new FormatException(); public int N; [Transient] public int Seen; } public class T(int n) : B(n) { public void Take() => N--; }")]
+    [InlineData("class T { public T() { } public T(int x) => Most = x; public int Most; public int N { get; set => field = value <= Most ? value : throw new FormatException(); } = 1; public void Take() => Most--; [Transient] public int Seen; }")]
+    public void Apply_ConstructorWouldRefuseTheResult_CommandFailsAndTheGroupGoesOn(string types) => AssertRefused(MachineProbe.Of(Consumer.Of($"public {types} {Machine}").Load(), "M"));
+
+    [Fact]
+    public void Apply_ClassOfAnotherProjectWouldRefuseTheResult_CommandFailsAndTheGroupGoesOn() =>
+        AssertRefused(MachineProbe.Of(Consumer.LoadWithLibrary(Machine, $"public class T {{ {Checks} }}"), "M"));
+
+    [Fact]
+    public void Apply_ConstructorOfAnotherProjectWouldChangeAListAgain_CommandFails()
+    {
+        const string Library = "public class T { public T(List<int> lines) => Lines = [0, .. lines]; public List<int> Lines { get; } }";
+        var replica = new LoneReplica(MachineProbe.Of(Consumer.LoadWithLibrary("[StateMachine] public partial class M { public T? Held; [Command] public void Put() => Held = new([1]); }", Library), "M"));
+
+        Assert.Contains("would come back from a restore as another one", replica.Apply("Put", []).LocalMessage, StringComparison.Ordinal);
+        Assert.Equal("", replica.State());
+    }
+
+    [Theory]
+    [InlineData("class T { " + Checks + " }", false)]
+    [InlineData("class T { public T(int n) { this.n = n; } public int n; [Transient] public int Seen; }", false)]
+    [InlineData("class T(int n) { public int N { get; set; } = n; [Transient] public int Seen; public int Twice(int n) => 2 * n; }", false)]
+    [InlineData("class T { public T(int n) => N = Math.Abs(n); public int N { get; } [Transient] public int Seen; }", false)]
+    [InlineData("record T(int N) { [Transient] public int Seen; public int M { get; set => field = value; } }", false)]
+    [InlineData("record T(int N) { [Transient] public int Seen; public int N { get; init; } = Math.Abs(N); }", true)]
+    [InlineData("class T { public T(int n) => N = n; public int N { get; private set => field = Math.Abs(value); } [Transient] public int Seen; }", true)]
+    public void Contract_OwnType_AsksForATrialOnlyWhereCodeRunsOnWhatCanChange(string types, bool isTried) =>
+        Assert.Equal(isTried, MachineProbe.Of(Consumer.Of($"public {types} [StateMachine] public partial class M {{ public List<T> All = []; }}").Load(), "M").Contract.NeedsTrialImport);
+
+    [Theory]
+    [InlineData("record T(int N) { public int Twice() => 2 * N; }", false)]
+    [InlineData("class T { public int N { get; set; } public void Take() => N--; }", false)]
+    [InlineData("class T(int n) { public int N { get; } = n; public override string ToString() => \"\"; }", false)]
+    [InlineData("class T(int n) { public int N { get; set; } = n; }", true)]
+    [InlineData("class T { public int N { get; set => field = Math.Abs(value); } }", true)]
+    public void Contract_TypeOfAnotherProject_AsksForATrialUnlessItIsPlainData(string library, bool isTried) => Assert.Equal(
+        isTried, MachineProbe.Of(Consumer.LoadWithLibrary("[StateMachine] public partial class M { public List<T> All = []; }", "public " + library), "M").Contract.NeedsTrialImport);
+
+    [Theory]
+    [InlineData("record P(int N, string Name);", false)]
+    [InlineData("class P { public int N { get; set; } public P(int n) => N = Math.Abs(n); }", true)]
+    [InlineData("record P(List<Q> All); [MemoryPack.MemoryPackable] public partial class Q { public int N { get; set => field = Math.Abs(value); } }", true)]
+    public void Contract_PackableType_AsksForATrialWhereItsOwnCodeRuns(string types, bool isTried) => Assert.Equal(
+        isTried, Consumer.Of($"[MemoryPack.MemoryPackable] public partial {types} [StateMachine] public partial class M {{ public P? Held; }}").Files.Values.Any(file => file.Contains("NeedsTrialImport = true", StringComparison.Ordinal)));
+
+    private static void AssertRefused(MachineProbe probe)
+    {
+        var replica = new LoneReplica(probe);
+        Assert.Equal(CallStatus.Done, replica.Apply("Take", []).Status);
+        string before = replica.State();
+
+        StoredResult refused = replica.Apply("Take", []);
+
+        Assert.Contains("could not be restored, for code that a restore runs throws", refused.LocalMessage, StringComparison.Ordinal);
+        Assert.Equal((CallStatus.Rejected, before), (replica.Apply("Fail", []).Status, replica.State()));
+    }
+}
