@@ -1,3 +1,4 @@
+using Dike.Analyzers.Engine;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -11,8 +12,8 @@ internal static class DIKE0028_PackableLosesContent
 
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
-        "MemoryPack does not restore all of a type of the state",
-        "'{0}' would not come back from a snapshot or an undo as it was: {1}",
+        "MemoryPack does not read back all of a type",
+        "'{0}' would not be read back as it was written: {1}",
         RuleCategory.Shape,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
@@ -23,75 +24,66 @@ internal static class DIKE0028_PackableLosesContent
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
         return from part in parts
-               where part is { IsState: true, Shape.Form: TypeForm.Packable }
+               where part.Shape.Form == TypeForm.Packable
                from met in PackableParts.Below(part.Shape.Type, part.Path, seen)
-               from loss in LossesOf(met.Type, met.Path)
+               from loss in LossesOf(met.Type, met.Path, part.IsState)
                select Diagnostic.Create(Descriptor, part.Location, loss.Path, loss.Why);
     }
 
-    private static IEnumerable<(string Path, string Why)> LossesOf(ITypeSymbol type, string path)
+    private static IEnumerable<(string Path, string Why)> LossesOf(ITypeSymbol type, string path, bool isState)
     {
-        if (PackableParts.IsOfBaseLibrary(type) && IsSorted(type) && type is INamedTypeSymbol { Arity: > 0 } sorted && sorted.TypeArguments[0].SpecialType == SpecialType.System_String)
+        if (isState && PackableParts.IsOfBaseLibrary(type) && IsSortedByText(type))
         {
             return [(path, $"MemoryPack makes a {type.Name} with the comparer of the culture; use a list, or take [MemoryPackable] off the type that holds it")];
         }
 
         // A struct without references is copied as it is.
-        return type is INamedTypeSymbol { IsUnmanagedType: false } named && PackableShapes.Find(named) is { Form: TypeForm.Packable }
-            ? from member in PackableParts.MembersOf(named)
-              let why = LossOf(member, named)
-              where why is not null
-              select ($"{path}.{member.Name}", why)
-            : [];
+        if (type is not INamedTypeSymbol { IsUnmanagedType: false } named || PackableShapes.Find(named) is not { Form: TypeForm.Packable })
+        {
+            return [];
+        }
+
+        // What a caller keeps to itself in an argument is its own business.
+        var reader = new PackableReader(named);
+        return from member in PackableParts.MembersOf(named)
+               where IsContent(member) && (isState || PackableParts.IsWritten(member))
+               let why = reader.Assigns(member) ? (isState ? LossOfComparer(member, named) : null) : LossOf(member, reader)
+               where why is not null
+               select ($"{path}.{member.Name}", why);
     }
 
-    private static string? LossOf(ISymbol member, INamedTypeSymbol owner)
-    {
-        if (!IsStored(member) || SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || SymbolNames.HasAttribute(member, PackableParts.Ignore) || IsConstant(member))
-        {
-            return null;
-        }
+    private static string? LossOf(ISymbol member, PackableReader reader) =>
+        member is IEventSymbol ? "the subscribers of an event are not written; remove it, or mark it [field: Transient]"
+        : reader.Rebuilds(member) || reader.IsConstant(member) ? null
+        : PackableParts.IsWritten(member) ? "MemoryPack writes it, but has neither a setter nor a parameter of the constructor that it calls to read it into; give it one"
+        : "MemoryPack leaves out what is not public; mark it [MemoryPackInclude] and let it be assigned, or mark it [Transient] if it is no content";
 
-        if (!PackableParts.IsWritten(member))
-        {
-            return IsAssignedByAReader(member, owner) ? null : "MemoryPack leaves out what is not public; mark it [MemoryPackInclude], or [Transient] if it is no content";
-        }
-
-        if (member is IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod: null } && !IsTaken(member, owner))
-        {
-            return "MemoryPack writes it, but has neither a setter nor a parameter of the constructor to read it into; give it one";
-        }
-
-        bool hasComparer = IsSorted(PackableParts.TypeOf(member)) && ObjectMember.InitializerOf(member) is { } initializer
-            && initializer.DescendantNodes().OfType<ArgumentSyntax>().SelectMany(argument => argument.DescendantTokens()).Any(token => token.ValueText.EndsWith("Comparer", StringComparison.Ordinal));
-        return hasComparer && ((INamedTypeSymbol)PackableParts.TypeOf(member)).TypeArguments[0].SpecialType != SpecialType.System_String
+    private static string? LossOfComparer(ISymbol member, INamedTypeSymbol owner) =>
+        PackableParts.TypeOf(member) is INamedTypeSymbol { Arity: > 0 } type && PackableParts.IsOfBaseLibrary(type) && !IsSortedByText(type)
+        && (type.Name.Contains("Sorted") || type.Name.EndsWith("Set", StringComparison.Ordinal) || type.Name.EndsWith("Dictionary", StringComparison.Ordinal) || type.Name == "PriorityQueue")
+        && ObjectMember.InitializerOf(member) is EqualsValueClauseSyntax { Value: var made }
+        && made.ChildNodes().OfType<ArgumentListSyntax>().SelectMany(list => list.Arguments).Any(argument => IsComparer(argument.Expression, owner))
             ? $"MemoryPack makes it with the default comparer; take [MemoryPackable] off '{owner.Name}'"
             : null;
-    }
 
-    private static bool IsSorted(ITypeSymbol type) => type is INamedTypeSymbol { Arity: > 0 } && type.Name.Contains("Sorted");
-
-    /// <summary>Of another project a build sees neither private setters nor what assigns a field, so nothing is said of its members.</summary>
-    private static bool IsStored(ISymbol member) => member switch
+    /// <summary>By its looks, for no body is bound here. An empty new object would make no sense as the items to copy.</summary>
+    private static bool IsComparer(ExpressionSyntax value, INamedTypeSymbol owner) => value switch
     {
-        { IsStatic: true } or { DeclaringSyntaxReferences.IsEmpty: true } => false,
-        IFieldSymbol field => field is { AssociatedSymbol: null, CanBeReferencedByName: true },
-        IPropertySymbol property => property.ContainingType.GetMembers().OfType<IFieldSymbol>().Any(field =>
-            SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property) && !SymbolNames.HasAttribute(field, KnownNames.TransientAttribute)),
-        _ => false,
+        MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Default" or "Ordinal" } => false,
+        ObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null } or MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Instance" } => true,
+        IdentifierNameSyntax name when owner.GetMembers(name.Identifier.ValueText).FirstOrDefault() is { } known and (IFieldSymbol or IPropertySymbol) => PackableReader.IsComparer(PackableParts.TypeOf(known)),
+        _ => value is not LambdaExpressionSyntax && value.DescendantTokens().Any(token => token.ValueText.EndsWith("Comparer", StringComparison.Ordinal)),
     };
 
-    /// <summary>A new object has it anyway.</summary>
-    private static bool IsConstant(ISymbol member) => member is IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod: null }
-        && PackableParts.TypeOf(member) is { IsUnmanagedType: true } or { SpecialType: SpecialType.System_String } && ObjectMember.InitializerOf(member) is not null;
+    private static bool IsSortedByText(ITypeSymbol type) => type is INamedTypeSymbol { Arity: > 0 } sorted && type.Name.Contains("Sorted") && sorted.TypeArguments[0].SpecialType == SpecialType.System_String;
 
-    private static bool IsTaken(ISymbol member, INamedTypeSymbol owner) =>
-        owner.InstanceConstructors.SelectMany(constructor => constructor.Parameters).Any(parameter => string.Equals(parameter.Name, member.Name.TrimStart('_'), StringComparison.OrdinalIgnoreCase));
-
-    /// <summary>Whether it is named by code that a reader runs: a property that is written and has a setter, a constructor with parameters, or a callback.</summary>
-    private static bool IsAssignedByAReader(ISymbol member, INamedTypeSymbol owner) => IsTaken(member, owner) || PackableParts.MembersOf(owner)
-        .Where(other => other is IMethodSymbol { MethodKind: MethodKind.Constructor, Parameters.Length: > 0 } || SymbolNames.HasAttribute(other, "MemoryPack.MemoryPackOnDeserializedAttribute")
-            || (other is IPropertySymbol { SetMethod: not null } && PackableParts.IsWritten(other)))
-        .SelectMany(other => other.DeclaringSyntaxReferences).Select(reference => reference.GetSyntax())
-        .Any(code => code is not TypeDeclarationSyntax && MemberComparers.Mentions(code, member.Name));
+    /// <summary>Of another project a build sees neither private setters nor what assigns a field, so nothing is said of its members.</summary>
+    private static bool IsContent(ISymbol member) => member switch
+    {
+        { IsStatic: true } or { DeclaringSyntaxReferences.IsEmpty: true } => false,
+        _ when member.IsTransient() || SymbolNames.HasAttribute(member, PackableParts.Ignore) => false,
+        IFieldSymbol field => field is { AssociatedSymbol: null, CanBeReferencedByName: true },
+        IPropertySymbol property => property.ContainingType.GetMembers().OfType<IFieldSymbol>().Any(field => property.IsSame(field.AssociatedSymbol)),
+        _ => member is IEventSymbol && HiddenFields.EventsOf(member.ContainingType).Any(member.IsSame) && !HiddenFields.IsTransient((IEventSymbol)member),
+    };
 }

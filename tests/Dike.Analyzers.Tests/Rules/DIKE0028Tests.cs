@@ -8,7 +8,13 @@ public sealed class DIKE0028Tests
 
     [Theory]
     [InlineData("class P { public List<int> Lines { get; } = []; }", "'held.Lines'", "setter")]
-    [InlineData("class P { public readonly int Count; public P() => Count = 1; }", "'held.Count'", "setter")]
+    [InlineData("class P { public string Status { get; } = \"new\"; [MemoryPack.MemoryPackConstructor] public P() { } public P(string status) => Status = status; }", "'held.Status'", "setter")]
+    [InlineData("class P { public List<int> Lines { get; } = []; public P(List<int> lines) => Lines.AddRange(lines); [MemoryPack.MemoryPackConstructor] public P() { } }", "'held.Lines'", "setter")]
+    [InlineData("class P { private decimal balance; public string Id { get; } public P(string id) { Id = id; balance = 0; } public void Add() => balance++; }", "'held.balance'", "not public")]
+    [InlineData("class P { private bool isClosed; public int N { get; set => field = isClosed ? field : value; } public void Close() => isClosed = true; }", "'held.isClosed'", "not public")]
+    [InlineData("class P { public int N; public event Action? Changed; }", "'held.Changed'", "subscribers")]
+    [InlineData("class P { public SortedSet<int> Top { get; set; } = new(new Down()); } class Down : IComparer<int> { public int Compare(int a, int b) => b - a; }", "'held.Top'", "default comparer")]
+    [InlineData("class P { static readonly IComparer<int> Down = Comparer<int>.Create((a, b) => b - a); public SortedList<int, int> Top { get; set; } = new(Down); }", "'held.Top'", "default comparer")]
     [InlineData("class P { private long balance; public long Balance => balance; public void Add() => balance++; }", "'held.balance'", "not public")]
     [InlineData("class P { private readonly List<int> lines = []; }", "'held.lines'", "not public")]
     [InlineData("class P : B; public class B { internal int N { get; set; } }", "'held.N'", "not public")]
@@ -35,8 +41,23 @@ public sealed class DIKE0028Tests
     [InlineData("class P { public int N; private int twice; [MemoryPack.MemoryPackOnDeserialized] private void Restored() => twice = 2 * N; }")]
     [InlineData("struct P { private int a; public readonly int B; }")]
     [InlineData("class P { public SortedSet<int> Numbers { get; set; } = new([1, 2]); }")]
+    [InlineData("class P { public SortedSet<int> Numbers { get; set; } = new(Comparer<int>.Default); static readonly int[] First = [1]; public SortedSet<int> More { get; set; } = new(First); }")]
+    [InlineData("class P { public readonly int Count; public P() => Count = 1; private readonly ImmutableArray<int> steps = [1]; private readonly StringComparer by = StringComparer.Ordinal; }")]
+    [InlineData("class P { public P(int price, int count) { (Price, Count) = (price, count); Total = Price * Count; } public int Price { get; } public int Count { get; } public int Total { get; } }")]
+    [InlineData("class P { public int[] All { get; } private readonly List<int> copy = []; public P(int[] all) { All = all; foreach (int one in all) Note(one); } void Note(int n) => copy.Add(n); }")]
+    [InlineData("class P { public int N; private int twice; [MemoryPack.MemoryPackOnDeserialized] private void Restored() => Count(); void Count() => twice = 2 * N; }")]
+    [InlineData("class P(int n) { public int N { get; } = n; private readonly int[] room = new int[n]; [field: Transient] public event Action? Changed; }")]
     public Task State_ThatComesBackWhole_IsQuiet(string types) => Verify.MachineAsync($"{Packable}{types} private readonly List<P> held = [];");
 
     [Fact]
-    public Task ArgumentsAndResults_AreQuiet() => Verify.MachineAsync(Packable + "class P { public int N; private int cached; } [Command] public P Put(P one) => one;");
+    public async Task State_DictionaryThatIgnoresCase_IsReportedBesidesItsOrder() => Assert.Contains(
+        await AnalyzerRun.DiagnosticsAsync(Verify.InMachine(Packable + "class P { public Dictionary<string, int> D { get; set; } = new(StringComparer.OrdinalIgnoreCase); } private readonly P held = new();")),
+        said => said.Id == "DIKE0028");
+
+    [Fact]
+    public Task Argument_WithAPublicMemberThatIsNotReadBack_IsReported() =>
+        Verify.MachineAsync(Packable + "class P { public List<int> Lines { get; } = []; } [Command] public int Put(P {|DIKE0028:one|}) => one.Lines.Count;");
+
+    [Fact]
+    public Task ArgumentsAndResults_WithPrivateMembers_AreQuiet() => Verify.MachineAsync(Packable + "class P { public int N; private int cached; } [Command] public P Put(P one) => one;");
 }
