@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
@@ -48,7 +49,7 @@ internal sealed class BodyLocator(Compilation compilation)
         }
 
         ImmutableArray<IOperation> operations = [];
-        foreach (SyntaxReference reference in member.DeclaringSyntaxReferences)
+        foreach (SyntaxReference reference in ObjectMember.DeclarationsOf(member))
         {
             // The source symbols of a referenced project in an editor have trees that this compilation cannot bind.
             if (compilation.ContainsSyntaxTree(reference.SyntaxTree)

@@ -47,7 +47,11 @@ internal static class Symbols
     };
 
     /// <summary>Whether a stored member keeps the value with which it was made.</summary>
-    public static bool IsFixed(this ISymbol member) => member is IFieldSymbol { IsReadOnly: true } or IFieldSymbol { IsConst: true } or IPropertySymbol { SetMethod: null or { IsInitOnly: true } };
+    public static bool IsFixed(this ISymbol member) => member is IFieldSymbol { IsReadOnly: true } or IFieldSymbol { IsConst: true } or IPropertySymbol { SetMethod: null or { IsInitOnly: true } }
+        || (member is IFieldSymbol { AssociatedSymbol: IPropertySymbol { GetMethod: { } getter } property } && property.IsFixed() && !ChangesItsField(getter));
+
+    /// <summary>Whether it stands in a block <c>extension(T receiver)</c>, and so gets its receiver as an argument.</summary>
+    public static bool IsOfExtensionBlock(this ISymbol? member) => member?.ContainingSymbol is INamedTypeSymbol { IsExtension: true };
 
     /// <summary>The attribute may stand on a property or on the field behind it, and counts for both.</summary>
     public static bool IsTransient(this ISymbol member) => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || member switch
@@ -111,6 +115,11 @@ internal static class Symbols
     /// <summary>All types below a namespace or type, however deep.</summary>
     public static IEnumerable<INamedTypeSymbol> AllTypes(this INamespaceOrTypeSymbol container) =>
         container.GetTypeMembers().SelectMany(type => type.AllTypes().Prepend(type)).Concat((container as INamespaceSymbol)?.GetNamespaceMembers().SelectMany(AllTypes) ?? []);
+
+    /// <summary>The field behind a getter with a body is never <c>readonly</c> to the compiler.</summary>
+    private static bool ChangesItsField(IMethodSymbol getter) =>
+        getter.Definition().DeclaringSyntaxReferences.SelectMany(part => part.GetSyntax().DescendantNodes()).OfType<FieldExpressionSyntax>().Any(field => Places.MayBeChanged(field)
+            || (getter.ReturnType.IsValueType && !getter.ReturnType.IsReadOnly && getter.ReturnType.SpecialType == SpecialType.None && field.Parent is MemberAccessExpressionSyntax));
 
     private static bool HasKeyOfFramework(AssemblyIdentity assembly)
     {

@@ -13,7 +13,7 @@ internal static class FrameworkCalls
         "Contains", "ContainsKey", "IndexOf", "Remove", "TryGetValue", "TryAdd", "Distinct", "DistinctBy", "GroupBy", "Except", "Intersect", "Union", "SequenceEqual", "ToHashSet", "ToDictionary", "Equals",
         "LastIndexOf", "GetValueOrDefault", "GetValueRefOrAddDefault", "GetValueRefOrNullRef", "SetItem", "ToLookup", "CountBy", "AggregateBy", "GroupJoin", "ExceptBy", "IntersectBy", "UnionBy",
         "UnionWith", "IntersectWith", "ExceptWith", "SymmetricExceptWith", "IsSubsetOf", "IsSupersetOf", "IsProperSubsetOf", "IsProperSupersetOf", "SetEquals", "Overlaps",
-        "ToFrozenSet", "ToFrozenDictionary", "ToImmutableHashSet", "ToImmutableDictionary",
+        "ToFrozenSet", "ToFrozenDictionary", "ToImmutableHashSet", "ToImmutableDictionary", "LeftJoin", "RightJoin",
     ];
 
     /// <summary>The type argument whose values a generic member compares.</summary>

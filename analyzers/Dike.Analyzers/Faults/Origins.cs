@@ -1,7 +1,6 @@
 using Dike.Analyzers.Engine;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -53,14 +52,6 @@ internal sealed class Origins(DeterminismEngine engine, Func<IOperation, bool> h
 
     private static SyntaxNode AccessOf(SimpleNameSyntax name) => name.Parent is MemberBindingExpressionSyntax || (name.Parent as MemberAccessExpressionSyntax)?.Name == name ? name.Parent! : name;
 
-    private static bool MayBeChanged(SyntaxNode place) => place.Parent switch
-    {
-        AssignmentExpressionSyntax assignment => assignment.Left == place,
-        ArgumentSyntax argument => argument.RefKindKeyword.Kind() is SyntaxKind.RefKeyword or SyntaxKind.OutKeyword || (argument.Parent is TupleExpressionSyntax tuple && MayBeChanged(tuple)),
-        ParenthesizedExpressionSyntax outer => MayBeChanged(outer),
-        var other => other?.Kind() is SyntaxKind.PreIncrementExpression or SyntaxKind.PostIncrementExpression or SyntaxKind.PreDecrementExpression or SyntaxKind.PostDecrementExpression or SyntaxKind.RefExpression,
-    };
-
     /// <summary>A codec only puts back what the state has held.</summary>
     private static bool IsOfGenerator(SyntaxNode place) =>
         place.Ancestors().OfType<MemberDeclarationSyntax>().Any(member => member.AttributeLists.ToString().Contains(KnownNames.Generator));
@@ -81,8 +72,11 @@ internal sealed class Origins(DeterminismEngine engine, Func<IOperation, bool> h
             UsesOf(helper, _ => true).Select(name => ArgumentFor(parameter, name.Parent is InvocationExpressionSyntax call ? OperationOf(call) : null)),
         IParameterSymbol { RefKind: RefKind.None, ContainingSymbol: IMethodSymbol constructor } parameter when IsOnlyMadeHere(constructor) =>
             CreationsBy(constructor).Select(creation => ArgumentFor(parameter, creation)),
+        IParameterSymbol { RefKind: RefKind.None, ContainingSymbol: INamedTypeSymbol block } when !Implementations.IsPublic(block) =>
+            block.GetMembers().Where(member => member is { IsStatic: false } and (IPropertySymbol or IMethodSymbol { MethodKind: MethodKind.Ordinary }))
+                .SelectMany(member => UsesOf(member, _ => true)).Select(name => OperationOf(name.Parent as InvocationExpressionSyntax ?? name).Receiver()),
         _ when symbol.CanBeOverridden() => [null],
-        _ when symbol.IsStored() && IsOnlySetHere(symbol) => FirstValuesOf(symbol).Concat(UsesOf(symbol, MayBeChanged).Select(place => GivenTo(OperationOf(place)))),
+        _ when symbol.IsStored() && IsOnlySetHere(symbol) => FirstValuesOf(symbol).Concat(UsesOf(symbol, Places.MayBeChanged).Select(place => GivenTo(OperationOf(place)))),
         _ when !symbol.IsStored() && ((symbol as IPropertySymbol)?.GetMethod ?? symbol as IMethodSymbol) is { } helper =>
             engine.BodyOf(helper).SelectMany(body => body.Returns()).Select(exit => exit.ReturnedValue),
         _ => [null],
@@ -101,7 +95,7 @@ internal sealed class Origins(DeterminismEngine engine, Func<IOperation, bool> h
 
     private bool IsOnlyCalledHere(IMethodSymbol helper) =>
         helper.MethodKind is MethodKind.Ordinary or MethodKind.LocalFunction && !engine.Types.IsRoot(helper)
-        && (helper.DeclaredAccessibility == Accessibility.Private || (helper.IsStatic && !Implementations.IsPublic(helper)));
+        && (helper.DeclaredAccessibility == Accessibility.Private || ((helper.IsStatic || helper.IsOfExtensionBlock()) && !Implementations.IsPublic(helper)));
 
     /// <summary>Not so a member that comes with an argument, or through a setter of its own.</summary>
     private bool IsOnlySetHere(ISymbol member) =>

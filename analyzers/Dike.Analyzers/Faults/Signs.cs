@@ -35,6 +35,7 @@ internal sealed class Signs
             && part.IsOfFramework() && !part.ContainingType.IsTupleType => true,
         IFieldReferenceOperation { Field: { Name: "Index", ContainingType: { IsTupleType: true, TupleElements: { Length: 2 } pair } }, Instance: var indexed } when pair[1].Name == "Item" =>
             indexed.Symbol() is ILocalSymbol { IsForEach: true } or IParameterSymbol { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } },
+        IPropertyReferenceOperation { Property: { Name: "Value", ContainingType.Name: "KeyValuePair" }, Instance: { } pair } when AreCounts(ItemsBehind(pair)) => true,
         IIncrementOrDecrementOperation { Kind: OperationKind.Increment } next => IsNeverNegative(next.Target),
         ICompoundAssignmentOperation { OperatorKind: BinaryOperatorKind.Add or BinaryOperatorKind.Multiply } sum => IsNeverNegative(sum.Target) && IsNeverNegative(sum.Value),
         ICoalesceOperation either => IsNeverNegative(either.Value) && IsNeverNegative(either.WhenNull),
@@ -51,8 +52,23 @@ internal sealed class Signs
         value.Ancestors().OfType<IAnonymousFunctionOperation>().FirstOrDefault(outer => outer.Symbol.IsSame(lambda))?.Parent?.User()
             is IInvocationOperation { TargetMethod: { Name: "Select" or "SelectMany" or "Where" or "ToDictionary" } method } query && method.IsOfFramework() ? query : null;
 
-    private bool CountsUp(IOperation? items) => items?.Unconverted() is IInvocationOperation { TargetMethod.ContainingType.Name: "Enumerable" } query
-        && (query.TargetMethod.Name == "Range" ? IsNeverNegative(query.Arguments[0].Value) : query.TargetMethod.Name is "Where" or "Reverse" && CountsUp(query.Subject()));
+    private static bool AreCounts(IOperation? pairs) => pairs?.Unconverted() is IInvocationOperation { TargetMethod: { ContainingType.Name: "Enumerable", Name: var name } } query
+        && (name == "CountBy" || (name is "Where" or "Take" or "Skip" or "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" && AreCounts(query.Subject())));
+
+    /// <summary>The sequence whose item the parameter of a lambda or the variable of a loop is.</summary>
+    private static IOperation? ItemsBehind(IOperation item) => item.Symbol() switch
+    {
+        IParameterSymbol { Ordinal: 0, ContainingSymbol: IMethodSymbol lambda } => QueryOf(item, lambda)?.Subject(),
+        ILocalSymbol { IsForEach: true } local => item.Ancestors().OfType<IForEachLoopOperation>().FirstOrDefault(loop => (loop.LoopControlVariable as IVariableDeclaratorOperation)?.Symbol.IsSame(local) == true)?.Collection,
+        _ => null,
+    };
+
+    private bool CountsUp(IOperation? items) => items?.Unconverted() is IInvocationOperation { TargetMethod.ContainingType.Name: "Enumerable" } query && query.TargetMethod.Name switch
+    {
+        "Range" => IsNeverNegative(query.Arguments[0].Value),
+        "Sequence" => query.Arguments.All(argument => IsNeverNegative(argument.Value)),
+        var name => name is "Where" or "Reverse" && CountsUp(query.Subject()),
+    };
 
     private bool IsCount(ISymbol member, IOperation use) => member.Name switch
     {
@@ -69,7 +85,7 @@ internal sealed class Signs
     {
         IVariableDeclaratorOperation { Parent: IForEachLoopOperation loop } => CountsUp(loop.Collection),
         ILocalReferenceOperation { IsDeclaration: true, Parent: ITupleOperation { Parent.Parent: IForEachLoopOperation loop } pair } =>
-            pair.Elements[0] == use && loop.Collection.Unconverted().Symbol() is { Name: "Index", ContainingType.Name: "Enumerable" },
+            pair.Elements[0] == use ? loop.Collection.Unconverted().Symbol() is { Name: "Index", ContainingType.Name: "Enumerable" } : AreCounts(loop.Collection),
         IDeclarationPatternOperation { Parent.Parent: ISwitchExpressionOperation choice } => IsNeverNegative(choice.Value),
         IVariableDeclaratorOperation declared => declared.Initializer is { } initial ? IsNeverNegative(initial.Value) : declared.Parent is IVariableDeclarationOperation,
         IAssignmentOperation assignment and (ISimpleAssignmentOperation or ICompoundAssignmentOperation { OperatorKind: BinaryOperatorKind.Add }) => IsNeverNegative(assignment.Value),

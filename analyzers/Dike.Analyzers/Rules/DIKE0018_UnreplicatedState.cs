@@ -1,5 +1,6 @@
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Rules;
@@ -35,9 +36,23 @@ internal static class DIKE0018_UnreplicatedState
             {
                 if (used.FaultOf(member) is var (severity, fault))
                 {
-                    yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), severity, null, null, member.Name, machine.Name, "is transient, yet " + fault);
+                    yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), severity, null, null, NameOf(member), machine.Name, "is transient, yet " + fault);
+                }
+            }
+        }
+
+        // An import of the machine's own may keep its objects, and one that hands on the whole machine may make anything again.
+        if (transient.Length > 0 && !SnapshotShape.MethodsOf(machine).Any() && uses.InConstructor() is { } constructor && uses.InRestore() is { } restore && !restore.Contains(machine))
+        {
+            foreach (ISymbol member in transient)
+            {
+                if (TransientLinks.FaultOf(member, constructor, restore, uses) is { } fault)
+                {
+                    yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), DiagnosticSeverity.Warning, null, null, NameOf(member), machine.Name, "is transient, yet " + fault);
                 }
             }
         }
     }
+
+    private static string NameOf(ISymbol member) => ((member as IFieldSymbol)?.AssociatedSymbol ?? member).Name;
 }

@@ -77,6 +77,14 @@ internal sealed class AliasFinder
     /// <summary>The objects that change when a member of the value is assigned. A struct is part of the place where it stands; a copy of it is nobody's.</summary>
     public IEnumerable<Alias> Changed(IOperation? value) => value is { Type.IsValueType: true } && !Mutability.IsWindow(value.Type) ? Owners(value) : Of(value);
 
+    /// <summary>A copy of a struct is nobody's, but it refers to the objects that its original does.</summary>
+    public IEnumerable<Alias> OfCopiedStruct(IOperation? value) => value is not { Type: { IsValueType: true } type } || Mutability.IsWindow(type) || Of(value).Length == 0 || Owners(value).Any() ? [] :
+        from stored in type.GetMembers().OfType<IFieldSymbol>()
+        where !stored.IsStatic
+        let member = stored.AssociatedSymbol ?? stored
+        from shared in Of(value).Enter(stored.Type, member).HeldAs(stored.Type, member)
+        select shared;
+
     /// <summary>The objects that change when the place is assigned.</summary>
     public IEnumerable<Alias> Owners(IOperation place) => place switch
     {

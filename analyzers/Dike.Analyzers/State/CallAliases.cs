@@ -22,11 +22,14 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         bool isChangedInPlace = call is ICompoundAssignmentOperation { OperatorMethod.IsStatic: false } or IIncrementOrDecrementOperation { OperatorMethod.IsStatic: false };
         IOperation? receiver = isChangedInPlace ? call.ChildOperations.First() : call.Receiver();
         bool onlyLooks = (MethodOf(call) is { IsReadOnly: true } or { MethodKind: MethodKind.PropertyGet } && call.Assignment() is null) || receiver?.Type?.IsReadOnly == true;
-        Add(Alias.Receiver, onlyLooks && !Mutability.IsPlain(receiver?.Type) ? aliases.Of(receiver) : aliases.Changed(receiver));
-        if (call is IBinaryOperation binary)
+        Add(Alias.Receiver, onlyLooks && !Mutability.IsPlain(receiver?.Type) ? aliases.Of(receiver) : aliases.Changed(receiver).Concat(aliases.OfCopiedStruct(receiver)));
+        if (call is IBinaryOperation or IUnaryOperation or ICompoundAssignmentOperation or IIncrementOrDecrementOperation)
         {
-            Add(0, aliases.Of(binary.LeftOperand));
-            Add(1, aliases.Of(binary.RightOperand));
+            int ordinal = 0;
+            foreach (IOperation operand in call.ChildOperations.Skip(isChangedInPlace ? 1 : 0))
+            {
+                Add(ordinal++, aliases.Of(operand));
+            }
         }
 
         foreach (IArgumentOperation argument in call.Arguments())
@@ -147,7 +150,8 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
 
     private IEnumerable<Alias> OfFramework(IOperation call, IMethodSymbol method, IParameterSymbol? output)
     {
-        if (output is null && (Mutability.IsWindow(call.Type) || method.Name is "AsReadOnly" or "AsEnumerable" or "GetViewBetween" || method is { Name: ".ctor", ContainingType.Name: "ReadOnlyCollection" or "ReadOnlyDictionary" }))
+        if (output is not null ? method.Name == "TryGetAlternateLookup" : Mutability.IsWindow(call.Type) || method.Name is "AsReadOnly" or "AsEnumerable" or "GetViewBetween"
+            || method is { Name: ".ctor", ContainingType.Name: "ReadOnlyCollection" or "ReadOnlyDictionary" or "ReadOnlySet" })
         {
             return aliases.Of(call.Subject());
         }

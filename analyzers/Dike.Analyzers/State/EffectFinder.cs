@@ -20,7 +20,7 @@ internal sealed class EffectFinder(BodyCollector body)
                 AddWrite(body.Aliases.Changed(group.Instance), group, group);
                 break;
             case OperationKind.InstanceReference when operation.IsThis():
-                AddRead(operation.Parent.Receiver() == operation ? operation.Parent! : operation);
+                AddRead(operation.Parent.Receiver() == operation && !operation.Parent.Symbol().IsOfExtensionBlock() ? operation.Parent! : operation);
                 break;
             case OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.EventReference or OperationKind.ArrayElementReference or OperationKind.Invocation:
             case OperationKind.ImplicitIndexerReference or OperationKind.InlineArrayAccess or OperationKind.ParameterReference or OperationKind.LocalReference:
@@ -72,7 +72,7 @@ internal sealed class EffectFinder(BodyCollector body)
         if (value is IMemberReferenceOperation { Member: { IsStatic: true } shared, Type: INamedTypeSymbol { IsReferenceType: true } type }
             && (value.Parent is ISymbolInitializerOperation ? body.Member : (value.Parent as IAssignmentOperation)?.Target.Symbol()) is { IsStatic: false } keeper and (IFieldSymbol or IPropertySymbol)
             && body.Aliases.Of(value).Length > 0 && !keeper.IsTransient() && body.Engine.States.Contains(keeper.ContainingType)
-            && (type.IsOfFramework() ? Mutability.IsChangedInPlace(type) : type.GetMembers().Any(member => member is IFieldSymbol { IsStatic: false, IsReadOnly: false })))
+            && (type.IsOfFramework() ? Mutability.IsChangedInPlace(type) : type.GetMembers().Any(member => member is IFieldSymbol { IsStatic: false } && !member.IsFixed())))
         {
             body.Add(Fault.Static, Verdict.Warning, "give the state a copy, or all keys of a process change one object", new Step(shared, value.Syntax));
         }

@@ -11,6 +11,14 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
     public ILookup<ISymbol?, IOperation>? InRestore() =>
         Behind(SnapshotShape.MethodsOf(machine).Select(method => Implementations.Running(method, machine) ?? method).Concat(Methods().Where(KnownTypes.IsOnRestored)));
 
+    public ILookup<ISymbol?, IOperation>? InConstructor() => Behind(machine.InstanceConstructors.Where(constructor => constructor is { Parameters.IsEmpty: true }));
+
+    /// <summary>What a value in one of the machine's own constructors or methods has to do with its state.</summary>
+    public Alias[] AliasesOf(IOperation value) =>
+        value.SemanticModel!.GetEnclosingSymbol(value.Syntax.SpanStart, engine.Cancellation) is { } member && machine.Levels().Any(member.ContainingType.IsSame)
+            ? new AliasFinder(engine, member, DeterminismEngine.ValueDepth).Of(value)
+            : [];
+
     public ILookup<ISymbol?, IOperation>? InCommands() => Behind(Methods().Where(engine.Types.IsCommand));
 
     public IEnumerable<ILookup<ISymbol?, IOperation>?> InEachCommand() => Methods().Where(engine.Types.IsCommand).Select(command => Behind([command]));

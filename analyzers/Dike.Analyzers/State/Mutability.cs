@@ -14,14 +14,14 @@ internal static class Mutability
         type is null or { SpecialType: >= SpecialType.System_Void and <= SpecialType.System_UIntPtr } or { TypeKind: TypeKind.Enum or TypeKind.Error } || (type.IsValueType && type.IsUnmanagedType && !IsWindow(type));
 
     /// <summary>A struct that shows memory of somebody else.</summary>
-    public static bool IsWindow(ITypeSymbol? type) => type is { IsValueType: true, Name: "Span" or "ReadOnlySpan" or "Memory" or "ReadOnlyMemory" or "ArraySegment" };
+    public static bool IsWindow(ITypeSymbol? type) => type is { IsValueType: true, Name: "Span" or "ReadOnlySpan" or "Memory" or "ReadOnlyMemory" or "ArraySegment" } || IsAlternateLookup(type);
 
     /// <summary>Whether anything that a value of the type leads to can be changed in place.</summary>
     public static bool CanChange(ITypeSymbol? type) => !IsPlain(type) && CanChange(type!, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default));
 
     /// <summary>Whether the framework's type has methods that change its objects.</summary>
     public static bool IsChangedInPlace(ITypeSymbol type) =>
-        type is IArrayTypeSymbol or { Name: "StringBuilder" or "Random" or "Stream" or "MemoryStream" or "Span" or "Memory" or "Builder" or "PriorityQueue" }
+        type is IArrayTypeSymbol or { Name: "StringBuilder" or "Random" or "Stream" or "MemoryStream" or "Span" or "Memory" or "Builder" or "PriorityQueue" } || IsAlternateLookup(type)
         || (SequenceTypes.IsCollection(type) && type.ContainingNamespace?.Name is not ("Immutable" or "Frozen") && type.Name is not ("IEnumerable" or "IOrderedEnumerable") && !type.Name.Contains("ReadOnly"));
 
     /// <summary>Whether what is made of a member or variable here depends on when it is read. Of an object that can change, a member that is set for good does not.</summary>
@@ -30,10 +30,12 @@ internal static class Mutability
 
     public static bool IsOnlyAskedWhatStays(IOperation use) => use.User() switch
     {
-        IMemberReferenceOperation part => use.Type is IArrayTypeSymbol || (part.Member.IsStored() && !SeesChanges(part)),
+        IMemberReferenceOperation part => (use.Type is IArrayTypeSymbol && !part.Member.IsOfExtensionBlock()) || (part.Member.IsStored() && !SeesChanges(part)),
         IConditionalAccessOperation { WhenNotNull: IMemberReferenceOperation { Instance: IConditionalAccessInstanceOperation receiver } } access when access.Operation == use => IsOnlyAskedWhatStays(receiver),
         _ => use.IsTestedForNull(),
     };
+
+    private static bool IsAlternateLookup(ITypeSymbol? type) => type is { Name: "AlternateLookup", ContainingType.Name: "Dictionary" or "HashSet" };
 
     private static bool CanChange(ITypeSymbol type, HashSet<ITypeSymbol> seen)
     {

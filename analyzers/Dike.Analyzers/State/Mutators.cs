@@ -27,7 +27,8 @@ internal static class Mutators
 
         foreach (IArgumentOperation argument in call.Arguments)
         {
-            if ((method.Name, argument.Parameter?.Name) is (_, "destination" or "destinationArray" or "dst") or ("CopyTo", "array") or ("Shuffle" or "Sort", "items" or "values") or ("GetBytes", "bytes"))
+            if ((method.Name, argument.Parameter?.Name) is (_, "destination" or "utf8Destination" or "destinationArray" or "dst") or ("CopyTo", "array") or ("Shuffle" or "Sort", "items" or "values")
+                or ("GetBytes" or "TryGetBytes", "bytes"))
             {
                 yield return argument.Value;
             }

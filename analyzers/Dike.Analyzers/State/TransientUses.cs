@@ -17,7 +17,8 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
 
     public (DiagnosticSeverity Severity, string Fault)? FaultOf(ISymbol member)
     {
-        bool isLost = !restore.Contains(machine) && !restore.Contains(member);
+        // What goes through a span or an alternate lookup ends up in the collection behind it.
+        bool isLost = !restore.Contains(machine) && !restore.Contains(member) && !commands[member].Any(use => Mutability.IsWindow(use.Type));
         bool isRead = commands[member].Any(IsReliedOn);
         return isLost && AddsUpHistory([.. commands[member]]) ? (DiagnosticSeverity.Error, "commands add to it and read it" + Rebuild)
             : isLost && commands[member].Any(IsFilledByKey) && eachCommand.Any(one => one[member].Any(IsLookedUp) && !one[member].Any(MayKeepUp))

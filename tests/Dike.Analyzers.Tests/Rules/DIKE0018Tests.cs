@@ -31,6 +31,21 @@ public sealed class DIKE0018Tests
     public Task Member_ThatCarriesToACommandWhatOthersLack_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
 
     [Theory]
+    [InlineData("sealed class Service(Order order) { public void Add() => order.Grow(); } [Transient] readonly Service [|service|]; public Auction() => service = new(current);")]
+    [InlineData("[Transient] readonly List<string> [|notes|]; public Auction() => notes = current.Notes;")]
+    [InlineData("[Transient] Memory<int> [|half|]; public Auction() => Make(); void Make() => half = slots.AsMemory(2);")]
+    [InlineData("[Transient] readonly Dictionary<int, int> [|score|] = []; readonly SortedSet<int> board; public Auction() => board = new(Comparer<int>.Create((a, b) => score[a] - score[b])); "
+        + "void OnRestored() => numbers.ForEach(n => score[n] = n);")]
+    public Task Member_WhoseTieToTheStateARestoreCuts_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
+
+    [Theory]
+    [InlineData("[Transient] List<string> notes; public Auction() => notes = current.Notes; void OnRestored() => notes = current.Notes;")]
+    [InlineData("[Transient] readonly IEnumerable<Order> large; [Transient] readonly IReadOnlyList<int> view; public Auction() { large = open.Where(o => o.Amount > 1); view = numbers.AsReadOnly(); }")]
+    [InlineData("[Transient] readonly Order first; [Transient] readonly Func<int> amount; public Auction() { first = current.Copy(); amount = () => current.Amount; }")]
+    [InlineData("readonly Item plain = new(\"a\", 1); [Transient] readonly Item same; public Auction() => same = plain;")]
+    [InlineData("[Transient] readonly Comparer<int> down = Comparer<int>.Create((a, b) => b - a); readonly SortedSet<int> board; public Auction() => board = new(down);")]
+    [InlineData("[Transient] readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> by; public Auction() => by = stock.GetAlternateLookup<ReadOnlySpan<char>>(); "
+        + "[Command] public bool A(string s) => by.TryAdd(s, 1); [Command] public bool B(string s) => by.ContainsKey(s);")]
     [InlineData("[Transient] private int sent; [Command] public Reply A(int n) { sent = 0; return Reply.Done.Then(reply => { sent = n; }); } [Query] public int B() => sent;")]
     [InlineData("[Transient] private int? sum; [Command] public int A() => sum ??= numbers.Sum(); [Command] public Reply B() => Reply.Done.Then(reply => { sum = null; });")]
     [InlineData("[Transient] private int sum; void Begin() => sum = 0; [Query] public int A() { Begin(); sum += count; return sum; } [Command] public int B() { Begin(); sum -= count; return sum; }")]
