@@ -7,6 +7,8 @@ namespace Dike.Analyzers.Engine;
 /// <summary>What the syntax alone says of a use of a variable or member.</summary>
 internal static class Places
 {
+    public static SyntaxNode AccessOf(SimpleNameSyntax name) => name.Parent is MemberBindingExpressionSyntax || (name.Parent as MemberAccessExpressionSyntax)?.Name == name ? name.Parent! : name;
+
     public static bool MayBeChanged(SyntaxNode place) => place.Parent switch
     {
         AssignmentExpressionSyntax assignment => assignment.Left == place,

@@ -50,8 +50,6 @@ internal sealed class Origins(DeterminismEngine engine, Func<IOperation, bool> h
         return isProven;
     }
 
-    private static SyntaxNode AccessOf(SimpleNameSyntax name) => name.Parent is MemberBindingExpressionSyntax || (name.Parent as MemberAccessExpressionSyntax)?.Name == name ? name.Parent! : name;
-
     /// <summary>A codec only puts back what the state has held.</summary>
     private static bool IsOfGenerator(SyntaxNode place) =>
         place.Ancestors().OfType<MemberDeclarationSyntax>().Any(member => member.AttributeLists.ToString().Contains(KnownNames.Generator));
@@ -110,7 +108,7 @@ internal sealed class Origins(DeterminismEngine engine, Func<IOperation, bool> h
 
     /// <summary>Only the bodies are bound in which the name stands as it is wanted.</summary>
     private IEnumerable<SyntaxNode> UsesOf(ISymbol member, Func<SyntaxNode, bool> isWanted) =>
-        from place in engine.Bodies.NamesOf(member, engine.Cancellation).Select(AccessOf)
+        from place in engine.Bodies.NamesOf(member, engine.Cancellation).Select(Places.AccessOf)
         where isWanted(place) && !IsOfGenerator(place) && member.IsSame(engine.Bodies.ModelOf(place.SyntaxTree).GetSymbolInfo(place, engine.Cancellation).Symbol?.Definition())
         select place;
 

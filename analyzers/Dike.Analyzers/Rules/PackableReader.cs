@@ -50,10 +50,12 @@ internal sealed class PackableReader
     private static IEnumerable<SyntaxNode> CodeOf(IEnumerable<ISymbol> methods) => methods.SelectMany(method => method.DeclaringSyntaxReferences).Select(reference => reference.GetSyntax())
         .Where(code => code is BaseMethodDeclarationSyntax or AccessorDeclarationSyntax);
 
-    /// <summary>The assignments to the member or into it, and the calls whose value is dropped that are made on it or given it.</summary>
+    /// <summary>The assignments to the member or into it, the calls that get it by reference, and those whose value is dropped that are made on it or given it.</summary>
     private static IEnumerable<SyntaxNode> ChangesOf(ISymbol member, SyntaxNode code) => code.DescendantNodes().Where(node => node switch
     {
         AssignmentExpressionSyntax assignment => assignment.Left.DescendantNodesAndSelf().Any(part => (part as IdentifierNameSyntax)?.Identifier.ValueText == member.Name),
+        InvocationExpressionSyntax call when call.ArgumentList.Arguments.Any(argument => argument.RefKindKeyword.ValueText is "ref" or "out" && MemberComparers.Mentions(argument, member.Name)) => true,
+        PrefixUnaryExpressionSyntax or PostfixUnaryExpressionSyntax => Places.MayBeChanged(node.ChildNodes().First()) && MemberComparers.Mentions(node, member.Name),
         InvocationExpressionSyntax { Parent: ExpressionStatementSyntax or ArrowExpressionClauseSyntax } => !Mutability.IsPlain(PackableParts.TypeOf(member)) && MemberComparers.Mentions(node, member.Name),
         _ => false,
     });
@@ -67,8 +69,10 @@ internal sealed class PackableReader
         _ => null,
     });
 
-    /// <summary>A parameter may be named like the member, which then stands behind <c>this</c>.</summary>
-    private bool NamesInput(SyntaxNode change, ISymbol member, SyntaxNode code) => ((change as AssignmentExpressionSyntax)?.Right ?? change).DescendantNodesAndSelf().OfType<IdentifierNameSyntax>()
+    /// <summary>In what it gives, or in the head of a branch or loop around it. A parameter may be named like the member, which then stands behind <c>this</c>.</summary>
+    private bool NamesInput(SyntaxNode change, ISymbol member, SyntaxNode code) => change.Ancestors().OfType<StatementSyntax>().Where(outer => outer is not ExpressionStatementSyntax)
+        .SelectMany(outer => outer.ChildNodes().OfType<ExpressionSyntax>()).Append((change as AssignmentExpressionSyntax)?.Right ?? change)
+        .SelectMany(value => value.DescendantNodesAndSelf()).OfType<IdentifierNameSyntax>()
         .Select(name => name.Identifier.ValueText).Any(name => Declares(code, name) || (name != member.Name && _members.Any(other => other.Name == name)));
 
     private bool IsChained() => _constructor is not null && CodeOf([_constructor]).Any(code => code is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.ValueText: "this" });

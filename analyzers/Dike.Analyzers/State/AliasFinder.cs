@@ -1,6 +1,7 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.State;
@@ -77,11 +78,11 @@ internal sealed class AliasFinder
     /// <summary>The objects that change when a member of the value is assigned. A struct is part of the place where it stands; a copy of it is nobody's.</summary>
     public IEnumerable<Alias> Changed(IOperation? value) => value is { Type.IsValueType: true } && !Mutability.IsWindow(value.Type) ? Owners(value) : Of(value);
 
-    /// <summary>A copy of a struct is nobody's, but it refers to the objects that its original does.</summary>
+    /// <summary>A copy of a struct is nobody's, but it refers to the objects that its original does: unless it may have been given others.</summary>
     public IEnumerable<Alias> OfCopiedStruct(IOperation? value) => value is not { Type: { IsValueType: true } type } || Mutability.IsWindow(type) || Of(value).Length == 0 || Owners(value).Any() ? [] :
         from stored in type.GetMembers().OfType<IFieldSymbol>()
-        where !stored.IsStatic
         let member = stored.AssociatedSymbol ?? stored
+        where !stored.IsStatic && !Mutability.IsPlain(stored.Type) && (stored.IsReadOnly || ((type.IsTupleType || member.IsOf(_engine.Compilation)) && !IsAssignedLater(member)))
         from shared in Of(value).Enter(stored.Type, member).HeldAs(stored.Type, member)
         select shared;
 
@@ -116,6 +117,10 @@ internal sealed class AliasFinder
     /// <summary>A parameter of a primary constructor, used in a method.</summary>
     private bool IsField(IParameterSymbol parameter) =>
         parameter.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor && !DocumentationIds.Scopes(_member).Any(constructor.IsSame);
+
+    /// <summary>Whether anything of its name is, other than while an object is made.</summary>
+    private bool IsAssignedLater(ISymbol member) => _engine.Remember(member.OriginalDefinition, 0, () => _engine.Bodies.NamesOf(member, _engine.Cancellation).Where(name =>
+        Places.MayBeChanged(Places.AccessOf(name)) && name.Parent?.Parent is not InitializerExpressionSyntax && name.FirstAncestorOrSelf<ConstructorDeclarationSyntax>() is null).Take(1).ToArray()).Length > 0;
 
     private IEnumerable<Alias> Find(IOperation value) => value switch
     {

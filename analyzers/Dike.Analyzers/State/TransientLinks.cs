@@ -11,12 +11,13 @@ internal static class TransientLinks
     {
         if (restore.Contains(member))
         {
-            return constructor[member].Select(RankedBy).FirstOrDefault(found => found is not null) is { } ranking
+            return restore[member].Any(use => use.Assignment() is not null || Mutability.CanChange(use.Type)) && constructor[member].Select(RankedBy).FirstOrDefault(found => found is not null) is { } ranking
                 ? $"'{ranking.Name}' is sorted by it, and a restore fills that before OnRestored rebuilds it; remove [Transient], or sort by the state"
                 : null;
         }
 
-        return constructor[member].Select(use => use.Assignment()).OfType<ISimpleAssignmentOperation>().SelectMany(made => uses.AliasesOf(made.Value)).FirstOrDefault(IsReplaced) is { } held
+        return constructor[member].Where(use => use.Function() is not IAnonymousFunctionOperation).Select(use => use.Assignment()).OfType<ISimpleAssignmentOperation>()
+            .SelectMany(made => uses.AliasesOf(made.Value)).FirstOrDefault(IsReplaced) is { } held
             ? $"the constructor gives it '{held.Hops[0].Member!.Name}', which a restore or an undo replaces by another object; make it again in OnRestored"
             : null;
     }

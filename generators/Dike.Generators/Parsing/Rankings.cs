@@ -7,7 +7,7 @@ namespace Dike.Generators.Parsing;
 /// <summary>Finds the sorted collections of a state whose comparer may look at other members, as a ranking does at scores. Only a constructor can give them such a one: an initializer cannot name a field.</summary>
 internal static class Rankings
 {
-    /// <summary>In the order in which the constructors make them, since one may be ranked by another. Those that a helper makes come last.</summary>
+    /// <summary>In the order in which the constructors and their helpers make them, since one may be ranked by another. Those that are made further down come last.</summary>
     public static StateMember[] Of(MachineShape machine)
     {
         StateMember[] sorted = [.. machine.State.Where(member => CollectionForms.IsSorted(machine.Types.Classify(member.Field.Type).Form))];
@@ -16,10 +16,12 @@ internal static class Rankings
             return [];
         }
 
-        SyntaxNode[] constructors = [.. SyntaxOf(MachineLevels.Of(machine.Type).Reverse().SelectMany(level => level.InstanceConstructors.OrderBy(constructor => constructor, SymbolNames.ByDisplay)))];
-        IEnumerable<SyntaxNode> helpers = SyntaxOf(MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers())
-            .Where(member => member is IMethodSymbol && constructors.Any(constructor => MemberComparers.Mentions(constructor, member.Name))).OrderBy(member => member, SymbolNames.ByDisplay));
-        AssignmentExpressionSyntax[] assignments = [.. constructors.Concat(helpers).SelectMany(code => code.DescendantNodes()).OfType<AssignmentExpressionSyntax>()];
+        AssignmentExpressionSyntax[] assignments =
+        [
+            .. NodesOf(MachineLevels.Of(machine.Type).Reverse().SelectMany(level => level.InstanceConstructors.OrderBy(constructor => constructor, SymbolNames.ByDisplay)))
+                .SelectMany(node => node is IdentifierNameSyntax helper ? NodesOf(MethodsOf(machine, helper.Identifier.ValueText)) : [node])
+                .OfType<AssignmentExpressionSyntax>(),
+        ];
         IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member)));
         IEnumerable<StateMember> unseen = sorted.Where(member =>
             ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax }
@@ -41,7 +43,11 @@ internal static class Rankings
     private static bool IsPlain(ExpressionSyntax value) => HasNoComparer(value) || (value is BaseObjectCreationExpressionSyntax { ArgumentList: { } given }
         && given.Arguments.All(argument => argument.Expression is MemberAccessExpressionSyntax { Expression: SimpleNameSyntax { Identifier.ValueText: "StringComparer" or "Comparer" } }));
 
-    private static IEnumerable<SyntaxNode> SyntaxOf(IEnumerable<ISymbol> members) => members.SelectMany(member => member.DeclaringSyntaxReferences).Select(reference => reference.GetSyntax());
+    private static IEnumerable<IMethodSymbol> MethodsOf(MachineShape machine, string name) =>
+        MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers(name)).OfType<IMethodSymbol>().OrderBy(method => method, SymbolNames.ByDisplay);
+
+    private static IEnumerable<SyntaxNode> NodesOf(IEnumerable<IMethodSymbol> methods) =>
+        methods.SelectMany(method => method.DeclaringSyntaxReferences).SelectMany(reference => reference.GetSyntax().DescendantNodes());
 
     private static bool Assigns(AssignmentExpressionSyntax assignment, StateMember member) => assignment.Left.DescendantNodesAndSelf(node => node is not ElementAccessExpressionSyntax)
         .Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name);

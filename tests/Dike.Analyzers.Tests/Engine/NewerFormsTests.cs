@@ -42,6 +42,8 @@ public sealed class NewerFormsTests
     [InlineData("[Command] public string[] A() => [.. numbers.CountBy(n => n).OrderBy(pair => pair.Key).Select(pair => $\"{pair.Value}\")];", "")]
     [InlineData("[Command] public string A() { string all = \"\"; foreach (var (_, n) in numbers.CountBy(n => n)) all += $\"{n}\"; foreach (var pair in numbers.CountBy(n => n)) all += $\"{pair.Value}\"; return all; }", "")]
     [InlineData("[Command] public string[] A() => [.. Enumerable.Sequence(1, 9, 2).Select(n => $\"{n}\")];", "")]
+    [InlineData("Lane lane; [Query] public int A() { Lane copy = lane.Clone(); return copy.Add(); }",
+        "public struct Lane { public List<int> Items; public int Add() { Items.Add(1); return 1; } public Lane Clone() { Lane copy = this; copy.Items = [.. Items]; return copy; } }")]
     public async Task RightCode_IsQuiet(string members, string types) => Assert.Empty(await SaidAsync(members, types));
 
     private static async Task<IEnumerable<Diagnostic>> SaidAsync(string members, string types) => await AnalyzerRun.DiagnosticsAsync($$"""

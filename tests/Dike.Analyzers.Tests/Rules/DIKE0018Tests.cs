@@ -43,7 +43,9 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] readonly IEnumerable<Order> large; [Transient] readonly IReadOnlyList<int> view; public Auction() { large = open.Where(o => o.Amount > 1); view = numbers.AsReadOnly(); }")]
     [InlineData("[Transient] readonly Order first; [Transient] readonly Func<int> amount; public Auction() { first = current.Copy(); amount = () => current.Amount; }")]
     [InlineData("readonly Item plain = new(\"a\", 1); [Transient] readonly Item same; public Auction() => same = plain;")]
-    [InlineData("[Transient] readonly Comparer<int> down = Comparer<int>.Create((a, b) => b - a); readonly SortedSet<int> board; public Auction() => board = new(down);")]
+    [InlineData("[Transient] readonly Comparer<int> down = Comparer<int>.Create((a, b) => b - a); readonly SortedSet<int> board; public Auction() => board = new(down); "
+        + "void OnRestored() => board.Order(down).ToList();")]
+    [InlineData("[Transient] Order? last; [Transient] readonly Action note; public Auction() => note = () => last = current;")]
     [InlineData("[Transient] readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> by; public Auction() => by = stock.GetAlternateLookup<ReadOnlySpan<char>>(); "
         + "[Command] public bool A(string s) => by.TryAdd(s, 1); [Command] public bool B(string s) => by.ContainsKey(s);")]
     [InlineData("[Transient] private int sent; [Command] public Reply A(int n) { sent = 0; return Reply.Done.Then(reply => { sent = n; }); } [Query] public int B() => sent;")]

@@ -47,6 +47,8 @@ public sealed class DIKE0028Tests
     [InlineData("class P { public int[] All { get; } private readonly List<int> copy = []; public P(int[] all) { All = all; foreach (int one in all) Note(one); } void Note(int n) => copy.Add(n); }")]
     [InlineData("class P { public int N; private int twice; [MemoryPack.MemoryPackOnDeserialized] private void Restored() => Count(); void Count() => twice = 2 * N; }")]
     [InlineData("class P(int n) { public int N { get; } = n; private readonly int[] room = new int[n]; [field: Transient] public event Action? Changed; }")]
+    [InlineData("class P { private int n; public int N { get => n; set => Set(ref n, value); } static void Set(ref int place, int given) => place = given; }")]
+    [InlineData("class P { private bool on; private int count; public int[] All { get => new int[count]; set { foreach (int one in value) count++; if (value.Length == 1) on = true; } } }")]
     public Task State_ThatComesBackWhole_IsQuiet(string types) => Verify.MachineAsync($"{Packable}{types} private readonly List<P> held = [];");
 
     [Fact]

@@ -78,6 +78,7 @@ public sealed class KeyTests
     [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "this.scores = new(Comparer<int>.Create((a, b) => a - b));")]
     [InlineData("readonly SortedDictionary<int, int> scores = []; readonly SortedSet<int> ranking;", "", "this.scores[0] = 0;")]
     [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "scores = [];", "scores = new(Comparer<int>.Default);")]
+    [InlineData("SortedDictionary<int, int> scores = []; readonly SortedSet<int> ranking; void Reset() => scores = new(Down); static readonly Comparer<int> Down = Comparer<int>.Create((a, b) => b - a);", "Reset();")]
     public void Import_SetIsRankedByALaterMember_HasItsOrder(string members, string made, string later = "")
     {
         LoneReplica replica = ReplicaOf($$"""

@@ -26,6 +26,8 @@ public sealed class TrialImportTests
     [InlineData("class T { public T(int n) => N = this.Checked(n); int Checked(int x) => x > 0 ? x : throw new FormatException(); public int N; public void Take() => N--; [Transient] public int Seen; }")]
     [InlineData("class B { protected B(int n) => N = n > 0 ? n : throw new FormatException(); public int N; [Transient] public int Seen; } public class T(int n) : B(n) { public void Take() => N--; }")]
     [InlineData("class T { public T() { } public T(int x) => Most = x; public int Most; public int N { get; set => field = value <= Most ? value : throw new FormatException(); } = 1; public void Take() => Most--; [Transient] public int Seen; }")]
+    [InlineData("class T { public T(int n) { N = n; Check(); } void Check() => ArgumentOutOfRangeException.ThrowIfZero(N); public int N; public void Take() => N--; [Transient] public int Seen; }")]
+    [InlineData("class T { public T(int n) { this.n = n; if (this.n == 0) throw new FormatException(); } public int n; public void Take() => n--; [Transient] public int Seen; }")]
     public void Apply_ConstructorWouldRefuseTheResult_CommandFailsAndTheGroupGoesOn(string types) => AssertRefused(MachineProbe.Of(Consumer.Of($"public {types} {Machine}").Load(), "M"));
 
     [Fact]
@@ -47,6 +49,8 @@ public sealed class TrialImportTests
     [InlineData("class T { public T(int n) { this.n = n; } public int n; [Transient] public int Seen; }", false)]
     [InlineData("class T(int n) { public int N { get; set; } = n; [Transient] public int Seen; public int Twice(int n) => 2 * n; }", false)]
     [InlineData("class T { public T(int n) => N = Math.Abs(n); public int N { get; } [Transient] public int Seen; }", false)]
+    [InlineData("class T { public T(string id, int n) => (Id, N) = (id.Trim(), n); public string Id { get; } public int N { get; set; } [Transient] public int Seen; }", false)]
+    [InlineData("class B(string id) { public string Id { get; } = id; } public class T(string id, int n) : B(id) { public int N { get; set; } = n; [Transient] public int Seen; }", false)]
     [InlineData("record T(int N) { [Transient] public int Seen; public int M { get; set => field = value; } }", false)]
     [InlineData("record T(int N) { [Transient] public int Seen; public int N { get; init; } = Math.Abs(N); }", true)]
     [InlineData("class T { public T(int n) => N = n; public int N { get; private set => field = Math.Abs(value); } [Transient] public int Seen; }", true)]
