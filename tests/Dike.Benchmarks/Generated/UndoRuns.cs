@@ -65,6 +65,24 @@ internal sealed partial class AccountSum
     }
 }
 
+/// <summary>The same with a constructor that checks and, because of the transient member, has to run in a restore: each export is followed by a trial import.</summary>
+[StateMachine]
+internal sealed partial class CheckedSum
+{
+    public Dictionary<long, Account> Accounts { get; } = [];
+
+    [Command]
+    public long Add(long n) => (Accounts.TryGetValue(n, out Account? account) ? account : Accounts[n] = new(0)).Balance += n;
+
+    internal sealed class Account(long balance)
+    {
+        public long Balance { get; set; } = balance >= 0 ? balance : throw new ArgumentOutOfRangeException(nameof(balance));
+
+        [Transient]
+        public bool IsShown { get; set; }
+    }
+}
+
 /// <summary>What a command that succeeds pays for each <see cref="UndoKind"/>: dispatch of a batch with the steps that a group adds to it, against dispatch alone.</summary>
 internal static class UndoRuns
 {
@@ -90,6 +108,7 @@ internal static class UndoRuns
         .. Compare(options, "undo_proven_large_after_failure", 10_000, load => load.AfterFailure().WithReplay, AccountsOf(10_000)),
         .. Compare(options, "undo_export", 100, load => load.WithExport),
         .. Compare(options, "undo_export_accounts", 10, load => load.WithExport, AccountsOf(10)),
+        .. Compare(options, "undo_export_trial", 10, load => load.WithExport, CheckedOf(10)),
     ];
 
     /// <summary>Both sides use the same objects: where those lie in memory makes more of a difference than what is measured.</summary>
@@ -104,6 +123,13 @@ internal static class UndoRuns
         (var type, var machine) = (new MachineType<AccountSum>(), new AccountSum());
         Enumerable.Range(0, accounts).ToList().ForEach(account => machine.Add(account));
         return type.Replays ? new Load(type, machine, Plain, isInLog: true) : throw new BenchmarkException($"This build has no proof of {nameof(AccountSum)}.{Plain}.");
+    }
+
+    private static Load CheckedOf(int accounts)
+    {
+        (var type, var machine) = (new MachineType<CheckedSum>(), new CheckedSum());
+        Enumerable.Range(0, accounts).ToList().ForEach(account => machine.Add(account));
+        return type.Contract.NeedsTrialImport ? new Load(type, machine, Plain, isInLog: true) : throw new BenchmarkException($"This build makes no trial import of {nameof(CheckedSum)}.");
     }
 
     private static Load LoadOf(int items, string command = Plain, bool isInLog = true)
