@@ -49,6 +49,8 @@ public sealed class DIKE0028Tests
     [InlineData("class P(int n) { public int N { get; } = n; private readonly int[] room = new int[n]; [field: Transient] public event Action? Changed; }")]
     [InlineData("class P { private int n; public int N { get => n; set => Set(ref n, value); } static void Set(ref int place, int given) => place = given; }")]
     [InlineData("class P { private bool on; private int count; public int[] All { get => new int[count]; set { foreach (int one in value) count++; if (value.Length == 1) on = true; } } }")]
+    [InlineData("class P : B { public int N { get; } public P(int n) : base(2 * n) => N = n; } public class B { private readonly int twice; protected B(int given) => twice = given; }")]
+    [InlineData("class P { public int N { get; } private readonly int twice; [MemoryPack.MemoryPackConstructor] public P(int n) : this(n, 2 * n) { } P(int n, int given) => (N, twice) = (n, given); }")]
     public Task State_ThatComesBackWhole_IsQuiet(string types) => Verify.MachineAsync($"{Packable}{types} private readonly List<P> held = [];");
 
     [Fact]
