@@ -43,6 +43,17 @@ public sealed class ParsedMachinesTests
         Assert.Equal(ModelOf(fresh), second);
     }
 
+    [Fact]
+    public void Get_BodyOfAHelperOfTheConstructorEdited_KeptModelIsThatOfAFreshBuild()
+    {
+        const string Ranked = "[StateMachine] public partial class M { SortedSet<int> all = []; public M() => Make(); }";
+        CSharpCompilation compilation = Consumer.Compile(Ranked, "public partial class M { void Make() { } }");
+        CSharpCompilation fresh = Consumer.Compile(Ranked, "public partial class M { void Make() { all = new(Comparer<int>.Create((a, b) => b - a)); } }");
+        ModelOf(compilation);
+
+        Assert.Equal(ModelOf(fresh), ModelOf(compilation.ReplaceSyntaxTree(compilation.SyntaxTrees[^1], fresh.SyntaxTrees[^1])));
+    }
+
     [Theory]
     [InlineData("class Far { int a; }", "class Far { long b; }", true)]
     [InlineData("class Far;", "class Farther { M m; }", true)]

@@ -7,7 +7,7 @@ namespace Dike.Generators.Parsing;
 /// <summary>Finds the sorted collections of a state whose comparer may look at other members, as a ranking does at scores. Only a constructor can give them such a one: an initializer cannot name a field.</summary>
 internal static class Rankings
 {
-    /// <summary>In the order in which the constructors and their helpers make them, since one may be ranked by another. Those that are made further down come last.</summary>
+    /// <summary>In the order in which the constructors make them, since one may be ranked by another. Those that a helper may replace come first, those that it must make last.</summary>
     public static StateMember[] Of(MachineShape machine)
     {
         StateMember[] sorted = [.. machine.State.Where(member => CollectionForms.IsSorted(machine.Types.Classify(member.Field.Type).Form))];
@@ -16,17 +16,20 @@ internal static class Rankings
             return [];
         }
 
-        AssignmentExpressionSyntax[] assignments =
+        SyntaxNode[] code =
         [
-            .. NodesOf(MachineLevels.Of(machine.Type).Reverse().SelectMany(level => level.InstanceConstructors.OrderBy(constructor => constructor, SymbolNames.ByDisplay)))
-                .SelectMany(node => node is IdentifierNameSyntax helper ? NodesOf(MethodsOf(machine, helper.Identifier.ValueText)) : [node])
-                .OfType<AssignmentExpressionSyntax>(),
+            .. MachineLevels.Of(machine.Type).Reverse().SelectMany(level => level.InstanceConstructors.OrderBy(constructor => constructor, SymbolNames.ByDisplay))
+                .SelectMany(constructor => constructor.DeclaringSyntaxReferences).SelectMany(reference => reference.GetSyntax().DescendantNodes()),
         ];
+        AssignmentExpressionSyntax[] assignments = [.. code.OfType<AssignmentExpressionSyntax>()];
+        bool callsHelper = code.OfType<IdentifierNameSyntax>().Any(name => MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers(name.Identifier.ValueText)).Any(member => member is IMethodSymbol { IsStatic: false }));
         IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member)));
-        IEnumerable<StateMember> unseen = sorted.Where(member =>
-            ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax }
-            && !assignments.Any(assignment => Assigns(assignment, member)));
-        return [.. made.Concat(unseen).Distinct()];
+        ILookup<bool, StateMember> isUnset = sorted.Where(member => !assignments.Any(assignment => Assigns(assignment, member))).ToLookup(member =>
+            ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax });
+
+        // What a helper does is not looked at, for a model is kept while only the bodies of methods are edited. A set is more likely ranked by a dictionary than the other way round.
+        IEnumerable<StateMember> replaceable = isUnset[false].Where(member => callsHelper && !member.Field.IsReadOnly).OrderBy(member => CollectionForms.IsSet(machine.Types.Classify(member.Field.Type).Form));
+        return [.. replaceable.Concat(made).Concat(isUnset[true]).Distinct()];
     }
 
     /// <summary>Whether it makes a collection without being given a comparer.</summary>
@@ -42,12 +45,6 @@ internal static class Rankings
     /// <summary>Whether it makes a collection whose comparer is one of .NET, which knows nothing of the state.</summary>
     private static bool IsPlain(ExpressionSyntax value) => HasNoComparer(value) || (value is BaseObjectCreationExpressionSyntax { ArgumentList: { } given }
         && given.Arguments.All(argument => argument.Expression is MemberAccessExpressionSyntax { Expression: SimpleNameSyntax { Identifier.ValueText: "StringComparer" or "Comparer" } }));
-
-    private static IEnumerable<IMethodSymbol> MethodsOf(MachineShape machine, string name) =>
-        MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers(name)).OfType<IMethodSymbol>().OrderBy(method => method, SymbolNames.ByDisplay);
-
-    private static IEnumerable<SyntaxNode> NodesOf(IEnumerable<IMethodSymbol> methods) =>
-        methods.SelectMany(method => method.DeclaringSyntaxReferences).SelectMany(reference => reference.GetSyntax().DescendantNodes());
 
     private static bool Assigns(AssignmentExpressionSyntax assignment, StateMember member) => assignment.Left.DescendantNodesAndSelf(node => node is not ElementAccessExpressionSyntax)
         .Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name);
