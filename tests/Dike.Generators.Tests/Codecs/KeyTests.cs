@@ -99,14 +99,15 @@ public sealed class KeyTests
     [Theory]
     [InlineData("null!")]
     [InlineData("new()")]
-    public void Import_HelperOfTheConstructorMakesTheRanking_HasItsOrder(string initial)
+    [InlineData("new()", "SortedDictionary")]
+    public void Import_HelperOfTheConstructorMakesTheRanking_HasItsOrder(string initial, string scores = "readonly Dictionary")
     {
         LoneReplica replica = ReplicaOf($$"""
-            readonly Dictionary<int, int> scores = [];
+            {{scores}}<int, int> scores = [];
             SortedSet<int> ranking = {{initial}};
             public M() => Make();
             void Make() => ranking = new(new ByScore(scores));
-            sealed class ByScore(Dictionary<int, int> scores) : IComparer<int>
+            sealed class ByScore(IDictionary<int, int> scores) : IComparer<int>
             {
                 public int Compare(int a, int b) => scores[b].CompareTo(scores[a]);
                 public override bool Equals(object? other) => other is ByScore;

@@ -44,6 +44,26 @@ public sealed class TrialImportTests
         Assert.Equal("", replica.State());
     }
 
+    [Fact]
+    public void Apply_PackableWritesOtherBytesEachTime_IsNotFailedForThat()
+    {
+        const string Padded = """
+            [MemoryPack.MemoryPackable]
+            public sealed partial class Padded : MemoryPack.IMemoryPackable<Padded>
+            {
+                private static int padding;
+                public static void RegisterFormatter() { }
+                public static void Serialize<W>(ref MemoryPack.MemoryPackWriter<W> writer, scoped ref Padded? value) where W : System.Buffers.IBufferWriter<byte> => writer.WriteUnmanaged(++padding);
+                public static void Deserialize(ref MemoryPack.MemoryPackReader reader, scoped ref Padded? value) { reader.ReadUnmanaged<int>(); value = new(); }
+            }
+
+            public partial class M { public Padded Held = new(); }
+            """;
+        MachineProbe probe = MachineProbe.Of(Consumer.Of($"public class T {{ {Checks} [Transient] public int Seen; }} {Machine} {Padded}").Load(), "M");
+
+        Assert.Equal((true, CallStatus.Done), (probe.Contract.NeedsTrialImport, new LoneReplica(probe).Apply("Take", []).Status));
+    }
+
     [Theory]
     [InlineData("class T { " + Checks + " }", false)]
     [InlineData("class T { public T(int n) { this.n = n; } public int n; [Transient] public int Seen; }", false)]
