@@ -1,5 +1,6 @@
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
+using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
@@ -41,17 +42,27 @@ internal static class DIKE0018_UnreplicatedState
             }
         }
 
-        // An import of the machine's own may keep its objects, and one that hands on the whole machine may make anything again.
-        if (transient.Length > 0 && !SnapshotShape.MethodsOf(machine).Any() && uses.InConstructor() is { } constructor && uses.InRestore() is { } restore && !restore.Contains(machine))
+        foreach ((ISymbol member, string fault) in CutTies(machine, transient, uses))
         {
-            foreach (ISymbol member in transient)
-            {
-                if (TransientLinks.FaultOf(member, constructor, restore, uses) is { } fault)
-                {
-                    yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), DiagnosticSeverity.Warning, null, null, NameOf(member), machine.Name, "is transient, yet " + fault);
-                }
-            }
+            yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), DiagnosticSeverity.Warning, null, null, NameOf(member), machine.Name, fault);
         }
+    }
+
+    private static IEnumerable<(ISymbol Member, string Fault)> CutTies(INamedTypeSymbol machine, ISymbol[] transient, MemberUses uses)
+    {
+        // An import of the machine's own may keep its objects, and one that hands on the whole machine may make anything again.
+        if ((transient.Length == 0 && !UndoKinds.HasConstructor(machine)) || SnapshotShape.MethodsOf(machine).Any()
+            || uses.InConstructor() is not { } constructor || uses.InRestore() is not { } restore || restore.Contains(machine))
+        {
+            return [];
+        }
+
+        var links = new TransientLinks(constructor, restore, uses);
+        return links.FaultsOfComparers().Concat(
+            from member in transient
+            let fault = links.FaultOfTransient(member)
+            where fault is not null
+            select (member, "is transient, yet " + fault));
     }
 
     private static string NameOf(ISymbol member) => ((member as IFieldSymbol)?.AssociatedSymbol ?? member).Name;

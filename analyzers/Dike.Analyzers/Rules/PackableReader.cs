@@ -9,22 +9,32 @@ namespace Dike.Analyzers.Rules;
 /// <summary>What MemoryPack's reader does to the members of one type: it calls one constructor, the setters of what is written, and the callbacks. Judged by names, for no body is bound.</summary>
 internal sealed class PackableReader
 {
-    private readonly ISymbol[] _members;
     private readonly IMethodSymbol? _constructor;
-    private readonly List<SyntaxNode> _making;
+    private readonly PackableRun _reading;
+    private readonly PackableRun[] _others;
     private readonly List<SyntaxNode> _callbacks;
+
+    /// <summary>The objects and collections that are set behind the constructor: a view that it has made of one shows the old one.</summary>
+    private readonly string[] _replaced;
 
     public PackableReader(INamedTypeSymbol type)
     {
-        _members = [.. PackableParts.MembersOf(type).Where(member => !member.IsStatic)];
+        ISymbol[] members = [.. PackableParts.MembersOf(type)];
         IMethodSymbol[] declared = [.. type.InstanceConstructors.Where(constructor => !constructor.IsImplicitlyDeclared)];
-        _constructor = Array.Find(declared, constructor => SymbolNames.HasAttribute(constructor, "MemoryPack.MemoryPackConstructorAttribute")) ?? declared.FirstOrDefault();
+        _constructor = Array.Find(declared, constructor => SymbolNames.HasAttribute(constructor, "MemoryPack.MemoryPackConstructorAttribute")) ?? declared.FirstOrDefault()
+            ?? type.InstanceConstructors.FirstOrDefault(constructor => constructor.Parameters.IsEmpty);
+        _others = [.. declared.Where(other => !other.IsSame(_constructor)).Select(other => new PackableRun(type).Of(other))];
+        _reading = _constructor is null ? new(type) : new PackableRun(type).Of(_constructor);
 
-        // Which constructor of a base class runs is not known, so all count.
-        _making = WithHelpers(_members.Where(member => member is IMethodSymbol { MethodKind: MethodKind.Constructor }
-            ? member.IsSame(_constructor) || !member.ContainingType.IsSame(type) || IsChained()
-            : member is IMethodSymbol { MethodKind: MethodKind.PropertySet, AssociatedSymbol: { } property } && PackableParts.IsWritten(property)));
-        _callbacks = WithHelpers(PackableParts.MembersOf(type).Where(member => SymbolNames.HasAttribute(member, "MemoryPack.MemoryPackOnDeserializedAttribute")));
+        // The setters see what the constructor has not.
+        _replaced = [.. members.Where(member => Assigns(member) && Mutability.CanChange(PackableParts.TypeOf(member))).Select(member => member.Name)];
+        _reading.Fed.UnionWith(members.Where(Assigns).Select(member => member.Name));
+        foreach (IMethodSymbol setter in members.Where(PackableParts.IsWritten).Select(member => (member as IPropertySymbol)?.SetMethod).OfType<IMethodSymbol>())
+        {
+            _reading.Of(setter);
+        }
+
+        _callbacks = WithHelpers(members.Where(member => SymbolNames.HasAttribute(member, PackableParts.OnDeserialized)), members);
     }
 
     public static bool IsComparer(ITypeSymbol type) => type.AllInterfaces.Prepend(type).Any(role => role.Name is "IComparer" or "IEqualityComparer");
@@ -33,58 +43,27 @@ internal sealed class PackableReader
     public bool Assigns(ISymbol member) => PackableParts.IsWritten(member) && (member is IFieldSymbol { IsReadOnly: false } or IPropertySymbol { SetMethod: not null }
         || _constructor?.Parameters.Any(parameter => string.Equals(parameter.Name, member.Name.TrimStart('_'), StringComparison.OrdinalIgnoreCase)) == true);
 
-    /// <summary>Whether it gets something that depends on what was read. To start a balance at zero is not to restore it.</summary>
-    public bool Rebuilds(ISymbol member) =>
-        _callbacks.Exists(code => MemberComparers.Mentions(code, member.Name))
-        || _making.Exists(code => ChangesOf(member, code).Any(change => NamesInput(change, member, code)))
-        || (ObjectMember.InitializerOf(member) is { } initializer && member.ContainingType.InstanceConstructors.Where(ObjectShapes.IsPrimary)
-            .SelectMany(constructor => constructor.Parameters).Any(parameter => MemberComparers.Mentions(initializer, parameter.Name)));
+    /// <summary>Whether it gets something that depends on what was read.</summary>
+    public bool Rebuilds(ISymbol member) => _reading.Fed.Contains(member.Name) || _callbacks.Exists(code => MemberComparers.Mentions(code, member.Name));
 
     /// <summary>Whether every object has the same there, and so has a new one.</summary>
     public bool IsConstant(ISymbol member) =>
         member is IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod: null }
         && (!Mutability.CanChange(PackableParts.TypeOf(member)) || IsComparer(PackableParts.TypeOf(member)))
-        && CodeOf(member.ContainingType.InstanceConstructors).Except(_making).All(other => !ChangesOf(member, other).Any());
+        && !_reading.Changes.Any(change => change.Member == member.Name && _replaced.Any(other => MemberComparers.Mentions(change.Change, other)))
+        && _others.All(other => !other.Fed.Contains(member.Name) && other.Changes.Except(_reading.Changes).All(change => change.Member != member.Name));
 
-    /// <summary>A primary constructor has no code of its own but the initializers.</summary>
     private static IEnumerable<SyntaxNode> CodeOf(IEnumerable<ISymbol> methods) => methods.SelectMany(method => method.DeclaringSyntaxReferences).Select(reference => reference.GetSyntax())
         .Where(code => code is BaseMethodDeclarationSyntax or AccessorDeclarationSyntax);
 
-    /// <summary>The assignments to the member or into it, the calls that get it by reference, and those whose value is dropped that are made on it or given it.</summary>
-    private static IEnumerable<SyntaxNode> ChangesOf(ISymbol member, SyntaxNode code) => code.DescendantNodes().Where(node => node switch
-    {
-        AssignmentExpressionSyntax assignment => assignment.Left.DescendantNodesAndSelf().Any(part => (part as IdentifierNameSyntax)?.Identifier.ValueText == member.Name),
-        InvocationExpressionSyntax call when call.ArgumentList.Arguments.Any(argument => argument.RefKindKeyword.ValueText is "ref" or "out" && MemberComparers.Mentions(argument, member.Name)) => true,
-        PrefixUnaryExpressionSyntax or PostfixUnaryExpressionSyntax => Places.MayBeChanged(node.ChildNodes().First()) && MemberComparers.Mentions(node, member.Name),
-        InvocationExpressionSyntax { Parent: ExpressionStatementSyntax or ArrowExpressionClauseSyntax } => !Mutability.IsPlain(PackableParts.TypeOf(member)) && MemberComparers.Mentions(node, member.Name),
-        _ => false,
-    });
-
-    private static bool Declares(SyntaxNode code, string name) => (code is AccessorDeclarationSyntax && name == "value") || code.DescendantNodes().Any(node => name == node switch
-    {
-        ParameterSyntax parameter => parameter.Identifier.ValueText,
-        VariableDeclaratorSyntax variable => variable.Identifier.ValueText,
-        SingleVariableDesignationSyntax variable => variable.Identifier.ValueText,
-        ForEachStatementSyntax loop => loop.Identifier.ValueText,
-        _ => null,
-    });
-
-    /// <summary>In what it gives, or in the head of a branch or loop around it. A parameter may be named like the member, which then stands behind <c>this</c>.</summary>
-    private bool NamesInput(SyntaxNode change, ISymbol member, SyntaxNode code) => change.Ancestors().OfType<StatementSyntax>().Where(outer => outer is not ExpressionStatementSyntax)
-        .SelectMany(outer => outer.ChildNodes().OfType<ExpressionSyntax>()).Append((change as AssignmentExpressionSyntax)?.Right ?? change)
-        .SelectMany(value => value.DescendantNodesAndSelf()).OfType<IdentifierNameSyntax>()
-        .Select(name => name.Identifier.ValueText).Any(name => Declares(code, name) || (name != member.Name && _members.Any(other => other.Name == name)));
-
-    private bool IsChained() => _constructor is not null && CodeOf([_constructor]).Any(code => code is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.ValueText: "this" });
-
     /// <summary>With the methods and setters of the type that they name, and so on.</summary>
-    private List<SyntaxNode> WithHelpers(IEnumerable<ISymbol> methods)
+    private static List<SyntaxNode> WithHelpers(IEnumerable<ISymbol> methods, ISymbol[] members)
     {
         List<SyntaxNode> found = [.. CodeOf(methods)];
         for (int next = 0; next < found.Count; next++)
         {
             SyntaxNode code = found[next];
-            found.AddRange([.. CodeOf(_members.OfType<IMethodSymbol>().Where(method => method.MethodKind is MethodKind.Ordinary or MethodKind.PropertySet
+            found.AddRange([.. CodeOf(members.OfType<IMethodSymbol>().Where(method => method is { IsStatic: false, MethodKind: MethodKind.Ordinary or MethodKind.PropertySet }
                 && MemberComparers.Mentions(code, (method.AssociatedSymbol ?? method).Name))).Except(found)]);
         }
 

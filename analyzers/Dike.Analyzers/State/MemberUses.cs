@@ -13,6 +13,8 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
 
     public ILookup<ISymbol?, IOperation>? InConstructor() => Behind(machine.InstanceConstructors.Where(constructor => constructor is { Parameters.IsEmpty: true }));
 
+    public ILookup<ISymbol?, IOperation>? In(IMethodSymbol method) => Behind([method]);
+
     /// <summary>What a value in one of the machine's own constructors or methods has to do with its state.</summary>
     public Alias[] AliasesOf(IOperation value) =>
         value.SemanticModel!.GetEnclosingSymbol(value.Syntax.SpanStart, engine.Cancellation) is { } member && machine.Levels().Any(member.ContainingType.IsSame)

@@ -1,32 +1,64 @@
 using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
+using Uses = System.Linq.ILookup<Microsoft.CodeAnalysis.ISymbol?, Microsoft.CodeAnalysis.IOperation>;
 
 namespace Dike.Analyzers.State;
 
-/// <summary>Finds the ties that the constructor makes between a transient member and the state, and that a restore cuts: it runs the constructor first, then fills in the state, and calls <c>OnRestored</c> last.</summary>
-internal static class TransientLinks
+/// <summary>
+/// Finds the ties that the constructor makes between the state and a transient member or a comparer, and that a restore cuts: it runs the constructor first, then fills in the state, and calls
+/// <c>OnRestored</c> last.
+/// </summary>
+internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses uses)
 {
-    public static string? FaultOf(ISymbol member, ILookup<ISymbol?, IOperation> constructor, ILookup<ISymbol?, IOperation> restore, MemberUses uses)
+    private const string Replaced = "which a restore or an undo replaces by another object";
+
+    /// <summary>The sorted members of the state that the constructor gives a comparer, with what that is made of.</summary>
+    private readonly (ISymbol Sorted, IOperation Comparer)[] _rankings =
+    [
+        .. from use in constructor.SelectMany(member => member)
+           where use.Receiver().IsThis() && use.Type?.Name.Contains("Sorted") == true && use.Symbol()?.IsTransient() == false
+           let made = use.Assignment() as ISimpleAssignmentOperation
+           where made is not null
+           from argument in made.Value.Descendants().OfType<IArgumentOperation>()
+           where argument.Parameter?.Type.Name == "IComparer"
+           from comparer in WithLocals(argument.Value)
+           select (use.Symbol()!, comparer),
+    ];
+
+    public string? FaultOfTransient(ISymbol member)
     {
-        if (restore.Contains(member))
+        if (restore[member].Any(use => use.Assignment() is not null || Mutability.CanChange(use.Type)) && Array.Find(_rankings, ranking => Reads(ranking.Comparer, member)).Sorted is { } sorted)
         {
-            return restore[member].Any(use => use.Assignment() is not null || Mutability.CanChange(use.Type)) && constructor[member].Select(RankedBy).FirstOrDefault(found => found is not null) is { } ranking
-                ? $"'{ranking.Name}' is sorted by it, and a restore fills that before OnRestored rebuilds it; remove [Transient], or sort by the state"
-                : null;
+            return $"'{sorted.Name}' is sorted by it, and a restore fills that before OnRestored rebuilds it; remove [Transient], or sort by the state";
         }
 
-        return constructor[member].Where(use => use.Function() is not IAnonymousFunctionOperation).Select(use => use.Assignment()).OfType<ISimpleAssignmentOperation>()
-            .SelectMany(made => uses.AliasesOf(made.Value)).FirstOrDefault(IsReplaced) is { } held
-            ? $"the constructor gives it '{held.Hops[0].Member!.Name}', which a restore or an undo replaces by another object; make it again in OnRestored"
-            : null;
+        // An OnRestored that uses both may tie them again.
+        return restore[member].Any(use => use.Assignment() is not null) ? null
+            : constructor[member].Where(use => use.Function() is not IAnonymousFunctionOperation).Select(use => use.Assignment()).OfType<ISimpleAssignmentOperation>()
+                .SelectMany(made => ReplacedIn(made.Value)).FirstOrDefault(held => !restore.Contains(member) || !restore.Contains(held)) is { } cut
+                ? $"the constructor gives it '{cut.Name}', {Replaced}; make it again in OnRestored"
+                : null;
     }
 
-    private static ISymbol? RankedBy(IOperation use) => use.IsOverwritten() ? null : use.Ancestors().OfType<IArgumentOperation>().Where(argument => argument.Parameter?.Type.Name == "IComparer")
-        .SelectMany(comparer => comparer.Ancestors()).OfType<ISimpleAssignmentOperation>().Select(made => made.Target).Where(target => target.Receiver().IsThis() && target.Type!.Name.Contains("Sorted"))
-        .Select(target => target.Symbol()).FirstOrDefault(sorted => sorted?.IsTransient() == false);
+    /// <summary>A lambda that names a member looks at it when it is called.</summary>
+    public IEnumerable<(ISymbol Sorted, string Fault)> FaultsOfComparers() =>
+        from ranking in _rankings
+        where ranking.Comparer.Unconverted() is IObjectCreationOperation && restore[ranking.Sorted].All(use => use.Assignment() is null)
+        let held = ReplacedIn(ranking.Comparer).FirstOrDefault()
+        where held is not null
+        select (ranking.Sorted, $"has a comparer that holds '{held.Name}', {Replaced}; use Comparer<T>.Create with a lambda that names '{held.Name}'");
 
-    /// <summary>The collections of .NET that can be refilled are.</summary>
+    private static IEnumerable<IOperation> WithLocals(IOperation value) => value.Root().Descendants().OfType<IVariableDeclaratorOperation>()
+        .Where(declared => value.DescendantsAndSelf().OfType<ILocalReferenceOperation>().Any(use => use.Local.IsSame(declared.Symbol)))
+        .Select(declared => declared.Initializer?.Value).OfType<IOperation>().Prepend(value);
+
+    private bool Reads(IOperation comparer, ISymbol member) => comparer.DescendantsAndSelf().Any(part => part.Symbol() is { } named
+        && (named.OriginalDefinition.IsSame(member) || (named is IMethodSymbol { IsStatic: false } method && !method.IsOfFramework() && uses.In(method)?.Contains(member) == true)));
+
+    private IEnumerable<ISymbol> ReplacedIn(IOperation value) => uses.AliasesOf(value).Where(IsReplaced).Select(alias => alias.Hops[0].Member!);
+
+    /// <summary>The collections of .NET that can be refilled are, but with new items.</summary>
     private static bool IsReplaced(Alias alias) => alias is { Root: null, Hops.Length: > 0, CanChange: true } && alias.Hops[0] is { Member: { } member, Type: var type } && !member.IsTransient()
-        && !(type is { TypeKind: TypeKind.Class, ContainingNamespace.Name: "Generic" } && type.IsOfFramework());
+        && (!(type is { TypeKind: TypeKind.Class, ContainingNamespace.Name: "Generic" } && type.IsOfFramework()) || alias is { Hops.Length: > 1, IsItself: true });
 }

@@ -68,6 +68,11 @@ internal static class ContractEmitter
             properties.Add("NeedsTrialImport = true");
         }
 
+        if (machine.ExportMayVary)
+        {
+            properties.Add("ExportMayVary = true");
+        }
+
         if (machine.Deferred.Count > 0)
         {
             string codecs = string.Join(", ", machine.Deferred.Select(codec => $"global::Dike.DeferredCodec.Of({machine.CodecClass}.Encode{codec})"));

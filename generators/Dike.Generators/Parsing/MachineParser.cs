@@ -20,6 +20,7 @@ internal static class MachineParser
         bool valid = machine.Problem == MachineProblem.None;
         StateMember[] state = valid ? [.. machine.State] : [];
         UndoKind undo = valid ? UndoKinds.Of(machine, compilation) : UndoKind.Export;
+        bool isTried = valid && undo == UndoKind.Export && TrialImports.AreNeeded(machine);
         StateMember[] ranked = valid ? Rankings.Of(machine) : [];
         AddState(book, state, ranked, undo);
         SnapshotShape? snapshot = valid ? machine.Snapshots.FirstOrDefault() : null;
@@ -59,7 +60,8 @@ internal static class MachineParser
             valid)
         {
             HasOrdinaryOnRestored = machine.HasOrdinaryOnRestored,
-            NeedsTrialImport = valid && undo == UndoKind.Export && TrialImports.AreNeeded(machine),
+            NeedsTrialImport = isTried,
+            ExportMayVary = isTried && TrialImports.MayVary(machine),
         };
     }
 

@@ -7,7 +7,7 @@ namespace Dike.Generators.Parsing;
 /// <summary>Finds the sorted collections of a state whose comparer may look at other members, as a ranking does at scores. Only a constructor can give them such a one: an initializer cannot name a field.</summary>
 internal static class Rankings
 {
-    /// <summary>In the order in which the constructors make them, since one may be ranked by another. Those that a helper may replace come first, those that it must make last.</summary>
+    /// <summary>In the order in which the constructors make them, since one may be ranked by another. Those that a helper may replace come first, those that it must make last, unless they can rank a set.</summary>
     public static StateMember[] Of(MachineShape machine)
     {
         StateMember[] sorted = [.. machine.State.Where(member => CollectionForms.IsSorted(machine.Types.Classify(member.Field.Type).Form))];
@@ -21,15 +21,18 @@ internal static class Rankings
             .. MachineLevels.Of(machine.Type).Reverse().SelectMany(level => level.InstanceConstructors.OrderBy(constructor => constructor, SymbolNames.ByDisplay))
                 .SelectMany(constructor => constructor.DeclaringSyntaxReferences).SelectMany(reference => reference.GetSyntax().DescendantNodes()),
         ];
-        AssignmentExpressionSyntax[] assignments = [.. code.OfType<AssignmentExpressionSyntax>()];
+        AssignmentExpressionSyntax[] assignments = [.. code.OfType<AssignmentExpressionSyntax>().Where(assignment => assignment.Parent is not InitializerExpressionSyntax)];
         bool callsHelper = code.OfType<IdentifierNameSyntax>().Any(name => MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers(name.Identifier.ValueText)).Any(member => member is IMethodSymbol { IsStatic: false }));
         IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member)));
         ILookup<bool, StateMember> isUnset = sorted.Where(member => !assignments.Any(assignment => Assigns(assignment, member))).ToLookup(member =>
             ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax });
 
         // What a helper does is not looked at, for a model is kept while only the bodies of methods are edited. A set is more likely ranked by a dictionary than the other way round.
-        IEnumerable<StateMember> replaceable = isUnset[false].Where(member => callsHelper && !member.Field.IsReadOnly).OrderBy(member => CollectionForms.IsSet(machine.Types.Classify(member.Field.Type).Form));
-        return [.. replaceable.Concat(made).Concat(isUnset[true]).Distinct()];
+        IEnumerable<StateMember> replaceable = isUnset[false].Where(member => callsHelper && !member.Field.IsReadOnly);
+        IEnumerable<StateMember> scores = isUnset[true].Where(member => !IsSet(member) && made.Any(IsSet));
+        return [.. replaceable.Concat(scores).OrderBy(IsSet).Concat(made).Concat(isUnset[true]).Distinct()];
+
+        bool IsSet(StateMember member) => CollectionForms.IsSet(machine.Types.Classify(member.Field.Type).Form);
     }
 
     /// <summary>Whether it makes a collection without being given a comparer.</summary>

@@ -7,14 +7,14 @@ namespace Dike.Generators.Parsing;
 
 /// <summary>
 /// A constructor checks what an object may be when it is new: a quantity above zero, an order with lines. It cannot be asked to accept what has become of that since, and a state that cannot
-/// be imported halts its group. So an object whose constructor takes something that can change is made without it, if it is nothing but its members.
+/// be imported halts its group. So an object whose constructor may get something that it has not accepted before is made without it, if it is nothing but its members.
 /// </summary>
 internal static class SkippedConstructors
 {
     public static bool Always(ObjectShape shape, TypeClassifier types) =>
         shape.ConstructorRunsCode
         && shape.Members.All(member => member.Field is not null)
-        && shape.ConstructorMembers.Any(index => CanChange(shape.Members[index], types))
+        && !shape.Constructor.Parameters.All(parameter => WasAccepted(shape, parameter, types))
         && Enumerable.Range(0, shape.Members.Length).All(index => MemberComparers.Of(shape, index, types) == ComparerSource.Default || HasDefaultComparer(shape.Members[index], types))
         && Below([shape.Constructor.ContainingType], types).All(part => IsAllContent(part, shape.Constructor.ContainingAssembly));
 
@@ -26,8 +26,21 @@ internal static class SkippedConstructors
         && Below(shape.Members.Select(member => member.Type), types).All(part => part.Type.IsReferenceType || (part.Object is { } members ? UndoKinds.IsAllSeen((INamedTypeSymbol)part.Type, members) : part.Form != TypeForm.Packable))
         && !Always(shape, types);
 
+    /// <summary>Whether what a reader gives the constructor here is what that was given when the object was made. A base class is asked by the name of the parameter.</summary>
+    public static bool WasAccepted(ObjectShape shape, IParameterSymbol parameter, TypeClassifier types) =>
+        !CanChange(shape.Members[shape.ConstructorMembers[parameter.Ordinal]], types) && IsOnlyWay(shape.Constructor)
+        && !MachineLevels.Of(shape.Constructor.ContainingType).SelectMany(level => level.InstanceConstructors).SelectMany(constructor => constructor.Parameters)
+            .Any(other => string.Equals(other.Name, parameter.Name, StringComparison.OrdinalIgnoreCase) && ParameterUses.MayAlter(other));
+
     public static bool CanChange(ObjectMember member, TypeClassifier types) => member.Field is { IsReadOnly: false } || member.Symbol is IPropertySymbol { SetMethod: not null }
         || Below([member.Type], types).Any(part => part.Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory || SharingRules.Of(part, types) == Sharing.Refused);
+
+    /// <summary>Whether every other constructor calls one of its class, and so this one in the end, and does nothing behind that.</summary>
+    private static bool IsOnlyWay(IMethodSymbol constructor) => constructor.ContainingType.InstanceConstructors
+        .Where(other => !other.IsImplicitlyDeclared).SelectMany(other => other.DeclaringSyntaxReferences.Select(reference => (Other: other, Code: reference.GetSyntax() as ConstructorDeclarationSyntax)))
+        .All(one => SymbolEqualityComparer.Default.Equals(one.Other, constructor)
+            ? one.Code?.Initializer?.ThisOrBaseKeyword.ValueText != "this"
+            : one.Code is { Initializer.ThisOrBaseKeyword.ValueText: "this", Body.Statements.Count: 0 });
 
     private static bool HasDefaultComparer(ObjectMember member, TypeClassifier types) =>
         !CollectionForms.IsSorted(types.Classify(member.Type).Form) && member.Initializer is EqualsValueClauseSyntax initializer && Rankings.HasNoComparer(initializer.Value);

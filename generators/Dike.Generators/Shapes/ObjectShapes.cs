@@ -83,7 +83,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
                 .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { Field: not null } member
                     && (shape.FieldMembers.Contains(index) || ((runsSetter || (shape.ConstructorMembers.Contains(index) && !(isOfRecord && IsPositional(member)))) && !IsTied(member)))),
             ],
-            ConstructorRunsCode = !shape.ConstructorMembers.IsEmpty && !(isOfRecord && shape.Members.All(member => IsPositional(member) || IgnoresParameters(member))),
+            ConstructorRunsCode = !shape.ConstructorMembers.IsEmpty && !(isOfRecord && shape.Members.All(IsDeclaredHere) && !shape.Constructor.ContainingType.GetMembers().Any(UsesParameters)),
             CorrectedMembers =
             [
                 .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { ForeignField: not null, HasIdentity: false } && (runsSetter || shape.ConstructorMembers.Contains(index))),
@@ -92,11 +92,12 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
         static bool IsTied(ObjectMember member) => member.HasIdentity && member.MayFeedTransients;
 
-        bool IgnoresParameters(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType)
-            && !shape.Constructor.Parameters.Any(parameter => member.Initializer is { } initializer && MemberComparers.Mentions(initializer, parameter.Name));
+        bool IsDeclaredHere(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType);
 
-        bool IsPositional(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType)
-            && member.Symbol.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is ParameterSyntax);
+        bool UsesParameters(ISymbol member) => member is IFieldSymbol { IsImplicitlyDeclared: false } or IPropertySymbol { IsImplicitlyDeclared: false }
+            && ObjectMember.InitializerOf(member) is { } initializer && shape.Constructor.Parameters.Any(parameter => MemberComparers.Mentions(initializer, parameter.Name));
+
+        bool IsPositional(ObjectMember member) => IsDeclaredHere(member) && member.Symbol.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is ParameterSyntax);
     }
 
     public static bool HasForeignSetter(ObjectMember member) =>

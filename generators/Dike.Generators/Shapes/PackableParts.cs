@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Shapes;
 
@@ -9,6 +10,8 @@ internal static class PackableParts
     public const int MostTypes = 1_000;
 
     public const string Ignore = "MemoryPack.MemoryPackIgnoreAttribute";
+
+    public const string OnDeserialized = "MemoryPack.MemoryPackOnDeserializedAttribute";
 
     /// <summary>The types one level down, each with what it adds to a path.</summary>
     public static IEnumerable<(ITypeSymbol Type, string Step)> Of(ITypeSymbol type) => type switch
@@ -41,6 +44,14 @@ internal static class PackableParts
         }
     }
 
+    /// <summary>Whether it is certain that the bytes follow from what the members hold: no padding, no order of a hash collection, and no code of the user's that says what is written.</summary>
+    public static bool AreSteady(ITypeSymbol root, IAssemblySymbol own)
+    {
+        var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
+        ITypeSymbol[] parts = [.. Below(root, "", seen).Select(part => part.Type)];
+        return parts.All(part => part.IsUnmanagedType ? StructLayouts.IsDense(part) : IsSteady(part, own) && Of(part).All(inner => seen.Contains(inner.Type)));
+    }
+
     public static IEnumerable<ISymbol> MembersOf(INamedTypeSymbol type) => type.BaseType is { } level ? type.GetMembers().Concat(MembersOf(level)) : type.GetMembers();
 
     public static ITypeSymbol TypeOf(ISymbol member) => (member as IFieldSymbol)?.Type ?? ((IPropertySymbol)member).Type;
@@ -51,4 +62,17 @@ internal static class PackableParts
         && !SymbolNames.HasAttribute(member, Ignore);
 
     public static bool IsOfBaseLibrary(ITypeSymbol type) => type is INamedTypeSymbol named && ObjectShapes.IsOfBaseLibrary(named);
+
+    private static bool IsSteady(ITypeSymbol type, IAssemblySymbol own) => type switch
+    {
+        IArrayTypeSymbol => true,
+        _ when IsOfBaseLibrary(type) => type.Name is "String" or "List" or "Queue" or "Stack" or "ImmutableArray" or "ImmutableList" or "IList" or "IReadOnlyList",
+        INamedTypeSymbol named => SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own) && PackableShapes.Find(named) is not null && !MembersOf(named).Any(DecidesWhatIsWritten),
+        _ => false,
+    };
+
+    private static bool DecidesWhatIsWritten(ISymbol member) =>
+        (member is IMethodSymbol { IsStatic: true, Arity: 1 } && member.Name.EndsWith("Serialize", StringComparison.Ordinal))
+        || member.GetAttributes().Any(attribute => attribute.AttributeClass is { Name: "MemoryPackOnSerializingAttribute" } or { BaseType.Name: "MemoryPackCustomFormatterAttribute" })
+        || (IsWritten(member) && member is IPropertySymbol { GetMethod: { } getter } && getter.DeclaringSyntaxReferences.Any(code => code.GetSyntax() is not (ParameterSyntax or AccessorDeclarationSyntax { Body: null, ExpressionBody: null })));
 }

@@ -88,11 +88,10 @@ internal abstract class MachineType
                 refusal);
         }
 
-        // The bytes that MemoryPack writes may differ by chance, in padding or the order of a hash collection.
-        var again = new ArrayBufferWriter<byte>(Contract.HasPackables ? 1 : state.Length);
-        return Contract.HasPackables || (TryExport(machine, again, out _) && again.WrittenSpan.SequenceEqual(state)) ? null : new InvalidOperationException(
+        var again = new ArrayBufferWriter<byte>(Contract.ExportMayVary ? 1 : state.Length);
+        return Contract.ExportMayVary || (TryExport(machine, again, out _) && again.WrittenSpan.SequenceEqual(state)) ? null : new InvalidOperationException(
             "The state that the command leaves would come back from a restore as another one. A constructor or setter must store the object or collection that it is given, or an equal copy, "
-            + "and OnRestored may change only transient members.");
+            + "MemoryPack must be able to set all that it writes, and OnRestored may change only transient members.");
     }
 
     private FrozenDictionary<uint, UndoKind> WaysOfCommands() =>

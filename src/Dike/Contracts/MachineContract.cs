@@ -86,6 +86,13 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool NeedsTrialImport { get; init; }
 
+    /// <summary>
+    /// Whether MemoryPack may write one state as different bytes, by padding or the order of a hash collection. A <see cref="NeedsTrialImport">trial import</see> then has to succeed, but is not
+    /// compared. Default: false.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool ExportMayVary { get; init; }
+
     internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
 
     /// <summary>Finds a method by its number on the wire.</summary>

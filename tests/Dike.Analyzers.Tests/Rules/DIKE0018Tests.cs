@@ -36,6 +36,11 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] Memory<int> [|half|]; public Auction() => Make(); void Make() => half = slots.AsMemory(2);")]
     [InlineData("[Transient] readonly Dictionary<int, int> [|score|] = []; readonly SortedSet<int> board; public Auction() => board = new(Comparer<int>.Create((a, b) => score[a] - score[b])); "
         + "void OnRestored() => numbers.ForEach(n => score[n] = n);")]
+    [InlineData("sealed class Totals(Order order) { public int Sum; public void Rebuild() => Sum = order.Amount; } [Transient] readonly Totals [|totals|]; public Auction() => totals = new(current); void OnRestored() => totals.Rebuild();")]
+    [InlineData("[Transient] readonly Order [|house|]; public Auction() { open.Add(new()); house = open[0]; }")]
+    [InlineData("[Transient] readonly Dictionary<int, int> [|score|] = []; readonly SortedSet<int> board; void OnRestored() => numbers.ForEach(n => score[n] = n); public Auction() => board = new(Comparer<int>.Create(By)); int By(int a, int b) => score[a] - score[b];")]
+    [InlineData("[Transient] readonly Dictionary<int, int> [|score|] = []; readonly SortedSet<int> board; void OnRestored() => numbers.ForEach(n => score[n] = n); public Auction() { var by = Comparer<int>.Create((a, b) => score[a] - score[b]); board = new(by); }")]
+    [InlineData("sealed class By(int[] held) : IComparer<int> { public int Compare(int a, int b) => held[a] - held[b]; } readonly SortedSet<int> [|board|]; public Auction() => board = new(new By(slots));")]
     public Task Member_WhoseTieToTheStateARestoreCuts_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
 
     [Theory]
@@ -45,6 +50,10 @@ public sealed class DIKE0018Tests
     [InlineData("readonly Item plain = new(\"a\", 1); [Transient] readonly Item same; public Auction() => same = plain;")]
     [InlineData("[Transient] readonly Comparer<int> down = Comparer<int>.Create((a, b) => b - a); readonly SortedSet<int> board; public Auction() => board = new(down); "
         + "void OnRestored() => board.Order(down).ToList();")]
+    [InlineData("sealed class Totals(Order order) { public void Use(Order other) => order = other; } [Transient] readonly Totals totals; public Auction() => totals = new(current); void OnRestored() => totals.Use(current);")]
+    [InlineData("sealed class By(List<int> held) : IComparer<int> { public int Compare(int a, int b) => held[a] - held[b]; } readonly SortedSet<int> board; public Auction() => board = new(new By(numbers));")]
+    [InlineData("readonly SortedSet<int> board; public Auction() => board = new(Comparer<int>.Create((a, b) => slots[a] - slots[b]));")]
+    [InlineData("[Transient] readonly IEnumerable<Order> all; public Auction() => all = open.AsReadOnly();")]
     [InlineData("[Transient] Order? last; [Transient] readonly Action note; public Auction() => note = () => last = current;")]
     [InlineData("[Transient] readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> by; public Auction() => by = stock.GetAlternateLookup<ReadOnlySpan<char>>(); "
         + "[Command] public bool A(string s) => by.TryAdd(s, 1); [Command] public bool B(string s) => by.ContainsKey(s);")]

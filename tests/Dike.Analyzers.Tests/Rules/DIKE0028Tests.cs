@@ -23,6 +23,14 @@ public sealed class DIKE0028Tests
     [InlineData("record P(SortedSet<string> Names);", "'held.Names'", "culture")]
     [InlineData("class P { public SortedDictionary<string, int> Map { get; set; } = new(StringComparer.Ordinal); }", "'held.Map'", "culture")]
     [InlineData("class P { public SortedSet<int> Top { get; set; } = new(Comparer<int>.Create((a, b) => b - a)); }", "'held.Top'", "default comparer")]
+    [InlineData("class P : B { [MemoryPack.MemoryPackConstructor] P() { } public P(int id) : base(id) { } } public class B { protected B() { } protected B(int id) => Id = id; public int Id { get; } }", "'held.Id'", "setter")]
+    [InlineData("class P { [MemoryPack.MemoryPackConstructor] public P(int n) : this(n, \"EUR\") { } public P(int n, string unit) => (N, Unit) = (n, unit); public int N { get; } public string Unit { get; } }", "'held.Unit'", "setter")]
+    [InlineData("class P(int weight) { [MemoryPack.MemoryPackConstructor] public P() : this(0) { } public int Weight { get; } = weight; }", "'held.Weight'", "setter")]
+    [InlineData("class P { public P() { for (int i = 0; i < 3; i++) Seats.Add(false); } public List<bool> Seats { get; } = []; }", "'held.Seats'", "setter")]
+    [InlineData("class P { public P() => Lines = lines.AsReadOnly(); [MemoryPack.MemoryPackInclude] private List<int> lines = []; public IReadOnlyList<int> Lines { get; } }", "'held.Lines'", "setter")]
+    [InlineData("class P { public P(string id) { Id = id; Pay(0); } public string Id { get; } private int balance; public void Pay(int n) => balance += n; }", "'held.balance'", "not public")]
+    [InlineData("class P { public P(int n) { N = n; Note(n, 0); } public int N { get; } private int last; void Note(int a, int b) => last = b; }", "'held.last'", "not public")]
+    [InlineData("class P { [MemoryPack.MemoryPackConstructor] public P() { } public P(int n) : this() => Set(n); private int last; void Set(int n) => last = n; }", "'held.last'", "not public")]
     public async Task State_WithContentThatIsNotReadBack_IsReportedWithItsPath(string types, string path, string why)
     {
         Microsoft.CodeAnalysis.Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"{Packable}{types} private readonly List<P> held = [];")));
@@ -51,6 +59,16 @@ public sealed class DIKE0028Tests
     [InlineData("class P { private bool on; private int count; public int[] All { get => new int[count]; set { foreach (int one in value) count++; if (value.Length == 1) on = true; } } }")]
     [InlineData("class P : B { public int N { get; } public P(int n) : base(2 * n) => N = n; } public class B { private readonly int twice; protected B(int given) => twice = given; }")]
     [InlineData("class P { public int N { get; } private readonly int twice; [MemoryPack.MemoryPackConstructor] public P(int n) : this(n, 2 * n) { } P(int n, int given) => (N, twice) = (n, given); }")]
+    [InlineData("class P : B { public P() : base(\"circle\") { } } public class B { protected B(string kind) => Kind = kind; protected B() => Kind = \"\"; public string Kind { get; } }")]
+    [InlineData("class P(int id) : B(id); public class B(int id) { public int Id { get; } = id; private readonly int[] room = new int[id]; }")]
+    [InlineData("class P { public P(int n) { N = n; int half = n / 2; Note(b: half, a: 0); } public int N { get; } private int last; void Note(int a, int b) => last = b; }")]
+    [InlineData("class P { public P(int[] all) { All = all; Array.ForEach(all, one => sum += one); } public int[] All { get; } private int sum; }")]
+    [InlineData("class P { public P(int[] all) { All = all; Array.ForEach(all, Note); } public int[] All { get; } private int sum; void Note(int n) => sum += n; }")]
+    [InlineData("class P { public P(int n) { N = n; if (n == 0) Close(); } public int N { get; } private bool isClosed; void Close() => isClosed = true; }")]
+    [InlineData("class P { public P(int n) { N = n; twice = Twice(); } public int N { get; } private int twice; int Twice() => 2 * N; }")]
+    [InlineData("class P { public P(string text) { Text = text; if (int.TryParse(text, out int read)) number = read; } public string Text { get; } private int number; }")]
+    [InlineData("class P { public int Price { get; set; } public int Count { get; set { field = value; Sum(); } } private int total; void Sum() => total = Price * Count; }")]
+    [InlineData("class P { public P(int n) { N = n; var all = new List<int>(); all.Add(n); copy = all; } public int N { get; } private readonly List<int> copy; }")]
     public Task State_ThatComesBackWhole_IsQuiet(string types) => Verify.MachineAsync($"{Packable}{types} private readonly List<P> held = [];");
 
     [Fact]

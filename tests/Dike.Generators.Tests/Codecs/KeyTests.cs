@@ -79,6 +79,8 @@ public sealed class KeyTests
     [InlineData("readonly SortedDictionary<int, int> scores = []; readonly SortedSet<int> ranking;", "", "this.scores[0] = 0;")]
     [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "scores = [];", "scores = new(Comparer<int>.Default);")]
     [InlineData("SortedDictionary<int, int> scores = []; readonly SortedSet<int> ranking; void Reset() => scores = new(Down); static readonly Comparer<int> Down = Comparer<int>.Create((a, b) => b - a);", "Reset();")]
+    [InlineData("SortedDictionary<int, int> scores = null!; readonly SortedSet<int> ranking; void Reset() => scores = [];", "Reset();")]
+    [InlineData("readonly SortedDictionary<int, int> scores = []; readonly SortedSet<int> ranking; class Note { public object? scores; }", "", "_ = new Note { scores = this };")]
     public void Import_SetIsRankedByALaterMember_HasItsOrder(string members, string made, string later = "")
     {
         LoneReplica replica = ReplicaOf($$"""

@@ -28,6 +28,8 @@ public sealed class TrialImportTests
     [InlineData("class T { public T() { } public T(int x) => Most = x; public int Most; public int N { get; set => field = value <= Most ? value : throw new FormatException(); } = 1; public void Take() => Most--; [Transient] public int Seen; }")]
     [InlineData("class T { public T(int n) { N = n; Check(); } void Check() => ArgumentOutOfRangeException.ThrowIfZero(N); public int N; public void Take() => N--; [Transient] public int Seen; }")]
     [InlineData("class T { public T(int n) { this.n = n; if (this.n == 0) throw new FormatException(); } public int n; public void Take() => n--; [Transient] public int Seen; }")]
+    [InlineData("class B { public int N; protected void Check() => ArgumentOutOfRangeException.ThrowIfZero(N); [Transient] public int Seen; } public class T : B { public T(int n) { N = n; base.Check(); } public void Take() => N--; }")]
+    [InlineData("record T(int N) { public int N { get; set; } = N; [Transient] public readonly int Share = 2 / N; public void Take() => N--; }")]
     public void Apply_ConstructorWouldRefuseTheResult_CommandFailsAndTheGroupGoesOn(string types) => AssertRefused(MachineProbe.Of(Consumer.Of($"public {types} {Machine}").Load(), "M"));
 
     [Fact]
@@ -68,8 +70,12 @@ public sealed class TrialImportTests
     [InlineData("class T { " + Checks + " }", false)]
     [InlineData("class T { public T(int n) { this.n = n; } public int n; [Transient] public int Seen; }", false)]
     [InlineData("class T(int n) { public int N { get; set; } = n; [Transient] public int Seen; public int Twice(int n) => 2 * n; }", false)]
-    [InlineData("class T { public T(int n) => N = Math.Abs(n); public int N { get; } [Transient] public int Seen; }", false)]
-    [InlineData("class T { public T(string id, int n) => (Id, N) = (id.Trim(), n); public string Id { get; } public int N { get; set; } [Transient] public int Seen; }", false)]
+    [InlineData("class T { public T(int n) => N = Math.Abs(n); public int N { get; } [Transient] public int Seen; }", true)]
+    [InlineData("class T { public T(int n) => N = n > 0 ? n : throw new FormatException(); public int N { get; } [Transient] public int Seen; }", false)]
+    [InlineData("class T { public T(int n) => N = n > 0 ? n : throw new FormatException(); T() { } public int N { get; } [Transient] public int Seen; }", true)]
+    [InlineData("class T { public T(string id, int n) => (Id, N) = (id, id.Length > 0 ? n : 0); public string Id { get; } public int N { get; set; } [Transient] public int Seen; }", true)]
+    [InlineData("class T { public T(string id, int n) { ArgumentNullException.ThrowIfNull(id); (Id, N) = (id, n); } public string Id { get; } public int N { get; set; } [Transient] public int Seen; }", false)]
+    [InlineData("record T(int N) { [Transient] public readonly int Share = 2 / N; }", true)]
     [InlineData("class B(string id) { public string Id { get; } = id; } public class T(string id, int n) : B(id) { public int N { get; set; } = n; [Transient] public int Seen; }", false)]
     [InlineData("record T(int N) { [Transient] public int Seen; public int M { get; set => field = value; } }", false)]
     [InlineData("record T(int N) { [Transient] public int Seen; public int N { get; init; } = Math.Abs(N); }", true)]
@@ -83,6 +89,7 @@ public sealed class TrialImportTests
     [InlineData("class T(int n) { public int N { get; } = n; public override string ToString() => \"\"; }", false)]
     [InlineData("class T(int n) { public int N { get; set; } = n; }", true)]
     [InlineData("class T { public int N { get; set => field = Math.Abs(value); } }", true)]
+    [InlineData("class T(int n) { public T() : this(0) { } public int N { get; } = n; }", true)]
     public void Contract_TypeOfAnotherProject_AsksForATrialUnlessItIsPlainData(string library, bool isTried) => Assert.Equal(
         isTried, MachineProbe.Of(Consumer.LoadWithLibrary("[StateMachine] public partial class M { public List<T> All = []; }", "public " + library), "M").Contract.NeedsTrialImport);
 
@@ -90,8 +97,54 @@ public sealed class TrialImportTests
     [InlineData("record P(int N, string Name);", false)]
     [InlineData("class P { public int N { get; set; } public P(int n) => N = Math.Abs(n); }", true)]
     [InlineData("record P(List<Q> All); [MemoryPack.MemoryPackable] public partial class Q { public int N { get; set => field = Math.Abs(value); } }", true)]
+    [InlineData("class P { public int N; [MemoryPack.MemoryPackOnDeserialized] void Check() => ArgumentOutOfRangeException.ThrowIfZero(N); }", true)]
     public void Contract_PackableType_AsksForATrialWhereItsOwnCodeRuns(string types, bool isTried) => Assert.Equal(
         isTried, Consumer.Of($"[MemoryPack.MemoryPackable] public partial {types} [StateMachine] public partial class M {{ public P? Held; }}").Files.Values.Any(file => file.Contains("NeedsTrialImport = true", StringComparison.Ordinal)));
+
+    [Theory]
+    [InlineData("public int[] All = []; public List<string> Names { get; set; } = []; public Guid Id; public P? Next;", false)]
+    [InlineData("public HashSet<int> All = [];", true)]
+    [InlineData("public int? Most;", true)]
+    [InlineData("public List<(byte, long)> All = [];", true)]
+    [InlineData("public DateTimeOffset At;", true)]
+    [InlineData("public int Twice => 2 * N;", true)]
+    [InlineData("[MemoryPack.Utf16StringFormatter] public string? Name;", true)]
+    [InlineData("[MemoryPack.MemoryPackOnSerializing] void Count() => N++;", true)]
+    public void Contract_PackableType_IsComparedOnlyIfItsBytesCannotDifferByChance(string members, bool mayVary) => Assert.Equal(
+        mayVary,
+        Consumer.Of($"[MemoryPack.MemoryPackable] public partial class P {{ public int N {{ get; set => field = Math.Abs(value); }} {members} }} [StateMachine] public partial class M {{ public P? Held; }}")
+            .Files.Values.Any(file => file.Contains("ExportMayVary = true", StringComparison.Ordinal)));
+
+    [Fact]
+    public void Apply_TypeOfAnOwnSnapshotWouldRefuseTheResult_CommandFailsAndTheGroupGoesOn() => AssertRefused(MachineProbe.Of(Consumer.Of($$"""
+        public class T { {{Checks}} [Transient] public int Seen; }
+        [StateMachine]
+        public partial class M : ISnapshotState<T[]>
+        {
+            private LinkedList<T> all = new([new(2)]);
+            public T[] Export() => [.. all];
+            public void Import(T[] state) => all = new(state);
+            [Command] public void Take() => all.First!.Value.Take();
+            [Command] public Reply Fail() { all.Clear(); return Reply.Reject("no"); }
+        }
+        """).Load(), "M"));
+
+    [Theory]
+    [InlineData("class T { public T(string name) { ArgumentException.ThrowIfNullOrEmpty(name); Name = name; } public T() => Name = \"\"; public string Name { get; } }", "new()")]
+    [InlineData("class T { public T(string name) { ArgumentException.ThrowIfNullOrEmpty(name); Name = name; } public T() : this(\"a\") { Name = \"\"; } public string Name { get; } }", "new()")]
+    [InlineData("class T { public T(string name) { ArgumentException.ThrowIfNullOrEmpty(name); Name = name.Trim(); } public string Name { get; } }", "new(\" \")")]
+    [InlineData("class T { public T(string name) { ArgumentException.ThrowIfNullOrEmpty(name); name = name.Trim(); Name = name; } public string Name { get; } }", "new(\" \")")]
+    [InlineData("class B { protected B(string name) => Name = name.Length > 0 ? name.Trim() : throw new FormatException(); public string Name { get; } } public class T(string name) : B(name);", "new(\" \")")]
+    public void Import_ObjectThatCannotChangeHasWhatItsConstructorWasNeverGiven_IsMadeWithoutIt(string types, string made)
+    {
+        var replica = new LoneReplica(MachineProbe.Of(Consumer.Of($"public {types} [StateMachine] public partial class M {{ public T? Held; [Command] public void Put() => Held = {made}; }}").Load(), "M"));
+        Assert.Equal(CallStatus.Done, replica.Apply("Put", []).Status);
+        string before = replica.State();
+
+        replica.Restore();
+
+        Assert.Equal(before, replica.State());
+    }
 
     private static void AssertRefused(MachineProbe probe)
     {

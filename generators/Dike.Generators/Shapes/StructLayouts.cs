@@ -1,13 +1,15 @@
-using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
-namespace Dike.Analyzers.Rules;
+namespace Dike.Generators.Shapes;
 
 /// <summary>How a struct without references lies in the memory of a 64-bit process.</summary>
 internal static class StructLayouts
 {
     /// <summary>Whether it has bytes that belong to no field. False where that is not known.</summary>
     public static bool IsPadded(ITypeSymbol type) => Of(type, 0) is { } layout && layout.Size > layout.Used;
+
+    /// <summary>Whether it is known to have none.</summary>
+    public static bool IsDense(ITypeSymbol type) => Of(type, 0) is { } layout && layout.Size == layout.Used;
 
     private static Layout? Of(ITypeSymbol type, int depth) => ScalarTypes.NameOf(type) switch
     {
