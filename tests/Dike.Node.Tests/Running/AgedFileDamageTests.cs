@@ -53,7 +53,7 @@ public sealed class AgedFileDamageTests
             },
             (directory, node) =>
             {
-                long number = NodeSurvey.Run(directory, new SurveyOptions()).Segments.Where(segment => segment.UsedBlocks > 0).SkipLast(1).Last().Number;
+                long number = UsedSegments(directory)[^2];
                 Assert.False(File.Exists(PathOf(directory.Location, 1)), $"the first file is still there at segment {number}");
                 byte[] whole = File.ReadAllBytes(PathOf(directory.Location, number));
 
@@ -62,6 +62,15 @@ public sealed class AgedFileDamageTests
                 old[node].AsSpan(from, node == 2 ? SegmentBytes - from : BlockFormat.BlockBytes).CopyTo(whole.AsSpan(from));
                 File.WriteAllBytes(PathOf(directory.Location, number), whole);
             });
+    }
+
+    private static long[] UsedSegments(DataDirectory directory) => [.. NodeSurvey.Run(directory, new SurveyOptions()).Segments.Where(segment => segment.UsedBlocks > 0).Select(segment => segment.Number)];
+
+    /// <summary>A journal that has just been trimmed has no segment but the one that it writes.</summary>
+    private static bool HasFullSegment(string location)
+    {
+        using DataDirectory directory = DataDirectory.Open(location);
+        return UsedSegments(directory).Length > 1;
     }
 
     private static string PathOf(string directory, long segment) => Path.Combine(directory, "journal", $"{segment:D10}.segment");
@@ -91,6 +100,16 @@ public sealed class AgedFileDamageTests
         for (int node = 0; node < 3; node++)
         {
             await cluster.StopNodeAsync(node);
+            while (!HasFullSegment(cluster.DirectoryOf(node)))
+            {
+                Assert.InRange(sum, 0, 20_000);
+                await cluster.StartAllAsync();
+                await DamagedCluster.AddAsync(cluster, sum);
+                sum += DamagedCluster.Adds;
+                await cluster.RequireEqualReplicasAsync($"more of a journal on node {node}");
+                await cluster.StopNodeAsync(node);
+            }
+
             using (DataDirectory directory = DataDirectory.Open(cluster.DirectoryOf(node)))
             {
                 damage(directory, node);
