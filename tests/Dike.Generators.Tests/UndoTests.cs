@@ -119,7 +119,7 @@ public sealed class UndoTests
             (int key, byte n) = (random.Next(keys), (byte)(random.Next(commandsPerFailure) == 0 ? 0 : random.Next(1, 256)));
             StoredResult result = replica.Apply("Do", [n], $"key-{key}");
             hashes[key] = n == 0 ? hashes[key] : (hashes[key] * 31) + n;
-            Assert.Equal(n == 0 ? [] : BitConverter.GetBytes(hashes[key]), result.Value.ToArray());
+            Assert.Equal(n == 0 ? "" : Convert.ToHexString(BitConverter.GetBytes(hashes[key])), Convert.ToHexString(result.Value.Span));
             if (command is 3_000 or 30_000)
             {
                 replica.Applier.ReleaseLog();
