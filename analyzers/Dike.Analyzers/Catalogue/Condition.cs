@@ -47,6 +47,9 @@ internal enum Condition
     /// <summary>The result may have to be rounded.</summary>
     Inexact,
 
+    /// <summary><c>CompressionMode.Decompress</c> is not given.</summary>
+    Compresses,
+
     /// <summary>Not when members of the type are used, but when it is caught, is an attribute, or stands behind a keyword. This and all below are of such types.</summary>
     Language,
 

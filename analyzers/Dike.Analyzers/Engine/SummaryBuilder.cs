@@ -94,7 +94,7 @@ internal sealed class SummaryBuilder
         switch (operation.Kind)
         {
             case OperationKind.Invocation when operation is IInvocationOperation call:
-                _body.AddCall(call.TargetMethod, call, call.ConstrainedToType);
+                _body.AddCall(call.TargetMethod.AsDeclared(), call, call.ConstrainedToType);
                 break;
             case OperationKind.MethodReference when operation is IMethodReferenceOperation reference:
                 AddMethodGroup(reference);

@@ -53,6 +53,11 @@ internal static class Symbols
     /// <summary>Whether it stands in a block <c>extension(T receiver)</c>, and so gets its receiver as an argument.</summary>
     public static bool IsOfExtensionBlock(this ISymbol? member) => member?.ContainingSymbol is INamedTypeSymbol { IsExtension: true };
 
+    /// <summary>The member of an extension block for which the compiler has made this static method; any other method as it is.</summary>
+    public static IMethodSymbol AsDeclared(this IMethodSymbol method) => method is not { IsStatic: true, IsImplicitlyDeclared: true, IsGenericMethod: false, ContainingType.IsStatic: true } ? method
+        : method.ContainingType.GetTypeMembers().Where(block => block.IsExtension).SelectMany(block => block.GetMembers()).OfType<IMethodSymbol>()
+            .FirstOrDefault(member => method.IsSame(member.AssociatedExtensionImplementation)) ?? method;
+
     /// <summary>The attribute may stand on a property or on the field behind it, and counts for both.</summary>
     public static bool IsTransient(this ISymbol member) => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || member switch
     {

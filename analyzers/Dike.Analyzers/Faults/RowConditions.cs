@@ -56,6 +56,7 @@ internal static class RowConditions
         Condition.OwnFormat => !Formatting.HasCulture(use) && Formatting.NeedsCulture(use.Receiver(), member.ContainingType, Formatting.FormatOf(use), body),
         Condition.NotUtc => !new Zones(body).IsUtc((use as IConversionOperation)?.Operand ?? use.Subject()),
         Condition.Inexact => !IsExactPower(use),
+        Condition.Compresses => use.Given("CompressionMode")?.Symbol()?.Name != "Decompress",
         Condition.NoStyle => Formatting.HasCulture(use) && !KeepsZoneOut(member, use),
         Condition.Used => use.Parent is not IExpressionStatementOperation && !use.IsOverwritten(),
         Condition.Unsorted => !IsSortedOrCounted(use),

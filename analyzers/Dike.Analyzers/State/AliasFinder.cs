@@ -124,11 +124,13 @@ internal sealed class AliasFinder
 
     private IEnumerable<Alias> Find(IOperation value) => value switch
     {
+        IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.PatternInput, Parent.Parent: IPropertySubpatternOperation { Parent: IPatternOperation pattern } } => Variables.MatchedBy(pattern),
         IInstanceReferenceOperation => value.IsThis() ? new[] { Alias.This } : [],
         ILocalReferenceOperation when _isReply && value.Function() is { } reply && !reply.Declares(value.Symbol()!) => OfCaptured(value),
         ILocalReferenceOperation or IParameterReferenceOperation => Variables.Of(value),
         IFieldReferenceOperation or IPropertyReferenceOperation => OfMember((IMemberReferenceOperation)value),
         IInvocationOperation or IObjectCreationOperation => Calls.ResultOf(value).Concat(OfInitializer((value as IObjectCreationOperation)?.Initializer)),
+        _ when CallAliases.OperatorOf(value)?.IsOf(_engine.Compilation) == true => Calls.ResultOf(value),
         IConversionOperation conversion => conversion.OperatorMethod is null || Mutability.IsWindow(value.Type) ? Of(conversion.Operand) : [],
         IArrayElementReferenceOperation or IImplicitIndexerReferenceOperation => OfElement(value, value.ChildOperations.First()),
         IConditionalAccessInstanceOperation receiver => Of(receiver.Accessed()),

@@ -14,7 +14,10 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
 {
     public int Depth { get; } = depth;
 
-    public static IMethodSymbol? MethodOf(IOperation call) => call.Symbol() is IPropertySymbol property ? property.GetMethod : call.Symbol() as IMethodSymbol;
+    public static IMethodSymbol? MethodOf(IOperation call) => call.Symbol() is IPropertySymbol property ? property.GetMethod : (call.Symbol() as IMethodSymbol)?.AsDeclared() ?? OperatorOf(call);
+
+    public static IMethodSymbol? OperatorOf(IOperation value) =>
+        (value as IBinaryOperation)?.OperatorMethod ?? (value as IUnaryOperation)?.OperatorMethod ?? (value as IConversionOperation)?.OperatorMethod;
 
     public ImmutableArray<(int Ordinal, Alias Value)> PassedBy(IOperation call)
     {
@@ -23,7 +26,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         IOperation? receiver = isChangedInPlace ? call.ChildOperations.First() : call.Receiver();
         bool onlyLooks = (MethodOf(call) is { IsReadOnly: true } or { MethodKind: MethodKind.PropertyGet } && call.Assignment() is null) || receiver?.Type?.IsReadOnly == true;
         Add(Alias.Receiver, onlyLooks && !Mutability.IsPlain(receiver?.Type) ? aliases.Of(receiver) : aliases.Changed(receiver).Concat(aliases.OfCopiedStruct(receiver)));
-        if (call is IBinaryOperation or IUnaryOperation or ICompoundAssignmentOperation or IIncrementOrDecrementOperation)
+        if (call is IBinaryOperation or IUnaryOperation or IConversionOperation or ICompoundAssignmentOperation or IIncrementOrDecrementOperation)
         {
             int ordinal = 0;
             foreach (IOperation operand in call.ChildOperations.Skip(isChangedInPlace ? 1 : 0))
@@ -36,7 +39,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         {
             if (argument.Parameter is { RefKind: not RefKind.Out } parameter)
             {
-                Add(parameter.Ordinal, parameter.RefKind == RefKind.Ref ? aliases.Owners(argument.Value) : aliases.Of(argument.Value));
+                Add(OrdinalOf(argument), parameter.RefKind == RefKind.Ref ? aliases.Owners(argument.Value) : aliases.Of(argument.Value));
             }
         }
 
@@ -70,7 +73,8 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         }
 
         var definition = (IMethodSymbol)method.Definition();
-        IParameterSymbol? declared = output is null ? null : definition.Parameters[output.Ordinal];
+        int added = ((output?.ContainingSymbol as IMethodSymbol)?.Parameters.Length ?? 0) - definition.Parameters.Length;
+        IParameterSymbol? declared = output is null ? null : definition.Parameters[output.Ordinal - added];
         return Depth == 0 || !method.IsOf(engine.Compilation) ? [] : AtCall(call, engine.Remember((ISymbol?)declared ?? definition, Depth, () => AliasFinder.Few(Returned(definition, declared))));
     }
 
@@ -80,8 +84,10 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         ISymbol callee = MethodOf(call)!.Definition();
         return ofCallee.SelectMany(relative => (relative.Root switch
         {
-            null when !callee.IsNestedFunction() => aliases.Of(call.Receiver()),
-            IParameterSymbol own when own.ContainingSymbol.IsSame(callee) => aliases.Of(call.Arguments().FirstOrDefault(argument => argument.Parameter?.Ordinal == own.Ordinal)?.Value),
+            null when !callee.IsNestedFunction() => aliases.Of(callee.IsOfExtensionBlock() ? call.Subject() : call.Receiver()),
+            IParameterSymbol own when own.ContainingSymbol.IsSame(callee) => aliases.Of(OperatorOf(call) is null
+                ? call.Arguments().FirstOrDefault(argument => OrdinalOf(argument) == own.Ordinal)?.Value
+                : call.ChildOperations.ElementAtOrDefault(own.Ordinal)),
             var shared => [Alias.Of(shared)],
         }).Select(actual => actual.Then(relative))).OfType<Alias>();
     }
@@ -100,9 +106,13 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
             return ByType(call, invoke.Parameters[parameter.Ordinal].Type);
         }
 
-        IParameterSymbol callback = method.Parameters[taker.Ordinal];
-        return Depth == 0 ? [] : AtCall(call, AliasFinder.Few(engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[parameter.Ordinal]));
+        return Depth == 0 || method.Parameters.ElementAtOrDefault(OrdinalOf((IArgumentOperation)function.Parent.Parent)) is not { } callback ? []
+            : AtCall(call, AliasFinder.Few(engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[parameter.Ordinal]));
     }
+
+    /// <summary>A member of an extension block that is called as a static method gets its receiver first.</summary>
+    private static int OrdinalOf(IArgumentOperation argument) =>
+        argument.Parameter is { } parameter ? parameter.Ordinal - (argument.Parent is IInvocationOperation { TargetMethod: { IsStatic: true } called } && !called.AsDeclared().IsStatic ? 1 : 0) : int.MaxValue;
 
     /// <summary>What a method invokes its callback with, by ordinal.</summary>
     private ILookup<int, Alias> ArgumentsOf(IParameterSymbol callback, IMethodSymbol method)

@@ -60,6 +60,8 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
     private static IOperation? FillingOf(IOperation variable) => variable.Parent switch
     {
         IInvocationOperation call when Mutators.Stores(call.TargetMethod) => call,
+        IConditionalAccessOperation access when access.Operation == variable =>
+            access.WhenNotNull.Descendants().OfType<IConditionalAccessInstanceOperation>().Where(receiver => receiver.Accessed() == variable).Select(FillingOf).FirstOrDefault(),
         IMemberReferenceOperation or IArrayElementReferenceOperation => variable.Parent.Assignment() as ISimpleAssignmentOperation,
         _ => null,
     };

@@ -39,6 +39,11 @@ public sealed class DIKE0052Tests
     [InlineData("public class Bag { public List<int> All = []; public IEnumerator<int> GetEnumerator() { All.Sort(); return All.GetEnumerator(); } } Bag bag = new(); "
         + "[Query] public int A() { foreach (int n in [|bag|]) { } return 0; }")]
     [InlineData("enum Mode { Try, Do } [Query] public int A() => Book(Mode.Try) + [|Book(Mode.Do)|]; int Book(Mode mode) => mode == Mode.Do ? ++count : 0;")]
+    [InlineData("sealed class Ticket { public int N; public int Next => ++N; } readonly Ticket ticket = new(); [Query] public bool A() => ticket is { [|Next|]: > 0 };")]
+    [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static Bag operator |(Bag? a, Bag b) => a ?? b; } readonly Bag bag = new([]); [Query] public int A() { [|(null | bag).All.Add(1)|]; return 0; }")]
+    [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static implicit operator List<int>(Bag a) => a.All; } readonly Bag bag = new([]); [Query] public int A() { List<int> all = bag; [|all.Add(1)|]; return 0; }")]
+    [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static explicit operator int(Bag a) { a.All.Sort(); return 0; } } readonly Bag bag = new([]); [Query] public int A() => [|(int)bag|];")]
+    [InlineData("[Query] public int A() { List<Order>? some = count > 0 ? [] : null; some?.Add(current); [|some![0].Amount++|]; return 0; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", members);
 
     [Theory]
@@ -69,5 +74,10 @@ public sealed class DIKE0052Tests
     [InlineData("""public struct Once { public int N; public override string ToString() => N++ > 0 ? "a" : "b"; } private Once once; [Query] public string A() => $"{once}";""")]
     [InlineData("enum Mode { Try, Do } [Query] public int A() => Book(Mode.Try); "
         + "int Book(Mode mode) { if (mode == Mode.Do) count++; if (mode is not Mode.Try) count++; if (mode != Mode.Do) return 0; return ++count; }")]
+    [InlineData("sealed class Ticket { public int N; public int Next => ++N; } [Query] public bool A() => new Ticket() is { Next: > 0 } && current is { Notes.Count: > 0 };")]
+    [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static Bag operator +(Bag a, int n) => new([.. a.All, n]); } readonly Bag bag = new([]); [Query] public int A() { (bag + 1).All.Add(2); return 0; }")]
+    [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static Bag operator |(Bag a, Bag b) => b; } readonly Bag bag = new([]); [Query] public int A() { (bag | new Bag([])).All.Add(1); return 0; }")]
+    [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static implicit operator List<int>(Bag a) => [.. a.All]; } readonly Bag bag = new([]); [Query] public int A() { List<int> all = bag; all.Add(1); return 0; }")]
+    [InlineData("[Query] public int A() { List<Order>? some = count > 0 ? [] : null; some?.Add(current.Copy()); some![0].Amount++; return 0; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }
