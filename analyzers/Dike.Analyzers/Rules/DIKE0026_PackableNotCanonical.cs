@@ -34,5 +34,7 @@ internal static class DIKE0026_PackableNotCanonical
     private static string? FaultOf(ITypeSymbol type) =>
         PackableParts.IsOfBaseLibrary(type) && Unordered.Contains(type.Name) ? $"in the order of its {type.Name}"
         : type.IsUnmanagedType && StructLayouts.IsPadded(type) ? $"with the padding of {type.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat)}"
+        : type is INamedTypeSymbol named && PackableShapes.Find(named) is not null && PackableParts.MembersOf(named).FirstOrDefault(PackableParts.IsWrittenThoughTransient) is { } transient
+            ? $"with the transient member {((transient as IFieldSymbol)?.AssociatedSymbol ?? transient).Name}, which lacks [MemoryPackIgnore]"
         : null;
 }

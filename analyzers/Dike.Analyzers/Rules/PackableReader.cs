@@ -50,8 +50,12 @@ internal sealed class PackableReader
     public bool IsConstant(ISymbol member) =>
         member is IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod: null }
         && (!Mutability.CanChange(PackableParts.TypeOf(member)) || IsComparer(PackableParts.TypeOf(member)))
-        && !_reading.Changes.Any(change => change.Member == member.Name && _replaced.Any(other => MemberComparers.Mentions(change.Change, other)))
+        && (Mutability.IsPlain(PackableParts.TypeOf(member)) || !_reading.Changes.Any(change => change.Member == member.Name && ShowsWhatIsReplaced(change.Change)))
         && _others.All(other => !other.Fed.Contains(member.Name) && other.Changes.Except(_reading.Changes).All(change => change.Member != member.Name));
+
+    /// <summary>A lambda looks at a member when it is called.</summary>
+    private bool ShowsWhatIsReplaced(SyntaxNode change) => change is AssignmentExpressionSyntax assignment
+        && assignment.Right.DescendantNodesAndSelf(node => node is not LambdaExpressionSyntax).Any(node => node is IdentifierNameSyntax name && _replaced.Contains(name.Identifier.ValueText));
 
     private static IEnumerable<SyntaxNode> CodeOf(IEnumerable<ISymbol> methods) => methods.SelectMany(method => method.DeclaringSyntaxReferences).Select(reference => reference.GetSyntax())
         .Where(code => code is BaseMethodDeclarationSyntax or AccessorDeclarationSyntax);

@@ -51,7 +51,9 @@ internal sealed class PackableRun(INamedTypeSymbol type)
             EnterFirstConstructor(scope);
         }
 
-        foreach (SyntaxNode node in code is BaseMethodDeclarationSyntax or AccessorDeclarationSyntax ? code.DescendantNodes(node => node is not (ConstructorInitializerSyntax or AttributeListSyntax)) : [])
+        // Local functions once more, for they may stand in front of their calls.
+        SyntaxNode[] body = code is BaseMethodDeclarationSyntax or AccessorDeclarationSyntax ? [.. code.DescendantNodes(node => node is not (ConstructorInitializerSyntax or AttributeListSyntax))] : [];
+        foreach (SyntaxNode node in body.Concat(body.OfType<LocalFunctionStatementSyntax>().SelectMany(function => function.DescendantNodes())))
         {
             Follow(node, scope);
         }
@@ -67,9 +69,9 @@ internal sealed class PackableRun(INamedTypeSymbol type)
 
     private void Follow(SyntaxNode node, Scope scope)
     {
-        if (NameDeclaredBy(node) is { } local && node.Parent?.Parent != scope.Code && ReadsInput(node is ForEachStatementSyntax loop ? loop.Expression : SourceOf(node), node, scope))
+        if (NameDeclaredBy(node) is { } declared && node.Parent?.Parent != scope.Code && ReadsInput(node is ForEachStatementSyntax loop ? loop.Expression : SourceOf(node), node, scope))
         {
-            scope.Inputs.Add(local);
+            scope.Inputs.Add(declared);
         }
 
         foreach (IdentifierNameSyntax changed in ChangedBy(node))
@@ -89,6 +91,12 @@ internal sealed class PackableRun(INamedTypeSymbol type)
                     Enter(setter, isFed ? ["value"] : [], IsChosen(node, scope));
                 }
             }
+        }
+
+        if (node is InvocationExpressionSyntax { Expression: IdentifierNameSyntax called } local && ReadsInput(local.ArgumentList, node, scope))
+        {
+            scope.Inputs.UnionWith(scope.Code!.DescendantNodes().OfType<LocalFunctionStatementSyntax>().Where(function => function.Identifier.ValueText == called.Identifier.ValueText)
+                .SelectMany(function => function.ParameterList.Parameters).Select(parameter => parameter.Identifier.ValueText));
         }
 
         if (node is IdentifierNameSyntax helper)
@@ -125,17 +133,20 @@ internal sealed class PackableRun(INamedTypeSymbol type)
         .SelectMany(outer => outer.ChildNodes().OfType<ExpressionSyntax>()).Any(head => NamesInput(head, scope));
 
     private bool NamesInput(SyntaxNode value, Scope scope, SyntaxNode? except = null) => value.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>().Any(name => name != except
-        && (scope.IsLocal(name) ? scope.Inputs.Contains(name.Identifier.ValueText) : Fed.Contains(name.Identifier.ValueText) || IsComputedOfInput(name.Identifier.ValueText)));
+        && (scope.IsLocal(name) ? scope.Inputs.Contains(name.Identifier.ValueText) : ShowsInput(name.Identifier.ValueText, [])));
 
-    private bool IsComputedOfInput(string name) => _members.Where(member => member.Name == name && (member is IMethodSymbol || ObjectMember.HasAccessorBody(member)))
-        .SelectMany(member => member.DeclaringSyntaxReferences).Any(code => Fed.Any(fed => MemberComparers.Mentions(code.GetSyntax(), fed)));
+    /// <summary>Whether a member has it, or is code that names one which has.</summary>
+    private bool ShowsInput(string name, HashSet<string> seen) => Fed.Contains(name)
+        || (seen.Add(name) && _members.Where(member => member.Name == name && (member is IMethodSymbol || ObjectMember.HasAccessorBody(member))).SelectMany(member => member.DeclaringSyntaxReferences)
+            .SelectMany(code => code.GetSyntax().DescendantNodes()).OfType<IdentifierNameSyntax>().Any(inner => ShowsInput(inner.Identifier.ValueText, seen)));
 
-    /// <summary>What is assigned or has something assigned in it, what a call gets by reference, and what a call whose value is dropped is made on or given.</summary>
+    /// <summary>What is assigned or has something assigned in it, what is added to, what a call gets by reference, and what a call whose value is dropped is made on or given.</summary>
     private static IEnumerable<IdentifierNameSyntax> ChangedBy(SyntaxNode node) => (node switch
     {
         AssignmentExpressionSyntax assignment => assignment.Left.DescendantNodesAndSelf(part => part is not BracketedArgumentListSyntax),
         PrefixUnaryExpressionSyntax or PostfixUnaryExpressionSyntax when Places.MayBeChanged(node.ChildNodes().First()) => node.DescendantNodes(part => part is not BracketedArgumentListSyntax),
         InvocationExpressionSyntax { Parent: ExpressionStatementSyntax or ArrowExpressionClauseSyntax } => node.DescendantNodes(),
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Add" or "TryAdd" or "Append" } adding } => adding.Expression.DescendantNodesAndSelf(),
         InvocationExpressionSyntax call => call.ArgumentList.Arguments.Where(IsByReference).SelectMany(argument => argument.DescendantNodes()),
         _ => [],
     }).OfType<IdentifierNameSyntax>();

@@ -130,7 +130,7 @@ internal sealed class AliasFinder
         ILocalReferenceOperation or IParameterReferenceOperation => Variables.Of(value),
         IFieldReferenceOperation or IPropertyReferenceOperation => OfMember((IMemberReferenceOperation)value),
         IInvocationOperation or IObjectCreationOperation => Calls.ResultOf(value).Concat(OfInitializer((value as IObjectCreationOperation)?.Initializer)),
-        _ when CallAliases.OperatorOf(value)?.IsOf(_engine.Compilation) == true => Calls.ResultOf(value),
+        _ when CallAliases.OperatorOf(value)?.IsOf(_engine.Compilation) == true && !Mutability.IsWindow(value.Type) => Calls.ResultOf(value),
         IConversionOperation conversion => conversion.OperatorMethod is null || Mutability.IsWindow(value.Type) ? Of(conversion.Operand) : [],
         IArrayElementReferenceOperation or IImplicitIndexerReferenceOperation => OfElement(value, value.ChildOperations.First()),
         IConditionalAccessInstanceOperation receiver => Of(receiver.Accessed()),

@@ -34,7 +34,7 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
         }
 
         // An OnRestored that uses both may tie them again.
-        return restore[member].Any(use => use.Assignment() is not null) ? null
+        return restore[member].Any(use => use.Assignment() is not null || use.Parent.Symbol()?.Name == "Clear") ? null
             : constructor[member].Where(use => use.Function() is not IAnonymousFunctionOperation).Select(use => use.Assignment()).OfType<ISimpleAssignmentOperation>()
                 .SelectMany(made => ReplacedIn(made.Value)).FirstOrDefault(held => !restore.Contains(member) || !restore.Contains(held)) is { } cut
                 ? $"the constructor gives it '{cut.Name}', {Replaced}; make it again in OnRestored"
@@ -44,7 +44,8 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
     /// <summary>A lambda that names a member looks at it when it is called.</summary>
     public IEnumerable<(ISymbol Sorted, string Fault)> FaultsOfComparers() =>
         from ranking in _rankings
-        where ranking.Comparer.Unconverted() is IObjectCreationOperation && restore[ranking.Sorted].All(use => use.Assignment() is null)
+        where ranking.Comparer.Unconverted() is IObjectCreationOperation { Type: { } type } && type.AllInterfaces.Any(role => role.Name == "IComparer")
+            && restore[ranking.Sorted].All(use => use.Assignment() is null)
         let held = ReplacedIn(ranking.Comparer).FirstOrDefault()
         where held is not null
         select (ranking.Sorted, $"has a comparer that holds '{held.Name}', {Replaced}; use Comparer<T>.Create with a lambda that names '{held.Name}'");

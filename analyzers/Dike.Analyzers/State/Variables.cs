@@ -109,7 +109,7 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
         IIsPatternOperation test => aliases.Of(test.Value),
         ISwitchExpressionArmOperation { Parent: ISwitchExpressionOperation choice } => aliases.Of(choice.Value),
         ICaseClauseOperation { Parent.Parent: ISwitchOperation choice } => aliases.Of(choice.Value),
-        IPropertySubpatternOperation { Parent: IPatternOperation outer } part => MatchedBy(outer).Enter(pattern.InputType, part.Member.Symbol()),
+        IPropertySubpatternOperation part => aliases.Of(part.Member),
         IRecursivePatternOperation or IListPatternOperation => MatchedBy((IPatternOperation)pattern.Parent).Enter(pattern.InputType),
         IPatternOperation outer and not ISlicePatternOperation => MatchedBy(outer),
         _ => [],

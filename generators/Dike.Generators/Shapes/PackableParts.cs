@@ -44,7 +44,7 @@ internal static class PackableParts
         }
     }
 
-    /// <summary>Whether it is certain that the bytes follow from what the members hold: no padding, no order of a hash collection, and no code of the user's that says what is written.</summary>
+    /// <summary>Whether it is certain that the bytes follow from what the members hold: no padding, no order of a hash collection, nothing transient, and no code of the user's that says what is written.</summary>
     public static bool AreSteady(ITypeSymbol root, IAssemblySymbol own)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
@@ -61,6 +61,10 @@ internal static class PackableParts
         && (member.DeclaredAccessibility == Accessibility.Public || SymbolNames.HasAttribute(member, "MemoryPack.MemoryPackIncludeAttribute"))
         && !SymbolNames.HasAttribute(member, Ignore);
 
+    /// <summary>MemoryPack does not know the attribute, which may stand on the field behind a property.</summary>
+    public static bool IsWrittenThoughTransient(ISymbol member) =>
+        SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) && IsWritten((member as IFieldSymbol)?.AssociatedSymbol ?? member);
+
     public static bool IsOfBaseLibrary(ITypeSymbol type) => type is INamedTypeSymbol named && ObjectShapes.IsOfBaseLibrary(named);
 
     private static bool IsSteady(ITypeSymbol type, IAssemblySymbol own) => type switch
@@ -73,6 +77,7 @@ internal static class PackableParts
 
     private static bool DecidesWhatIsWritten(ISymbol member) =>
         (member is IMethodSymbol { IsStatic: true, Arity: 1 } && member.Name.EndsWith("Serialize", StringComparison.Ordinal))
+        || IsWrittenThoughTransient(member)
         || member.GetAttributes().Any(attribute => attribute.AttributeClass is { Name: "MemoryPackOnSerializingAttribute" } or { BaseType.Name: "MemoryPackCustomFormatterAttribute" })
         || (IsWritten(member) && member is IPropertySymbol { GetMethod: { } getter } && getter.DeclaringSyntaxReferences.Any(code => code.GetSyntax() is not (ParameterSyntax or AccessorDeclarationSyntax { Body: null, ExpressionBody: null })));
 }

@@ -91,7 +91,7 @@ internal abstract class MachineType
         var again = new ArrayBufferWriter<byte>(Contract.ExportMayVary ? 1 : state.Length);
         return Contract.ExportMayVary || (TryExport(machine, again, out _) && again.WrittenSpan.SequenceEqual(state)) ? null : new InvalidOperationException(
             "The state that the command leaves would come back from a restore as another one. A constructor or setter must store the object or collection that it is given, or an equal copy, "
-            + "MemoryPack must be able to set all that it writes, and OnRestored may change only transient members.");
+            + "MemoryPack must be able to set all that it writes, and its callbacks and OnRestored may change only transient members.");
     }
 
     private FrozenDictionary<uint, UndoKind> WaysOfCommands() =>

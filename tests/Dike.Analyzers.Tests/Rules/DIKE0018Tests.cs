@@ -54,6 +54,8 @@ public sealed class DIKE0018Tests
     [InlineData("sealed class By(List<int> held) : IComparer<int> { public int Compare(int a, int b) => held[a] - held[b]; } readonly SortedSet<int> board; public Auction() => board = new(new By(numbers));")]
     [InlineData("readonly SortedSet<int> board; public Auction() => board = new(Comparer<int>.Create((a, b) => slots[a] - slots[b]));")]
     [InlineData("[Transient] readonly IEnumerable<Order> all; public Auction() => all = open.AsReadOnly();")]
+    [InlineData("[Transient] readonly List<Order> hot; public Auction() => hot = [current]; void OnRestored() => hot.Clear();")]
+    [InlineData("sealed record Wrap(Order Of, int Sign); sealed class By(int sign) : IComparer<int> { public int Compare(int a, int b) => sign * (a - b); } readonly SortedSet<int> board; public Auction() { var how = new Wrap(current, 1); board = new(new By(how.Sign)); }")]
     [InlineData("[Transient] Order? last; [Transient] readonly Action note; public Auction() => note = () => last = current;")]
     [InlineData("[Transient] readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> by; public Auction() => by = stock.GetAlternateLookup<ReadOnlySpan<char>>(); "
         + "[Command] public bool A(string s) => by.TryAdd(s, 1); [Command] public bool B(string s) => by.ContainsKey(s);")]

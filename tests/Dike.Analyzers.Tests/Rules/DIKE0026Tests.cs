@@ -15,6 +15,7 @@ public sealed class DIKE0026Tests
     [InlineData("record P(Q[] Items); public record struct Q(long A, int B);", "held.Items")]
     [InlineData("record P(long? Count);", "held.Count")]
     [InlineData("record P(DateTimeOffset At);", "held.At")]
+    [InlineData("class P { [Transient] public string? Text { get; set; } }", "Text, which lacks [MemoryPackIgnore]")]
     public async Task State_WithBytesThatFollowHistory_IsReportedWithItsPath(string types, string words)
     {
         Microsoft.CodeAnalysis.Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"{Packable}{types} private readonly List<P> held = [];")));

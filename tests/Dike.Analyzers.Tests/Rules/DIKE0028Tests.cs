@@ -69,6 +69,10 @@ public sealed class DIKE0028Tests
     [InlineData("class P { public P(string text) { Text = text; if (int.TryParse(text, out int read)) number = read; } public string Text { get; } private int number; }")]
     [InlineData("class P { public int Price { get; set; } public int Count { get; set { field = value; Sum(); } } private int total; void Sum() => total = Price * Count; }")]
     [InlineData("class P { public P(int n) { N = n; var all = new List<int>(); all.Add(n); copy = all; } public int N { get; } private readonly List<int> copy; }")]
+    [InlineData("class P { public P(int[] all) { void Put(int n) => copy.Add(n); All = all; foreach (int one in all) Put(one); } public int[] All { get; } private readonly List<int> copy = []; }")]
+    [InlineData("class P { public P(int[] all) { All = all; var seen = new HashSet<int>(); foreach (int one in all) if (!seen.Add(one)) return; set = seen; } public int[] All { get; } private readonly HashSet<int>? set; }")]
+    [InlineData("class P { public P(int n) { N = n; twice = Twice(); } public int N { get; } private int twice; int Twice() => 2 * Once; int Once => N; }")]
+    [InlineData("class P { public P() { sum = () => All.Sum(); name = nameof(All); } public List<int> All { get; set; } = []; private readonly Func<int> sum; private readonly string name; }")]
     public Task State_ThatComesBackWhole_IsQuiet(string types) => Verify.MachineAsync($"{Packable}{types} private readonly List<P> held = [];");
 
     [Fact]

@@ -44,6 +44,7 @@ public sealed class DIKE0052Tests
     [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static implicit operator List<int>(Bag a) => a.All; } readonly Bag bag = new([]); [Query] public int A() { List<int> all = bag; [|all.Add(1)|]; return 0; }")]
     [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static explicit operator int(Bag a) { a.All.Sort(); return 0; } } readonly Bag bag = new([]); [Query] public int A() => [|(int)bag|];")]
     [InlineData("[Query] public int A() { List<Order>? some = count > 0 ? [] : null; some?.Add(current); [|some![0].Amount++|]; return 0; }")]
+    [InlineData("sealed class Ticket { public int N; public int Next => ++N; } sealed class Desk { public Ticket Last = new(); } readonly Desk desk = new(); [Query] public bool A() => desk is { Last: { [|Next|]: > 0 } };")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", members);
 
     [Theory]
@@ -79,5 +80,6 @@ public sealed class DIKE0052Tests
     [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static Bag operator |(Bag a, Bag b) => b; } readonly Bag bag = new([]); [Query] public int A() { (bag | new Bag([])).All.Add(1); return 0; }")]
     [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static implicit operator List<int>(Bag a) => [.. a.All]; } readonly Bag bag = new([]); [Query] public int A() { List<int> all = bag; all.Add(1); return 0; }")]
     [InlineData("[Query] public int A() { List<Order>? some = count > 0 ? [] : null; some?.Add(current.Copy()); some![0].Amount++; return 0; }")]
+    [InlineData("sealed class Ticket { public int N; public int Next => ++N; } sealed class Desk { public int M; public Ticket Fresh => new(); } readonly Desk desk = new(); [Query] public bool A() => desk is { Fresh.Next: > 0 };")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

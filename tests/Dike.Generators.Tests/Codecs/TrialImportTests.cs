@@ -110,6 +110,9 @@ public sealed class TrialImportTests
     [InlineData("public int Twice => 2 * N;", true)]
     [InlineData("[MemoryPack.Utf16StringFormatter] public string? Name;", true)]
     [InlineData("[MemoryPack.MemoryPackOnSerializing] void Count() => N++;", true)]
+    [InlineData("[Transient] public string? Text { get; set; }", true)]
+    [InlineData("[field: Transient] public List<int> Memo { get; } = [];", true)]
+    [InlineData("[Transient, MemoryPack.MemoryPackIgnore] public string? Text;", false)]
     public void Contract_PackableType_IsComparedOnlyIfItsBytesCannotDifferByChance(string members, bool mayVary) => Assert.Equal(
         mayVary,
         Consumer.Of($"[MemoryPack.MemoryPackable] public partial class P {{ public int N {{ get; set => field = Math.Abs(value); }} {members} }} [StateMachine] public partial class M {{ public P? Held; }}")
