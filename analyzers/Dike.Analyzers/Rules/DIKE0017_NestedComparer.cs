@@ -1,3 +1,4 @@
+using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -10,7 +11,7 @@ internal static class DIKE0017_NestedComparer
 
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
-        "Nested collection has a comparer that a restore cannot know",
+        "Collection has a comparer that a restore cannot know",
         "This {0} goes into the state of '{1}' with {2}, and a restored one would have another: the command will fail; use {3}",
         RuleCategory.Shape,
         DiagnosticSeverity.Warning,
@@ -32,6 +33,11 @@ internal static class DIKE0017_NestedComparer
 
         bool isText = type.TypeArguments[0].SpecialType == SpecialType.System_String;
         IOperation? comparer = creation.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "comparer")?.Value;
+        if (comparer is not null && IsEqualToNoOther(comparer.Unconverted()) && MemberGiven(creation) is { } member && machines.Value.FirstOrDefault(parts => parts.IsAssignable(member)) is { } keeper)
+        {
+            return Diagnostic.Create(Descriptor, creation.Syntax.GetLocation(), type.Name, keeper.Name, comparer.Syntax.ToString(), $"a comparer in a static field, or make '{member.Name}' readonly");
+        }
+
         string? name = ((comparer as IConversionOperation)?.Operand ?? comparer) switch
         {
             null or { ConstantValue.HasValue: true } => "Default",
@@ -43,6 +49,17 @@ internal static class DIKE0017_NestedComparer
                 Descriptor, creation.Syntax.GetLocation(), type.Name, machine.Name, comparer?.Syntax.ToString() ?? "the comparer of the culture", isText ? "StringComparer.Ordinal" : "the default comparer")
             : null;
     }
+
+    private static bool IsEqualToNoOther(IOperation comparer) => comparer is IInvocationOperation { TargetMethod: { Name: "Create", ContainingType.Name: "Comparer" } }
+        || (comparer is IObjectCreationOperation { Type: { IsReferenceType: true } type } && !type.Levels().SelectMany(level => level.GetMembers(nameof(Equals)))
+            .Any(method => method is IMethodSymbol { IsOverride: true, Parameters.Length: 1 }));
+
+    private static ISymbol? MemberGiven(IOperation value) => value.User() switch
+    {
+        IFieldInitializerOperation initializer => initializer.InitializedFields.FirstOrDefault(),
+        IPropertyInitializerOperation initializer => initializer.InitializedProperties.FirstOrDefault(),
+        var user => (user as IAssignmentOperation)?.Target.Symbol(),
+    };
 
     /// <summary>Whether a value is put into something of which the state is made, other than the machine itself.</summary>
     private static bool IsStored(IOperation value, StateParts parts, bool followsLocals) => value.Parent switch

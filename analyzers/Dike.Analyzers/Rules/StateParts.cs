@@ -8,6 +8,7 @@ internal sealed class StateParts
 {
     private readonly HashSet<ITypeSymbol> _levels;
     private readonly HashSet<ITypeSymbol> _members;
+    private readonly HashSet<ISymbol> _assignable;
     private readonly HashSet<ITypeSymbol> _nested = new(SymbolEqualityComparer.Default);
     private readonly HashSet<ISymbol> _keepingComparer = new(SymbolEqualityComparer.Default);
 
@@ -16,6 +17,7 @@ internal sealed class StateParts
         Name = machine.Type.Name;
         _levels = new(MachineLevels.Of(machine.Type), SymbolEqualityComparer.Default);
         _members = new(machine.State.Where(member => member.Problem is null).Select(member => member.Field.Type), SymbolEqualityComparer.Default);
+        _assignable = new(machine.State.Where(member => !member.Field.IsReadOnly).Select(member => member.Field.AssociatedSymbol ?? member.Field), SymbolEqualityComparer.Default);
         var open = new Stack<ITypeSymbol>(_members);
         while (open.Count > 0)
         {
@@ -36,6 +38,9 @@ internal sealed class StateParts
 
     /// <summary>Whether values of the type stand inside others.</summary>
     public bool IsNested(ITypeSymbol type) => _nested.Contains(type);
+
+    /// <summary>Whether it is a member of the machine that commands can assign. Its comparer has to equal that of a new machine.</summary>
+    public bool IsAssignable(ISymbol member) => _assignable.Contains(member);
 
     /// <summary>Whether it is the machine, or a type of its state.</summary>
     public bool Has(ITypeSymbol type) => _levels.Contains(type) || IsOfState(type);

@@ -13,6 +13,8 @@ public sealed class DIKE0017Tests
     [InlineData("[Command] public void A() { if (!rooms.TryGetValue(1, out var names)) rooms[1] = names = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
     [InlineData("private Hall hall = new(); public sealed class Hall { public HashSet<string> Names { get; set; } = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
     [InlineData("private Hall hall = new(1); public sealed record Hall(int Id) { public HashSet<string> Names { get; private set; } = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
+    [InlineData("private SortedSet<int> top = {|DIKE0017:new(Comparer<int>.Create((a, b) => b - a))|};")]
+    [InlineData("class Down : IComparer<int> { public int Compare(int a, int b) => b - a; } private SortedSet<int> Top { get; set; } public Auction() => Top = {|DIKE0017:new(new Down())|};")]
     public Task StoredWithAnotherComparer_IsReported(string members) => Verify.MachineAsync(State + members);
 
     [Theory]
@@ -22,5 +24,8 @@ public sealed class DIKE0017Tests
     [InlineData("[Command] public void A(string[] names) => rooms[1] = new HashSet<string>(new HashSet<string>(names, StringComparer.OrdinalIgnoreCase));")]
     [InlineData("[Command] public void A() => rooms[1] = new(rooms[2].Comparer);")]
     [InlineData("private Hall hall = new(); public sealed class Hall { public HashSet<string> Names { get; } = new(StringComparer.OrdinalIgnoreCase); }")]
+    [InlineData("private readonly SortedSet<int> top = new(Comparer<int>.Create((a, b) => b - a)); [Transient] private SortedSet<int> hot = new(Comparer<int>.Create((a, b) => b - a));")]
+    [InlineData("record Down : IComparer<int> { public int Compare(int a, int b) => b - a; } private SortedSet<int> top = new(new Down());")]
+    [InlineData("class Down : IComparer<int> { public int Compare(int a, int b) => b - a; } private static readonly Down Order = new(); private SortedSet<int> top = new(Order);")]
     public Task KnownComparerOrNotStored_IsQuiet(string members) => Verify.MachineAsync(State + members);
 }
