@@ -45,7 +45,6 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
     public IEnumerable<(ISymbol Sorted, string Fault)> FaultsOfComparers() =>
         from ranking in _rankings
         where ranking.Comparer.Unconverted() is IObjectCreationOperation { Type: { } type } && type.AllInterfaces.Any(role => role.Name == "IComparer")
-            && restore[ranking.Sorted].All(use => use.Assignment() is null)
         let held = ReplacedIn(ranking.Comparer).FirstOrDefault()
         where held is not null
         select (ranking.Sorted, $"has a comparer that holds '{held.Name}', {Replaced}; use Comparer<T>.Create with a lambda that names '{held.Name}'");

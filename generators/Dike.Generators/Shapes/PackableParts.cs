@@ -49,7 +49,9 @@ internal static class PackableParts
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
         ITypeSymbol[] parts = [.. Below(root, "", seen).Select(part => part.Type)];
-        return parts.All(part => part.IsUnmanagedType ? StructLayouts.IsDense(part) : IsSteady(part, own) && Of(part).All(inner => seen.Contains(inner.Type)));
+        return parts.All(part => part.IsUnmanagedType
+            ? StructLayouts.IsDense(part) && !StructLayouts.HasTransient(part)
+            : IsSteady(part, own) && Of(part).All(inner => seen.Contains(inner.Type)));
     }
 
     public static IEnumerable<ISymbol> MembersOf(INamedTypeSymbol type) => type.BaseType is { } level ? type.GetMembers().Concat(MembersOf(level)) : type.GetMembers();

@@ -5,11 +5,17 @@ namespace Dike.Generators.Shapes;
 /// <summary>How a struct without references lies in the memory of a 64-bit process.</summary>
 internal static class StructLayouts
 {
+    private const string LayoutAttribute = "System.Runtime.InteropServices.StructLayoutAttribute";
+
     /// <summary>Whether it has bytes that belong to no field. False where that is not known.</summary>
     public static bool IsPadded(ITypeSymbol type) => Of(type, 0) is { } layout && layout.Size > layout.Used;
 
     /// <summary>Whether it is known to have none.</summary>
     public static bool IsDense(ITypeSymbol type) => Of(type, 0) is { } layout && layout.Size == layout.Used;
+
+    /// <summary>Whether a field of a dense struct, or of one in it, is transient. It is copied with the others all the same.</summary>
+    public static bool HasTransient(ITypeSymbol type) => type is INamedTypeSymbol named && ScalarTypes.NameOf(type) is null
+        && (type.GetMembers().Any(member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute)) || PartsOf(named).Any(HasTransient));
 
     private static Layout? Of(ITypeSymbol type, int depth) => ScalarTypes.NameOf(type) switch
     {
@@ -52,11 +58,12 @@ internal static class StructLayouts
         { IsTupleType: true } => type.TupleElements.Select(element => element.Type),
         _ when ObjectShapes.IsOfBaseLibrary(type) => type.Name is "Nullable" or "KeyValuePair" ? type.TypeArguments : [],
         _ when type.GetMembers().Any(member => SymbolNames.HasAttribute(member, "System.Runtime.InteropServices.FieldOffsetAttribute")) => [],
+        _ when SymbolNames.FindAttribute(type, LayoutAttribute) is { } layout && SymbolNames.NamedArgument(layout, "Size", 0) > 0 => [],
         _ => type.GetMembers().OfType<IFieldSymbol>().Where(field => !field.IsStatic).Select(field => field.Type),
     };
 
     private static int PackingOf(INamedTypeSymbol type) =>
-        SymbolNames.FindAttribute(type, "System.Runtime.InteropServices.StructLayoutAttribute") is { } attribute && SymbolNames.NamedArgument(attribute, "Pack", 0) is > 0 and int pack ? pack : int.MaxValue;
+        SymbolNames.FindAttribute(type, LayoutAttribute) is { } attribute && SymbolNames.NamedArgument(attribute, "Pack", 0) is > 0 and int pack ? pack : int.MaxValue;
 
     private static Layout Arrange(IEnumerable<Layout> fields, int packing)
     {

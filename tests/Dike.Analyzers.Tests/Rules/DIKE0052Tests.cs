@@ -45,6 +45,7 @@ public sealed class DIKE0052Tests
     [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static explicit operator int(Bag a) { a.All.Sort(); return 0; } } readonly Bag bag = new([]); [Query] public int A() => [|(int)bag|];")]
     [InlineData("[Query] public int A() { List<Order>? some = count > 0 ? [] : null; some?.Add(current); [|some![0].Amount++|]; return 0; }")]
     [InlineData("sealed class Ticket { public int N; public int Next => ++N; } sealed class Desk { public Ticket Last = new(); } readonly Desk desk = new(); [Query] public bool A() => desk is { Last: { [|Next|]: > 0 } };")]
+    [InlineData("sealed class Row { public int[] All = [1]; public static implicit operator Span<int>(Row a) => MemoryMarshal.CreateSpan(ref a.All[0], 1); } readonly Row row = new(); [Query] public int A() { Span<int> all = row; [|all.Clear()|]; return 0; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", members);
 
     [Theory]

@@ -1,3 +1,4 @@
+using Dike.Generators.Shapes;
 using Dike.Generators.Tests.Consumers;
 using Dike.Node.Groups;
 using Dike.Wire;
@@ -113,10 +114,18 @@ public sealed class TrialImportTests
     [InlineData("[Transient] public string? Text { get; set; }", true)]
     [InlineData("[field: Transient] public List<int> Memo { get; } = [];", true)]
     [InlineData("[Transient, MemoryPack.MemoryPackIgnore] public string? Text;", false)]
+    [InlineData("public struct S { public int A; public int B; } public S Raw;", false)]
+    [InlineData("public struct S { public int A; [Transient] public int B; } public struct Outer { public S Inner; } public Outer Raw;", true)]
+    [InlineData("[System.Runtime.InteropServices.StructLayout(System.Runtime.InteropServices.LayoutKind.Sequential, Size = 16)] public struct S { public int A; } public S Raw;", true)]
     public void Contract_PackableType_IsComparedOnlyIfItsBytesCannotDifferByChance(string members, bool mayVary) => Assert.Equal(
         mayVary,
         Consumer.Of($"[MemoryPack.MemoryPackable] public partial class P {{ public int N {{ get; set => field = Math.Abs(value); }} {members} }} [StateMachine] public partial class M {{ public P? Held; }}")
             .Files.Values.Any(file => file.Contains("ExportMayVary = true", StringComparison.Ordinal)));
+
+    [Fact]
+    public void Contract_PackableTypeHasMorePartsThanAreSearched_IsNotCompared() =>
+        Contract_PackableType_IsComparedOnlyIfItsBytesCannotDifferByChance(
+            string.Concat(Enumerable.Range(0, PackableParts.MostTypes).Select(index => $"public int N{index}; ")) + "public HashSet<int> All = [];", mayVary: true);
 
     [Fact]
     public void Apply_TypeOfAnOwnSnapshotWouldRefuseTheResult_CommandFailsAndTheGroupGoesOn() => AssertRefused(MachineProbe.Of(Consumer.Of($$"""
