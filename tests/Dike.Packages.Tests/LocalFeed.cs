@@ -13,9 +13,12 @@ public sealed class LocalFeed : IAsyncLifetime
 
     public string Packages => Path.Combine(_root, "feed");
 
+    /// <summary>All builds share a compiler server, for a cold compiler is most of a small build. It is not the user's, so it can be ended with the feed.</summary>
+    private string Compiler => Path.GetFileName(_root) + "-compiler";
+
     public async ValueTask InitializeAsync()
     {
-        await DotnetAsync(ThisBuild.Root, 0, "pack", "--no-build", "--disable-build-servers", "-c", ThisBuild.Configuration, "-o", Packages);
+        await DotnetAsync(ThisBuild.Root, 0, "pack", "--no-build", "-c", ThisBuild.Configuration, "-o", Packages);
         string[] others = ThisBuild.PackageFolders.Split(';');
         await File.WriteAllTextAsync(Path.Combine(_root, "nuget.config"), $"""
             <configuration>
@@ -78,7 +81,11 @@ public sealed class LocalFeed : IAsyncLifetime
     {
         var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
+        start.Environment["DOTNET_CLI_USE_MSBUILD_SERVER"] = "0";
+        start.Environment["SharedCompilationId"] = Compiler;
         start.Environment["DOTNET_TieredPGO"] = "0";
+        start.Environment["DOTNET_gcConcurrent"] = "0";
+        start.Environment["DOTNET_GCgen0size"] = "4000000";
         start.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
         if (directory != ThisBuild.Root)
         {
@@ -100,9 +107,9 @@ public sealed class LocalFeed : IAsyncLifetime
         }
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
+        await DotnetAsync(_root, 0, ThisBuild.CompilerServer, $"-pipename:{Compiler}", "-shutdown");
         Directory.Delete(_root, recursive: true);
-        return ValueTask.CompletedTask;
     }
 }

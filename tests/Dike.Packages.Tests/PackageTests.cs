@@ -6,7 +6,7 @@ namespace Dike.Packages.Tests;
 /// <summary>The packages as a user gets them.</summary>
 public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
 {
-    private static readonly string[] Build = ["build", "--disable-build-servers", "-o", "out"];
+    private static readonly string[] Build = ["build", "-o", "out"];
 
     [Fact]
     public void Pack_EveryPackage_HasReadmeAndSymbols()
@@ -31,7 +31,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
             ["Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json", "README.md", "NOTICE", "src/Directory.Build.props", "src/Dike.Paxos/Dike.Paxos.csproj", "src/Dike.Paxos/Values/Slot.cs"]);
         string commit = (await feed.RunAsync("git", clone, 0, "rev-parse", "HEAD")).Trim();
 
-        await feed.DotnetAsync(clone, 0, "pack", "src/Dike.Paxos", "--disable-build-servers", "-p:RunAnalyzers=false", "-o", "out");
+        await feed.DotnetAsync(clone, 0, "pack", "src/Dike.Paxos", "-p:RunAnalyzers=false", "-o", "out");
 
         Assert.Matches($"<repository type=\"git\" url=\"https://github.com/example/dike.git\"[^>]* commit=\"{commit}\"", ContentOf("*.nupkg", "Dike.Paxos.nuspec"));
         Assert.Contains($"*\":\"https://raw.githubusercontent.com/example/dike/{commit}/*\"}}}}", ContentOf("*.snupkg", "lib/net10.0/Dike.Paxos.pdb"), StringComparison.Ordinal);
@@ -152,8 +152,8 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     {
         string stamps = feed.MakeProject("Stamps", "Dike", "");
         await File.WriteAllTextAsync(Path.Combine(stamps, "Clock.cs"), "namespace Stamps; public static class Clock { public static int Now => System.Environment.TickCount; }", TestContext.Current.CancellationToken);
-        await feed.DotnetAsync(stamps, 0, "build", "-c", "Release", "--disable-build-servers");
-        await feed.DotnetAsync(stamps, 0, "pack", "-o", "packed", "--disable-build-servers", "-p:NoWarn=NU5104");
+        await feed.DotnetAsync(stamps, 0, "build", "-c", "Release");
+        await feed.DotnetAsync(stamps, 0, "pack", "-o", "packed", "-p:NoWarn=NU5104");
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(stamps, "packed", "Stamps.1.0.0.nupkg"), Path.Combine(stamps, "packed"), TestContext.Current.CancellationToken);
         string sale = feed.MakeProject("Sale", "Dike", """<ItemGroup><Reference Include="../Stamps/packed/lib/net10.0/Stamps.dll" /></ItemGroup>""");
         await File.WriteAllTextAsync(

@@ -12,5 +12,7 @@ internal static class ThisBuild
     /// <summary>Where the packages lie that it has restored, separated by semicolons.</summary>
     public static string PackageFolders => ValueOf(nameof(PackageFolders));
 
+    public static string CompilerServer => ValueOf(nameof(CompilerServer));
+
     private static string ValueOf(string key) => typeof(ThisBuild).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(one => one.Key == key).Value!;
 }

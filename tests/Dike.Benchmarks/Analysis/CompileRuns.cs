@@ -50,7 +50,7 @@ internal sealed class CompileRuns
             return [];
         }
 
-        using var compiler = new CompilerServer();
+        using var compiler = new CompilerServer(isSteady: options.WarmSeconds > 0);
         var runs = new CompileRuns(compiler);
         for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start).TotalSeconds < options.WarmSeconds;)
         {
@@ -84,7 +84,7 @@ internal sealed class CompileRuns
         (string[] sources, string metric) = (SourcesOf(project, machines), project + "_s");
         (string Name, string[] Arguments, string Says)[] systems = project is "bare" or "least" or "sdk" ? _systems : _systems[..2];
         RunSet[] sets = [.. systems.Select(system => new RunSet(system.Name, machines))];
-        double empty = Enumerable.Range(0, 3).Min(_ => _compiler.Compile([.. _always, .. Write("Empty", [""])], ""));
+        double empty = Enumerable.Range(0, Math.Min(runs, 3)).Min(_ => _compiler.Compile([.. _always, .. Write("Empty", [""])], ""));
         for (int run = 0; run < runs; run++)
         {
             // The server collects its garbage in a rhythm of its own, which a fixed order would charge to the same system again and again.

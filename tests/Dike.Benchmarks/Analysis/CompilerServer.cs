@@ -4,7 +4,8 @@ using System.Reflection;
 namespace Dike.Benchmarks.Analysis;
 
 /// <summary>The SDK's compiler as a build runs it: in a server process that stays warm. This one is the benchmark's own, and ends with it, or by itself soon after.</summary>
-internal sealed class CompilerServer : IDisposable
+/// <param name="isSteady">Whether all its code is optimized when it first runs, which takes half a minute. Otherwise it is still getting faster after many minutes.</param>
+internal sealed class CompilerServer(bool isSteady) : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("dike-compile-");
     private bool _isStarted;
@@ -46,9 +47,9 @@ internal sealed class CompilerServer : IDisposable
         var start = new ProcessStartInfo("dotnet", [Path.Combine(FolderOf("Compiler"), program), .. arguments]) { WorkingDirectory = _folder.FullName, RedirectStandardOutput = true };
         start.Environment["TMPDIR"] = _folder.FullName;
 
-        if (!_isStarted)
+        if (isSteady && !_isStarted)
         {
-            // The first client starts the server and hands these on: all code is optimized when it first runs. Otherwise the server is still getting faster after many minutes.
+            // The first client starts the server and hands these on.
             (start.Environment["DOTNET_TieredCompilation"], start.Environment["DOTNET_ReadyToRun"], _isStarted) = ("0", "0", true);
         }
 
