@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Rules;
 using Dike.Compatibility;
+using Dike.Generators.Models;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -20,7 +21,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         DIKE0020_ContractNotRecorded.Descriptor, DIKE0021_ContractBroken.Descriptor, DIKE0022_ContractExtended.Descriptor, DIKE0023_BehaviourChanged.Descriptor,
-        DIKE0024_ContractFileFaulty.Descriptor,
+        DIKE0024_ContractFileFaulty.Descriptor, DIKE0029_TrialImportChanged.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -74,7 +75,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         }
 
         var bodies = new BodyHashes(type);
-        ContractSheet bare = ContractLines.Of(RecordedIds.Apply(MachineParser.Parse(machine, context.Compilation, context.CancellationToken), files));
+        ContractSheet bare = LinesOf(RecordedIds.Apply(MachineParser.Parse(machine, context.Compilation, context.CancellationToken), files), context.Compilation);
         var present = new ContractSheet(
             machine.WireName, bare.Lines.Concat(machine.Handlers.Select(handler => bare.Find(LineKind.Command, handler.WireName)!.WithBody(bodies.Of(handler.Method, context.CancellationToken)))));
         ContractSheet? recorded = files.Find(machine.WireName);
@@ -89,14 +90,24 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         ImmutableDictionary<string, string?> properties = ImmutableDictionary<string, string?>.Empty.Add(LinesProperty, present.ToString());
         foreach (ContractChange change in changes.Where(change => !isBroken || change.Verdict == ChangeVerdict.Incompatible))
         {
-            context.ReportDiagnostic(Diagnostic.Create(RuleOf(change.Verdict, recorded?.Head is not null), LocationOf(change, machine), properties, machine.WireName, change.Text));
+            context.ReportDiagnostic(Diagnostic.Create(RuleOf(change, recorded?.Head is not null), LocationOf(change, machine), properties, machine.WireName, change.Text));
         }
     }
 
-    private static DiagnosticDescriptor RuleOf(ChangeVerdict verdict, bool isRecorded) => verdict switch
+    /// <summary>Here a type also has the code that other generators have given it, which ours has not seen. That would change the trial import, so its line is taken from what was generated.</summary>
+    private static ContractSheet LinesOf(MachineModel model, Compilation compilation)
+    {
+        ContractSheet own = ContractLines.Of(model);
+        INamedTypeSymbol? client = compilation.Assembly.GetTypeByMetadataName(model.Interface.Replace("global::", "").Replace("@", ""));
+        return client?.GetMembers("Contract").FirstOrDefault() is IFieldSymbol { ConstantValue: string text } && new ContractSet(text).Find(own.Machine) is { } generated
+            ? new ContractSheet(own.Machine, own.Lines.Where(line => line.Kind != LineKind.Trial).Concat(generated.Lines.Where(line => line.Kind == LineKind.Trial)))
+            : own;
+    }
+
+    private static DiagnosticDescriptor RuleOf(ContractChange change, bool isRecorded) => change.Verdict switch
     {
         ChangeVerdict.Incompatible => DIKE0021_ContractBroken.Descriptor,
-        ChangeVerdict.Behaviour => DIKE0023_BehaviourChanged.Descriptor,
+        ChangeVerdict.Behaviour => change.Subject.Length == 0 ? DIKE0029_TrialImportChanged.Descriptor : DIKE0023_BehaviourChanged.Descriptor,
         ChangeVerdict.Compatible or ChangeVerdict.Addition => isRecorded ? DIKE0022_ContractExtended.Descriptor : DIKE0020_ContractNotRecorded.Descriptor,
     };
 

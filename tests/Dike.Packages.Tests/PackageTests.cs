@@ -70,6 +70,31 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
     }
 
+    /// <summary>The analyzers see the code that MemoryPack's generator adds to a type, and Dike's generator does not.</summary>
+    [Fact]
+    public async Task TrialImports_OfPackableTypes_AreComparedWithTheRecordAsTheyWereGenerated()
+    {
+        const string Source = """
+            namespace Depot.@default;
+            [MemoryPack.MemoryPackable] internal sealed partial class Bin { public int Count { get; set => field = int.Max(value, 0); } }
+            [MemoryPack.MemoryPackable] internal sealed partial class Bag { public int Count { get; set => field = int.Max(value, 0); } public int Twice => 2 * Count; }
+            [Dike.StateMachine] internal sealed partial class Steady { public Bin Held { get; } = new(); }
+            [Dike.StateMachine] internal sealed partial class Varying { public Bag Held { get; } = new(); }
+            """;
+        const string Shipped = """
+            Steady machine | key | 1 | 1
+            Varying machine | key | 1 | 1
+            """;
+        string project = feed.MakeProject("Depot", "Dike", "");
+        await File.WriteAllTextAsync(Path.Combine(project, "Bins.cs"), Source, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(project, "DikeContracts.Shipped.txt"), Shipped, TestContext.Current.CancellationToken);
+
+        string said = await feed.DotnetAsync(project, 1, Build);
+
+        Assert.Contains("DIKE0029: In 'Steady' the trial import changes from none to compared", said, StringComparison.Ordinal);
+        Assert.Contains("DIKE0029: In 'Varying' the trial import changes from none to imported", said, StringComparison.Ordinal);
+    }
+
     /// <summary>The program answers with the number of commands that nodes would not check.</summary>
     [Fact]
     public async Task Commands_MarkedAsProven_CountOnlyInABuildThatHasProvenThem()

@@ -44,6 +44,11 @@ internal sealed class ContractLines
             yield return new ContractLine(name, LineKind.Snapshot, "", Spell(snapshot.Codec));
         }
 
+        if (_machine.NeedsTrialImport)
+        {
+            yield return new ContractLine(name, LineKind.Trial, "", _machine.ExportMayVary ? ContractLine.Imported : ContractLine.Compared);
+        }
+
         foreach (CodecModel codec in _machine.Codecs.Where(codec => FormOf(codec) is not null))
         {
             yield return new ContractLine(name, LineKind.Type, NameOf(codec), FormOf(codec)!);

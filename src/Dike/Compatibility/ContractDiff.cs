@@ -59,6 +59,7 @@ internal sealed class ContractDiff
             Note(canReplay ? Compatible : Incompatible, Invariant($"the versions change from {was.MinVersion}..{was.Version} to {now.MinVersion}..{now.Version}"));
         }
 
+        CompareTrials();
         CompareState();
         foreach (ContractLine line in _newer.Lines.Where(line => !line.IsRetired && line.Kind is LineKind.Command or LineKind.Query or LineKind.State && _older.IsRetired(line)))
         {
@@ -87,6 +88,18 @@ internal sealed class ContractDiff
                 Note(method.Kind == LineKind.Command && now.Version == was.Version ? Behaviour : Compatible, $"the body of {method.Title} has changed");
             }
         }
+    }
+
+    /// <summary>A trial does not ask for the active version, so a new one makes no change of it harmless.</summary>
+    private void CompareTrials()
+    {
+        (string was, string now) = (TrialOf(_older), TrialOf(_newer));
+        if (was != now)
+        {
+            Note(Behaviour, $"the trial import changes from {was} to {now}");
+        }
+
+        static string TrialOf(ContractSheet sheet) => sheet.Find(LineKind.Trial, "")?.Fields[0] ?? "none";
     }
 
     private void CompareState()

@@ -20,6 +20,9 @@ internal enum LineKind
     /// <summary>What a machine exports itself. Field: its type.</summary>
     Snapshot,
 
+    /// <summary>The trial import behind each command, if there is one. Field: <see cref="ContractLine.Imported"/> or <see cref="ContractLine.Compared"/>.</summary>
+    Trial,
+
     /// <summary>A type of the user's. Field: <c>class</c>, <c>struct</c>, <c>union</c>, <c>packable</c>, or <c>enum</c> and its integer.</summary>
     Type,
 
@@ -34,10 +37,16 @@ internal enum LineKind
 /// <param name="Fields">See <see cref="LineKind"/>.</param>
 internal sealed record ContractLine(string Machine, LineKind Kind, string Name, params string[] Fields)
 {
+    /// <summary>A command fails if the state that it leaves cannot be imported.</summary>
+    public const string Imported = "imported";
+
+    /// <summary>It fails also if that import has other bytes.</summary>
+    public const string Compared = "compared";
+
     private const string RetiredMark = "*RETIRED* ";
     private const int MethodFields = 3;
-    private static readonly string[] Kinds = ["machine", "command", "query", "state", "snapshot", "type", "member"];
-    private static readonly int[] FieldCounts = [3, MethodFields, MethodFields, 2, 1, 1, 2];
+    private static readonly string[] Kinds = ["machine", "command", "query", "state", "snapshot", "trial", "type", "member"];
+    private static readonly int[] FieldCounts = [3, MethodFields, MethodFields, 2, 1, 1, 1, 2];
     private static readonly char[] Space = [' '];
 
     /// <summary>Whether it is gone on purpose. Its name and id are not used again: old logs and callers may still mean it.</summary>
@@ -101,12 +110,13 @@ internal sealed record ContractLine(string Machine, LineKind Kind, string Name, 
 
     private static decimal? NumberOf(string text) => decimal.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out decimal number) ? number : null;
 
-    private bool IsWellFormed() => (Name.Length == 0) == (Kind is LineKind.Machine or LineKind.Snapshot) && Kind switch
+    private bool IsWellFormed() => (Name.Length == 0) == (Kind is LineKind.Machine or LineKind.Snapshot or LineKind.Trial) && Kind switch
     {
         LineKind.Machine => Scope is "key" or "partition" && NumberOf(Fields[1]) <= NumberOf(Fields[2]),
         LineKind.Command or LineKind.Query => Fields[1].FirstOrDefault() == '(' && Fields[1].Last() == ')' && ParameterTexts.All(text => text.Contains(':')),
         LineKind.State => NumberOf(Fields[0]) is > 0 and <= int.MaxValue,
         LineKind.Member => NumberOf(Fields[0]) is >= long.MinValue and <= ulong.MaxValue && Name[0] == '{' && Name.Split('}') is { Length: 2 } parts && parts[1].Length > 1,
+        LineKind.Trial => Fields[0] is Imported or Compared,
         LineKind.Snapshot or LineKind.Type => true,
     };
 }
