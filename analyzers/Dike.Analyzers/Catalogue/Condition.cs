@@ -50,6 +50,9 @@ internal enum Condition
     /// <summary><c>CompressionMode.Decompress</c> is not given.</summary>
     Compresses,
 
+    /// <summary><c>RSASignaturePadding.Pss</c> is given.</summary>
+    Salted,
+
     /// <summary>Not when members of the type are used, but when it is caught, is an attribute, or stands behind a keyword. This and all below are of such types.</summary>
     Language,
 

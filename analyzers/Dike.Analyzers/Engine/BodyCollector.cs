@@ -28,12 +28,16 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
     /// <param name="constraint">The type parameter on which a static member is called.</param>
     public void AddCall(IMethodSymbol? method, IOperation call, ITypeSymbol? constraint = null)
     {
-        if (method?.ContainingType is null || HandlerCalls.TryJudge(method, call, this) || FrameworkCalls.TryJudge(method, call, this))
+        if (method?.ContainingType is null)
         {
             return;
         }
 
-        AddStep(method, call, constraint, isJudged: Judge(method, call));
+        TextWriters.AddCall(method, call, this);
+        if (!HandlerCalls.TryJudge(method, call, this) && !FrameworkCalls.TryJudge(method, call, this))
+        {
+            AddStep(method, call, constraint, isJudged: Judge(method, call));
+        }
     }
 
     /// <summary>A use of a field, property or event.</summary>
@@ -41,6 +45,7 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
     {
         ISymbol used = reference.Member;
         bool isJudged = Judge(used, reference) || (used.IsStatic && LanguageFaults.TryJudgeStatic(reference, this));
+        TextWriters.AddReference(reference, this);
         if (used.IsOf(Engine.Compilation))
         {
             Summary.MemberUses.Add(reference);

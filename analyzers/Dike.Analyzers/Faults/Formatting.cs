@@ -62,7 +62,7 @@ internal static class Formatting
     }
 
     /// <summary>The values given to <c>string.Format</c>, <c>Join</c>, <c>Append</c> and their like.</summary>
-    public static void AddArguments(ISymbol method, IOperation call, BodyCollector body)
+    public static void AddArguments(ISymbol method, IOperation call, BodyCollector body, bool hasCulture)
     {
         // Holes are seen where they stand, and a base other than ten has no sign.
         if (call.Parent is IInterpolatedStringAppendOperation || call.Arguments().Any(argument => argument.Parameter?.Name == "toBase"))
@@ -81,7 +81,7 @@ internal static class Formatting
         {
             foreach (IOperation value in (argument.Value as IArrayCreationOperation)?.Initializer?.ElementValues ?? (argument.Value.Unconverted() as ICollectionExpressionOperation)?.Elements ?? [argument.Value])
             {
-                AddValue(value, Regex.Match(FormatOf(call), $@"\{{{index++}(?:,[^:}}]*)?:([^}}]*)\}}").Groups[1].Value, HasCulture(call), body);
+                AddValue(value, Regex.Match(FormatOf(call), $@"\{{{index++}(?:,[^:}}]*)?:([^}}]*)\}}").Groups[1].Value, hasCulture, body);
             }
         }
     }

@@ -22,7 +22,7 @@ internal static class RowConditions
         switch (row.Condition)
         {
             case Condition.Formats:
-                Formatting.AddArguments(member, use, body);
+                Formatting.AddArguments(member, use, body, Formatting.HasCulture(use));
                 break;
             case Condition.Compares when use.Given("IComparer", "Comparison") is null && !IsGivenComparerNext(use):
             case Condition.Hashes:
@@ -57,6 +57,7 @@ internal static class RowConditions
         Condition.NotUtc => !new Zones(body).IsUtc((use as IConversionOperation)?.Operand ?? use.Subject()),
         Condition.Inexact => !IsExactPower(use),
         Condition.Compresses => use.Given("CompressionMode")?.Symbol()?.Name != "Decompress",
+        Condition.Salted => use.Given("RSASignaturePadding") is { } padding && body.Aliases.Variables.OnlyValueOf(padding).Symbol()?.Name == "Pss",
         Condition.NoStyle => Formatting.HasCulture(use) && !KeepsZoneOut(member, use),
         Condition.Used => use.Parent is not IExpressionStatementOperation && !use.IsOverwritten(),
         Condition.Unsorted => !IsSortedOrCounted(use),

@@ -99,6 +99,7 @@ internal sealed class MemberUse(CatalogueRow row, Compilation framework)
         _ when parameter.RefKind is RefKind.Ref or RefKind.RefReadOnlyParameter => $"ref Any<{Name(parameter.Type)}[]>()[0]",
         (Condition.Distinguishable, "Comparison") => "(a, b) => a.Major - b.Major",
         (Condition.Distinguishable, "IComparer") => "Comparer<Version>.Create((a, b) => a.Major - b.Major)",
+        (Condition.Salted, "RSASignaturePadding") => $"{Name(parameter.Type)}.Pss",
         (Condition.Formats, "Object") => "(object)1.5",
         (Condition.Formats, "") => "new object[] { 1.5 }",
         (not Condition.NoStyle, "IFormatProvider" or "CultureInfo" or "IComparer" or "Comparison") or (_, "DateTimeStyles") => $"default({Name(parameter.Type)})",

@@ -18,6 +18,13 @@ public sealed class DIKE0002Tests
         """);
 
     [Fact]
+    public Task Handler_SignsWithoutSaltOrChecksASignature_IsQuiet() => Verify.MachineAsync("""
+        [Command] public bool Sign(byte[] text) => Sign(null!, text);
+        private static bool Sign(System.Security.Cryptography.RSA key, byte[] text) =>
+            key.VerifyHash(text, key.SignHash(text, default, System.Security.Cryptography.RSASignaturePadding.Pkcs1), default, System.Security.Cryptography.RSASignaturePadding.Pss);
+        """);
+
+    [Fact]
     public Task Handler_ShufflesWithLinq_IsFlagged() => Verify.MachineAsync("""
         private int[] cards = [1, 2, 3];
         [Command] public void Deal() => cards = {|DIKE0002:cards.Shuffle()|}.ToArray();

@@ -10,11 +10,25 @@ public sealed class DIKE0033Tests
     [InlineData("[Command] public string A() => [|new StringBuilder().AppendLine(name)|] + [|Environment.NewLine|];", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public unsafe int A() => [|sizeof(nint)|] + sizeof(long);")]
     [InlineData("[Command] public void A() => _ = [|new System.IO.Compression.GZipStream(new MemoryStream(), System.IO.Compression.CompressionMode.Compress)|];", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { using var text = new StringWriter(); [|text.WriteLine(name)|]; return text.ToString(); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() { TextWriter text = new StreamWriter(new MemoryStream()); [|text.WriteLine()|]; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() => [|new System.Xml.Linq.XElement("a", new System.Xml.Linq.XElement("b")).ToString()|];""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() => [|System.Xml.Linq.XDocument.Parse(name).ToString(System.Xml.Linq.SaveOptions.OmitDuplicateNamespaces)|];""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() => _ = new System.Xml.XmlWriterSettings { [|Indent|] = true };""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A(bool wide) => _ = new System.Text.Json.JsonWriterOptions { [|Indented|] = wide };""", DiagnosticSeverity.Warning)]
+    [InlineData("""private static readonly System.Text.Json.JsonSerializerOptions Wide = new() { WriteIndented = true }; [Command] public int A() => [|Wide|].MaxDepth;""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0033", members, severity);
 
     [Theory]
     [InlineData("""[Command] public string A() => name.ReplaceLineEndings("\n") + '\n';""")]
     [InlineData("""[Command] public void A() => throw new InvalidOperationException("a" + Environment.NewLine);""")]
     [InlineData("[Command] public int A(byte[] packed) => new System.IO.Compression.GZipStream(new MemoryStream(packed), System.IO.Compression.CompressionMode.Decompress).ReadByte();")]
+    [InlineData("""[Command] public string A() { var text = new StringWriter { NewLine = "\n" }; text.WriteLine(name); return text.ToString(); }""")]
+    [InlineData("""[Command] public string A() { var text = new StringWriter(); text.Write(name); return text.ToString(); }""")]
+    [InlineData("""[Command] public string A() => new System.Xml.Linq.XElement("a").ToString(System.Xml.Linq.SaveOptions.DisableFormatting);""")]
+    [InlineData("""[Command] public void A() => throw new FormatException(new System.Xml.Linq.XElement("a").ToString());""")]
+    [InlineData("""[Command] public void A() => _ = new System.Xml.XmlWriterSettings { Indent = true, NewLineChars = "\n" };""")]
+    [InlineData("""[Command] public bool A() => new System.Text.Json.JsonWriterOptions { Indented = false }.Indented;""")]
+    [InlineData("""[Command] public Reply A() => Reply.Done.Then(_ => new StringWriter().WriteLine(1.5));""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }
