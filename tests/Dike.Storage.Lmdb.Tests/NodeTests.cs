@@ -1,6 +1,7 @@
 using System.Globalization;
 using Dike.Node;
 using Dike.Paxos;
+using Dike.Tests;
 
 namespace Dike.Storage.Lmdb.Tests;
 
@@ -131,7 +132,7 @@ public sealed class NodeTests : IDisposable
     private async Task<(string[] Seeds, DikeNode[] Running)> FoundAsync(int nodes, int partitions)
     {
         LmdbLibrary.Require();
-        DikeListener[] listeners = [.. Enumerable.Range(0, nodes).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
+        DikeListener[] listeners = [.. Enumerable.Range(0, nodes).Select(_ => DikeListener.Bind(Loopback.OfItsOwn()))];
         string[] seeds = [.. listeners.Select(listener => listener.Address)];
         DikeNode[] running = await StartAsync(seeds, listeners);
         await running[0].Client.Admin.CreateRingAsync("Sum", partitions, replicas: nodes).WaitAsync(Bound);

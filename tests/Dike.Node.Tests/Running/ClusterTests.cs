@@ -42,7 +42,7 @@ public sealed class ClusterTests
             {
                 options.Cluster.Seeds[seed] = options.Cluster.Seeds[seed].Replace("127.0.0.1", "localhost", StringComparison.Ordinal);
             }
-        });
+        }, listen: "127.0.0.1:0");
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         Assert.Equal(4, await cluster.Client.Tally("k", Patient).AddAsync(4));
         Assert.All((await cluster.Client.Admin.GetRoutingTableAsync()).Nodes, node => Assert.StartsWith("localhost:", node.Address, StringComparison.Ordinal));

@@ -1,4 +1,5 @@
 using Dike.Node.Identity;
+using Dike.Tests;
 
 namespace Dike.Node.Tests.Running;
 
@@ -27,7 +28,7 @@ public sealed class RefusalTests
         string file = Path.Combine(directory.Path, "file");
         await File.WriteAllTextAsync(file, "not a directory");
         DikeNodeOptions options = Options(Path.Combine(file, "data"));
-        using (DikeListener free = DikeListener.Bind("127.0.0.1:0"))
+        using (DikeListener free = DikeListener.Bind(Loopback.OfItsOwn()))
         {
             options.Node.Listen = free.Address;
         }

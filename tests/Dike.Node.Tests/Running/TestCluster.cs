@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Tests;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Tests.Running;
@@ -18,9 +19,9 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly DikeListener?[] _listeners;
     private readonly Action<int, DikeNodeOptions> _configure;
 
-    private TestCluster(int count, Action<int, DikeNodeOptions>? configure)
+    private TestCluster(int count, Action<int, DikeNodeOptions>? configure, string? listen = null)
     {
-        _listeners = [.. Enumerable.Range(0, count).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
+        _listeners = [.. Enumerable.Range(0, count).Select(_ => DikeListener.Bind(listen ?? Loopback.OfItsOwn()))];
         Addresses = [.. _listeners.Select(listener => listener!.Address)];
         Nodes = new DikeNode?[count];
         Logs = [.. Enumerable.Range(0, count).Select(_ => new RecordingLoggers())];
@@ -39,9 +40,9 @@ internal sealed class TestCluster : IAsyncDisposable
     public static TestCluster Make(int count, Action<int, DikeNodeOptions>? configure = null) => new(count, configure);
 
     /// <summary>A founded cluster with all nodes running.</summary>
-    public static async Task<TestCluster> StartAsync(int count, Action<int, DikeNodeOptions>? configure = null)
+    public static async Task<TestCluster> StartAsync(int count, Action<int, DikeNodeOptions>? configure = null, string? listen = null)
     {
-        var cluster = new TestCluster(count, configure);
+        var cluster = new TestCluster(count, configure, listen);
         bool isStarted = false;
         try
         {

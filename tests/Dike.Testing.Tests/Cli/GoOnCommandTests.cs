@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Dike.Cli;
 using Dike.Node;
 using Dike.Testing.Simulation;
+using Dike.Tests;
 
 namespace Dike.Testing.Tests.Cli;
 
@@ -74,7 +75,7 @@ public sealed partial class GoOnCommandTests
 
     private sealed class Nodes(RecordedCommandLine cli) : IAsyncDisposable
     {
-        private readonly DikeListener?[] _listeners = [.. Enumerable.Range(0, 3).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
+        private readonly DikeListener?[] _listeners = [.. Enumerable.Range(0, 3).Select(_ => DikeListener.Bind(Loopback.OfItsOwn()))];
         private readonly DikeNode?[] _nodes = new DikeNode?[3];
         private string[] _addresses = [];
 

@@ -40,7 +40,7 @@ public sealed class AdminClientTests
         await using var node = new ScriptedNode("a");
         node.Answer = frame => frame is CreateRing create ? new RingCreated(create.Correlation, CallStatus.Done, Outcome.Applied, "", "") : null;
         node.Table = ScriptedNode.TableOf(null, node);
-        await using DikeClient client = await DikeClient.ConnectAsync([node.Address], new DikeClientOptions { Timeout = TimeSpan.FromSeconds(1) });
+        await using DikeClient client = await DikeClient.ConnectAsync([node.Address], new DikeClientOptions { Timeout = TimeSpan.FromSeconds(1), TimeProvider = new ClientClock() });
 
         DikeUnavailableException e = await Assert.ThrowsAsync<DikeUnavailableException>(() => client.Admin.CreateRingAsync("Counter", 1, 1).WaitAsync(Bound.Time));
 

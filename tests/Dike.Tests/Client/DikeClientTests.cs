@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Dike.Client;
 using Dike.Wire;
 
 namespace Dike.Tests.Client;
@@ -6,9 +6,7 @@ namespace Dike.Tests.Client;
 /// <summary>The client against scripted nodes on real loopback sockets: what callers see. Every decision by itself is in ClientCoreTests.</summary>
 public sealed class DikeClientTests
 {
-    // Short only where a deadline must pass. Whatever must succeed has the default timeouts, which a busy machine does not reach.
-    private static readonly DikeCallOptions Soon = new() { Timeout = TimeSpan.FromSeconds(1) };
-    private static readonly DikeClientOptions Impatient = new() { Timeout = TimeSpan.FromSeconds(1) };
+    private readonly ClientClock _clock = new();
 
     [Fact]
     public async Task Call_LeaderAnswers_ReturnsTheValue()
@@ -108,10 +106,11 @@ public sealed class DikeClientTests
     public async Task Call_NoAnswer_TimesOutAsUnknownAndTheRetryUsesTheGivenIdOnce()
     {
         await using ScriptedNode node = Single();
-        await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
+        await using DikeClient client = await DikeClient.ConnectAsync([node.Address], new DikeClientOptions { TimeProvider = _clock });
 
-        Task<long> add = client.Get(CounterContract.Contract, "somekey", Soon).AddAsync(1);
+        Task<long> add = client.Get(CounterContract.Contract, "somekey", new DikeCallOptions { Timeout = TimeSpan.FromMilliseconds(500) }).AddAsync(1);
         ScriptedNode.Received first = await node.NextAsync();
+        _clock.Advance(TimeSpan.FromMilliseconds(500) + ClientClock.Tick);
         DikeTimeoutException e = await Assert.ThrowsAsync<DikeTimeoutException>(() => add.WaitAsync(Bound.Time));
         Assert.Equal((Outcome.Unknown, first.Call.CommandId), (e.Outcome, e.CommandId));
 
@@ -136,30 +135,35 @@ public sealed class DikeClientTests
     public async Task Call_TimeoutOfTheCall_TravelsAndCounts()
     {
         await using ScriptedNode node = Single();
-        await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
+        await using DikeClient client = await DikeClient.ConnectAsync([node.Address], new DikeClientOptions { TimeProvider = _clock });
         var options = new DikeCallOptions { Timeout = TimeSpan.FromMilliseconds(150) };
 
         Task<long> add = client.Get(CounterContract.Contract, "somekey", options).AddAsync(1);
 
-        Assert.InRange((await node.NextAsync()).Call.TimeoutMs, 1, 150);
+        Assert.Equal(150, (await node.NextAsync()).Call.TimeoutMs);
+        _clock.Advance(TimeSpan.FromMilliseconds(150) - ClientClock.Tick);
+        Assert.False(add.IsCompleted);
+        _clock.Advance(2 * ClientClock.Tick);
         await Assert.ThrowsAsync<DikeTimeoutException>(() => add.WaitAsync(Bound.Time));
     }
 
-    [Fact]
-    public async Task Call_NodeHasNoQuorum_IsUnavailableNotAppliedNamingTheMember()
+    [Theory]
+    [InlineData(true, "a: reaches no quorum: b and c do not answer")]
+    [InlineData(false, "a: found the deadline passed")]
+    public async Task Call_NodeHasNoQuorumOrNoTime_IsUnavailableNotAppliedNamingTheMember(bool hasTime, string expected)
     {
         await using ScriptedNode node = Single();
+        await using DikeClient client = await DikeClient.ConnectAsync([node.Address], new DikeClientOptions { TimeProvider = _clock });
 
-        // The second answer leaves no attempt in flight when the deadline comes, which would make the outcome unknown.
-        node.Answer = frame => frame is Call call
-            ? new CallResult(call.Correlation, call.Attempt == 1 ? CallStatus.NoQuorum : CallStatus.Expired, Outcome.NotApplied, 0, "", "b and c do not answer", default)
-            : null;
-        await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
+        Task<long> add = Counter(client).AddAsync(1);
+        (await node.NextAsync()).Send(hasTime ? CallStatus.NoQuorum : CallStatus.Expired, "b and c do not answer");
 
-        DikeUnavailableException e = await Assert.ThrowsAsync<DikeUnavailableException>(() => client.Get(CounterContract.Contract, "somekey", Soon).AddAsync(1).WaitAsync(Bound.Time));
+        // The table comes behind the answer, so that no attempt is in flight when the deadline comes, which would make the outcome unknown.
+        await client.Admin.GetRoutingTableAsync();
+        DikeUnavailableException e = await Assert.ThrowsAsync<DikeUnavailableException>(() => _clock.RunOutAsync(add));
 
         Assert.Equal(Outcome.NotApplied, e.Outcome);
-        Assert.Contains("a: found the deadline passed", e.Message, StringComparison.Ordinal);
+        Assert.Contains(expected, e.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -271,12 +275,17 @@ public sealed class DikeClientTests
             dead = gone.Address;
         }
 
-        long start = Stopwatch.GetTimestamp();
-        DikeUnavailableException e = await Assert.ThrowsAsync<DikeUnavailableException>(() => DikeClient.ConnectAsync([dead], Impatient).WaitAsync(Bound.Time));
+        using var log = new AwaitedLog(nameof(ClientLog.ConnectFailed));
+        var options = new DikeClientOptions { TimeProvider = _clock, LoggerFactory = log };
+
+        Task<DikeClient> connecting = DikeClient.ConnectAsync([dead], options);
+        await log.SeenAsync();
+        _clock.Advance(options.Timeout - ClientClock.Tick);
+        Assert.False(connecting.IsCompleted);
+        DikeUnavailableException e = await Assert.ThrowsAsync<DikeUnavailableException>(() => _clock.RunOutAsync(connecting));
 
         // Another attempt may be under way at the deadline.
         Assert.Matches($@"{dead}: (no connection yet \()?Connection refused", e.Message);
-        Assert.True(Stopwatch.GetElapsedTime(start) >= Impatient.Timeout);
     }
 
     [Fact]
@@ -297,9 +306,12 @@ public sealed class DikeClientTests
         await using var a = new ScriptedNode("a");
         await using var b = new ScriptedNode("b", other);
         a.Table = ScriptedNode.TableOf("b", b);
-        await using DikeClient client = await DikeClient.ConnectAsync([a.Address]);
+        using var log = new AwaitedLog(nameof(ClientLog.ConnectionCut));
+        await using DikeClient client = await DikeClient.ConnectAsync([a.Address], new DikeClientOptions { TimeProvider = _clock, LoggerFactory = log });
 
-        DikeUnavailableException e = await Assert.ThrowsAsync<DikeUnavailableException>(() => client.Get(CounterContract.Contract, "somekey", Soon).AddAsync(1).WaitAsync(Bound.Time));
+        Task<long> add = Counter(client).AddAsync(1);
+        await log.SeenAsync();
+        DikeUnavailableException e = await Assert.ThrowsAsync<DikeUnavailableException>(() => _clock.RunOutAsync(add));
 
         Assert.Contains($"belongs to cluster {other}, this client speaks to cluster {a.ClusterId}", e.Message, StringComparison.Ordinal);
     }

@@ -16,7 +16,7 @@ internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
     {
         Name = name;
         ClusterId = clusterId ?? new Guid("11111111-2222-3333-4444-555555555555");
-        _listener = FrameListener.Start("127.0.0.1:0", new TransportLimits(), connection =>
+        _listener = FrameListener.Start(Loopback.OfItsOwn(), new TransportLimits(), connection =>
         {
             _connections[connection] = true;
             connection.Start(this);

@@ -56,7 +56,7 @@ public sealed class FrameListenerTests
     [Fact]
     public async Task DisposeAsync_ThenStartAtTheSamePort_Works()
     {
-        FrameListener first = FrameListener.Start("127.0.0.1:0", new TransportLimits(), _ => { });
+        FrameListener first = FrameListener.Start(Loopback.OfItsOwn(), new TransportLimits(), _ => { });
         await first.DisposeAsync();
 
         await using FrameListener second = FrameListener.Start(first.Address, new TransportLimits(), _ => { });

@@ -266,7 +266,7 @@ public sealed class TcpConnectionTests
     [Fact]
     public async Task ConnectAsync_NobodyListens_ThrowsSocketException()
     {
-        FrameListener listener = FrameListener.Start("127.0.0.1:0", new TransportLimits(), _ => { });
+        FrameListener listener = FrameListener.Start(Loopback.OfItsOwn(), new TransportLimits(), _ => { });
         string address = listener.Address;
         await listener.DisposeAsync();
 
