@@ -14,12 +14,14 @@ internal static class SharingRules
     {
         TypeForm.RawArray or TypeForm.RawMemory or TypeForm.ReadOnlyList => Sharing.Copied,
         TypeForm.Array => types.Classify(shape.Arguments[0]).Form is TypeForm.Scalar or TypeForm.Enum ? Sharing.Copied : Sharing.Refused,
-        TypeForm.Object when shape.Type.IsReferenceType => shape.Object!.Members.Select(member => Of(member.Field ?? member.Symbol)).Append(Sharing.Free).Max(),
+        TypeForm.Object when shape.Type.IsReferenceType => shape.Object!.Members.Select(Of).Append(Sharing.Free).Max(),
         TypeForm.Packable when shape.Type.IsReferenceType => OfPackable((INamedTypeSymbol)shape.Type),
         _ => CollectionForms.IsRefilled(shape.Form) ? Sharing.Refused : Sharing.Free,
     };
 
     /// <summary>Of a class in another assembly a private setter cannot be seen.</summary>
+    private static Sharing Of(ObjectMember member) => member is { Field: null, Symbol: IPropertySymbol, HasSetter: false } ? Sharing.Copied : Of(member.Field ?? member.Symbol);
+
     private static Sharing Of(ISymbol member) => member switch
     {
         IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod.IsInitOnly: true } => Sharing.Free,

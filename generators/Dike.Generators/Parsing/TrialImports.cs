@@ -16,7 +16,7 @@ internal static class TrialImports
 
     public static bool MayRefuse(TypeShape shape, TypeClassifier types, IAssemblySymbol own) => shape switch
     {
-        { Object: { } members } => !SkippedConstructors.Always(members, types) && (IsOwn(shape.Type, own) ? MayRefuse(members, types, own) : MayRefuseUnseen(members, types)),
+        { Object: { } members } => !SkippedConstructors.Always(members, types) && (IsOwn(shape.Type, own) ? MayRefuse(members, types, own) : MayRefuseUnseen(members, types, own)),
         { Form: TypeForm.Packable } => PackableParts.Below(shape.Type, "", new(SymbolEqualityComparer.Default)).Select(part => part.Type).OfType<INamedTypeSymbol>()
             .Any(type => IsOwn(type, own) && !type.IsUnmanagedType && PackableParts.MembersOf(type).Any(IsRunByMemoryPack)),
         _ => false,
@@ -46,11 +46,11 @@ internal static class TrialImports
     /// No code of another assembly is seen, and in some builds no private setter, so any method may be one that changes the object. Records and structs are taken for data: nearly all are, and they
     /// are what projects share.
     /// </summary>
-    private static bool MayRefuseUnseen(ObjectShape shape, TypeClassifier types) =>
+    private static bool MayRefuseUnseen(ObjectShape shape, TypeClassifier types, IAssemblySymbol own) =>
         shape.Constructor.ContainingType is { IsReferenceType: true, IsRecord: false } type
         && (shape.InitializerMembers.Any(index => ObjectShapes.HasForeignSetter(shape.Members[index]))
             || shape.ConstructorMembers.Any(index => SkippedConstructors.CanChange(shape.Members[index], types))
-            || (!shape.ConstructorMembers.IsEmpty && type.InstanceConstructors.Length > 1)
+            || (!shape.ConstructorMembers.IsEmpty && type.InstanceConstructors.Count(constructor => SymbolNames.IsSeenByBuilds(constructor, own)) > 1)
             || (!shape.ConstructorMembers.IsEmpty && PackableParts.MembersOf(type).Any(member => member is IMethodSymbol { MethodKind: MethodKind.Ordinary, IsStatic: false, DeclaredAccessibility: Accessibility.Public }
                 and { Name: not (nameof(Equals) or nameof(GetHashCode) or nameof(GetType) or nameof(ToString) or nameof(IComparable.CompareTo) or "Deconstruct") })));
 }

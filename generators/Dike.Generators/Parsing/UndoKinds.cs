@@ -33,8 +33,7 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
 
     /// <summary>Whether an object of exactly this type is its members and no more. Of a class of another assembly not all fields can be seen, and a transient one may hold anything.</summary>
     public static bool IsAllSeen(INamedTypeSymbol type, ObjectShape shape) =>
-        FieldsOf(type).Count() == shape.Members.Length && (type.IsValueType || !type.DeclaringSyntaxReferences.IsEmpty) && !shape.Members.Any(member => ObjectMember.HasAccessorBody(member.Symbol))
-        && !HiddenFields.EventsOf(type).Any();
+        FieldsOf(type).Count() == shape.Members.Length && shape.Members.All(member => member.Field is null ? type.IsValueType : !ObjectMember.HasAccessorBody(member.Symbol)) && !HiddenFields.EventsOf(type).Any();
 
     public static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic);
 

@@ -18,6 +18,9 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
     /// <summary>Whether code that was written by hand stands between the member and its <see cref="Field"/>. It may throw, or store something else, or change other members.</summary>
     public bool RunsCode { get; init; }
 
+    /// <summary>Whether it has a setter that <see cref="SymbolNames.IsSeenByBuilds">every build sees</see>.</summary>
+    public bool HasSetter { get; init; }
+
     /// <summary>In another assembly: the name of the field in which C# keeps it; null if another language wrote it, or an override stands in front of it.</summary>
     public string? ForeignField { get; init; }
 

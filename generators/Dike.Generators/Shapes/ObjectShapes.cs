@@ -100,8 +100,10 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         bool IsPositional(ObjectMember member) => IsDeclaredHere(member) && member.Symbol.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is ParameterSyntax);
     }
 
-    public static bool HasForeignSetter(ObjectMember member) =>
-        member.Symbol is IPropertySymbol { DeclaringSyntaxReferences.IsEmpty: true, SetMethod: { } setter } && !SymbolNames.HasAttribute(setter, KnownNames.CompilerGenerated);
+    /// <summary>Whether it is of another assembly and its setter was written by hand. An editor sees that in the source, a build by an attribute.</summary>
+    public static bool HasForeignSetter(ObjectMember member) => member is { Field: null, Symbol: IPropertySymbol { SetMethod: { } setter } property } && (property.DeclaringSyntaxReferences.IsEmpty
+        ? !SymbolNames.HasAttribute(setter, KnownNames.CompilerGenerated)
+        : setter.DeclaringSyntaxReferences.Any(code => code.GetSyntax() is AccessorDeclarationSyntax and not { Body: null, ExpressionBody: null }));
 
     private string? FindMembers(INamedTypeSymbol type, List<ObjectMember> members)
     {
@@ -177,7 +179,10 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         }
 
         bool settable = property.SetMethod is { } setter && IsAccessible(setter);
-        members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired, IfOwn(field)));
+        members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired, IfOwn(field))
+        {
+            HasSetter = property.SetMethod is { } any && SymbolNames.IsSeenByBuilds(any, machine.ContainingAssembly),
+        });
         return null;
     }
 

@@ -50,7 +50,7 @@ internal static class PackableParts
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
         ITypeSymbol[] parts = [.. Below(root, "", seen).Select(part => part.Type)];
         return parts.All(part => part.IsUnmanagedType
-            ? StructLayouts.IsDense(part) && !StructLayouts.HasTransient(part)
+            ? StructLayouts.IsDense(part) && !StructLayouts.MayHoldMore(part, own)
             : IsSteady(part, own) && Of(part).All(inner => seen.Contains(inner.Type)));
     }
 

@@ -13,9 +13,12 @@ internal static class StructLayouts
     /// <summary>Whether it is known to have none.</summary>
     public static bool IsDense(ITypeSymbol type) => Of(type, 0) is { } layout && layout.Size == layout.Used;
 
-    /// <summary>Whether a field of a dense struct, or of one in it, is transient. It is copied with the others all the same.</summary>
-    public static bool HasTransient(ITypeSymbol type) => type is INamedTypeSymbol named && ScalarTypes.NameOf(type) is null
-        && (type.GetMembers().Any(member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute)) || PartsOf(named).Any(HasTransient));
+    /// <summary>
+    /// Whether a dense struct, or one in it, may have bytes that are no content: a transient field, which is copied with the others, or a layout of its own in another assembly, which a build does not see.
+    /// </summary>
+    public static bool MayHoldMore(ITypeSymbol type, IAssemblySymbol own) => type is INamedTypeSymbol { TypeKind: not TypeKind.Enum } named && ScalarTypes.NameOf(type) is null
+        && (!(ObjectShapes.IsOfBaseLibrary(named) || named.IsTupleType || SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own))
+            || type.GetMembers().Any(member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute)) || PartsOf(named).Any(part => MayHoldMore(part, own)));
 
     private static Layout? Of(ITypeSymbol type, int depth) => ScalarTypes.NameOf(type) switch
     {

@@ -7,6 +7,7 @@ public sealed class DIKE0029Tests
 {
     private const string Plain = "public int N { get; set; }";
     private const string Checked = "public int N { get; set => field = Math.Max(value, 0); }";
+    private const string Packed = "[MemoryPack.MemoryPackable] public partial class Own { public S S; " + Checked + " }";
 
     [Theory]
     [InlineData(Plain, Checked, "from none to compared")]
@@ -53,6 +54,37 @@ public sealed class DIKE0029Tests
         await project.EditAsync("Math.Max(value, 0)", "int.Max(value, 0)");
 
         Assert.Empty(await project.DiagnosticsAsync());
+    }
+
+    /// <summary>The fix runs in an editor, which sees the source of another project. What it records must be what a build finds.</summary>
+    [Theory]
+    [InlineData("sealed class S(int n) { public int N { get; set; } = n; }", "compared")]
+    [InlineData("sealed class S { public int N { get; set; } }", null)]
+    [InlineData("sealed class S { public int N { get; set => field = Math.Max(value, 0); } }", "compared")]
+    [InlineData("sealed class S(int n) { public int N { get; } = n; public int Twice() => 2 * N; }", "compared")]
+    [InlineData("class S(int n) { public int N { get; } = n; }", null)]
+    [InlineData("class S(int n) { public int N { get; private set; } = n; }", null)]
+    [InlineData("class S(int n) { public int N { get; internal set; } = n; }", null)]
+    [InlineData("class S(int n) { public int N { get; protected set; } = n; }", "compared")]
+    [InlineData("class S(T t) { public T T { get; } = t; } public class T(int n) { public int N { get; private set; } = n; }", null)]
+    [InlineData("class S { public S(int n) { N = n; } private S() { } public int N { get; } }", null)]
+    [InlineData("class S { public S(int n) { N = n; } protected S() { } public int N { get; } }", "compared")]
+    [InlineData("sealed record S(int N) { public int O { get; init; } }", null)]
+    [InlineData("sealed record S(int N);", "compared", "public sealed class Own { public Own(int n) { N = n + 1; } public int N { get; init; } public S? S { get; init; } }")]
+    [InlineData("struct S { public int N { get; set => field = Math.Max(value, 0); } }", null)]
+    [InlineData("class B { public B(int n) { N = n / 2; } public int N { get; } } public record S(int N);", "compared", "public sealed class Own(int n) : B(n);")]
+    [InlineData("struct S { public int A, B; }", "imported", Packed)]
+    [InlineData("struct S { [System.Runtime.InteropServices.StructLayout(System.Runtime.InteropServices.LayoutKind.Sequential, Size = 16)] public struct T { public int A; } public T Inner; }", "imported", Packed)]
+    [InlineData("enum S { A }", "compared", Packed)]
+    [InlineData("enum E { A }", "compared", "public record struct S(E E, (int, int) Pair);" + Packed)]
+    public void Contract_TypesOfAnotherProject_IsTheSameInAnEditorAndInEveryBuild(string types, string? trial, string own = "")
+    {
+        string source = $"{own} [StateMachine] partial class M {{ public {(own.Length > 0 ? "Own" : "S")}? Held; }}";
+
+        string contract = Assert.Single(Enum.GetValues<SeenAs>().Select(seenAs => SharedProject.ContractOf("public " + types, seenAs, source)).Distinct());
+
+        Assert.Contains("M state Held", contract, StringComparison.Ordinal);
+        Assert.Equal(trial, contract.Split('\n').FirstOrDefault(line => line.StartsWith("M trial | ", StringComparison.Ordinal))?["M trial | ".Length..]);
     }
 
     private static string SourceWith(string members) => $"public class P {{ {members} [Transient] public int Seen; }} [StateMachine] partial class M {{ public P? Held; }}";

@@ -22,13 +22,24 @@ public enum SeenAs
 internal static class SharedProject
 {
     /// <summary>What the rules say about a machine with these members.</summary>
-    public static async Task<ImmutableArray<Diagnostic>> DiagnosticsAsync(string types, SeenAs seenAs, string members = "private Shared? held;")
+    public static Task<ImmutableArray<Diagnostic>> DiagnosticsAsync(string types, SeenAs seenAs, string members = "private Shared? held;") =>
+        AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile([.. References.All, ReferenceTo(types, seenAs)], [Verify.InMachine(members)]));
+
+    /// <summary>The contract that the generator writes for the machine M of this source.</summary>
+    public static string ContractOf(string types, SeenAs seenAs, string source)
+    {
+        CSharpCompilation project = AnalyzerRun.Compile([.. References.All, ReferenceTo(types, seenAs)], [Verify.WithUsings(source)]);
+        CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], parseOptions: AnalyzerRun.Parse)
+            .RunGeneratorsAndUpdateCompilation(project, out Compilation generated, out _, TestContext.Current.CancellationToken);
+        return (string)((IFieldSymbol)generated.GetTypeByMetadataName("IM")!.GetMembers("Contract")[0]).ConstantValue!;
+    }
+
+    private static MetadataReference ReferenceTo(string types, SeenAs seenAs)
     {
         CSharpCompilation shared = AnalyzerRun.Compile(Verify.WithUsings(types)).WithAssemblyName("Library");
         using var image = new MemoryStream();
         var options = new EmitOptions(metadataOnly: seenAs == SeenAs.ReferenceAssembly, includePrivateMembers: seenAs != SeenAs.ReferenceAssembly);
         Assert.Empty(shared.Emit(image, options: options, cancellationToken: TestContext.Current.CancellationToken).Diagnostics.Where(said => said.Severity == DiagnosticSeverity.Error));
-        MetadataReference reference = seenAs == SeenAs.Source ? shared.ToMetadataReference() : MetadataReference.CreateFromImage(image.ToArray());
-        return await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile([.. References.All, reference], [Verify.InMachine(members)]));
+        return seenAs == SeenAs.Source ? shared.ToMetadataReference() : MetadataReference.CreateFromImage(image.ToArray());
     }
 }
