@@ -50,6 +50,9 @@ internal enum Condition
     /// <summary><c>CompressionMode.Decompress</c> is not given.</summary>
     Compresses,
 
+    /// <summary>The text that it writes to does not go through <c>ReplaceLineEndings</c>.</summary>
+    KeepsLineEnds,
+
     /// <summary><c>RSASignaturePadding.Pss</c> is given.</summary>
     Salted,
 

@@ -100,6 +100,7 @@ internal static class Formatting
     {
         IOperation value = shown is IConversionOperation { OperatorMethod: null, Type.SpecialType: SpecialType.System_Object } boxing ? boxing.Operand : shown;
         AddZone(value, format, value.Syntax, body);
+        TextWriters.AddShown(value, body);
         if (value.Type is { SpecialType: not (SpecialType.System_String or SpecialType.System_Char) } type && NeedsCulture(value, type, format, body) && !IsOfException(value, body))
         {
             var step = new Step(null, value.Syntax, $"{type.Name} as text".TrimStart());

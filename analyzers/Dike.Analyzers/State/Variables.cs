@@ -18,6 +18,9 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
             ? initial.Value.Unconverted()
             : value.Unconverted();
 
+    /// <summary>What a value may be: either side of a choice, and all that a local is ever given.</summary>
+    public IEnumerable<IOperation> ValuesOf(IOperation value) => ValuesOf(value, new(SymbolEqualityComparer.Default));
+
     public IEnumerable<Alias> Of(IOperation use)
     {
         ISymbol variable = use.Symbol()!;
@@ -56,6 +59,19 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
         : change.Arguments().SelectMany(argument => argument.Parameter?.OriginalDefinition.Type is ITypeParameterSymbol
             ? aliases.Of(argument.Value).HeldAs(argument.Value.Type)
             : argument.Value.Type.Parts().SelectMany(item => aliases.Of(argument.Value).Enter(item).HeldAs(item)));
+
+    private IEnumerable<IOperation> ValuesOf(IOperation? value, HashSet<ISymbol> seen) => value?.Unconverted() switch
+    {
+        null => [],
+        IConditionalAccessInstanceOperation receiver => ValuesOf(receiver.Accessed(), seen),
+        IConditionalOperation choice => ValuesOf(choice.WhenTrue, seen).Concat(ValuesOf(choice.WhenFalse, seen)),
+        ICoalesceOperation choice => ValuesOf(choice.Value, seen).Concat(ValuesOf(choice.WhenNull, seen)),
+        ISwitchExpressionOperation choice => choice.Arms.SelectMany(arm => ValuesOf(arm.Value, seen)),
+        ILocalReferenceOperation local => seen.Add(local.Local)
+            ? UsesOf(local.Local, local).SelectMany(use => ValuesOf((use as IVariableDeclaratorOperation)?.Initializer?.Value ?? (use.Assignment() as IAssignmentOperation)?.Value, seen))
+            : [],
+        var other => [other],
+    };
 
     private static IOperation? FillingOf(IOperation variable) => variable.Parent switch
     {

@@ -25,6 +25,12 @@ public sealed class DIKE0002Tests
         """);
 
     [Fact]
+    public Task Handler_MaySignWithSalt_IsFlagged() => Verify.MachineAsync("""
+        [Command] public byte[] Sign(byte[] text, bool modern) => {|DIKE0002:Key!.SignHash(text, default, modern ? System.Security.Cryptography.RSASignaturePadding.Pss : System.Security.Cryptography.RSASignaturePadding.Pkcs1)|};
+        private static System.Security.Cryptography.RSA? Key => null;
+        """);
+
+    [Fact]
     public Task Handler_ShufflesWithLinq_IsFlagged() => Verify.MachineAsync("""
         private int[] cards = [1, 2, 3];
         [Command] public void Deal() => cards = {|DIKE0002:cards.Shuffle()|}.ToArray();

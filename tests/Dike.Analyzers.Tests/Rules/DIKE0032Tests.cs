@@ -48,6 +48,8 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string A(CommandContext context) => $"H{[|context.Time.Hour - 1|]}";""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A() { var found = (Index: numbers.IndexOf(3), Item: 3); return $"{[|found.Index|]}"; }""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(decimal price) { var text = new StringWriter(); text.Write([|price|]); return text.ToString(); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A(List<decimal> prices) => prices.ForEach([|new StringWriter().Write|]);""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A(decimal price, bool plain) => (plain ? new StringWriter(CultureInfo.InvariantCulture) : new StringWriter()).Write([|price|]);""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public void A(double share) => new StreamWriter(new MemoryStream()).Write("{0} {1:F1}", name, [|share|]);""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
 
@@ -90,6 +92,7 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string A(CommandContext context, DateOnly day) => $"Q{((context.Time.Month - 1) / 3) + 1} W{System.Globalization.ISOWeek.GetWeekOfYear(day)}";""")]
     [InlineData("""[Command] public string A(ulong free) => $"S{System.Numerics.BitOperations.TrailingZeroCount(free)}";""")]
     [InlineData("""[Command] public string A(decimal price) { var text = new StringWriter(CultureInfo.InvariantCulture); text.Write(price); return text.ToString(); }""")]
+    [InlineData("""[Command] public void A(List<decimal> prices, List<char> letters) { prices.ForEach(new StringWriter(CultureInfo.InvariantCulture).Write); letters.ForEach(new StringWriter().Write); }""")]
     [InlineData("""[Command] public void A(char[] letters, int from, int many) { var text = new StringWriter(); text.Write(letters, from, many); text.Write(letters); text.Write(numbers.Count); text.Write(true); }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 

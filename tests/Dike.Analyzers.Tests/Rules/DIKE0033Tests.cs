@@ -17,6 +17,15 @@ public sealed class DIKE0033Tests
     [InlineData("""[Command] public void A() => _ = new System.Xml.XmlWriterSettings { [|Indent|] = true };""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public void A(bool wide) => _ = new System.Text.Json.JsonWriterOptions { [|Indented|] = wide };""", DiagnosticSeverity.Warning)]
     [InlineData("""private static readonly System.Text.Json.JsonSerializerOptions Wide = new() { WriteIndented = true }; [Command] public int A() => [|Wide|].MaxDepth;""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() { var text = new StringWriter { NewLine = "\n" }; System.Xml.XmlWriter.Create(text, new() { [|Indent|] = true }).Flush(); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() { _ = new System.Xml.XmlWriterSettings { NewLineChars = "\n" }; [|new StringWriter().WriteLine()|]; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A(bool wanted) { TextWriter? text = null; if (wanted) text = new StringWriter(); text?[|.WriteLine()|]; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() { var text = new System.CodeDom.Compiler.IndentedTextWriter(new StringWriter()); [|text.WriteLine(name)|]; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string? A() { System.Xml.Linq.XNode? node = System.Xml.Linq.XElement.Parse(name).FirstNode; return node?[|.ToString()|]; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { var node = System.Xml.Linq.XElement.Parse(name); return "a" + [|node|] + $"{[|node|]}"; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(System.Xml.Linq.SaveOptions how) => [|System.Xml.Linq.XElement.Parse(name).ToString(how)|];""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { var text = new StringBuilder(); [|text.AppendLine(name)|]; name = text.ToString(); return text.ToString().ReplaceLineEndings("\n"); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { var text = new StringBuilder(); [|text.AppendLine(name)|]; name = $"{text}"; return text.ToString().ReplaceLineEndings("\n"); }""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0033", members, severity);
 
     [Theory]
@@ -30,5 +39,12 @@ public sealed class DIKE0033Tests
     [InlineData("""[Command] public void A() => _ = new System.Xml.XmlWriterSettings { Indent = true, NewLineChars = "\n" };""")]
     [InlineData("""[Command] public bool A() => new System.Text.Json.JsonWriterOptions { Indented = false }.Indented;""")]
     [InlineData("""[Command] public Reply A() => Reply.Done.Then(_ => new StringWriter().WriteLine(1.5));""")]
+    [InlineData("""[Command] public string A() => System.Xml.Linq.XElement.Parse(name).ToString().ReplaceLineEndings("\n");""")]
+    [InlineData("""[Command] public string A() { var node = System.Xml.Linq.XElement.Parse(name); node.Add(name); return node.ToString().ReplaceLineEndings("\n"); }""")]
+    [InlineData("""[Command] public string A() { var text = new StringWriter(); text.WriteLine(name); return text.ToString().ReplaceLineEndings("\n"); }""")]
+    [InlineData("""[Command] public string A() { var text = new StringBuilder(); text.Append(name).AppendLine().AppendLine(name); return text.ToString().Trim().ReplaceLineEndings("\n"); }""")]
+    [InlineData("""[Command] public string A() => new StringBuilder().AppendLine(name).ToString().ReplaceLineEndings("\n");""")]
+    [InlineData("""[Command] public void A() { var text = new System.CodeDom.Compiler.IndentedTextWriter(new StringWriter()) { NewLine = "\n" }; text.WriteLine(name); }""")]
+    [InlineData("""[Command] public void A() { TextWriter? one = null, other = one; one = other; one?.WriteLine(); }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }
