@@ -14,23 +14,21 @@ internal static class SharingRules
     {
         TypeForm.RawArray or TypeForm.RawMemory or TypeForm.ReadOnlyList => Sharing.Copied,
         TypeForm.Array => types.Classify(shape.Arguments[0]).Form is TypeForm.Scalar or TypeForm.Enum ? Sharing.Copied : Sharing.Refused,
-        TypeForm.Object when shape.Type.IsReferenceType => shape.Object!.Members.Select(Of).Append(Sharing.Free).Max(),
-        TypeForm.Packable when shape.Type.IsReferenceType => OfPackable((INamedTypeSymbol)shape.Type),
+        TypeForm.Object when shape.Type.IsReferenceType => shape.Object!.Members.Select(member => Of(member.Field ?? member.Symbol, types)).Append(Sharing.Free).Max(),
+        TypeForm.Packable when shape.Type.IsReferenceType => OfPackable((INamedTypeSymbol)shape.Type, types),
         _ => CollectionForms.IsRefilled(shape.Form) ? Sharing.Refused : Sharing.Free,
     };
 
     /// <summary>Of a class in another assembly a private setter cannot be seen.</summary>
-    private static Sharing Of(ObjectMember member) => member is { Field: null, Symbol: IPropertySymbol, HasSetter: false } ? Sharing.Copied : Of(member.Field ?? member.Symbol);
-
-    private static Sharing Of(ISymbol member) => member switch
+    private static Sharing Of(ISymbol member, TypeClassifier types) => member switch
     {
+        IPropertySymbol when !types.HasSetter(member) => Sharing.Copied,
         IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod.IsInitOnly: true } => Sharing.Free,
-        IPropertySymbol { SetMethod: null } => Sharing.Copied,
         _ => Sharing.Refused,
     };
 
     /// <summary>Nobody looks inside, so one that cannot change itself may still hold what can.</summary>
-    private static Sharing OfPackable(INamedTypeSymbol type)
+    private static Sharing OfPackable(INamedTypeSymbol type, TypeClassifier types)
     {
         if (SymbolNames.FindAttribute(type, KnownNames.MemoryPackable)!.ConstructorArguments.Any(argument => argument is { Type.Name: "GenerateType", Value: CircularReference }))
         {
@@ -39,6 +37,6 @@ internal static class SharingRules
 
         return MachineLevels.Of(type).SelectMany(level => level.GetMembers())
             .Where(member => member is IFieldSymbol or IPropertySymbol && member is { IsStatic: false, DeclaredAccessibility: Accessibility.Public })
-            .Select(Of).Append(Sharing.Copied).Max();
+            .Select(member => Of(member, types)).Append(Sharing.Copied).Max();
     }
 }

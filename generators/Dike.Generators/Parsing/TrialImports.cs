@@ -18,15 +18,16 @@ internal static class TrialImports
     {
         { Object: { } members } => !SkippedConstructors.Always(members, types) && (IsOwn(shape.Type, own) ? MayRefuse(members, types, own) : MayRefuseUnseen(members, types, own)),
         { Form: TypeForm.Packable } => PackableParts.Below(shape.Type, "", new(SymbolEqualityComparer.Default)).Select(part => part.Type).OfType<INamedTypeSymbol>()
-            .Any(type => IsOwn(type, own) && !type.IsUnmanagedType && PackableParts.MembersOf(type).Any(IsRunByMemoryPack)),
+            .Any(type => IsOwn(type, own) && !type.IsUnmanagedType && PackableParts.MembersOf(type).Any(member => IsRunByMemoryPack(member, own))),
         _ => false,
     };
 
     private static IEnumerable<TypeShape> PartsOf(MachineShape machine) =>
         SkippedConstructors.Below(machine.State.Select(member => member.Field.Type).Concat(machine.Snapshots.Select(snapshot => snapshot.Type)), machine.Types);
 
-    private static bool IsRunByMemoryPack(ISymbol member) => member switch
+    private static bool IsRunByMemoryPack(ISymbol member, IAssemblySymbol own) => member switch
     {
+        _ when !IsOwn(member.ContainingType, own) => PackableParts.IsWritten(member) && ObjectShapes.HasSetterByHand(member) && SymbolNames.IsSeenByBuilds(((IPropertySymbol)member).SetMethod!, own),
         IMethodSymbol { MethodKind: MethodKind.Constructor } constructor => ParameterUses.DoMoreThanStore(constructor, constructor.Parameters),
         IPropertySymbol { SetMethod: { } setter } => PackableParts.IsWritten(member) && ParameterUses.DoMoreThanStore(setter, setter.Parameters),
         _ => SymbolNames.HasAttribute(member, PackableParts.OnDeserialized),

@@ -18,9 +18,6 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
     /// <summary>Whether code that was written by hand stands between the member and its <see cref="Field"/>. It may throw, or store something else, or change other members.</summary>
     public bool RunsCode { get; init; }
 
-    /// <summary>Whether it has a setter that <see cref="SymbolNames.IsSeenByBuilds">every build sees</see>.</summary>
-    public bool HasSetter { get; init; }
-
     /// <summary>In another assembly: the name of the field in which C# keeps it; null if another language wrote it, or an override stands in front of it.</summary>
     public string? ForeignField { get; init; }
 
@@ -48,8 +45,8 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
         reference.GetSyntax() is PropertyDeclarationSyntax property
         && (property.AccessorList is null || property.Modifiers.Any(SyntaxKind.PartialKeyword) || property.AccessorList.Accessors.Any(one => one.Body is not null || one.ExpressionBody is not null)));
 
-    private static bool HasTransients(ITypeSymbol? type) => type is IArrayTypeSymbol array ? HasTransients(array.ElementType)
-        : type is INamedTypeSymbol named && (named.TypeArguments.Any(HasTransients) || (!named.DeclaringSyntaxReferences.IsEmpty
+    private bool HasTransients(ITypeSymbol? type) => type is IArrayTypeSymbol array ? HasTransients(array.ElementType)
+        : type is INamedTypeSymbol named && (named.TypeArguments.Any(HasTransients) || (SymbolEqualityComparer.Default.Equals(named.ContainingAssembly, Field?.ContainingAssembly)
             && MachineLevels.Of(named).SelectMany(level => level.GetMembers()).Any(member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute))));
 }
 

@@ -100,8 +100,10 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         bool IsPositional(ObjectMember member) => IsDeclaredHere(member) && member.Symbol.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is ParameterSyntax);
     }
 
-    /// <summary>Whether it is of another assembly and its setter was written by hand. An editor sees that in the source, a build by an attribute.</summary>
-    public static bool HasForeignSetter(ObjectMember member) => member is { Field: null, Symbol: IPropertySymbol { SetMethod: { } setter } property } && (property.DeclaringSyntaxReferences.IsEmpty
+    public static bool HasForeignSetter(ObjectMember member) => member.Field is null && HasSetterByHand(member.Symbol);
+
+    /// <summary>Of another project an editor sees that in the source, a build by an attribute.</summary>
+    public static bool HasSetterByHand(ISymbol member) => member is IPropertySymbol { SetMethod: { } setter } && (member.DeclaringSyntaxReferences.IsEmpty
         ? !SymbolNames.HasAttribute(setter, KnownNames.CompilerGenerated)
         : setter.DeclaringSyntaxReferences.Any(code => code.GetSyntax() is AccessorDeclarationSyntax and not { Body: null, ExpressionBody: null }));
 
@@ -179,10 +181,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         }
 
         bool settable = property.SetMethod is { } setter && IsAccessible(setter);
-        members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired, IfOwn(field))
-        {
-            HasSetter = property.SetMethod is { } any && SymbolNames.IsSeenByBuilds(any, machine.ContainingAssembly),
-        });
+        members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired, IfOwn(field)));
         return null;
     }
 

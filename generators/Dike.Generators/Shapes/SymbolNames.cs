@@ -28,8 +28,8 @@ internal static class SymbolNames
     /// <summary>Whether all of the assembly can name a symbol. The compiler goes through all references to answer that, so it is not asked where the answer is plain.</summary>
     public static bool IsVisibleIn(Compilation compilation, ISymbol symbol) => IsPublic(symbol) || compilation.IsSymbolAccessibleWithin(symbol, compilation.Assembly);
 
-    /// <summary>An editor sees all of another project, a build only what it could name. What goes into the contract must not depend on who looks.</summary>
-    public static bool IsSeenByBuilds(ISymbol member, IAssemblySymbol own) => member.DeclaredAccessibility switch
+    /// <summary>An editor sees all of another project, a build only what it could name and what is virtual. What goes into the contract must not depend on who looks.</summary>
+    public static bool IsSeenByBuilds(ISymbol member, IAssemblySymbol own) => member.IsVirtual || member.IsOverride || member.DeclaredAccessibility switch
     {
         Accessibility.Private => SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, own),
         Accessibility.Internal or Accessibility.ProtectedAndInternal => member.ContainingAssembly.GivesAccessTo(own),

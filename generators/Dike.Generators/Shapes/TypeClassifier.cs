@@ -45,6 +45,9 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
     private readonly ObjectShapes _objects = new(compilation, machine);
     private readonly Dictionary<ITypeSymbol, TypeShape> _shapes = new(SymbolEqualityComparer.Default);
 
+    /// <summary>Whether a property has a setter that <see cref="SymbolNames.IsSeenByBuilds">every build sees</see>.</summary>
+    public bool HasSetter(ISymbol member) => member is IPropertySymbol { SetMethod: { } setter } && SymbolNames.IsSeenByBuilds(setter, machine.ContainingAssembly);
+
     public TypeShape Classify(ITypeSymbol type)
     {
         if (!_shapes.TryGetValue(type, out TypeShape? shape))

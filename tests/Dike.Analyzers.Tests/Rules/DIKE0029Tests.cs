@@ -75,6 +75,12 @@ public sealed class DIKE0029Tests
     [InlineData("class B { public B(int n) { N = n / 2; } public int N { get; } } public record S(int N);", "compared", "public sealed class Own(int n) : B(n);")]
     [InlineData("struct S { public int A, B; }", "imported", Packed)]
     [InlineData("struct S { [System.Runtime.InteropServices.StructLayout(System.Runtime.InteropServices.LayoutKind.Sequential, Size = 16)] public struct T { public int A; } public T Inner; }", "imported", Packed)]
+    [InlineData("class S(int n) { public virtual int N { get; internal set; } = n; }", "compared")]
+    [InlineData("class S(T t) { public T T { get; } = t; } [MemoryPack.MemoryPackable] public partial class T { public int N { get; private set; } }", null)]
+    [InlineData("sealed class S { public int N { get; set; } [Transient] public int Seen; }", null, "public class Own { public S? S { get; set => field = value ?? throw new ArgumentException(); } }")]
+    [InlineData("class B { " + Checked + " }", "imported", "[MemoryPack.MemoryPackable] public partial class Own : B;")]
+    [InlineData("class B { public B(int n) { N = n / 2; } public int N { get; set; } }", null, "[MemoryPack.MemoryPackable] public partial class Own() : B(1);")]
+    [InlineData("class B { public int A { get; set; } public int Twice => 2 * A; }", "imported", "[MemoryPack.MemoryPackable] public partial class Own : B { " + Checked + " }")]
     [InlineData("enum S { A }", "compared", Packed)]
     [InlineData("enum E { A }", "compared", "public record struct S(E E, (int, int) Pair);" + Packed)]
     public void Contract_TypesOfAnotherProject_IsTheSameInAnEditorAndInEveryBuild(string types, string? trial, string own = "")
