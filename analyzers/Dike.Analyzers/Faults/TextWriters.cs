@@ -12,7 +12,7 @@ namespace Dike.Analyzers.Faults;
 internal static class TextWriters
 {
     private const int DisableFormatting = 1;
-    private const string Replace = "call ReplaceLineEndings(\"\\n\") on the text";
+    private const string Replace = "write ToString().ReplaceLineEndings(\"\\n\")";
 
     public static void AddCall(IMethodSymbol method, IOperation call, BodyCollector body)
     {
@@ -25,12 +25,13 @@ internal static class TextWriters
                 body.Summary.TypeUses.Add(new TypeUse(Behaviour.Format, value.Type, new Step(method, call.Syntax)));
             }
 
-            if (method.Name != "Write" && !NamesLineEnd(call, IsWriter))
+            if (method.Name != "Write" && !NamesLineEnd(call, IsWriter) && !AreReplaced(call, body))
             {
                 AddLineEnd(new Step(method, call.Syntax), call, "set the writer's NewLine to \"\\n\"", body);
             }
         }
-        else if (method.Name == "ToString" && IsXml(call.Receiver()?.Type) && !(call.Given("SaveOptions")?.ConstantValue.Value is int flags && (flags & DisableFormatting) != 0))
+        else if (method.Name == "ToString" && IsXml(call.Receiver()?.Type) && !IsReplaced(call)
+            && !(call.Given("SaveOptions") is { } options && body.Aliases.Variables.OnlyValueOf(options).ConstantValue.Value is int flags && (flags & DisableFormatting) != 0))
         {
             AddLineEnd(new Step(method, call.Syntax), call, Replace, body);
         }
@@ -48,34 +49,44 @@ internal static class TextWriters
     /// <summary>A value in a hole or a sum of texts, whose <c>ToString</c> is implied.</summary>
     public static void AddShown(IOperation value, BodyCollector body)
     {
-        if (IsXml(value.Type) && !Formatting.IsOfException(value, body))
+        if (IsXml(value.Type))
         {
-            body.Add(Fault.Environment, Verdict.Warning, Replace, new Step(null, value.Syntax, $"{value.Type!.Name} as text"));
+            AddLineEnd(new Step(null, value.Syntax, $"{value.Type!.Name} as text"), value, Replace, body);
         }
     }
 
-    /// <summary>Whether the line ends that a call writes are replaced by given ones: in its result, or wherever the local that it writes to is more than written to.</summary>
+    /// <summary>
+    /// Whether a call writes to a buffer that the method has made for itself and only reads as <c>ToString().ReplaceLineEndings("…")</c>. Anything else could show the host's line ends, if only by a length.
+    /// </summary>
     public static bool AreReplaced(IOperation call, BodyCollector body)
     {
-        IOperation target = call;
-        while (target.Receiver() is { } inner)
+        IOperation? buffer = call;
+        while (IsWriting(buffer))
         {
-            target = inner.Unconverted();
+            buffer = buffer.Receiver();
         }
 
-        IOperation[] read = target is ILocalReferenceOperation { Local: var local } && (IsWriter(local.Type) || local.Type.Is("System.Text.StringBuilder"))
-            ? [.. body.Aliases.Variables.UsesOf(local, call).OfType<ILocalReferenceOperation>().Where(use => use.User().Receiver() != use || CallsOn(use).Any(next => next.TargetMethod.Name == "ToString"))]
-            : [call];
-        return read.Length > 0 && read.All(use => CallsOn(use).Any(next => next is { TargetMethod.Name: "ReplaceLineEndings", Arguments.IsEmpty: false }));
+        IOperation[] ends = buffer is ILocalReferenceOperation local ? [.. body.Aliases.Variables.UsesOf(local.Local, call).OfType<ILocalReferenceOperation>().Select(EndOfWriting)] : [EndOfWriting(call)];
+        return buffer is not null && body.Aliases.Variables.OnlyValueOf(buffer) is IObjectCreationOperation made && made.Given("StringBuilder", "Stream", "TextWriter") is null
+            && ends.Any(IsReadReplaced) && ends.All(end => IsReadReplaced(end) || end.Parent is IExpressionStatementOperation);
     }
 
-    private static IEnumerable<IInvocationOperation> CallsOn(IOperation value)
+    private static bool IsWriting(IOperation? call) =>
+        call is IInvocationOperation { Instance: not null, TargetMethod.Name: "Append" or "AppendLine" or "AppendFormat" or "AppendJoin" or "Write" or "WriteLine" or "Flush" };
+
+    private static IOperation EndOfWriting(IOperation buffer)
     {
-        for (; value.Parent is IInvocationOperation next && next.Instance == value; value = next)
+        while (IsWriting(buffer.Parent) && buffer.Parent.Receiver() == buffer)
         {
-            yield return next;
+            buffer = buffer.Parent!;
         }
+
+        return buffer;
     }
+
+    private static bool IsReadReplaced(IOperation buffer) => buffer.Parent is IInvocationOperation { TargetMethod.Name: "ToString", Arguments.IsEmpty: true } text && IsReplaced(text);
+
+    private static bool IsReplaced(IOperation text) => text.Parent is IInvocationOperation { TargetMethod.Name: "ReplaceLineEndings", Arguments.IsEmpty: false };
 
     private static bool IsWriter(ITypeSymbol type) => type is INamedTypeSymbol named && named.Levels().Any(level => level.Is("System.IO.TextWriter"));
 
@@ -95,7 +106,7 @@ internal static class TextWriters
 
     private static void AddLineEnd(Step step, IOperation use, string advice, BodyCollector body)
     {
-        if (!Formatting.IsOfException(use, body) && !AreReplaced(use, body))
+        if (!Formatting.IsOfException(use, body))
         {
             body.Add(Fault.Environment, Verdict.Warning, advice, step);
         }

@@ -26,6 +26,11 @@ public sealed class DIKE0033Tests
     [InlineData("""[Command] public string A(System.Xml.Linq.SaveOptions how) => [|System.Xml.Linq.XElement.Parse(name).ToString(how)|];""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A() { var text = new StringBuilder(); [|text.AppendLine(name)|]; name = text.ToString(); return text.ToString().ReplaceLineEndings("\n"); }""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A() { var text = new StringBuilder(); [|text.AppendLine(name)|]; name = $"{text}"; return text.ToString().ReplaceLineEndings("\n"); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { var text = new StringBuilder(); [|text.AppendLine(name)|]; text.Length--; return text.ToString().ReplaceLineEndings("\n"); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { var text = new StringBuilder(); name = $"{[|text.AppendLine(name)|]}"; return text.ToString().ReplaceLineEndings("\n"); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { var text = new StringBuilder(); [|text.AppendLine(name)|]; return text.ToString().TrimEnd('\n').ReplaceLineEndings("\n"); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { var text = new StringBuilder(); var writer = new StringWriter(text); [|writer.WriteLine(name)|]; name = text.ToString(); return writer.ToString().ReplaceLineEndings("\n"); }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A() { var text = new StringBuilder(); _ = [|Add(text)|]; return text.ToString(); } private static string Add(StringBuilder text) => text.AppendLine().ToString().ReplaceLineEndings("\n");""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0033", members, severity);
 
     [Theory]
@@ -42,9 +47,10 @@ public sealed class DIKE0033Tests
     [InlineData("""[Command] public string A() => System.Xml.Linq.XElement.Parse(name).ToString().ReplaceLineEndings("\n");""")]
     [InlineData("""[Command] public string A() { var node = System.Xml.Linq.XElement.Parse(name); node.Add(name); return node.ToString().ReplaceLineEndings("\n"); }""")]
     [InlineData("""[Command] public string A() { var text = new StringWriter(); text.WriteLine(name); return text.ToString().ReplaceLineEndings("\n"); }""")]
-    [InlineData("""[Command] public string A() { var text = new StringBuilder(); text.Append(name).AppendLine().AppendLine(name); return text.ToString().Trim().ReplaceLineEndings("\n"); }""")]
+    [InlineData("""[Command] public string A() { var text = new StringBuilder(); text.Append(name).AppendLine().AppendLine(name); return text.ToString().ReplaceLineEndings("\n"); }""")]
     [InlineData("""[Command] public string A() => new StringBuilder().AppendLine(name).ToString().ReplaceLineEndings("\n");""")]
     [InlineData("""[Command] public void A() { var text = new System.CodeDom.Compiler.IndentedTextWriter(new StringWriter()) { NewLine = "\n" }; text.WriteLine(name); }""")]
     [InlineData("""[Command] public void A() { TextWriter? one = null, other = one; one = other; one?.WriteLine(); }""")]
+    [InlineData("""[Command] public string A() { var how = System.Xml.Linq.SaveOptions.DisableFormatting; return System.Xml.Linq.XElement.Parse(name).ToString(how); }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }
