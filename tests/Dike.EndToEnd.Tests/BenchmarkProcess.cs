@@ -15,6 +15,9 @@ internal static class BenchmarkProcess
             RedirectStandardError = true,
         };
         start.Environment["TMPDIR"] = directory.Path;
+
+        // No time is asked for here, and such a process, or the compiler that it starts, ends before profiling its code pays.
+        start.Environment["DOTNET_TieredPGO"] = "0";
         return Process.Start(start) ?? throw new InvalidOperationException("dotnet did not start.");
     }
 }
