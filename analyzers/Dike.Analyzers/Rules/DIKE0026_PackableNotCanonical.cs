@@ -34,7 +34,10 @@ internal static class DIKE0026_PackableNotCanonical
     private static string? FaultOf(ITypeSymbol type) =>
         PackableParts.IsOfBaseLibrary(type) && Unordered.Contains(type.Name) ? $"in the order of its {type.Name}"
         : type.IsUnmanagedType && StructLayouts.IsPadded(type) ? $"with the padding of {type.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat)}"
+        : type.IsUnmanagedType && StructLayouts.FindTransient(type) is { } copied ? $"with the transient member {NameOf(copied)}, for it copies {copied.ContainingType.Name} whole"
         : type is INamedTypeSymbol named && PackableShapes.Find(named) is not null && PackableParts.MembersOf(named).FirstOrDefault(PackableParts.IsWrittenThoughTransient) is { } transient
-            ? $"with the transient member {((transient as IFieldSymbol)?.AssociatedSymbol ?? transient).Name}, which lacks [MemoryPackIgnore]"
+            ? $"with the transient member {NameOf(transient)}, which lacks [MemoryPackIgnore]"
         : null;
+
+    private static string NameOf(ISymbol member) => ((member as IFieldSymbol)?.AssociatedSymbol ?? member).Name;
 }

@@ -14,11 +14,32 @@ internal static class StructLayouts
     public static bool IsDense(ITypeSymbol type) => Of(type, 0) is { } layout && layout.Size == layout.Used;
 
     /// <summary>
-    /// Whether a dense struct, or one in it, may have bytes that are no content: a transient field, which is copied with the others, or a layout of its own in another assembly, which a build does not see.
+    /// Whether a dense struct, or one in it, may have bytes that are no content: a transient field, or a layout of its own in another assembly, which a build does not see.
     /// </summary>
-    public static bool MayHoldMore(ITypeSymbol type, IAssemblySymbol own) => type is INamedTypeSymbol { TypeKind: not TypeKind.Enum } named && ScalarTypes.NameOf(type) is null
-        && (!(ObjectShapes.IsOfBaseLibrary(named) || named.IsTupleType || SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own))
-            || type.GetMembers().Any(member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute)) || PartsOf(named).Any(part => MayHoldMore(part, own)));
+    public static bool MayHoldMore(ITypeSymbol type, IAssemblySymbol own) => FindTransient(type) is not null
+        || StructsIn(type).Any(part => !(ObjectShapes.IsOfBaseLibrary(part) || part.IsTupleType || SymbolEqualityComparer.Default.Equals(part.ContainingAssembly, own)));
+
+    /// <summary>A transient member of it, or of a struct in it. It is copied with the others all the same.</summary>
+    public static ISymbol? FindTransient(ITypeSymbol type) =>
+        StructsIn(type).SelectMany(part => part.GetMembers().OfType<IFieldSymbol>()).Where(field => !field.IsStatic)
+            .FirstOrDefault(field => SymbolNames.HasAttribute(field, KnownNames.TransientAttribute) || (field.AssociatedSymbol is { } property && SymbolNames.HasAttribute(property, KnownNames.TransientAttribute)));
+
+    private static IEnumerable<INamedTypeSymbol> StructsIn(ITypeSymbol root)
+    {
+        // Half-typed code may have a struct that contains itself, or more and more of itself.
+        var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
+        for (var open = new Queue<ITypeSymbol>([root]); open.Count > 0 && seen.Count < PackableParts.MostTypes;)
+        {
+            if (open.Dequeue() is INamedTypeSymbol { TypeKind: TypeKind.Struct } type && ScalarTypes.NameOf(type) is null && seen.Add(type))
+            {
+                yield return type;
+                foreach (ITypeSymbol part in PartsOf(type))
+                {
+                    open.Enqueue(part);
+                }
+            }
+        }
+    }
 
     private static Layout? Of(ITypeSymbol type, int depth) => ScalarTypes.NameOf(type) switch
     {

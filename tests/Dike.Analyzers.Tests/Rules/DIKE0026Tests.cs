@@ -16,6 +16,8 @@ public sealed class DIKE0026Tests
     [InlineData("record P(long? Count);", "held.Count")]
     [InlineData("record P(DateTimeOffset At);", "held.At")]
     [InlineData("class P { [Transient] public string? Text { get; set; } }", "Text, which lacks [MemoryPackIgnore]")]
+    [InlineData("struct P { public int A; [Transient, MemoryPack.MemoryPackIgnore] public int Seen; }", "Seen, for it copies P whole")]
+    [InlineData("record P((int, Q) Pair); public struct Q { public int A; [Transient] private int Seen { get; set; } }", "Seen, for it copies Q whole")]
     public async Task State_WithBytesThatFollowHistory_IsReportedWithItsPath(string types, string words)
     {
         Microsoft.CodeAnalysis.Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"{Packable}{types} private readonly List<P> held = [];")));
@@ -30,6 +32,7 @@ public sealed class DIKE0026Tests
     [InlineData("record P(Q Inner); [StructLayout(LayoutKind.Sequential, Pack = 1)] public struct Q { public byte A; public long B; }")]
     [InlineData("class P { [Transient] private HashSet<int>? unwritten; [MemoryPack.MemoryPackIgnore] public HashSet<int>? Index { get; set; } }")]
     [InlineData("class P { public Grow<int>? First; } " + Packable + "class Grow<T> { public Grow<List<T>>? Next; }")]
+    [InlineData("record P(Q Inner); public struct Q { public int A; [Transient] public int Twice => 2 * A; }")]
     public Task State_WithCanonicalBytes_IsQuiet(string types) => Verify.MachineAsync($"{Packable}{types} private readonly List<P> held = [];");
 
     /// <summary>Replicas compare what commands answer, and nothing of what queries do or of what callers send.</summary>
