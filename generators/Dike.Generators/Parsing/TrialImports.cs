@@ -27,6 +27,7 @@ internal static class TrialImports
 
     private static bool IsRunByMemoryPack(ISymbol member, IAssemblySymbol own) => member switch
     {
+        _ when PackableParts.IsOfBaseLibrary(member.ContainingType) => false,
         _ when !IsOwn(member.ContainingType, own) => PackableParts.IsWritten(member) && ObjectShapes.HasSetterByHand(member) && SymbolNames.IsSeenByBuilds(((IPropertySymbol)member).SetMethod!, own),
         IMethodSymbol { MethodKind: MethodKind.Constructor } constructor => ParameterUses.DoMoreThanStore(constructor, constructor.Parameters),
         IPropertySymbol { SetMethod: { } setter } => PackableParts.IsWritten(member) && ParameterUses.DoMoreThanStore(setter, setter.Parameters),

@@ -74,7 +74,7 @@ internal static class PackableParts
         IArrayTypeSymbol => true,
         _ when IsOfBaseLibrary(type) => type.Name is "String" or "List" or "Queue" or "Stack" or "ImmutableArray" or "ImmutableList" or "IList" or "IReadOnlyList",
         INamedTypeSymbol named => SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own) && PackableShapes.Find(named) is not null && !MembersOf(named).Any(DecidesWhatIsWritten)
-            && (MachineLevels.Of(named).LastOrDefault()?.BaseType is not { } foreign || IsOfBaseLibrary(foreign)),
+            && MachineLevels.Of(named).Last().BaseType?.SpecialType is null or SpecialType.System_Object or SpecialType.System_ValueType,
         _ => false,
     };
 

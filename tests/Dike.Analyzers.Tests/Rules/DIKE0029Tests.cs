@@ -8,6 +8,7 @@ public sealed class DIKE0029Tests
     private const string Plain = "public int N { get; set; }";
     private const string Checked = "public int N { get; set => field = Math.Max(value, 0); }";
     private const string Packed = "[MemoryPack.MemoryPackable] public partial class Own { public S S; " + Checked + " }";
+    private const string OfList = "[MemoryPack.MemoryPackable(MemoryPack.GenerateType.Collection)] public partial class S : List<(int, long)>;";
 
     [Theory]
     [InlineData(Plain, Checked, "from none to compared")]
@@ -82,6 +83,8 @@ public sealed class DIKE0029Tests
     [InlineData("class B { public B(int n) { N = n / 2; } public int N { get; set; } }", null, "[MemoryPack.MemoryPackable] public partial class Own() : B(1);")]
     [InlineData("class B { public int A { get; set; } public int Twice => 2 * A; }", "imported", "[MemoryPack.MemoryPackable] public partial class Own : B { " + Checked + " }")]
     [InlineData("enum S { A }", "compared", Packed)]
+    [InlineData("enum E { A }", null, "[MemoryPack.MemoryPackable] public partial class Own { public S? S; }" + OfList)]
+    [InlineData("enum E { A }", "imported", Packed + OfList)]
     [InlineData("enum E { A }", "compared", "public record struct S(E E, (int, int) Pair);" + Packed)]
     public void Contract_TypesOfAnotherProject_IsTheSameInAnEditorAndInEveryBuild(string types, string? trial, string own = "")
     {
