@@ -50,9 +50,6 @@ internal enum Condition
     /// <summary><c>CompressionMode.Decompress</c> is not given.</summary>
     Compresses,
 
-    /// <summary>The text that it writes to does not go through <c>ReplaceLineEndings</c>.</summary>
-    KeepsLineEnds,
-
     /// <summary><c>RSASignaturePadding.Pss</c> is given.</summary>
     Salted,
 

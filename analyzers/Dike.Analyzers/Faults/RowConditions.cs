@@ -57,7 +57,6 @@ internal static class RowConditions
         Condition.NotUtc => !new Zones(body).IsUtc((use as IConversionOperation)?.Operand ?? use.Subject()),
         Condition.Inexact => !IsExactPower(use),
         Condition.Compresses => use.Given("CompressionMode")?.Symbol()?.Name != "Decompress",
-        Condition.KeepsLineEnds => !TextWriters.AreReplaced(use, body),
         Condition.Salted => use.Given("RSASignaturePadding") is { } padding && body.Aliases.Variables.ValuesOf(padding).Any(value => value.Symbol()?.Name == "Pss"),
         Condition.NoStyle => Formatting.HasCulture(use) && !KeepsZoneOut(member, use),
         Condition.Used => use.Parent is not IExpressionStatementOperation && !use.IsOverwritten(),

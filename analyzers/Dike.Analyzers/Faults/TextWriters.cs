@@ -16,19 +16,9 @@ internal static class TextWriters
 
     public static void AddCall(IMethodSymbol method, IOperation call, BodyCollector body)
     {
-        if (method.Name is "Write" or "WriteLine" or "WriteLineAsync" && IsWriter(method.ContainingType) && call.Receiver() is { } writer && CreationsOf(writer, body) is { Length: > 0 } creations)
+        if (method.Name is "Write" or "WriteLine" or "WriteLineAsync" && IsWriter(method.ContainingType) && call.Receiver() is { } writer)
         {
-            bool hasCulture = creations.All(Formatting.HasCulture);
-            Formatting.AddArguments(method, call, body, hasCulture);
-            if (!hasCulture && call is IMethodReferenceOperation && method.Parameters.FirstOrDefault() is { Type.IsValueType: true } value)
-            {
-                body.Summary.TypeUses.Add(new TypeUse(Behaviour.Format, value.Type, new Step(method, call.Syntax)));
-            }
-
-            if (method.Name != "Write" && !NamesLineEnd(call, IsWriter) && !AreReplaced(call, body))
-            {
-                AddLineEnd(new Step(method, call.Syntax), call, "set the writer's NewLine to \"\\n\"", body);
-            }
+            AddWriting(method, call, [.. body.Aliases.Variables.ValuesOf(writer)], body);
         }
         else if (method.Name == "ToString" && IsXml(call.Receiver()?.Type) && !IsReplaced(call)
             && !(call.Given("SaveOptions") is { } options && body.Aliases.Variables.OnlyValueOf(options).ConstantValue.Value is int flags && (flags & DisableFormatting) != 0))
@@ -55,50 +45,35 @@ internal static class TextWriters
         }
     }
 
-    /// <summary>
-    /// Whether a call writes to a buffer that the method has made for itself and only reads as <c>ToString().ReplaceLineEndings("…")</c>. Anything else could show the host's line ends, if only by a length.
-    /// </summary>
-    public static bool AreReplaced(IOperation call, BodyCollector body)
+    private static void AddWriting(IMethodSymbol method, IOperation call, IOperation[] writers, BodyCollector body)
     {
-        IOperation? buffer = call;
-        while (IsWriting(buffer))
+        if (writers.Any(IsNewWriter))
         {
-            buffer = buffer.Receiver();
+            bool hasCulture = writers.Where(IsNewWriter).All(Formatting.HasCulture);
+            Formatting.AddArguments(method, call, body, hasCulture);
+            if (!hasCulture && call is IMethodReferenceOperation && method.Parameters.FirstOrDefault() is { Type.IsValueType: true } value)
+            {
+                body.Summary.TypeUses.Add(new TypeUse(Behaviour.Format, value.Type, new Step(method, call.Syntax)));
+            }
         }
 
-        IOperation[] ends = buffer is ILocalReferenceOperation local ? [.. body.Aliases.Variables.UsesOf(local.Local, call).OfType<ILocalReferenceOperation>().Select(EndOfWriting)] : [EndOfWriting(call)];
-        return buffer is not null && body.Aliases.Variables.OnlyValueOf(buffer) is IObjectCreationOperation made && made.Given("StringBuilder", "Stream", "TextWriter") is null
-            && ends.Any(IsReadReplaced) && ends.All(end => IsReadReplaced(end) || end.Parent is IExpressionStatementOperation);
-    }
-
-    private static bool IsWriting(IOperation? call) =>
-        call is IInvocationOperation { Instance: not null, TargetMethod.Name: "Append" or "AppendLine" or "AppendFormat" or "AppendJoin" or "Write" or "WriteLine" or "Flush" };
-
-    private static IOperation EndOfWriting(IOperation buffer)
-    {
-        while (IsWriting(buffer.Parent) && buffer.Parent.Receiver() == buffer)
+        if (method.Name != "Write" && writers.Concat(writers.SelectMany(writer => IndentedBy(writer, body))).Any(IsNewWriter) && !NamesLineEnd(call, IsWriter))
         {
-            buffer = buffer.Parent!;
+            AddLineEnd(new Step(method, call.Syntax), call, "set the writer's NewLine to \"\\n\"", body);
         }
-
-        return buffer;
     }
 
-    private static bool IsReadReplaced(IOperation buffer) => buffer.Parent is IInvocationOperation { TargetMethod.Name: "ToString", Arguments.IsEmpty: true } text && IsReplaced(text);
-
+    /// <summary>Right for XML alone, whose writer leaves no return of a text in front of a line end. Elsewhere that would make one line end on Linux and two on Windows.</summary>
     private static bool IsReplaced(IOperation text) => text.Parent is IInvocationOperation { TargetMethod.Name: "ReplaceLineEndings", Arguments.IsEmpty: false };
 
     private static bool IsWriter(ITypeSymbol type) => type is INamedTypeSymbol named && named.Levels().Any(level => level.Is("System.IO.TextWriter"));
 
     private static bool IsXml(ITypeSymbol? type) => type is { Name: "XElement" or "XDocument" or "XContainer" or "XNode" } && type.IsOfFramework();
 
-    /// <summary>Where the method makes the writer, or the one that it indents for.</summary>
-    private static IOperation[] CreationsOf(IOperation writer, BodyCollector body) =>
-    [
-        .. body.Aliases.Variables.ValuesOf(writer)
-            .SelectMany(made => made is IObjectCreationOperation { Type.Name: "IndentedTextWriter" } && made.Given("TextWriter") is { } inner ? body.Aliases.Variables.ValuesOf(inner) : [made])
-            .Where(made => made is IObjectCreationOperation { Type: { Name: "StringWriter" or "StreamWriter" } type } && type.IsOfFramework()),
-    ];
+    private static bool IsNewWriter(IOperation value) => value is IObjectCreationOperation { Type: { Name: "StringWriter" or "StreamWriter" } type } && type.IsOfFramework();
+
+    private static IEnumerable<IOperation> IndentedBy(IOperation value, BodyCollector body) =>
+        value is IObjectCreationOperation { Type.Name: "IndentedTextWriter" } && value.Given("TextWriter") is { } inner ? body.Aliases.Variables.ValuesOf(inner) : [];
 
     /// <summary>For any writer of that kind in the method: to tell them apart would report right code for little gain.</summary>
     private static bool NamesLineEnd(IOperation use, Func<ITypeSymbol, bool> isOwner) => use.Root().Descendants()

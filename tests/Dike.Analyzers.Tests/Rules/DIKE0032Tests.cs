@@ -93,6 +93,7 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string A(ulong free) => $"S{System.Numerics.BitOperations.TrailingZeroCount(free)}";""")]
     [InlineData("""[Command] public string A(decimal price) { var text = new StringWriter(CultureInfo.InvariantCulture); text.Write(price); return text.ToString(); }""")]
     [InlineData("""[Command] public void A(List<decimal> prices, List<char> letters) { prices.ForEach(new StringWriter(CultureInfo.InvariantCulture).Write); letters.ForEach(new StringWriter().Write); }""")]
+    [InlineData("""[Command] public void A(decimal price) => new System.CodeDom.Compiler.IndentedTextWriter(new StringWriter()).Write(price);""")]
     [InlineData("""[Command] public void A(char[] letters, int from, int many) { var text = new StringWriter(); text.Write(letters, from, many); text.Write(letters); text.Write(numbers.Count); text.Write(true); }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
