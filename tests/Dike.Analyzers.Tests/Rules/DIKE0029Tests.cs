@@ -82,6 +82,7 @@ public sealed class DIKE0029Tests
     [InlineData("class B { " + Checked + " }", "imported", "[MemoryPack.MemoryPackable] public partial class Own : B;")]
     [InlineData("class B { public B(int n) { N = n / 2; } public int N { get; set; } }", null, "[MemoryPack.MemoryPackable] public partial class Own() : B(1);")]
     [InlineData("class B { public int A { get; set; } public int Twice => 2 * A; }", "imported", "[MemoryPack.MemoryPackable] public partial class Own : B { " + Checked + " }")]
+    [InlineData("abstract class B { public abstract int N { get; internal set; } } public class S(int n) : B { public override int N { get; internal set; } = n; }", "compared")]
     [InlineData("enum S { A }", "compared", Packed)]
     [InlineData("enum E { A }", null, "[MemoryPack.MemoryPackable] public partial class Own { public S? S; }" + OfList)]
     [InlineData("enum E { A }", "imported", Packed + OfList)]

@@ -25,6 +25,8 @@ public sealed class DIKE0033Tests
     [InlineData("""[Command] public string A() { var node = System.Xml.Linq.XElement.Parse(name); return "a" + [|node|] + $"{[|node|]}"; }""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(System.Xml.Linq.SaveOptions how) => [|System.Xml.Linq.XElement.Parse(name).ToString(how)|];""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A() => [|new StringBuilder().AppendLine(name)|].ToString().ReplaceLineEndings("\n");""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() { TextWriter? given = null; [|(given ?? new StringWriter()).WriteLine()|]; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A(int kind) { TextWriter text = kind switch { 0 => TextWriter.Null, _ => new StringWriter() }; [|text.WriteLine()|]; }""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0033", members, severity);
 
     [Theory]
