@@ -50,10 +50,11 @@ internal sealed class Shard
         _checkpoints = new Checkpoints(setup, _groups);
         _space = new SpaceWatch(setup, _node.Core, _groups);
         _leaders = new LeaderBoard(setup, self, _node.Core, _opener);
+        Routes = _leaders.MakeRoutes(_groups);
     }
 
-    /// <summary>The routing table after the last turn. Safe to read from any thread.</summary>
-    public RoutingTable Routes { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = RoutingTable.Empty;
+    /// <summary>The routing table after the last turn; before the first, which may restore large states, it names the nodes alone. Safe to read from any thread.</summary>
+    public RoutingTable Routes { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Why the cluster needs what a node has on its disk, of some groups or of all, as far as this one knows, or null. Safe to call from any thread.</summary>
     public string? NeedOf(string node, IReadOnlySet<int>? groups) => NodeNeed.Of(node, Routes, _leaders.DirectoryLeader, groups);

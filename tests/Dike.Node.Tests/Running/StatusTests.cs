@@ -78,6 +78,28 @@ public sealed class StatusTests
         Assert.Contains("could not be opened", node.Groups[2].Problem, StringComparison.Ordinal);
     }
 
+    /// <summary>The first turn restores all states, which can take long. It is held here where it counts the directory's group.</summary>
+    [Fact]
+    public async Task GetStatus_NodeIsInItsFirstTurn_WaitsForItsAnswer()
+    {
+        using var mayGoOn = new ManualResetEventSlim();
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        await cluster.StopNodeAsync(0);
+        var isOurs = new AsyncLocal<bool> { Value = true };
+        using var listener = new MeterListener();
+        listener.SetMeasurementEventCallback<long>((_, _, _, _) => _ = !isOurs.Value || mayGoOn.Wait(TestCluster.Bound));
+        listener.EnableMeasurementEvents(NodeMetrics.Groups);
+        await cluster.StartAllAsync();
+
+        Task<IReadOnlyList<NodeStatus>> asking = cluster.Client.Admin.GetStatusAsync(TestContext.Current.CancellationToken);
+        RoutingTable meanwhile = await cluster.Client.Admin.GetRoutingTableAsync(TestContext.Current.CancellationToken);
+        mayGoOn.Set();
+        IReadOnlyList<NodeStatus> nodes = await asking;
+
+        Assert.Equal((0, new NodeRoute(TestCluster.NameOf(0), cluster.Addresses[0])), (meanwhile.Version, Assert.Single(meanwhile.Nodes)));
+        Assert.Equal((TestCluster.NameOf(0), 2UL, null), nodes.Select(node => (node.Name, node.Boot, node.Error)).Single());
+    }
+
     /// <summary>The meter is that of the whole process: only what is measured for this test's node counts, whose threads begin in this flow.</summary>
     [Fact]
     public async Task GroupsCounter_GroupsOpenAndClose_CountsThemByDurability()
