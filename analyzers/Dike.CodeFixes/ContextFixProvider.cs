@@ -3,54 +3,37 @@ using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeActions;
 using Microsoft.CodeAnalysis.CodeFixes;
-using Microsoft.CodeAnalysis.CSharp;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
-using Microsoft.CodeAnalysis.Editing;
 
 namespace Dike.CodeFixes;
 
 /// <summary>
-/// Replaces a member of the host by one of the command's <c>CommandContext</c>, adding that parameter where the handler lacks it.
-/// Offered only where the new text compiles and means the same on every replica: in the handler's own body, never in a query.
-/// All faults of a document are fixed in one edit, so a handler with several gets one parameter.
+/// Replaces a member of the host by one of the command's <c>CommandContext</c>, in the handler or in a helper, and passes the context there where it is missing.
+/// Offered only where the new text means the same on every replica: in code that commands alone run. All faults of a project are fixed in one edit, so a method with several gets one parameter.
 /// </summary>
 public abstract class ContextFixProvider : CodeFixProvider
 {
     private readonly string _title;
 
-    private protected ContextFixProvider(string ruleId, string title)
-    {
-        _title = title;
-        FixableDiagnosticIds = [ruleId];
-        EquivalenceKey = ruleId + ".Context";
-    }
+    private protected ContextFixProvider(string ruleId, string title) => (_title, FixableDiagnosticIds) = (title, [ruleId]);
 
     /// <inheritdoc/>
     public sealed override ImmutableArray<string> FixableDiagnosticIds { get; }
 
-    /// <summary>The same for every occurrence, whatever its text, so that one fix-all serves them all.</summary>
-    internal string EquivalenceKey { get; }
-
     /// <inheritdoc/>
-    public sealed override FixAllProvider GetFixAllProvider() => FixAllProvider.Create(
-        async (context, document, diagnostics) => await FixAsync(document, diagnostics, context.CancellationToken).ConfigureAwait(false));
+    public sealed override FixAllProvider GetFixAllProvider() => new OncePerProject(FixAllAsync);
 
     /// <inheritdoc/>
     public sealed override async Task RegisterCodeFixesAsync(CodeFixContext context)
     {
-        SyntaxNode? root = await context.Document.GetSyntaxRootAsync(context.CancellationToken).ConfigureAwait(false);
-        SemanticModel? model = await context.Document.GetSemanticModelAsync(context.CancellationToken).ConfigureAwait(false);
+        Project project = context.Document.Project;
         foreach (Diagnostic diagnostic in context.Diagnostics)
         {
-            if (root is null || model is null || Plan(root, model, diagnostic, context.CancellationToken) is not { } plan)
+            if (await PlanAsync(project, diagnostic, context.CancellationToken).ConfigureAwait(false) is { Count: > 0 } plan)
             {
-                continue;
+                // The key is the same whatever is added, so that one fix-all serves them all.
+                string title = plan.Count == 1 ? _title : _title + " (adds the parameter 'CommandContext context')";
+                context.RegisterCodeFix(CodeAction.Create(title, _ => Task.FromResult(Apply(project.Solution, plan)), equivalenceKey: _title), diagnostic);
             }
-
-            string title = plan.Handler.HasContext ? _title : _title + " (adds the parameter 'CommandContext context')";
-            context.RegisterCodeFix(
-                CodeAction.Create(title, cancellation => FixAsync(context.Document, [diagnostic], cancellation), EquivalenceKey),
-                diagnostic);
         }
     }
 
@@ -59,39 +42,50 @@ public abstract class ContextFixProvider : CodeFixProvider
     /// <param name="use">Its call, or another reference to it.</param>
     private protected abstract string? Replacement(ISymbol member, IOperation use);
 
-    private async Task<Document> FixAsync(Document document, ImmutableArray<Diagnostic> diagnostics, CancellationToken cancellation)
+    private static Solution Apply(Solution solution, List<(SourcePlace Place, Action<SourceEdits> Make)> plan)
     {
-        DocumentEditor editor = await DocumentEditor.CreateAsync(document, cancellation).ConfigureAwait(false);
-        var extended = new HashSet<MethodDeclarationSyntax>();
-        foreach (Diagnostic diagnostic in diagnostics)
+        foreach (IGrouping<DocumentId, (SourcePlace Place, Action<SourceEdits> Make)> file in plan.GroupBy(edit => edit.Place.Document.Id))
         {
-            if (Plan(editor.OriginalRoot, editor.SemanticModel, diagnostic, cancellation) is not { } plan)
-            {
-                continue;
-            }
-
-            ExpressionSyntax replacement = SyntaxFactory.ParseExpression($"{plan.Handler.ContextName}.{plan.Member}");
-            editor.ReplaceNode(plan.Node, replacement.WithTriviaFrom(plan.Node));
-            if (!plan.Handler.HasContext && extended.Add(plan.Handler.Declaration))
-            {
-                plan.Handler.AddContext(editor);
-            }
+            var edits = new SourceEdits(file.First().Place.Model);
+            file.ToList().ForEach(edit => edit.Make(edits));
+            solution = solution.WithDocumentText(file.Key, edits.Apply());
         }
 
-        return editor.GetChangedDocument();
+        return solution;
     }
 
-    private (SyntaxNode Node, HandlerSite Handler, string Member)? Plan(
-        SyntaxNode root, SemanticModel model, Diagnostic diagnostic, CancellationToken cancellation)
+    private async Task<Solution> FixAllAsync(Project project, IEnumerable<Diagnostic> diagnostics, CancellationToken cancellation)
     {
-        SyntaxNode node = root.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true);
+        List<(SourcePlace, Action<SourceEdits>)> plan = [];
+        foreach (Diagnostic diagnostic in diagnostics)
+        {
+            plan.AddRange(await PlanAsync(project, diagnostic, cancellation).ConfigureAwait(false));
+        }
 
-        // A call of something that reads the clock elsewhere binds to that something, for which there is no replacement.
-        return model.GetOperation(node, cancellation) is { } use
+        return Apply(project.Solution, plan);
+    }
+
+    /// <returns>All edits for one diagnostic, or none.</returns>
+    private async Task<List<(SourcePlace Place, Action<SourceEdits> Make)>> PlanAsync(Project project, Diagnostic diagnostic, CancellationToken cancellation)
+    {
+        List<SourcePlace> path = [];
+        foreach (Location step in diagnostic.AdditionalLocations.Prepend(diagnostic.Location))
+        {
+            if (SourcePlace.DocumentOf(step, project) is not { } document || document is SourceGeneratedDocument)
+            {
+                return [];
+            }
+
+            path.Add(await SourcePlace.InAsync(document, step.SourceSpan, cancellation).ConfigureAwait(false));
+        }
+
+        SourcePlace cause = path[path.Count - 1];
+        var supply = new ContextSupply(project, path, cancellation);
+        return cause.Model.GetOperation(cause.Node, cancellation) is { } use
             && use.Symbol() is { ContainingType: not null } member
             && Replacement(member, use) is { } replacement
-            && HandlerSite.Find(node, model, cancellation) is { } handler
-                ? (node, handler, replacement)
-                : null;
+            && await supply.NameAtCauseAsync().ConfigureAwait(false) is { } name
+                ? [.. supply.Edits, (cause, edits => edits.Replace(cause.Node.Span, $"{name}.{replacement}"))]
+                : [];
     }
 }

@@ -43,7 +43,7 @@ public abstract class EditingFixProvider : CodeFixProvider
     {
         Solution solution = project.Solution;
         IEnumerable<Location> places = diagnostics.Select(diagnostic => EditsCause ? diagnostic.AdditionalLocations.Prepend(diagnostic.Location).Last() : diagnostic.Location);
-        foreach (IGrouping<Document?, Location> file in places.Distinct().OrderBy(place => place.SourceSpan).GroupBy(place => DocumentOf(place, project)))
+        foreach (IGrouping<Document?, Location> file in places.Distinct().OrderBy(place => place.SourceSpan).GroupBy(place => SourcePlace.DocumentOf(place, project)))
         {
             if (file.Key is not (null or SourceGeneratedDocument) && await file.Key.GetSemanticModelAsync(cancellation).ConfigureAwait(false) is { } model)
             {
@@ -56,8 +56,4 @@ public abstract class EditingFixProvider : CodeFixProvider
 
         return solution;
     }
-
-    /// <summary>An editor that analyzes in another process gives places by their paths.</summary>
-    private static Document? DocumentOf(Location place, Project project) =>
-        project.GetDocument(place.SourceTree) ?? project.Documents.FirstOrDefault(document => document.FilePath == place.GetLineSpan().Path);
 }

@@ -94,7 +94,7 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
         ExpressionSyntax? result = leaving.Length == 1 && leaving[0].Parent == block ? (leaving[0].Syntax as ReturnStatementSyntax)?.Expression : null;
         SyntaxNode? bare = result is null || !isReply ? result : BeforeDelegates(((IReturnOperation)leaving[0]).ReturnedValue!.Unconverted(), result);
         end = bare?.Span.End ?? (method.Body is { } body ? SourceEdits.EndOf(body.Statements.Last()) : call.Syntax.Span.End);
-        if (block is not IBlockOperation || (!isReply && HandlerSite.IsBound(command))
+        if (block is not IBlockOperation || (!isReply && Signatures.IsBound(command))
             || (command.ReturnsVoid ? leaving.Length > 0 || block.Parent != call.Root() : bare is null || (!isReply && exits.Length > 1 && !Mutability.IsPlain(command.ReturnType))))
         {
             return false;

@@ -77,8 +77,6 @@ public sealed class ContextFixTests
     [InlineData("[Query] public DateTime Read() => {|DIKE0001:DateTime.UtcNow|};")]
     [InlineData("private DateTime at = {|DIKE0001:DateTime.UtcNow|};")]
     [InlineData("private DateTime at; public Auction() => at = {|DIKE0001:DateTime.UtcNow|};")]
-    [InlineData("private DateTime at; [Command] public void Bid() => at = {|DIKE0001:Now()|}; private static DateTime Now() => DateTime.UtcNow;")]
-    [InlineData("private DateTime at; [Command] public void Bid() { at = {|DIKE0001:Now()|}; DateTime Now() => DateTime.UtcNow; }")]
     [InlineData("[Command] public DateTime[] Bid(int[] all) => all.Select(static _ => {|DIKE0001:DateTime.UtcNow|}).ToArray();")]
     [InlineData("private long at; [Command] public void Bid() => at = {|DIKE0001:Environment.TickCount64|};")]
     [InlineData("private DateTimeOffset at; [Command] public void Bid() { Func<DateTimeOffset> now = {|DIKE0001:TimeProvider.System.GetUtcNow|}; at = now(); }")]
