@@ -111,7 +111,6 @@ public sealed class BroadcastTests
         TestCluster cluster = await TestCluster.StartAsync(nodes, (_, options) =>
         {
             options.StateMachines.Add<SharedPurse>();
-            options.Client.Timeout = TestCluster.Bound;
         });
         await cluster.Client.Admin.CreateRingAsync(machine, partitions, replicas);
         return cluster;

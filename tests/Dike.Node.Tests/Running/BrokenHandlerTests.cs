@@ -11,7 +11,7 @@ public sealed class BrokenHandlerTests
     [Fact]
     public async Task Hang_AHandlerDoesNotReturn_NamedInTheLogWithKeyAndSlot()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1, (_, options) => options.Client.Timeout = TestCluster.Bound);
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
         await cluster.Client.Tally("k").AddAsync(5);
 

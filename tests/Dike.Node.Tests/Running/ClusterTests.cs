@@ -44,14 +44,14 @@ public sealed class ClusterTests
             }
         }, listen: "127.0.0.1:0");
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
-        Assert.Equal(4, await cluster.Client.Tally("k", Patient).AddAsync(4));
+        Assert.Equal(4, await cluster.Client.Tally("k").AddAsync(4));
         Assert.All((await cluster.Client.Admin.GetRoutingTableAsync()).Nodes, node => Assert.StartsWith("localhost:", node.Address, StringComparison.Ordinal));
 
         // Without the node that came back, and was dialled anew, there is no quorum any more.
         await cluster.AbortNodeAsync(2);
         await cluster.StartNodeAsync(2);
         await cluster.AbortNodeAsync(1);
-        Assert.Equal(5, await cluster.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(5, await cluster.Client.Tally("k").AddAsync(1));
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class ClusterTests
 
         await cluster.AbortNodeAsync(leader);
 
-        Assert.Equal(9, await cluster.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(9, await cluster.Client.Tally("k").AddAsync(1));
         Assert.NotEqual(leader, await cluster.LeaderOfAsync("Tally", 0));
     }
 
@@ -105,7 +105,7 @@ public sealed class ClusterTests
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         int leader = await cluster.LeaderOfAsync("Tally", 0);
         await cluster.AbortNodeAsync(leader);
-        await cluster.Client.Tally("k", Patient).AddAsync(5);
+        await cluster.Client.Tally("k").AddAsync(5);
 
         await cluster.StartNodeAsync(leader);
 
@@ -128,7 +128,7 @@ public sealed class ClusterTests
         await Task.WhenAll(Enumerable.Range(0, nodes).Select(cluster.AbortNodeAsync));
         await cluster.StartAllAsync();
 
-        long[] sums = await Task.WhenAll(Enumerable.Range(0, 50).Select(key => cluster.Client.Tally($"key-{key}", Patient).ReadAsync()));
+        long[] sums = await Task.WhenAll(Enumerable.Range(0, 50).Select(key => cluster.Client.Tally($"key-{key}").ReadAsync()));
         Assert.Equal(Enumerable.Range(0, 50).Select(key => (long)key), sums);
     }
 
@@ -146,7 +146,7 @@ public sealed class ClusterTests
 
         await cluster.StartAllAsync();
 
-        Assert.Equal(8, await cluster.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(8, await cluster.Client.Tally("k").AddAsync(1));
     }
 
     [Fact]
@@ -173,7 +173,7 @@ public sealed class ClusterTests
 
         LogLine halted = cluster.Logs[0].Single(2400);
         Assert.Contains("planted by the test", halted.Exception!.ToString(), StringComparison.Ordinal);
-        Assert.Equal(1, await cluster.Client.Tally(keys[1], Patient).AddAsync(1));
+        Assert.Equal(1, await cluster.Client.Tally(keys[1]).AddAsync(1));
         await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Tally(keys[0], TestCluster.InVain).ReadAsync());
     }
 
@@ -191,6 +191,4 @@ public sealed class ClusterTests
 
     private static string KeyOf(int partition) =>
         Enumerable.Range(0, 100).Select(number => $"key-{number}").First(key => KeyRing.PartitionOf(key, 2) == partition);
-
-    private static DikeCallOptions Patient { get; } = new() { Timeout = TestCluster.Bound };
 }

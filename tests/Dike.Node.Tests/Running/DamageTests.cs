@@ -22,13 +22,13 @@ public sealed class DamageTests
     public async Task Start_SyncedBlockLost_ComesBackFromTheOthersAndKeepsTheFiles()
     {
         await using TestCluster cluster = await StartAsync();
-        await cluster.Client.Tally("k", Patient).AddAsync(3);
+        await cluster.Client.Tally("k").AddAsync(3);
         (string file, byte[] whole) = await DamageJournalAsync(cluster, 1);
 
         await cluster.StartNodeAsync(1);
         await cluster.ReadyAsync();
 
-        Assert.Equal(4, await cluster.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(4, await cluster.Client.Tally("k").AddAsync(1));
         await cluster.RequireEqualReplicasAsync("the end");
         Assert.Contains("block", cluster.Logs[1].Single(JournalIsDamaged).Text, StringComparison.Ordinal);
         string aside = Assert.Single(System.IO.Directory.GetDirectories(cluster.DirectoryOf(1), "damaged-*"));
@@ -44,7 +44,7 @@ public sealed class DamageTests
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.RequireEqualReplicasAsync("the ring was made");
         await cluster.Client.Admin.CreateRingAsync("Tally", 3, 1, "alone");
-        ITally[] alone = [.. Enumerable.Range(0, 20).Select(key => cluster.Client.Tally($"k{key}", Patient with { Ring = "alone" }))];
+        ITally[] alone = [.. Enumerable.Range(0, 20).Select(key => cluster.Client.Tally($"k{key}", new DikeCallOptions { Ring = "alone" }))];
         await Task.WhenAll(alone.Select(static tally => tally.AddAsync(7)));
 
         // Each of those writes down what is decided with its next tick, and nothing after that.
@@ -113,7 +113,7 @@ public sealed class DamageTests
     public async Task Start_TwoOfThreeDamaged_BothWaitAndNothingIsLost()
     {
         await using TestCluster cluster = await StartAsync();
-        await cluster.Client.Tally("k", Patient).AddAsync(3);
+        await cluster.Client.Tally("k").AddAsync(3);
         (string File, byte[] Bytes)[] whole = [await DamageJournalAsync(cluster, 1), await DamageJournalAsync(cluster, 2)];
 
         foreach (int node in new[] { 1, 2 })
@@ -131,7 +131,7 @@ public sealed class DamageTests
         }
 
         await cluster.StartAllAsync();
-        Assert.Equal(4, await cluster.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(4, await cluster.Client.Tally("k").AddAsync(1));
     }
 
     [Fact]

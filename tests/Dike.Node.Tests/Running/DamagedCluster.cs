@@ -24,8 +24,6 @@ internal static class DamagedCluster
     private const int Groups = 2 + SnapshotEverySlots;
     private const int HasNewMembers = 2408;
 
-    public static DikeCallOptions Patient { get; } = new() { Timeout = TestCluster.Bound };
-
     public static async Task<TestCluster> StartAsync()
     {
         TestCluster cluster = await TestCluster.StartAsync(3, (_, options) =>
@@ -88,7 +86,7 @@ internal static class DamagedCluster
     {
         for (int add = 1; add <= Adds; add++)
         {
-            Assert.Equal(after + add, await cluster.Client.Tally("k", Patient).AddAsync(1));
+            Assert.Equal(after + add, await cluster.Client.Tally("k").AddAsync(1));
         }
     }
 

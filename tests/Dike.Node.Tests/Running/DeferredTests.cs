@@ -28,7 +28,7 @@ public sealed class DeferredTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, (_, options) => options.StateMachines.Add<BlockingQueue>());
         await cluster.Client.Admin.CreateRingAsync("BlockingQueue", 1, 1);
-        IBlockingQueue hasty = cluster.Client.BlockingQueue("jobs", new DikeCallOptions { Timeout = TimeSpan.FromMilliseconds(500) });
+        IBlockingQueue hasty = cluster.Client.BlockingQueue("jobs", TestCluster.InVain);
 
         DikeTimeoutException timeout = await Assert.ThrowsAsync<DikeTimeoutException>(() => hasty.DequeueAsync());
 

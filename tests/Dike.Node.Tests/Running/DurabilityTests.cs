@@ -6,8 +6,6 @@ public sealed class DurabilityTests
     // Long enough that hung disks alone change no leader during a test: a node with a hung disk falls silent after it.
     private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(4);
 
-    private static readonly DikeCallOptions Patient = new() { Timeout = TestCluster.Bound };
-
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
@@ -18,12 +16,12 @@ public sealed class DurabilityTests
         await cluster.Client.Tally("k").AddAsync(1);
         Array.ForEach(disks, disk => disk.Hold());
 
-        Task<long> held = cluster.Client.Tally("k", Patient).AddAsync(1);
+        Task<long> held = cluster.Client.Tally("k").AddAsync(1);
         int leader = await cluster.LeaderOfAsync("Tally", 0);
         await Eventually.TrueAsync(() => disks[leader].Unsynced > 0, "the record on the held disk");
 
         // A read that is served while the sync is held shows that the node works, and that the command is not applied.
-        Assert.Equal(1, await cluster.Client.Tally("k", Patient).ReadAsync());
+        Assert.Equal(1, await cluster.Client.Tally("k").ReadAsync());
         Assert.False(held.IsCompleted);
         Array.ForEach(disks, disk => disk.Release());
         Assert.Equal(2, await held);
@@ -39,11 +37,11 @@ public sealed class DurabilityTests
         FaultyDisk[] followers = [.. disks.Where((_, index) => index != leader)];
         Array.ForEach(followers, disk => disk.Hold());
 
-        Task<long> held = cluster.Client.Tally("k", Patient).AddAsync(1);
+        Task<long> held = cluster.Client.Tally("k").AddAsync(1);
         await Eventually.TrueAsync(() => followers.All(disk => disk.Unsynced > 0), "the records on the followers");
 
         // An Accepted that left before its sync would decide the command now.
-        Assert.Equal(1, await cluster.Client.Tally("k", Patient).ReadAsync());
+        Assert.Equal(1, await cluster.Client.Tally("k").ReadAsync());
         Assert.False(held.IsCompleted);
         followers[0].Release();
         Assert.Equal(2, await held);
@@ -61,7 +59,7 @@ public sealed class DurabilityTests
         {
             for (int add = 0; add < 10; add++)
             {
-                acknowledged = await cluster.Client.Tally("k", Patient).AddAsync(1);
+                acknowledged = await cluster.Client.Tally("k").AddAsync(1);
             }
 
             Array.ForEach(disks, disk => disk.Hold());
@@ -74,7 +72,7 @@ public sealed class DurabilityTests
 
         Assert.True(disks.Sum(disk => disk.Dropped) > 0);
         Assert.Equal(30, acknowledged);
-        Assert.Equal(30, await cluster.Client.Tally("k", Patient).ReadAsync());
+        Assert.Equal(30, await cluster.Client.Tally("k").ReadAsync());
     }
 
     [Fact]
@@ -93,7 +91,7 @@ public sealed class DurabilityTests
         Assert.Equal("the disk is broken", cluster.Logs[leader].Single(2102).Exception!.Message);
         cluster.Nodes[leader] = null;
         await failing.DisposeAsync();
-        Assert.Equal(2, await cluster.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(2, await cluster.Client.Tally("k").AddAsync(1));
     }
 
     private static async Task<TestCluster> StartAsync(FaultyDisk[] disks, TimeSpan electionTimeout)
@@ -101,7 +99,6 @@ public sealed class DurabilityTests
         TestCluster cluster = await TestCluster.StartAsync(disks.Length, (index, options) =>
         {
             options.ElectionTimeout = electionTimeout;
-            options.Client.Timeout = TestCluster.Bound;
             options.OpenStore = (_, _, _) => disks[index].Open();
         });
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, disks.Length);

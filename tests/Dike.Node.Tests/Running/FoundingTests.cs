@@ -94,8 +94,8 @@ public sealed class FoundingTests
         await Eventually.TrueAsync(() => Admissions(cluster.Logs[2]).Contains(0) && Admissions(cluster.Logs[2]).Contains(1), "the admission to the directory and to the ring");
         // Without the wiped node's vote there is no quorum any more.
         await cluster.AbortNodeAsync(1);
-        Assert.Equal(5, await cluster.Client.Tally("k", Patient).AddAsync(1));
-        Assert.Equal(5, await wiped.Client.Tally("k", Patient).ReadAsync());
+        Assert.Equal(5, await cluster.Client.Tally("k").AddAsync(1));
+        Assert.Equal(5, await wiped.Client.Tally("k").ReadAsync());
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class FoundingTests
         await Eventually.TrueAsync(
             () => cluster.Logs[2].Lines.Any(line => line.EventId == 2304 && line.Text.Contains("superseded", StringComparison.Ordinal)),
             "the refusal of the superseded incarnation");
-        Assert.Equal(1, await cluster.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(1, await cluster.Client.Tally("k").AddAsync(1));
     }
 
     /// <summary>A node that comes back with nothing has seen nobody superseded: it must know before it opens its door, from whoever answers it.</summary>
@@ -179,8 +179,8 @@ public sealed class FoundingTests
     {
         await using TestCluster cluster = await RestartWipedAsync(0);
 
-        Assert.Equal(5, await cluster.Nodes[1]!.Client.Tally("k", Patient).AddAsync(1));
-        Assert.Equal(6, await cluster.Nodes[0]!.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(5, await cluster.Nodes[1]!.Client.Tally("k").AddAsync(1));
+        Assert.Equal(6, await cluster.Nodes[0]!.Client.Tally("k").AddAsync(1));
     }
 
     [Fact]
@@ -212,8 +212,8 @@ public sealed class FoundingTests
         DikeNode stranger = await cluster.StartNodeAsync(2);
         await cluster.StartAllAsync();
 
-        Assert.Equal(5, await cluster.Nodes[0]!.Client.Tally("k", Patient).AddAsync(1));
-        Assert.Equal(6, await cluster.Nodes[1]!.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(5, await cluster.Nodes[0]!.Client.Tally("k").AddAsync(1));
+        Assert.Equal(6, await cluster.Nodes[1]!.Client.Tally("k").AddAsync(1));
         await Assert.ThrowsAnyAsync<DikeException>(() => stranger.Client.Tally("k", new DikeCallOptions { Timeout = TimeSpan.FromSeconds(1) }).ReadAsync());
         await Eventually.TrueAsync(
             () => cluster.Logs[0].Lines.Any(line => line is { EventId: 2302, Level: LogLevel.Error } && line.Text.Contains("belongs to cluster", StringComparison.Ordinal)),
@@ -273,8 +273,6 @@ public sealed class FoundingTests
 
         Assert.DoesNotContain(cluster.Logs[0].Lines.SkipWhile(line => !line.Text.Contains("old copy", StringComparison.Ordinal)), IsNode2Up);
     }
-
-    private static DikeCallOptions Patient { get; } = new() { Timeout = TestCluster.Bound };
 
     private static bool BootsSeen(RecordingLoggers first, RecordingLoggers second, int times) =>
         new[] { first, second }.All(log => log.Lines.Count(IsNode2Up) >= times);

@@ -5,8 +5,6 @@ namespace Dike.Node.Tests.Running;
 /// <summary>A client that sends without waiting gets its share of a node and no more.</summary>
 public sealed class GreedyClientTests
 {
-    private static readonly DikeCallOptions Patient = new() { Timeout = TestCluster.Bound };
-
     [Fact]
     public async Task Add_OneClientHoldsWhatAConnectionMay_IsRefusedAndCountedWhileOthersGoOn()
     {
@@ -19,14 +17,14 @@ public sealed class GreedyClientTests
             options.OpenStore = (_, _, _) => disk.Open();
         });
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
-        await using DikeClient other = await DikeClient.ConnectAsync(cluster.Addresses);
+        await using DikeClient other = await cluster.ConnectAsync();
         byte[] padding = new byte[600 << 10];
 
         // Nothing is decided until the disk is released, so all that is taken in waits.
         disk.Hold();
-        Task<long> first = cluster.Client.Tally("k", Patient).AddPaddedAsync(1, padding);
-        var refused = await Assert.ThrowsAsync<DikeOverloadedException>(() => cluster.Client.Tally("k", Patient).AddPaddedAsync(10, padding));
-        Task<long> others = other.Tally("k", Patient).AddPaddedAsync(100, padding);
+        Task<long> first = cluster.Client.Tally("k").AddPaddedAsync(1, padding);
+        var refused = await Assert.ThrowsAsync<DikeOverloadedException>(() => cluster.Client.Tally("k").AddPaddedAsync(10, padding));
+        Task<long> others = other.Tally("k").AddPaddedAsync(100, padding);
         await Eventually.TrueAsync(() => disk.Unsynced >= 2, "both commands on the held disk");
         disk.Release();
 

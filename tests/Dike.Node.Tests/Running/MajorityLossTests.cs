@@ -9,7 +9,6 @@ public sealed class MajorityLossTests
     private const int Keys = 8;
     private const int Partitions = 2;
     private const int HasNewMembers = 2408;
-    private static readonly DikeCallOptions Patient = new() { Timeout = TestCluster.Bound };
 
     [Fact]
     public async Task ApplyAsync_TwoOfThreeAreLost_OneGoesOnAndEmptyNodesMakeItThreeAgain()
@@ -136,7 +135,7 @@ public sealed class MajorityLossTests
     {
         for (int key = 0; key < Keys; key++)
         {
-            Assert.Equal(expected, await client.Tally($"key-{key}", Patient).AddAsync(1));
+            Assert.Equal(expected, await client.Tally($"key-{key}").AddAsync(1));
         }
     }
 

@@ -10,7 +10,6 @@ public sealed class OlderCopyTests
 {
     private const int HasNewMembers = 2408;
     private const int Adds = 4;
-    private static readonly DikeCallOptions Patient = new() { Timeout = TestCluster.Bound };
     private static readonly DikeCallOptions Hasty = new() { Timeout = TimeSpan.FromMilliseconds(500) };
 
     /// <summary>It would count its starts anew, and so pass for one that the others have seen before.</summary>
@@ -91,7 +90,7 @@ public sealed class OlderCopyTests
     {
         for (int add = 1; add <= Adds; add++)
         {
-            Assert.Equal(after + add, await cluster.Client.Tally("k", Patient).AddAsync(1));
+            Assert.Equal(after + add, await cluster.Client.Tally("k").AddAsync(1));
         }
     }
 }

@@ -23,7 +23,7 @@ public sealed class OwnStoreTests
         await cluster.StartAllAsync();
 
         Assert.Equal(1, cluster.Logs[0].Count(DamagedCluster.IsSetAside));
-        Assert.Equal(2, await cluster.Client.Tally("k", DamagedCluster.Patient).AddAsync(1));
+        Assert.Equal(2, await cluster.Client.Tally("k").AddAsync(1));
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class OwnStoreTests
         // A store that only wraps the journal has its records.
         _choose = static options => options.UseLogStore(static (directory, identity, logger) => WriteAheadLog.Open(directory, identity, new WriteAheadLogOptions(), logger));
         await cluster.StartAllAsync();
-        Assert.Equal(2, await cluster.Client.Tally("k", DamagedCluster.Patient).AddAsync(1));
+        Assert.Equal(2, await cluster.Client.Tally("k").AddAsync(1));
         await cluster.StopNodeAsync(0);
 
         _choose = memory;
@@ -64,7 +64,7 @@ public sealed class OwnStoreTests
     {
         TestCluster cluster = await TestCluster.StartAsync(nodes, (_, options) => _choose(options));
         await cluster.Nodes[0]!.Client.Admin.CreateRingAsync("Tally", 1, nodes);
-        await cluster.Client.Tally("k", DamagedCluster.Patient).AddAsync(1);
+        await cluster.Client.Tally("k").AddAsync(1);
         await Eventually.GetAsync(() => cluster.Client.Admin.CompareReplicasAsync("Tally", 0), replicas => replicas.All(replica => replica.IsCompared), "the command on all nodes");
         await cluster.StopNodeAsync(0);
         return cluster;

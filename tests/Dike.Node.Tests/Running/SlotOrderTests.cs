@@ -14,7 +14,6 @@ public sealed class SlotOrderTests
     /// <summary>The attempt that a mark names when its slot is in quarantine.</summary>
     private const int Accused = 3;
     private const int IsQuarantined = 2410;
-    private static readonly DikeCallOptions Patient = new() { Timeout = TestCluster.Bound };
 
     [Fact]
     public async Task SkipAsync_SlotInQuarantineAndNobodyLeads_RejectedAndTheGroupServesAgain()
@@ -27,8 +26,8 @@ public sealed class SlotOrderTests
         await cluster.Client.Admin.SkipAsync(Group, slot);
         await cluster.Client.Admin.SkipAsync(Group, slot);
 
-        Assert.Equal(0, await cluster.Client.Tally("poisoned", Patient).ReadAsync());
-        Assert.Equal(6, await cluster.Client.Tally("k", Patient).AddAsync(1));
+        Assert.Equal(0, await cluster.Client.Tally("poisoned").ReadAsync());
+        Assert.Equal(6, await cluster.Client.Tally("k").AddAsync(1));
         Assert.EndsWith("skipped", await cluster.Client.Admin.DescribeSlotAsync(Group, slot), StringComparison.Ordinal);
     }
 
@@ -40,8 +39,12 @@ public sealed class SlotOrderTests
 
         Assert.Equal("node-0", await cluster.Client.Admin.RetryAsync(Group, slot));
 
-        Assert.Equal(7, await cluster.Client.Tally("poisoned", Patient).ReadAsync());
-        var nothing = await Assert.ThrowsAsync<DikeUnavailableException>(() => cluster.Client.Admin.RetryAsync(Group, slot));
+        Assert.Equal(7, await cluster.Client.Tally("poisoned").ReadAsync());
+
+        // The client asks until its time is over. Whether a question is under way just then decides between the two kinds of error.
+        await using DikeClient hasty = await DikeClient.ConnectAsync(cluster.Addresses, new DikeClientOptions { Timeout = TimeSpan.FromSeconds(5) });
+        DikeException nothing = await Assert.ThrowsAnyAsync<DikeException>(() => hasty.Admin.RetryAsync(Group, slot));
+        Assert.True(nothing is DikeUnavailableException { Outcome: Outcome.NotApplied } or DikeTimeoutException { Outcome: Outcome.Unknown }, nothing.ToString());
         Assert.Contains("not in quarantine", nothing.Message, StringComparison.Ordinal);
     }
 

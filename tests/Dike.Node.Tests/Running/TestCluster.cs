@@ -6,7 +6,7 @@ namespace Dike.Node.Tests.Running;
 
 /// <summary>
 /// Nodes in one process on free loopback ports, each with a journal of its own in a temporary directory. Nodes are stopped and started by index;
-/// a node that comes back takes the same address and directory. Everything that waits has a bound.
+/// a node that comes back takes the same address and directory. Everything that waits has a bound, also the calls of their clients: with the usual timeout each would be a test of the machine's speed.
 /// </summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
@@ -59,6 +59,9 @@ internal sealed class TestCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>A client that belongs to no node.</summary>
+    public Task<DikeClient> ConnectAsync() => DikeClient.ConnectAsync(Addresses, new DikeClientOptions { Timeout = Bound });
+
     public string DirectoryOf(int index) => Path.Combine(_root, NameOf(index));
 
     public static string NameOf(int index) => string.Create(CultureInfo.InvariantCulture, $"node-{index}");
@@ -68,6 +71,7 @@ internal sealed class TestCluster : IAsyncDisposable
         var options = new DikeNodeOptions
         {
             Node = { Name = NameOf(index), Listen = Addresses[index], DataDirectory = DirectoryOf(index) },
+            Client = { Timeout = Bound },
             LoggerFactory = Logs[index],
         };
         foreach (string address in Addresses)

@@ -75,7 +75,7 @@ public sealed class TransactionTests
     public async Task Transact_AGroupHasHalted_IsAbortedAndTheOtherKeyIsFree()
     {
         await using TestCluster cluster = await StartAsync(1);
-        await using DikeClient dike = await DikeClient.ConnectAsync(cluster.Addresses, new DikeClientOptions { Timeout = TestCluster.Bound });
+        await using DikeClient dike = await cluster.ConnectAsync();
         await dike.Admin.CreateRingAsync("Tally", 1, 1);
         dike.TallyOneWay("k").Exhaust();
         await Eventually.TrueAsync(() => cluster.Logs[0].Count(2400) > 0, "the halt");
@@ -92,7 +92,7 @@ public sealed class TransactionTests
     public async Task Transact_NodesCrashOneByOneAndAllAtOnceUnderLoad_EveryTransferIsWholeAndThereOnce()
     {
         await using TestCluster cluster = await StartAsync(3);
-        await using DikeClient dike = await DikeClient.ConnectAsync(cluster.Addresses);
+        await using DikeClient dike = await cluster.ConnectAsync();
         await dike.TransactAsync(tx => Array.ForEach(Owners, owner => tx.Account(owner).Deposit(100)));
         long[] expected = [.. Owners.Select(_ => 100L)];
         using var stop = new CancellationTokenSource();

@@ -61,7 +61,6 @@ public sealed class UpgradeTests
         TestCluster cluster = await TestCluster.StartAsync(3, (node, options) =>
         {
             _builds[node](options.StateMachines);
-            options.Client.Timeout = TestCluster.Bound;
         });
         await cluster.Client.Admin.CreateRingAsync("Purse", 1, 3);
         return cluster;
