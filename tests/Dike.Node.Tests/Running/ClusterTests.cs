@@ -109,8 +109,8 @@ public sealed class ClusterTests
 
         await cluster.StartNodeAsync(leader);
 
-        IReadOnlyList<ReplicaCheck> checks = await Eventually.GetAsync(
-            () => cluster.Client.Admin.CompareReplicasAsync("Tally", 0), found => found.All(check => check.IsCompared), "all replicas compared");
+        IReadOnlyList<ReplicaCheck> checks = await cluster.CompareUntilAsync(
+            "Tally", 0, found => found.All(check => check.IsCompared), "all replicas compared");
         Assert.Equal(3, checks.Count);
         Assert.Single(checks.Select(check => (check.Slot, check.StateHash)).Distinct());
     }
@@ -169,7 +169,7 @@ public sealed class ClusterTests
         await cluster.Client.Admin.CreateRingAsync("Tally", 2, 1);
         string[] keys = [KeyOf(0), KeyOf(1)];
 
-        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Tally(keys[0]).ExhaustAsync());
+        await Eventually.UnansweredAsync(token => cluster.Client.Tally(keys[0]).ExhaustAsync(token), () => cluster.Logs[0].Count(2400) > 0, "the end of the group");
 
         LogLine halted = cluster.Logs[0].Single(2400);
         Assert.Contains("planted by the test", halted.Exception!.ToString(), StringComparison.Ordinal);

@@ -124,10 +124,7 @@ public sealed class MajorityLossTests
     {
         for (int partition = 0; partition < Partitions; partition++)
         {
-            await Eventually.GetAsync(
-                () => cluster.Client.Admin.CompareReplicasAsync("Tally", partition),
-                replicas => replicas.Count == 3 && replicas.All(replica => replica.IsCompared) && replicas.Select(replica => replica.StateHash).Distinct().Count() == 1,
-                $"three equal replicas of partition {partition}");
+            await cluster.RequireEqualReplicasAsync("the recovery", partition: partition);
         }
     }
 

@@ -65,7 +65,7 @@ public sealed class OwnStoreTests
         TestCluster cluster = await TestCluster.StartAsync(nodes, (_, options) => _choose(options));
         await cluster.Nodes[0]!.Client.Admin.CreateRingAsync("Tally", 1, nodes);
         await cluster.Client.Tally("k").AddAsync(1);
-        await Eventually.GetAsync(() => cluster.Client.Admin.CompareReplicasAsync("Tally", 0), replicas => replicas.All(replica => replica.IsCompared), "the command on all nodes");
+        await cluster.CompareUntilAsync("Tally", 0, replicas => replicas.All(replica => replica.IsCompared), "the command on all nodes");
         await cluster.StopNodeAsync(0);
         return cluster;
     }

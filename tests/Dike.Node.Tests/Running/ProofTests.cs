@@ -68,8 +68,7 @@ public sealed class ProofTests
         await racks.AddAsync(1);
         Assert.Equal(3, await racks.CountAsync());
 
-        await Assert.ThrowsAnyAsync<DikeException>(() => racks.FailAsync());
-        await Eventually.TrueAsync(() => cluster.Logs.All(log => log.Count(Halted) > 0), "the end of all replicas");
+        await Eventually.UnansweredAsync(token => racks.FailAsync(token), () => cluster.Logs.All(log => log.Count(Halted) > 0), "the end of all replicas");
         for (int node = 0; node < 3; node++)
         {
             await cluster.StopNodeAsync(node);
@@ -105,10 +104,7 @@ public sealed class ProofTests
         Assert.Equal((1, 0, 0), (await racks.CountAsync(), cluster.Logs[1].Count(Halted), cluster.Logs[2].Count(Halted)));
     }
 
-    private static Task<IReadOnlyList<ReplicaCheck>> RequireEqualAsync(TestCluster cluster) => Eventually.GetAsync(
-        () => cluster.Client.Admin.CompareReplicasAsync("Racks", 0),
-        replicas => replicas.Count(replica => replica.IsCompared) == 3 && replicas.Select(replica => replica.StateHash).Distinct().Count() == 1,
-        "three equal replicas");
+    private static Task RequireEqualAsync(TestCluster cluster) => cluster.RequireEqualReplicasAsync("the commands", "Racks");
 
     private static async Task<TestCluster> StartAsync(int nodes, Func<int, bool> isProven)
     {

@@ -78,8 +78,8 @@ public sealed class RingTests
         await cluster.StartNodeAsync(2);
 
         await Eventually.TrueAsync(() => cluster.Logs[2].Count(2402) == 1, "the groups opened on the node that was away");
-        IReadOnlyList<ReplicaCheck> checks = await Eventually.GetAsync(
-            () => cluster.Client.Admin.CompareReplicasAsync("Tally", 1), found => found.All(check => check.IsCompared), "all replicas compared");
+        IReadOnlyList<ReplicaCheck> checks = await cluster.CompareUntilAsync(
+            "Tally", 1, found => found.All(check => check.IsCompared), "all replicas compared");
         Assert.Single(checks.Select(check => check.StateHash).Distinct());
     }
 
@@ -107,7 +107,7 @@ public sealed class RingTests
         int stopped = (await cluster.LeaderOfAsync("Tally", 0) + 1) % 3;
         await cluster.AbortNodeAsync(stopped);
 
-        IReadOnlyList<ReplicaCheck> checks = await cluster.Client.Admin.CompareReplicasAsync("Tally", 0);
+        IReadOnlyList<ReplicaCheck> checks = await cluster.CompareUntilAsync("Tally", 0, found => found.Count(check => check.IsCompared) >= 2, "two compared replicas");
 
         ReplicaCheck absent = checks.Single(check => check.Node == TestCluster.NameOf(stopped));
         Assert.False(absent.IsCompared);

@@ -145,11 +145,33 @@ internal sealed class TestCluster : IAsyncDisposable
         return Array.FindIndex([.. Enumerable.Range(0, Nodes.Length)], index => NameOf(index) == leader);
     }
 
-    /// <summary>Waits until all three replicas of the first partition have the same state.</summary>
-    public async Task RequireEqualReplicasAsync(string when) => await Eventually.GetAsync(
-        () => Client.Admin.CompareReplicasAsync("Tally", 0),
+    /// <summary>Waits until all three replicas of a partition have the same state.</summary>
+    public Task RequireEqualReplicasAsync(string when, string ring = "Tally", int partition = 0) => CompareUntilAsync(
+        ring,
+        partition,
         replicas => replicas.Count == 3 && replicas.All(replica => replica.IsCompared) && replicas.Select(replica => replica.StateHash).Distinct().Count() == 1,
-        $"three equal replicas after {when}");
+        $"three equal replicas of {ring}/{partition} after {when}");
+
+    /// <summary>Compares again and again, each time briefly: a comparison waits most of its time for a replica that is away.</summary>
+    public async Task<IReadOnlyList<ReplicaCheck>> CompareUntilAsync(string ring, int partition, Predicate<IReadOnlyList<ReplicaCheck>> isExpected, string what)
+    {
+        object found = await Eventually.GetAsync<object>(
+            async () =>
+            {
+                try
+                {
+                    await using DikeClient hasty = await DikeClient.ConnectAsync(Addresses, new DikeClientOptions { Timeout = InVain.Timeout!.Value });
+                    return await hasty.Admin.CompareReplicasAsync(ring, partition);
+                }
+                catch (DikeException error) when (error is DikeTimeoutException or DikeUnavailableException)
+                {
+                    return error;
+                }
+            },
+            answer => answer is IReadOnlyList<ReplicaCheck> replicas && isExpected(replicas),
+            what);
+        return (IReadOnlyList<ReplicaCheck>)found;
+    }
 
     public async ValueTask DisposeAsync()
     {

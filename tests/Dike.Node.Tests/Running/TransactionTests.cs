@@ -154,8 +154,12 @@ public sealed class TransactionTests
         {
             options.StateMachines.Add<Account>();
             options.SnapshotEverySlots = 32;
+
+            // A coordinator gives up on another group after half of this, which crashes are to bring about.
+            options.Client.Timeout = new NodeClientOptions().Timeout;
         });
-        await cluster.Client.Admin.CreateRingAsync("Account", 4, nodes);
+        await using DikeClient dike = await cluster.ConnectAsync();
+        await dike.Admin.CreateRingAsync("Account", 4, nodes);
         return cluster;
     }
 }

@@ -51,8 +51,9 @@ public sealed class TrialImportTests
         DikeException failure = await Assert.ThrowsAnyAsync<DikeException>(() => labels.WriteAsync("a"));
 
         Assert.Equal((DikeErrorCode.CommandFailed, 5), (failure.Code, await labels.TouchAsync()));
-        await Eventually.GetAsync(
-            () => cluster.Client.Admin.CompareReplicasAsync("Labels", 0),
+        await cluster.CompareUntilAsync(
+            "Labels",
+            0,
             replicas => replicas.Count(replica => replica.IsCompared) == 3 && replicas.Select(replica => replica.StateHash).Distinct().Count() == 1,
             "three equal replicas");
     }

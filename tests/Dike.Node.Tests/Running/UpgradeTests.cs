@@ -22,7 +22,7 @@ public sealed class UpgradeTests
             await cluster.StartAllAsync();
             Assert.Equal(sum += 1, await cluster.Client.OldPurse("k").AddAsync(1));
             Assert.Equal(sum += 2, await cluster.Client.NewPurse("k").AddAsync(2));
-            IReadOnlyList<ReplicaCheck> replicas = await Eventually.GetAsync(() => cluster.Client.Admin.CompareReplicasAsync("Purse", 0), all => all.All(one => one.IsCompared), "all replicas");
+            IReadOnlyList<ReplicaCheck> replicas = await cluster.CompareUntilAsync("Purse", 0, all => all.All(one => one.IsCompared), "all replicas");
             Assert.Single(replicas.Select(replica => replica.StateHash).Distinct());
         }
 
