@@ -3,6 +3,8 @@ using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeActions;
 using Microsoft.CodeAnalysis.CodeFixes;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.CodeFixes;
 
@@ -31,7 +33,7 @@ public abstract class ContextFixProvider : CodeFixProvider
             if (await PlanAsync(project, diagnostic, context.CancellationToken).ConfigureAwait(false) is { Count: > 0 } plan)
             {
                 // The key is the same whatever is added, so that one fix-all serves them all.
-                string title = plan.Count == 1 ? _title : _title + " (adds the parameter 'CommandContext context')";
+                string title = plan.Any(edit => edit.Place.Node is not ExpressionSyntax) ? _title + " (adds the parameter 'CommandContext context')" : _title;
                 context.RegisterCodeFix(CodeAction.Create(title, _ => Task.FromResult(Apply(project.Solution, plan)), equivalenceKey: _title), diagnostic);
             }
         }
@@ -81,11 +83,24 @@ public abstract class ContextFixProvider : CodeFixProvider
 
         SourcePlace cause = path[path.Count - 1];
         var supply = new ContextSupply(project, path, cancellation);
-        return cause.Model.GetOperation(cause.Node, cancellation) is { } use
-            && use.Symbol() is { ContainingType: not null } member
-            && Replacement(member, use) is { } replacement
-            && await supply.NameAtCauseAsync().ConfigureAwait(false) is { } name
-                ? [.. supply.Edits, (cause, edits => edits.Replace(cause.Node.Span, $"{name}.{replacement}"))]
-                : [];
+        if (cause.Model.GetOperation(cause.Node, cancellation) is not { } use || !await TryReplaceAsync(use).ConfigureAwait(false))
+        {
+            return [];
+        }
+
+        // Of a helper's uses of one member the analyzer reports only the first.
+        IEnumerable<IOperation> repeats = path.Count == 1 ? [] : (use.Function() ?? use.Root()).Descendants().Where(other => other != use && other.Symbol().IsSame(use.Symbol()));
+        foreach (IOperation repeat in repeats)
+        {
+            await TryReplaceAsync(repeat).ConfigureAwait(false);
+        }
+
+        return supply.Edits;
+
+        // What stands behind '?.' is no expression by itself.
+        async Task<bool> TryReplaceAsync(IOperation one) => one.Symbol() is { ContainingType: not null } member
+            && !one.Descendants().Any(part => part is IConditionalAccessInstanceOperation)
+            && Replacement(member, one) is { } replacement
+            && await supply.TryReplaceAsync(cause with { Node = one.Syntax }, replacement).ConfigureAwait(false);
     }
 }

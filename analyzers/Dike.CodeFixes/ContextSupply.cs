@@ -16,18 +16,34 @@ namespace Dike.CodeFixes;
 /// <param name="cancellation">Ends the search for calls.</param>
 internal sealed class ContextSupply(Project project, IReadOnlyList<SourcePlace> path, CancellationToken cancellation)
 {
-    private readonly HashSet<SyntaxNode> _served = [];
+    private readonly List<SyntaxNode> _served = [];
 
-    /// <summary>What is to be edited, each by a place in its document. Of no use after <see cref="NameAtCauseAsync"/> has found no name.</summary>
+    /// <summary>What is to be edited, each by a place in its document.</summary>
     public List<(SourcePlace Place, Action<SourceEdits> Make)> Edits { get; } = [];
 
-    /// <returns>The name of the context at the end of the path, or null if it cannot be had there.</returns>
-    public async Task<string?> NameAtCauseAsync()
+    /// <summary>Plans to put a member of the context in the place of an expression. Plans nothing if no context can be had there.</summary>
+    public Task<bool> TryReplaceAsync(SourcePlace place, string member) => AllOrNothingAsync(async () =>
     {
-        string? name = await NameAtAsync(path[path.Count - 1], mayAdd: true).ConfigureAwait(false);
+        if (await NameAtAsync(place, mayAdd: true).ConfigureAwait(false) is not { } name)
+        {
+            return false;
+        }
 
-        // Otherwise the way leads through a call that is not written down, or through another command.
-        return path[0].Node.Ancestors().Any(_served.Contains) ? name : null;
+        Edits.Add((place, edits => edits.Replace(place.Node.Span, $"{name}.{member}")));
+        return true;
+    });
+
+    private async Task<bool> AllOrNothingAsync(Func<Task<bool>> plan)
+    {
+        (int served, int edits) = (_served.Count, Edits.Count);
+        if (await plan().ConfigureAwait(false))
+        {
+            return true;
+        }
+
+        _served.RemoveRange(served, _served.Count - served);
+        Edits.RemoveRange(edits, Edits.Count - edits);
+        return false;
     }
 
     /// <param name="place">Where a context is wanted.</param>
@@ -82,52 +98,67 @@ internal sealed class ContextSupply(Project project, IReadOnlyList<SourcePlace> 
     /// <param name="mayAdd">Whether its callers may get one.</param>
     private async Task<bool> TryServeAsync(SourcePlace function, IMethodSymbol method, string? added, bool mayAdd)
     {
-        if (!_served.Add(function.Node))
+        if (_served.Contains(function.Node))
         {
             return true;
         }
 
+        _served.Add(function.Node);
         if (added is not null)
         {
             Edits.Add((function, edits => Signatures.AddParameter(function.Node, method, added, edits)));
         }
-
-        if (IsCommand(method))
+        else if (IsCommand(method))
         {
             return true;
         }
 
-        bool isCalled = false;
-        foreach (SourcePlace use in await UsesOfAsync(method, isChanged: added is not null).ConfigureAwait(false))
+        if (await UsesOfAsync(method, isChanged: added is not null).ConfigureAwait(false) is not { } uses)
         {
-            if (CallOf(use.Node) is not { } call || await NameAtAsync(use, mayAdd).ConfigureAwait(false) is not { } value)
+            return false;
+        }
+
+        foreach (SourcePlace use in uses)
+        {
+            // The generated code follows a command by itself, and its unit tests have to be given a context by hand.
+            if (!await AllOrNothingAsync(() => TryPassAsync(use, method, added, mayAdd)).ConfigureAwait(false) && !IsCommand(method))
             {
                 return false;
             }
-
-            if (added is not null)
-            {
-                if (use.Document.Project != project || use.Document is SourceGeneratedDocument || use.Model.GetSymbolInfo(call, cancellation).Symbol is null || Signatures.HasRival(call, method, use.Model))
-                {
-                    return false;
-                }
-
-                Edits.Add((use, edits => Signatures.AddArgument(call, added, value, edits)));
-            }
-
-            isCalled |= !function.Node.Contains(call);
         }
 
         // What nobody calls here is called from outside, and so is a query.
-        return isCalled && !SymbolNames.HasAttribute(method, KnownNames.QueryAttribute);
+        return IsCommand(method) || (uses.Any(use => !function.Node.Contains(use.Node)) && !SymbolNames.HasAttribute(method, KnownNames.QueryAttribute));
+    }
+
+    private async Task<bool> TryPassAsync(SourcePlace use, IMethodSymbol method, string? added, bool mayAdd)
+    {
+        if (use.Document.Project != project || use.Document is SourceGeneratedDocument || CallOf(use.Node) is not { } call || await NameAtAsync(use, mayAdd).ConfigureAwait(false) is not { } value)
+        {
+            return false;
+        }
+
+        if (added is null)
+        {
+            return true;
+        }
+
+        Edits.Add((use, edits => Signatures.AddArgument(call, added, value, edits)));
+        return use.Model.GetSymbolInfo(call, cancellation).Symbol is IMethodSymbol && !Signatures.HasRival(call, method, use.Model);
     }
 
     /// <param name="method">The function.</param>
     /// <param name="isChanged">Whether it gets a parameter. If not, other projects such as its tests are of no concern.</param>
-    private async Task<List<SourcePlace>> UsesOfAsync(IMethodSymbol method, bool isChanged)
+    /// <returns>Null if it is to change and cannot, because a class that inherits it implements an interface with it.</returns>
+    private async Task<List<SourcePlace>?> UsesOfAsync(IMethodSymbol method, bool isChanged)
     {
+        ReferencedSymbol[] found = [.. await SymbolFinder.FindReferencesAsync(method, project.Solution, cancellation).ConfigureAwait(false)];
+        if (isChanged && found.Any(symbol => symbol.Definition is { IsAbstract: true } or { IsVirtual: true }))
+        {
+            return null;
+        }
+
         List<SourcePlace> uses = [];
-        IEnumerable<ReferencedSymbol> found = await SymbolFinder.FindReferencesAsync(method, project.Solution, cancellation).ConfigureAwait(false);
         foreach (ReferenceLocation reference in found.SelectMany(symbol => symbol.Locations).Where(reference => isChanged || reference.Document.Project == project))
         {
             SourcePlace use = await SourcePlace.InAsync(reference.Document, reference.Location.SourceSpan, cancellation).ConfigureAwait(false);

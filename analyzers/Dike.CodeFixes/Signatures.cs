@@ -15,6 +15,7 @@ internal static class Signatures
     public static bool IsBound(IMethodSymbol method) =>
         method.IsOverride
         || method.IsVirtual
+        || !method.ExplicitInterfaceImplementations.IsEmpty
         || method.PartialDefinitionPart is not null
         || method.PartialImplementationPart is not null
         || method.ContainingType.AllInterfaces.SelectMany(type => type.GetMembers(method.Name)).Any(member => method.ContainingType.FindImplementationForInterfaceMember(member).IsSame(method));
@@ -33,6 +34,13 @@ internal static class Signatures
     {
         ParameterListSyntax list = function.ChildNodes().OfType<ParameterListSyntax>().Single();
         Insert(list.Parameters, list.CloseParenToken, PlaceIn(method), $"{edits.NameOf(KnownNames.CommandContext, list)} {name}", edits);
+
+        // The compiler warns of a comment that leaves out one parameter of several.
+        IEnumerable<SyntaxNode> tags = function.GetLeadingTrivia().Where(trivia => trivia.IsKind(SyntaxKind.SingleLineDocumentationCommentTrivia)).SelectMany(comment => comment.GetStructure()!.ChildNodes());
+        if (tags.LastOrDefault(tag => tag is XmlElementSyntax { StartTag.Name.LocalName.ValueText: "param" }) is { } last)
+        {
+            edits.Insert(last.Span.End, $"{edits.LineLike(function)}/// <param name=\"{name}\">The context of the command.</param>");
+        }
     }
 
     /// <param name="call">The call.</param>
@@ -50,7 +58,7 @@ internal static class Signatures
     }
 
     /// <summary>Behind the parameters that a caller must give: an optional one may not stand before it.</summary>
-    private static int PlaceIn(IMethodSymbol method) => method.Parameters.TakeWhile(parameter => !parameter.HasExplicitDefaultValue && !parameter.IsParams).Count();
+    private static int PlaceIn(IMethodSymbol method) => method.Parameters.TakeWhile(parameter => !parameter.IsOptional && !parameter.IsParams).Count();
 
     private static void Insert(IReadOnlyList<SyntaxNode> list, SyntaxToken close, int place, string text, SourceEdits edits)
     {

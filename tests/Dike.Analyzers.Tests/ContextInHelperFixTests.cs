@@ -19,6 +19,7 @@ public sealed class ContextInHelperFixTests
     [InlineData("Make(a: 1, 2)", "Make(a: 1, context, 2)", "Guid Make(int a, int b = 0)", "Guid Make(int a, CommandContext context, int b = 0)")]
     [InlineData("Make(b: 1, a: 2)", "Make(b: 1, a: 2, context: context)", "Guid Make(int a, int b)", "Guid Make(int a, int b, CommandContext context)")]
     [InlineData("Make<int>(out _)", "Make<int>(out _, context)", "Guid Make<T>(out int a)", "Guid Make<T>(out int a, CommandContext context)", "a = 0;")]
+    [InlineData("Make()", "Make(context)", "Guid Make([Optional] int a)", "Guid Make(CommandContext context, [Optional] int a)")]
     [InlineData("Make(1)", "Make(1, context)", "Guid Make(string a) => default; Guid Make(int a)", "Guid Make(string a) => default; Guid Make(int a, CommandContext context)")]
     public Task Call_GetsTheArgument_WhereTheHelperGetsTheParameter(string call, string fixedCall, string helper, string fixedHelper, string first = "") => Verify.FixAsync<DIKE0003Fix>(
         $"private Guid id; [Command] public void Bid() => id = {{|DIKE0003:{call}|}}; {helper} {{ {first} return Guid.NewGuid(); }}",
@@ -48,6 +49,17 @@ public sealed class ContextInHelperFixTests
     [InlineData(
         "/// <summary>As <see cref=\"Make\"/>.</summary>\n[Command] public Guid A() => {|DIKE0003:Make()|}; Guid Make() => Guid.NewGuid();",
         "/// <summary>As <see cref=\"Make\"/>.</summary>\n[Command] public Guid A(CommandContext context) => Make(context); Guid Make(CommandContext context) => context.NewGuid();")]
+    [InlineData(
+        "[Command] public Guid A() => {|DIKE0003:Make(1)|};\n/// <param name=\"n\">Any.</param>\n/// <returns>New.</returns>\nGuid Make(int n) => Guid.NewGuid();",
+        "[Command] public Guid A(CommandContext context) => Make(1, context);\n/// <param name=\"n\">Any.</param>\n/// <param name=\"context\">The context of the command.</param>\n"
+        + "/// <returns>New.</returns>\nGuid Make(int n, CommandContext context) => context.NewGuid();")]
+    [InlineData(
+        "[Command] public Reply<Guid> A() => {|DIKE0003:Guid.NewGuid()|}; [Command] public Reply<Guid> B() => A();",
+        "[Command] public Reply<Guid> A(CommandContext context) => context.NewGuid(); [Command] public Reply<Guid> B(CommandContext context) => A(context);")]
+    [InlineData(
+        "Guid a, b; [Command] public Reply A() => {|DIKE0003:Make()|}; Reply Make() { a = Guid.NewGuid(); b = Guid.NewGuid(); return Reply.Done.Then(_ => Console.WriteLine(Guid.NewGuid())); }",
+        "Guid a, b; [Command] public Reply A(CommandContext context) => Make(context); "
+        + "Reply Make(CommandContext context) { a = context.NewGuid(); b = context.NewGuid(); return Reply.Done.Then(_ => Console.WriteLine(Guid.NewGuid())); }")]
     public async Task AllCallers_AreGivenAContext_InOneGo(string members, string fixedMembers)
     {
         var test = new RuleTest<DIKE0003Fix>(Verify.InMachine(members), Verify.InMachine(fixedMembers)) { NumberOfIncrementalIterations = 1, NumberOfFixAllIterations = 1 };
@@ -104,6 +116,19 @@ public sealed class ContextInHelperFixTests
     }
 
     [Fact]
+    public async Task CommandThatATestCalls_GetsTheParameter_AndTheTestDoesNot()
+    {
+        const string Test = " public static Guid Test() => Check(); private static Guid Check() => new Auction().";
+        await Verify.FixAsync<DIKE0003Fix>(
+            "[Command] public Guid A() => {|DIKE0003:Guid.NewGuid()|};" + Test + "A();",
+            "[Command] public Guid A(CommandContext context) => context.NewGuid();" + Test + "{|CS7036:A|}();");
+    }
+
+    [Fact]
+    public Task ClockBehindAConditionalAccess_IsLeftAlone() => Verify.NoFixAsync<DIKE0001Fix>(
+        "[Command] public DateTimeOffset? A() => {|DIKE0001:Now(null)|}; private static DateTimeOffset? Now(TimeProvider? clock) => clock?.GetUtcNow();");
+
+    [Fact]
     public Task Random_InAHelper_IsDrawnFromTheContext() => Verify.FixAsync<DIKE0002Fix>(
         "[Command] public int Roll() => {|DIKE0002:Die()|}; private static int Die() => Random.Shared.Next(1, 7);",
         "[Command] public int Roll(CommandContext context) => Die(context); private static int Die(CommandContext context) => context.Random.Next(1, 7);");
@@ -127,6 +152,9 @@ public sealed class ContextInHelperFixTests
     [InlineData("[Command] public Guid A() => {|DIKE0003:Next|}; private static Guid Next => Guid.NewGuid();")]
     [InlineData("[Command] public Guid A() => {|DIKE0003:new Item()|}.Id; private sealed class Item { public Guid Id = Guid.NewGuid(); }")]
     [InlineData("[Command] public Guid A() => {|DIKE0003:new Item().Make()|}; private class Item { public virtual Guid Make() => Guid.NewGuid(); }")]
+    [InlineData("[Command] public Guid A() => {|DIKE0003:((IIds)new Ids()).Next()|}; interface IIds { Guid Next(); } sealed class Ids : IIds { Guid IIds.Next() => Guid.NewGuid(); }")]
+    [InlineData("[Command] public Guid A() => {|DIKE0003:new Ids().Next()|}; interface IIds { Guid Next(); } class Base { public Guid Next() => Guid.NewGuid(); } sealed class Ids : Base, IIds;")]
+    [InlineData("[Command] public Guid A() => from n in new Item() {|DIKE0003:select n + 1|}; private class Item { public Guid Select(Func<int, int> any) => Guid.NewGuid(); }")]
     [InlineData("[Command] public Guid A() { {|DIKE0003:var (a, b) = new Item()|}; new Item().Deconstruct(out a, out b); return a; } "
         + "private class Item { public void Deconstruct(out Guid a, out Guid b) => a = b = Guid.NewGuid(); }")]
     [InlineData("[Command] public Reply A(CommandContext context) { {|DIKE0003:Make(context)|}; return Reply.Done.Then(_ => Console.WriteLine(Make(context))); } static Guid Make(CommandContext context) => Guid.NewGuid();")]
