@@ -7,8 +7,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Dike.Analyzers;
 
 /// <summary>
-/// A hash of what a handler says: its tokens, and those of the machine's own members that it names, and so on. By names alone, so a local that is called like a member brings that member in; that
-/// costs a hint too many at worst.
+/// A hash of what a handler says: its tokens, those of the constructors, which make what it starts from, and those of the machine's own members that these name, and so on.
+/// By names alone, so a local that is called like a member brings that member in; that costs a hint too many at worst.
 /// </summary>
 internal sealed class BodyHashes(INamedTypeSymbol machine)
 {
@@ -19,7 +19,7 @@ internal sealed class BodyHashes(INamedTypeSymbol machine)
     public string Of(IMethodSymbol handler, CancellationToken cancellationToken)
     {
         var bodies = new List<string>();
-        var seen = new HashSet<string>(StringComparer.Ordinal) { handler.Name };
+        var seen = new HashSet<string>(StringComparer.Ordinal) { handler.Name, WellKnownMemberNames.InstanceConstructorName, WellKnownMemberNames.StaticConstructorName };
         for (var open = new Stack<string>(seen); open.Count > 0;)
         {
             string name = open.Pop();
@@ -44,5 +44,5 @@ internal sealed class BodyHashes(INamedTypeSymbol machine)
         return WireNames.HexHashOf(string.Join("\n", bodies.OrderBy(body => body, StringComparer.Ordinal))).Substring(0, Digits);
     }
 
-    private static bool IsBody(SyntaxNode part) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax;
+    private static bool IsBody(SyntaxNode part) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax or ConstructorInitializerSyntax;
 }

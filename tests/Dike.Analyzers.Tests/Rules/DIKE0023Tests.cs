@@ -20,4 +20,18 @@ public sealed class DIKE0023Tests
 
         Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id)));
     }
+
+    [Theory]
+    [InlineData("sum = start", "sum = -start")]
+    [InlineData("this(5)", "this(6)")]
+    [InlineData("Step = 1", "Step = 2")]
+    public async Task Edit_OfAConstructor_Counts(string before, string after)
+    {
+        using UserProject project = await UserProject.ShippedAsync(
+            "[StateMachine] partial class M { static readonly int Step; long sum; static M() { Step = 1; } public M() : this(5) { } M(int start) { sum = start; } [Command] public long Add() => sum += Step; }");
+
+        await project.EditAsync(before, after);
+
+        Assert.Equal("DIKE0023", Assert.Single(await project.DiagnosticsAsync()).Id);
+    }
 }
