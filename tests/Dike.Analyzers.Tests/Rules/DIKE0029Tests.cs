@@ -97,5 +97,13 @@ public sealed class DIKE0029Tests
         Assert.Equal(trial, contract.Split('\n').FirstOrDefault(line => line.StartsWith("M trial | ", StringComparison.Ordinal))?["M trial | ".Length..]);
     }
 
+    [Fact]
+    public void Contract_InternalSetterOfAFriend_CountsInAnEditorAndInEveryBuild()
+    {
+        const string Types = """[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("Machines")] public class S(int n) { public int N { get; internal set; } = n; }""";
+
+        Assert.All(Enum.GetValues<SeenAs>(), seenAs => Assert.Contains("M trial | compared", SharedProject.ContractOf(Types, seenAs, "[StateMachine] partial class M { public S? Held; }"), StringComparison.Ordinal));
+    }
+
     private static string SourceWith(string members) => $"public class P {{ {members} [Transient] public int Seen; }} [StateMachine] partial class M {{ public P? Held; }}";
 }

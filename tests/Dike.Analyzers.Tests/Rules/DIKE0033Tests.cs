@@ -19,6 +19,7 @@ public sealed class DIKE0033Tests
     [InlineData("""private static readonly System.Text.Json.JsonSerializerOptions Wide = new() { WriteIndented = true }; [Command] public int A() => [|Wide|].MaxDepth;""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public void A() { var text = new StringWriter { NewLine = "\n" }; System.Xml.XmlWriter.Create(text, new() { [|Indent|] = true }).Flush(); }""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public void A() { _ = new System.Xml.XmlWriterSettings { NewLineChars = "\n" }; [|new StringWriter().WriteLine()|]; }""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public void A() { _ = [|new StringWriter().WriteLineAsync(name)|]; }""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public void A(bool wanted) { TextWriter? text = null; if (wanted) text = new StringWriter(); text?[|.WriteLine()|]; }""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public void A() { var text = new System.CodeDom.Compiler.IndentedTextWriter(new StringWriter()); [|text.WriteLine(name)|]; }""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string? A() { System.Xml.Linq.XNode? node = System.Xml.Linq.XElement.Parse(name).FirstNode; return node?[|.ToString()|]; }""", DiagnosticSeverity.Warning)]
