@@ -33,7 +33,8 @@ public sealed class BrokenHandlerTests
         Assert.False(NextStart(cluster, boot: 2).IsUnclean);
 
         await cluster.StartAllAsync();
-        await Eventually.UnansweredAsync(token => cluster.Client.Tally("k").ExhaustAsync(token), () => cluster.Logs[0].Count(2400) > 0, "the end of the group");
+        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Tally("k", TestCluster.Unanswered).ExhaustAsync());
+        await Eventually.TrueAsync(() => cluster.Logs[0].Count(2400) > 0, "the end of the group");
         await cluster.StopNodeAsync(0);
 
         Assert.True(NextStart(cluster, boot: 3).IsUnclean);

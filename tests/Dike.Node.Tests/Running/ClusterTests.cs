@@ -169,7 +169,7 @@ public sealed class ClusterTests
         await cluster.Client.Admin.CreateRingAsync("Tally", 2, 1);
         string[] keys = [KeyOf(0), KeyOf(1)];
 
-        await Eventually.UnansweredAsync(token => cluster.Client.Tally(keys[0]).ExhaustAsync(token), () => cluster.Logs[0].Count(2400) > 0, "the end of the group");
+        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Tally(keys[0], TestCluster.Unanswered).ExhaustAsync());
 
         LogLine halted = cluster.Logs[0].Single(2400);
         Assert.Contains("planted by the test", halted.Exception!.ToString(), StringComparison.Ordinal);

@@ -8,17 +8,6 @@ internal static class Eventually
     public static Task TrueAsync(Func<bool> condition, string what) =>
         GetAsync(() => Task.FromResult(condition()), isTrue => isTrue, what);
 
-    /// <summary>Makes a call that must not succeed, and gives up on it a while after it has had its effect: its client would ask until the bound.</summary>
-    public static async Task UnansweredAsync(Func<CancellationToken, Task> call, Func<bool> hasEffect, string what)
-    {
-        using var patience = new CancellationTokenSource();
-        Task calling = call(patience.Token);
-        await TrueAsync(hasEffect, what);
-        patience.CancelAfter(TestCluster.InVain.Timeout!.Value);
-        Exception error = await Assert.ThrowsAnyAsync<Exception>(() => calling);
-        Assert.True(error is DikeException or DikeCanceledException, error.ToString());
-    }
-
     public static async Task<T> GetAsync<T>(Func<Task<T>> get, Predicate<T> isExpected, string what)
     {
         using var timer = new PeriodicTimer(Pause);

@@ -68,7 +68,8 @@ public sealed class ProofTests
         await racks.AddAsync(1);
         Assert.Equal(3, await racks.CountAsync());
 
-        await Eventually.UnansweredAsync(token => racks.FailAsync(token), () => cluster.Logs.All(log => log.Count(Halted) > 0), "the end of all replicas");
+        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.CheckedRacks("k", TestCluster.Unanswered).FailAsync());
+        await Eventually.TrueAsync(() => cluster.Logs.All(log => log.Count(Halted) > 0), "the end of all replicas");
         for (int node = 0; node < 3; node++)
         {
             await cluster.StopNodeAsync(node);

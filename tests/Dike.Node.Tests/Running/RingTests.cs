@@ -106,8 +106,9 @@ public sealed class RingTests
         await cluster.Client.Tally("k").AddAsync(1);
         int stopped = (await cluster.LeaderOfAsync("Tally", 0) + 1) % 3;
         await cluster.AbortNodeAsync(stopped);
+        await using DikeClient usual = await DikeClient.ConnectAsync(cluster.Addresses);
 
-        IReadOnlyList<ReplicaCheck> checks = await cluster.CompareUntilAsync("Tally", 0, found => found.Count(check => check.IsCompared) >= 2, "two compared replicas");
+        IReadOnlyList<ReplicaCheck> checks = await usual.Admin.CompareReplicasAsync("Tally", 0);
 
         ReplicaCheck absent = checks.Single(check => check.Node == TestCluster.NameOf(stopped));
         Assert.False(absent.IsCompared);

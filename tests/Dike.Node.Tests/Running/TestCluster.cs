@@ -15,6 +15,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>For a call that has to fail by waiting. Not for the whole client: what a test sets up with that would fail on a busy machine.</summary>
     public static readonly DikeCallOptions InVain = new() { Timeout = TimeSpan.FromSeconds(2) };
 
+    /// <summary>The same for one that has to take effect first.</summary>
+    public static readonly DikeCallOptions Unanswered = new() { Timeout = TimeSpan.FromSeconds(5) };
+
     private readonly string _root = System.IO.Directory.CreateTempSubdirectory("dike-node-").FullName;
     private readonly DikeListener?[] _listeners;
     private readonly Action<int, DikeNodeOptions> _configure;

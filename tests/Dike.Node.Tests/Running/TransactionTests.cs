@@ -92,7 +92,9 @@ public sealed class TransactionTests
     public async Task Transact_NodesCrashOneByOneAndAllAtOnceUnderLoad_EveryTransferIsWholeAndThereOnce()
     {
         await using TestCluster cluster = await StartAsync(3);
-        await using DikeClient dike = await cluster.ConnectAsync();
+
+        // With the usual timeout, so that crashes make callers repeat under the same id.
+        await using DikeClient dike = await DikeClient.ConnectAsync(cluster.Addresses);
         await dike.TransactAsync(tx => Array.ForEach(Owners, owner => tx.Account(owner).Deposit(100)));
         long[] expected = [.. Owners.Select(_ => 100L)];
         using var stop = new CancellationTokenSource();
