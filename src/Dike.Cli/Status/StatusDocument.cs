@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Storage;
 
 namespace Dike.Cli.Status;
 
@@ -9,20 +10,37 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
 {
     public bool IsHealthy => Findings.Count == 0;
 
-    public static StatusDocument Of(IReadOnlyList<NodeStatus> nodes)
+    /// <param name="table">Which replicas there should be; asked for before the nodes were.</param>
+    /// <param name="nodes">What the nodes have said.</param>
+    public static StatusDocument Of(RoutingTable table, IReadOnlyList<NodeStatus> nodes)
     {
+        string[] ofTable = table.Version == RoutingTable.Empty.Version ? ["The node that was asked has not caught up with the directory, so it is not known which groups there should be."] : [];
         IEnumerable<string> ofNodes = nodes.Where(node => (node.Error ?? node.Shortage) is not null)
             .Select(node => node.Error is null ? $"Node '{node.Name}' takes no commands: {node.Shortage}" : $"Node '{node.Name}' did not answer: {node.Error}");
         IEnumerable<string> ofReplicas =
             from node in nodes
             from replica in node.Groups
-            where replica.Problem is not null
-            select $"{Name(replica)} on node '{node.Name}': {replica.Problem}";
+            where replica.Problem is not null || replica.Role == GroupRole.Learner
+            select $"{Name(replica)} on node '{node.Name}': {replica.Problem ?? "It is catching up, and has no vote yet."}";
         IEnumerable<string> ofGroups = nodes.SelectMany(node => node.Groups).GroupBy(replica => replica.Group).OrderBy(group => group.Key)
             .Where(group => group.All(replica => replica.Role != GroupRole.Leader))
             .Select(group => $"{Name(group.First())} has no leader among the nodes that answered.");
-        return new StatusDocument([.. ofNodes, .. ofReplicas, .. ofGroups], nodes);
+        return new StatusDocument([.. ofTable, .. ofNodes, .. ofReplicas, .. nodes.Where(node => node.Error is null).SelectMany(node => MissingOn(node, table)), .. ofGroups], nodes);
     }
 
-    private static string Name(GroupStatus replica) => string.Create(CultureInfo.InvariantCulture, $"Group {replica.Group} (ring '{replica.Ring}', partition {replica.Partition})");
+    /// <summary>A node that has lost its data says nothing of its groups until it is invited to them again, and never of one that had no other replica.</summary>
+    private static IEnumerable<string> MissingOn(NodeStatus node, RoutingTable table)
+    {
+        HashSet<int> present = [.. node.Groups.Select(replica => replica.Group)];
+        IEnumerable<string> ofRings =
+            from ring in table.Rings
+            from partition in ring.Partitions.Index()
+            where partition.Item.Members.Contains(node.Name) && !present.Contains(partition.Item.Group)
+            select Name(partition.Item.Group, ring.Name, partition.Index);
+        return (present.Contains(GroupId.Directory.Value) ? ofRings : ofRings.Prepend("The directory")).Select(group => $"{group} has no replica on node '{node.Name}', which is a member.");
+    }
+
+    private static string Name(GroupStatus replica) => Name(replica.Group, replica.Ring, replica.Partition);
+
+    private static string Name(int group, string ring, int partition) => string.Create(CultureInfo.InvariantCulture, $"Group {group} (ring '{ring}', partition {partition})");
 }

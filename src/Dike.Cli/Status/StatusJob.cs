@@ -36,7 +36,7 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             DikeClient client = await DikeClient.ConnectAsync(addresses, new DikeClientOptions { Timeout = timeout }, cancellationToken);
             await using (client)
             {
-                return StatusDocument.Of(await client.Admin.GetStatusAsync(cancellationToken));
+                return StatusDocument.Of(await client.Admin.GetRoutingTableAsync(cancellationToken), await client.Admin.GetStatusAsync(cancellationToken));
             }
         }
         catch (DikeConfigurationException error)
@@ -78,6 +78,6 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             terminal.Output.WriteLine(finding);
         }
 
-        terminal.Output.WriteLine(status.IsHealthy ? "All nodes answer and have space, every group has a leader, no replica has a problem." : $"Findings: {Number(status.Findings.Count)}.");
+        terminal.Output.WriteLine(status.IsHealthy ? "All nodes answer and have space, every group has a leader and all its replicas, and none of them has a problem." : $"Findings: {Number(status.Findings.Count)}.");
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Dike.Cli;
 using Dike.Cli.Status;
@@ -8,6 +9,8 @@ namespace Dike.Testing.Tests.Cli;
 
 public sealed class StatusCommandTests
 {
+    private static readonly GroupStatus Directory = new(0, "dike.directory", 0, "Synced", GroupRole.Leader, "a", 1, 1, 0, null);
+
     [Fact]
     public async Task Status_RunningNodeThenNone_ShowsItsReplicasThenThatNobodyAnswers()
     {
@@ -37,16 +40,36 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
+    public async Task Status_NodeCameBackEmpty_FindsOnlyThePartitionThatWasNowhereElse()
+    {
+        using var cli = new RecordedCommandLine(_ => null);
+        await using var nodes = new ThreeNodes(cli);
+        await nodes.StartAsync();
+        await nodes.Client.Admin.CreateRingAsync("simulated", 1, 3, cancellationToken: TestContext.Current.CancellationToken);
+        await nodes.Client.Admin.CreateRingAsync("simulated", 3, 1, "alone", TestContext.Current.CancellationToken);
+        string[] status = ["status", "--node", nodes.AddressOfOneThatRuns];
+        await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, status);
+
+        await nodes.WipeAsync(2);
+
+        await ThreeNodes.RunUntilAsync(
+            (code, output) => code == ExitCode.Failed && output.Contains("Findings: 1.", StringComparison.Ordinal)
+                && output.Split('\n').Any(line => line.Contains("ring 'alone'", StringComparison.Ordinal) && line.Contains("has no replica on node 'node-2'", StringComparison.Ordinal)),
+            status);
+    }
+
+    [Fact]
     public void Findings_BrokenCluster_NameEachTrouble()
     {
         var led = new GroupStatus(1, "r", 0, "Synced", GroupRole.Leader, "a", 5, 5, 0, null);
 
         StatusDocument status = StatusDocument.Of(
-        [
-            new NodeStatus("a", "a:1") { Shortage = "full", Groups = [led, led with { Group = 2, Partition = 1, Role = GroupRole.Follower }] },
-            new NodeStatus("b", "b:1") { Groups = [led with { Role = GroupRole.Halted, Problem = "differs" }] },
-            new NodeStatus("c", "c:1") { Error = "refused" },
-        ]);
+            TableOf(["a", "b", "c"], ["a", "c"]),
+            [
+                new NodeStatus("a", "a:1") { Shortage = "full", Groups = [Directory, led, led with { Group = 2, Partition = 1, Role = GroupRole.Follower }] },
+                new NodeStatus("b", "b:1") { Groups = [Directory, led with { Role = GroupRole.Halted, Problem = "differs" }] },
+                new NodeStatus("c", "c:1") { Error = "refused" },
+            ]);
 
         Assert.Equal(
             [
@@ -56,4 +79,33 @@ public sealed class StatusCommandTests
             status.Findings);
         Assert.False(status.IsHealthy);
     }
+
+    /// <summary>Whoever waits for a healthy cluster before stopping the next node would lose the majority.</summary>
+    [Fact]
+    public void Findings_NodesThatCameBackEmpty_NameWhatTheyLack()
+    {
+        var led = new GroupStatus(1, "r", 0, "Synced", GroupRole.Leader, "a", 5, 5, 0, null);
+
+        StatusDocument status = StatusDocument.Of(
+            TableOf(["a", "b", "c"], ["b"]),
+            [
+                new NodeStatus("a", "a:1") { Groups = [Directory, led] },
+                new NodeStatus("b", "b:1") { Groups = [Directory with { Role = GroupRole.Follower }, led with { Role = GroupRole.Learner }] },
+                new NodeStatus("c", "c:1"),
+            ]);
+
+        Assert.Equal(
+            [
+                "Group 1 (ring 'r', partition 0) on node 'b': It is catching up, and has no vote yet.", "Group 2 (ring 'r', partition 1) has no replica on node 'b', which is a member.",
+                "The directory has no replica on node 'c', which is a member.", "Group 1 (ring 'r', partition 0) has no replica on node 'c', which is a member.",
+            ],
+            status.Findings);
+    }
+
+    [Fact]
+    public void Findings_TableOfANodeThatHasJustStarted_SayThatGroupsMayBeMissing() =>
+        Assert.Contains("has not caught up", Assert.Single(StatusDocument.Of(RoutingTable.Empty, [new NodeStatus("a", "a:1") { Groups = [Directory] }]).Findings), StringComparison.Ordinal);
+
+    private static RoutingTable TableOf(params ImmutableArray<string>[] members) =>
+        new(2, [], [new RingRoute("r", "m", [.. members.Select((names, partition) => new PartitionRoute(partition + 1, names, null))])]);
 }
