@@ -24,7 +24,7 @@ internal sealed class BodyHashes(INamedTypeSymbol machine)
         {
             string name = open.Pop();
             IEnumerable<SyntaxReference> declarations = _members[name].SelectMany(member => ((member as IMethodSymbol)?.PartialImplementationPart ?? member).DeclaringSyntaxReferences);
-            foreach (SyntaxNode body in declarations.SelectMany(reference => reference.GetSyntax(cancellationToken).ChildNodes()).Where(IsBody))
+            foreach (SyntaxNode body in declarations.SelectMany(reference => reference.GetSyntax(cancellationToken).ChildNodes()).Where(part => IsBody(part, name)))
             {
                 var text = new StringBuilder(name == handler.Name ? "" : name);
                 foreach (SyntaxToken token in body.DescendantTokens())
@@ -44,5 +44,6 @@ internal sealed class BodyHashes(INamedTypeSymbol machine)
         return WireNames.HexHashOf(string.Join("\n", bodies.OrderBy(body => body, StringComparer.Ordinal))).Substring(0, Digits);
     }
 
-    private static bool IsBody(SyntaxNode part) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax or ConstructorInitializerSyntax;
+    private static bool IsBody(SyntaxNode part, string member) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax
+        || (member == WellKnownMemberNames.InstanceConstructorName && part is ConstructorInitializerSyntax or ParameterListSyntax or BaseListSyntax);
 }

@@ -23,12 +23,15 @@ public sealed class DIKE0023Tests
 
     [Theory]
     [InlineData("sum = start", "sum = -start")]
-    [InlineData("this(5)", "this(6)")]
+    [InlineData("this(start, 5)", "this(start, 6)")]
+    [InlineData("less = 0", "less = 1")]
+    [InlineData("B(4)", "B(3)")]
     [InlineData("Step = 1", "Step = 2")]
     public async Task Edit_OfAConstructor_Counts(string before, string after)
     {
         using UserProject project = await UserProject.ShippedAsync(
-            "[StateMachine] partial class M { static readonly int Step; long sum; static M() { Step = 1; } public M() : this(5) { } M(int start) { sum = start; } [Command] public long Add() => sum += Step; }");
+            "abstract class B { protected long sum; protected B(int start) : this(start, 5) { } B(int start, int more, int less = 0) { sum = start + more - less; } } "
+            + "[StateMachine] partial class M() : B(4) { static readonly int Step; static M() { Step = 1; } [Command] public long Add() => sum += Step; }");
 
         await project.EditAsync(before, after);
 
