@@ -1,3 +1,4 @@
+using Dike.Analyzers.Engine;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -121,7 +122,7 @@ internal sealed class ContextSupply(Project project, IReadOnlyList<SourcePlace> 
         foreach (SourcePlace use in uses)
         {
             // The generated code follows a command by itself, and its unit tests have to be given a context by hand.
-            if (!await AllOrNothingAsync(() => TryPassAsync(use, method, added, mayAdd)).ConfigureAwait(false) && !IsCommand(method))
+            if (!await AllOrNothingAsync(() => TryPassAsync(use, method, added, mayAdd)).ConfigureAwait(false) && (!IsCommand(method) || IsCallInMachine(use, method)))
             {
                 return false;
             }
@@ -172,6 +173,9 @@ internal sealed class ContextSupply(Project project, IReadOnlyList<SourcePlace> 
 
         return uses;
     }
+
+    private bool IsCallInMachine(SourcePlace use, IMethodSymbol command) => use.Document is not SourceGeneratedDocument && CallOf(use.Node) is not null
+        && use.Model.GetEnclosingSymbol(use.Node.SpanStart, cancellation)?.ContainingType.Levels().Any(level => level.OriginalDefinition.IsSame(command.ContainingType)) == true;
 
     private static InvocationExpressionSyntax? CallOf(SyntaxNode name)
     {

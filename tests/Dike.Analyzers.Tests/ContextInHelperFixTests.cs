@@ -118,10 +118,20 @@ public sealed class ContextInHelperFixTests
     [Fact]
     public async Task CommandThatATestCalls_GetsTheParameter_AndTheTestDoesNot()
     {
-        const string Test = " public static Guid Test() => Check(); private static Guid Check() => new Auction().";
+        const string Test = " string Name => nameof(A); class Tests { public static Guid Test() => Check(); private static Guid Check() => new Auction().";
         await Verify.FixAsync<DIKE0003Fix>(
-            "[Command] public Guid A() => {|DIKE0003:Guid.NewGuid()|};" + Test + "A();",
-            "[Command] public Guid A(CommandContext context) => context.NewGuid();" + Test + "{|CS7036:A|}();");
+            "[Command] public Guid A() => {|DIKE0003:Guid.NewGuid()|};" + Test + "A(); }",
+            "[Command] public Guid A(CommandContext context) => context.NewGuid();" + Test + "{|CS7036:A|}(); }");
+    }
+
+    [Fact]
+    public async Task FixAll_FirstDiagnosticHasNoFix_MendsTheOthers()
+    {
+        using var project = new UserProject("[StateMachine] partial class M { [Query] public Guid A() => Guid.NewGuid(); [Command] public Guid B() => Guid.NewGuid(); }");
+
+        await project.FormatAsync(new DIKE0003Fix());
+
+        Assert.EndsWith("A() => Guid.NewGuid(); [Command] public Guid B(CommandContext context) => context.NewGuid(); }", await project.SourceAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -136,6 +146,7 @@ public sealed class ContextInHelperFixTests
     [Theory]
     [InlineData(Bid + Make + "[Query] public Guid Read() => {|DIKE0003:Make()|};")]
     [InlineData(Bid + Make + "public Auction() => id = {|DIKE0003:Make()|};")]
+    [InlineData(Bid + Make + "public Auction() => Bid();")]
     [InlineData(Bid + Make + "public static Guid ForOthers() => Make();")]
     [InlineData(Bid + Make + "public static Guid Endless(int n) => n > 0 ? Endless(n - 1) : Make();")]
     [InlineData(Bid + Make + "public static Func<Guid> Maker() => Make;")]

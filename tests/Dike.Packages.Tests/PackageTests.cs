@@ -188,7 +188,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
-    public async Task Commands_ThatCouldBeProven_AreMarkedByDotnetFormat()
+    public async Task DotnetFormat_MarksWhatCouldBeProven_AndBringsTheContextToHelpers()
     {
         string project = feed.MakeProject("Heap", "Dike", "");
         string file = Path.Combine(project, "Blobs.cs");
@@ -196,8 +196,13 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
             file,
             "namespace Heap; [Dike.StateMachine] internal sealed partial class Blobs { private readonly List<byte[]> _all = []; [Dike.Command] public void Put(byte[] one) => _all.Add(one); }",
             TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(project, "Stamps.cs"),
+            "namespace Heap; [Dike.StateMachine] internal sealed partial class Stamps { private Guid _id; private DateTime _at; [Dike.Command] public void Set() => (_id, _at) = (Rules.Id(), Rules.Now()); } "
+            + "internal static class Rules { public static Guid Id() => Guid.NewGuid(); public static DateTime Now() => DateTime.UtcNow; }",
+            TestContext.Current.CancellationToken);
 
-        await feed.DotnetAsync(project, 0, "format", "analyzers", "--diagnostics", "DIKE0064", "--severity", "info");
+        await feed.DotnetAsync(project, 0, "format", "analyzers", "--diagnostics", "DIKE0064", "DIKE0001", "DIKE0003", "--severity", "info");
 
         Assert.Contains("[Dike.Command(Proven = true)]", await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken), StringComparison.Ordinal);
         await feed.DotnetAsync(project, 0, Build);

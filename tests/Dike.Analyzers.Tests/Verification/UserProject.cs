@@ -77,14 +77,20 @@ internal sealed class UserProject : IDisposable
             return false;
         }
 
-        var all = new FixAllContext(_project.Documents.Single(), provider, FixAllScope.Solution, action.EquivalenceKey, provider.FixableDiagnosticIds, new Found(diagnostics), Token);
-        _project = await ResultOfAsync((await provider.GetFixAllProvider()!.GetFixAsync(all))!);
+        await FixAllAsync(provider, diagnostics, action);
         if (diagnostics.Length == 1)
         {
             Assert.Equal(await TextsOfAsync(await ResultOfAsync(action)), await TextsOfAsync(_project));
         }
 
         return true;
+    }
+
+    /// <summary>As <c>dotnet format</c> does: it asks for the fix-all also if nothing is offered for the first diagnostic.</summary>
+    public async Task FormatAsync(CodeFixProvider provider)
+    {
+        (Diagnostic[] diagnostics, CodeAction? action) = await OfferedAsync(provider);
+        await FixAllAsync(provider, diagnostics, action);
     }
 
     /// <returns>False if none is offered.</returns>
@@ -101,6 +107,12 @@ internal sealed class UserProject : IDisposable
 
     private static Task<string[]> TextsOfAsync(Project project) =>
         Task.WhenAll(project.AdditionalDocuments.Concat(project.Documents).OrderBy(file => file.Name, StringComparer.Ordinal).Select(async file => (await file.GetTextAsync(Token)).ToString()));
+
+    private async Task FixAllAsync(CodeFixProvider provider, Diagnostic[] diagnostics, CodeAction? first)
+    {
+        var all = new FixAllContext(_project.Documents.Single(), provider, FixAllScope.Solution, first?.EquivalenceKey, provider.FixableDiagnosticIds, new Found(diagnostics), Token);
+        _project = await ResultOfAsync((await provider.GetFixAllProvider()!.GetFixAsync(all))!);
+    }
 
     private async Task<(Diagnostic[] Fixable, CodeAction? ForFirst)> OfferedAsync(CodeFixProvider provider)
     {
