@@ -150,7 +150,7 @@ internal sealed class ContextSupply(Project project, IReadOnlyList<SourcePlace> 
 
     /// <param name="method">The function.</param>
     /// <param name="isChanged">Whether it gets a parameter. If not, other projects such as its tests are of no concern.</param>
-    /// <returns>Null if it is to change and cannot, because a class that inherits it implements an interface with it.</returns>
+    /// <returns>Null if it is to change and cannot, because it implements an interface: explicitly, or for a class that inherits it.</returns>
     private async Task<List<SourcePlace>?> UsesOfAsync(IMethodSymbol method, bool isChanged)
     {
         ReferencedSymbol[] found = [.. await SymbolFinder.FindReferencesAsync(method, project.Solution, cancellation).ConfigureAwait(false)];

@@ -15,7 +15,6 @@ internal static class Signatures
     public static bool IsBound(IMethodSymbol method) =>
         method.IsOverride
         || method.IsVirtual
-        || !method.ExplicitInterfaceImplementations.IsEmpty
         || method.PartialDefinitionPart is not null
         || method.PartialImplementationPart is not null
         || method.ContainingType.AllInterfaces.SelectMany(type => type.GetMembers(method.Name)).Any(member => method.ContainingType.FindImplementationForInterfaceMember(member).IsSame(method));
