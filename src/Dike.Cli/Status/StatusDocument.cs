@@ -25,20 +25,26 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
         IEnumerable<string> ofGroups = nodes.SelectMany(node => node.Groups).GroupBy(replica => replica.Group).OrderBy(group => group.Key)
             .Where(group => group.All(replica => replica.Role != GroupRole.Leader))
             .Select(group => $"{Name(group.First())} has no leader among the nodes that answered.");
-        return new StatusDocument([.. ofTable, .. ofNodes, .. ofReplicas, .. nodes.Where(node => node.Error is null).SelectMany(node => MissingOn(node, table)), .. ofGroups], nodes);
+        ILookup<int, GroupStatus> replicas = nodes.SelectMany(node => node.Groups).Where(replica => replica.Role != GroupRole.Retired).ToLookup(replica => replica.Group);
+        return new StatusDocument([.. ofTable, .. ofNodes, .. ofReplicas, .. nodes.Where(node => node.Error is null).SelectMany(node => MissingOn(node, table, replicas)), .. ofGroups], nodes);
     }
 
     /// <summary>A node that has lost its data says nothing of its groups until it is invited to them again, and never of one that had no other replica.</summary>
-    private static IEnumerable<string> MissingOn(NodeStatus node, RoutingTable table)
+    private static IEnumerable<string> MissingOn(NodeStatus node, RoutingTable table, ILookup<int, GroupStatus> replicas)
     {
         HashSet<int> present = [.. node.Groups.Select(replica => replica.Group)];
         IEnumerable<string> ofRings =
             from ring in table.Rings
             from partition in ring.Partitions.Index()
-            where partition.Item.Members.Contains(node.Name) && !present.Contains(partition.Item.Group)
+            where partition.Item.Members.Contains(node.Name) && !present.Contains(partition.Item.Group) && IsShort(partition.Item, replicas[partition.Item.Group].Count())
             select Name(partition.Item.Group, ring.Name, partition.Index);
         return (present.Contains(GroupId.Directory.Value) ? ofRings : ofRings.Prepend("The directory")).Select(group => $"{group} has no replica on node '{node.Name}', which is a member.");
     }
+
+    /// <summary>
+    /// A group that a recovery has begun anew is not on all of its founders, whom a node without a replica still names, and its leader besides. Groups have an odd size, so one more is not counted.
+    /// </summary>
+    private static bool IsShort(PartitionRoute partition, int replicas) => replicas < partition.Members.Length - (int.IsEvenInteger(partition.Members.Length) ? 1 : 0);
 
     private static string Name(GroupStatus replica) => Name(replica.Group, replica.Ring, replica.Partition);
 

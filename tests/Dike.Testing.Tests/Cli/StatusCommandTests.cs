@@ -103,6 +103,17 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
+    public void Findings_GroupWasBegunAnewAwayFromItsFounder_AreNone()
+    {
+        var led = new GroupStatus(1, "r", 0, "Synced", GroupRole.Leader, "a", 5, 5, 0, null);
+
+        StatusDocument status = StatusDocument.Of(
+            TableOf([["a", "founder"]]), [new NodeStatus("a", "a:1") { Groups = [Directory, led] }, new NodeStatus("founder", "f:1") { Groups = [Directory with { Role = GroupRole.Follower }] }]);
+
+        Assert.Empty(status.Findings);
+    }
+
+    [Fact]
     public void Findings_TableOfANodeThatHasJustStarted_SayThatGroupsMayBeMissing() =>
         Assert.Contains("has not caught up", Assert.Single(StatusDocument.Of(RoutingTable.Empty, [new NodeStatus("a", "a:1") { Groups = [Directory] }]).Findings), StringComparison.Ordinal);
 
