@@ -159,7 +159,7 @@ public sealed class ContextInHelperFixTests
     [InlineData(Bid + Make + "private static Guid Make(object any) => default;")]
     [InlineData(Bid + Make + "/// <summary>As <see cref=\"Make()\"/>.</summary>\nprivate static void Other() { }")]
     [InlineData(Bid + "[Query] public Guid Make() => {|DIKE0003:Guid.NewGuid()|};")]
-    [InlineData(Bid + "private static Guid Make(CommandContext? context = null) => Guid.NewGuid();")]
+    [InlineData("[Command] public Guid A(CommandContext context) => {|DIKE0003:Make()|}; private static Guid Make(CommandContext? context = null) => Guid.NewGuid();")]
     [InlineData("[Command] public Guid A() => {|DIKE0003:Next|}; private static Guid Next => Guid.NewGuid();")]
     [InlineData("[Command] public Guid A() => {|DIKE0003:new Item()|}.Id; private sealed class Item { public Guid Id = Guid.NewGuid(); }")]
     [InlineData("[Command] public Guid A() => {|DIKE0003:new Item().Make()|}; private class Item { public virtual Guid Make() => Guid.NewGuid(); }")]
