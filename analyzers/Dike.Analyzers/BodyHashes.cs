@@ -36,14 +36,18 @@ internal sealed class BodyHashes(INamedTypeSymbol machine)
                     }
                 }
 
-                // A checkout with other line ends is the same source.
-                bodies.Add(text.Replace("\r", "").ToString());
+                bodies.Add(text.ToString());
             }
         }
 
-        return WireNames.HexHashOf(string.Join("\n", bodies.OrderBy(body => body, StringComparer.Ordinal))).Substring(0, Digits);
+        return HashOf(bodies.Select(WithoutReturns).OrderBy(body => body, StringComparer.Ordinal));
     }
 
-    private static bool IsBody(SyntaxNode part, string member) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax
+    public static string HashOf(IEnumerable<string> texts) => WireNames.HexHashOf(string.Join("\n", texts.Select(WithoutReturns))).Substring(0, Digits);
+
+    public static bool IsBody(SyntaxNode part, string member) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax
         || (member == WellKnownMemberNames.InstanceConstructorName && part is ConstructorInitializerSyntax or ParameterListSyntax or BaseListSyntax);
+
+    /// <summary>A checkout with other line ends is the same source.</summary>
+    private static string WithoutReturns(string text) => text.Replace("\r", "");
 }

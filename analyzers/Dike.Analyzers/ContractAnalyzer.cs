@@ -21,7 +21,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         DIKE0020_ContractNotRecorded.Descriptor, DIKE0021_ContractBroken.Descriptor, DIKE0022_ContractExtended.Descriptor, DIKE0023_BehaviourChanged.Descriptor,
-        DIKE0024_ContractFileFaulty.Descriptor, DIKE0029_TrialImportChanged.Descriptor,
+        DIKE0024_ContractFileFaulty.Descriptor, DIKE0029_TrialImportChanged.Descriptor, DIKE0070_InitialValueMayChange.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -76,13 +76,20 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
 
         var bodies = new BodyHashes(type);
         ContractSheet bare = LinesOf(RecordedIds.Apply(MachineParser.Parse(machine, context.Compilation, context.CancellationToken), files), context.Compilation);
+        var values = new InitialValues(machine, context.Compilation, context.CancellationToken);
         var present = new ContractSheet(
-            machine.WireName, bare.Lines.Concat(machine.Handlers.Select(handler => bare.Find(LineKind.Command, handler.WireName)!.WithBody(bodies.Of(handler.Method, context.CancellationToken)))));
+            machine.WireName,
+            bare.Lines.Select(values.AddTo).Concat(machine.Handlers.Select(handler => bare.Find(LineKind.Command, handler.WireName)!.WithBody(bodies.Of(handler.Method, context.CancellationToken)))));
         ContractSheet? recorded = files.Find(machine.WireName);
         IReadOnlyList<ContractChange> changes = ContractDiff.Of(recorded, present);
         if (changes.Count == 0 && recorded!.Methods.Any(line => line.Body is null))
         {
             changes = [new ContractChange(ChangeVerdict.Compatible, "the handlers have bodies, whose hashes the file lacks", "")];
+        }
+
+        if (changes.Count == 0 && present.Lines.Any(line => line.IsMember && line.Member.InitialValue is not null && recorded!.Find(line.Kind, line.Name)?.Member.InitialValue is null))
+        {
+            changes = [new ContractChange(ChangeVerdict.Compatible, "appended members have initial values, which the file lacks", "")];
         }
 
         // Whoever records a harmless change must not record a break along with it.
@@ -107,6 +114,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
     private static DiagnosticDescriptor RuleOf(ContractChange change, bool isRecorded) => change.Verdict switch
     {
         ChangeVerdict.Incompatible => DIKE0021_ContractBroken.Descriptor,
+        ChangeVerdict.Behaviour when change.IsOfInitialValue => DIKE0070_InitialValueMayChange.Descriptor,
         ChangeVerdict.Behaviour => change.Subject.Length == 0 ? DIKE0029_TrialImportChanged.Descriptor : DIKE0023_BehaviourChanged.Descriptor,
         ChangeVerdict.Compatible or ChangeVerdict.Addition => isRecorded ? DIKE0022_ContractExtended.Descriptor : DIKE0020_ContractNotRecorded.Descriptor,
     };

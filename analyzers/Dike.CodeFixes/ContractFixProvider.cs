@@ -17,7 +17,10 @@ public sealed class ContractFixProvider : CodeFixProvider
 {
     /// <inheritdoc/>
     public override ImmutableArray<string> FixableDiagnosticIds { get; } =
-        [DIKE0020_ContractNotRecorded.Id, DIKE0021_ContractBroken.Id, DIKE0022_ContractExtended.Id, DIKE0023_BehaviourChanged.Id, DIKE0029_TrialImportChanged.Id];
+    [
+        DIKE0020_ContractNotRecorded.Id, DIKE0021_ContractBroken.Id, DIKE0022_ContractExtended.Id, DIKE0023_BehaviourChanged.Id, DIKE0029_TrialImportChanged.Id,
+        DIKE0070_InitialValueMayChange.Id,
+    ];
 
     /// <inheritdoc/>
     public override FixAllProvider GetFixAllProvider() => new OncePerProject(RecordAsync);

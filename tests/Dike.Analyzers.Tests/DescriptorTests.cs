@@ -33,7 +33,8 @@ public sealed class DescriptorTests
         Assert.NotNull(typeof(DescriptorTests).Assembly.GetType($"Dike.Analyzers.Tests.Rules.{id}Tests"));
     }
 
-    public static TheoryData<string> RulesOfHandlers { get; } = [.. Descriptors.Select(descriptor => descriptor.Id).Where(id => id is "DIKE0006" or "DIKE0007" or "DIKE0018" || string.CompareOrdinal(id, "DIKE0030") >= 0)];
+    public static TheoryData<string> RulesOfHandlers { get; } =
+        [.. Descriptors.Where(descriptor => descriptor.Category != RuleCategory.Contract).Select(descriptor => descriptor.Id).Where(id => id is "DIKE0006" or "DIKE0007" or "DIKE0018" || string.CompareOrdinal(id, "DIKE0030") >= 0)];
 
     /// <summary>These pages show members of a machine: the wrong ones are reported on just the lines that say so, the right ones not at all.</summary>
     [Theory]

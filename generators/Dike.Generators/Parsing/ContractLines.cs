@@ -2,6 +2,7 @@ using System.Globalization;
 using Dike.Compatibility;
 using Dike.Generators.Models;
 using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
 
 namespace Dike.Generators.Parsing;
 
@@ -21,6 +22,9 @@ internal sealed class ContractLines
 
     /// <summary>The name of a type of the user's.</summary>
     public static string NameOf(CodecModel codec) => "{" + codec.ContractType + "}";
+
+    /// <inheritdoc cref="NameOf(CodecModel)"/>
+    public static string NameOf(ITypeSymbol type) => "{" + TypeNames.ForCodec(type).Replace("global::", "") + "}";
 
     private IEnumerable<ContractLine> All()
     {

@@ -45,7 +45,8 @@ internal static class DefaultValues
         return member.Initializer is not null || member.IsRequired || TypeNames.ExcludesNull(member.Type) ? null : "default";
     }
 
-    private static string Literal(object value) => value switch
+    /// <summary>A constant as source text.</summary>
+    public static string Literal(object value) => value switch
     {
         float number when float.IsNaN(number) => "float.NaN",
         float number when float.IsInfinity(number) => number > 0 ? "float.PositiveInfinity" : "float.NegativeInfinity",

@@ -20,4 +20,8 @@ internal enum ChangeVerdict
 /// <param name="Verdict">What it means.</param>
 /// <param name="Text">What it is, for people.</param>
 /// <param name="Subject">The wire name of the method or the name of the state member in which it was found; empty for the machine.</param>
-internal sealed record ContractChange(ChangeVerdict Verdict, string Text, string Subject);
+internal sealed record ContractChange(ChangeVerdict Verdict, string Text, string Subject)
+{
+    /// <summary>Whether it is the code that has changed which makes the initial value of an appended member. Nobody knows if the value has.</summary>
+    public bool IsOfInitialValue { get; init; }
+}

@@ -196,6 +196,13 @@ internal sealed class ContractDiff
         {
             Note(Compatible, $"{what} is renamed from {was.Name}");
         }
+
+        if (was.InitialValue is { } before && now.InitialValue is { } after && before != after)
+        {
+            _changes.Add(before.FirstOrDefault() == ContractLine.HashMark || after.FirstOrDefault() == ContractLine.HashMark
+                ? new(Behaviour, $"the code that makes the initial value of {what} has changed", _subject) { IsOfInitialValue = true }
+                : new(Incompatible, $"the initial value of {what}, which stands for it in data that lack it, changes from {before} to {after}", _subject));
+        }
     }
 
     private bool CompareType(string was, string now, string what, int depth)

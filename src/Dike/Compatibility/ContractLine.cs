@@ -14,7 +14,7 @@ internal enum LineKind
     /// <summary>Fields as of a command.</summary>
     Query,
 
-    /// <summary>A member of the state. Fields: id, type.</summary>
+    /// <summary>A member of the state. Fields: id, type and, in contract files, its <see cref="ContractPart.InitialValue"/>.</summary>
     State,
 
     /// <summary>What a machine exports itself. Field: its type.</summary>
@@ -26,7 +26,7 @@ internal enum LineKind
     /// <summary>A type of the user's. Field: <c>class</c>, <c>struct</c>, <c>union</c>, <c>packable</c>, or <c>enum</c> and its integer.</summary>
     Type,
 
-    /// <summary>A member of such a type. Fields: id, type. The id of a class of a union is its tag, that of a name of an enum its value.</summary>
+    /// <summary>A member of such a type. Fields as of one of the state. The id of a class of a union is its tag, that of a name of an enum its value.</summary>
     Member,
 }
 
@@ -43,16 +43,22 @@ internal sealed record ContractLine(string Machine, LineKind Kind, string Name, 
     /// <summary>It fails also if that import has other bytes.</summary>
     public const string Compared = "compared";
 
+    /// <summary>In front of an initial value that is only known by the hash of its code.</summary>
+    public const char HashMark = '#';
+
     private const string RetiredMark = "*RETIRED* ";
     private const int MethodFields = 3;
+    private const int MemberFields = 2;
     private static readonly string[] Kinds = ["machine", "command", "query", "state", "snapshot", "trial", "type", "member"];
-    private static readonly int[] FieldCounts = [3, MethodFields, MethodFields, 2, 1, 1, 1, 2];
+    private static readonly int[] FieldCounts = [3, MethodFields, MethodFields, MemberFields, 1, 1, 1, MemberFields];
     private static readonly char[] Space = [' '];
 
     /// <summary>Whether it is gone on purpose. Its name and id are not used again: old logs and callers may still mean it.</summary>
     public bool IsRetired { get; init; }
 
     public bool IsMethod => Kind is LineKind.Command or LineKind.Query;
+
+    public bool IsMember => Kind is LineKind.State or LineKind.Member;
 
     /// <summary>Equal for two lines of a machine that are about the same thing.</summary>
     public (LineKind Kind, string Name) Key => (IsMethod ? LineKind.Command : Kind, Name);
@@ -78,7 +84,8 @@ internal sealed record ContractLine(string Machine, LineKind Kind, string Name, 
     /// <summary>The type that a member belongs to; empty for the state.</summary>
     public string Owner => Kind == LineKind.Member ? Name.Remove(Name.IndexOf('}') + 1) : "";
 
-    public ContractPart Member => ContractPart.Of(Name.Remove(0, Kind == LineKind.Member ? Owner.Length + 1 : 0), NumberOf(Fields[0])!.Value, Fields[1]);
+    public ContractPart Member =>
+        ContractPart.Of(Name.Remove(0, Kind == LineKind.Member ? Owner.Length + 1 : 0), NumberOf(Fields[0])!.Value, Fields[1]) with { InitialValue = Fields.ElementAtOrDefault(MemberFields) };
 
     private IEnumerable<string> ParameterTexts => Fields[1].Length == 2 ? [] : Fields[1].Substring(1, Fields[1].Length - 2).Split(';');
 
@@ -101,10 +108,12 @@ internal sealed record ContractLine(string Machine, LineKind Kind, string Name, 
         string[] head = fields[0].Split(Space, 3);
         int kind = head.Length < 2 ? -1 : Array.IndexOf(Kinds, head[1]);
         var line = new ContractLine(head[0], (LineKind)kind, head.Length > 2 ? head[2] : "", [.. fields.Skip(1)]) { IsRetired = isRetired };
-        return kind >= 0 && (line.Fields.Length == FieldCounts[kind] || (line.IsMethod && line.Fields.Length == MethodFields + 1)) && line.IsWellFormed() ? line : null;
+        return kind >= 0 && (line.Fields.Length == FieldCounts[kind] || ((line.IsMethod || line.IsMember) && line.Fields.Length == FieldCounts[kind] + 1)) && line.IsWellFormed() ? line : null;
     }
 
     public ContractLine WithBody(string hash) => this with { Fields = [.. Fields.Take(MethodFields), hash] };
+
+    public ContractLine WithInitialValue(string value) => this with { Fields = [.. Fields.Take(MemberFields), value.Replace("|", @"\u007c")] };
 
     public override string ToString() => $"{(IsRetired ? RetiredMark : "")}{Machine} {Title} | {string.Join(" | ", Fields)}";
 

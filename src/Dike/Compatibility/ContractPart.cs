@@ -9,6 +9,9 @@ internal sealed record ContractPart(string Name, decimal Id, string Type, string
 {
     private static readonly char[] Equal = ['='];
 
+    /// <summary>Where a new object says what an absent member is: that value, or a hash of the code that makes it. Only contract files have it.</summary>
+    public string? InitialValue { get; init; }
+
     public string BareType => Type.TrimEnd('?');
 
     public bool TakesNull => Type != BareType;

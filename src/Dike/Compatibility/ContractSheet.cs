@@ -17,11 +17,11 @@ internal sealed class ContractSheet
         Lines =
         [
             .. _byKey.Values.OrderBy(line => line.Kind == LineKind.Member ? LineKind.Type : line.Kind)
-                .ThenBy(line => IsMember(line) ? line.Owner : line.Name, StringComparer.Ordinal)
-                .ThenBy(line => IsMember(line) ? line.Member.Id : decimal.MinValue)
+                .ThenBy(line => line.IsMember ? line.Owner : line.Name, StringComparer.Ordinal)
+                .ThenBy(line => line.IsMember ? line.Member.Id : decimal.MinValue)
                 .ThenBy(line => line.Name, StringComparer.Ordinal),
         ];
-        _members = Lines.Where(IsMember).ToLookup(line => line.Owner, StringComparer.Ordinal);
+        _members = Lines.Where(line => line.IsMember).ToLookup(line => line.Owner, StringComparer.Ordinal);
     }
 
     public string Machine { get; }
@@ -46,6 +46,4 @@ internal sealed class ContractSheet
     public decimal LastIdOf(string owner) => _members[owner].LastOrDefault()?.Member.Id ?? 0;
 
     public override string ToString() => string.Concat(Lines.Select(line => line + "\n"));
-
-    private static bool IsMember(ContractLine line) => line.Kind is LineKind.State or LineKind.Member;
 }
