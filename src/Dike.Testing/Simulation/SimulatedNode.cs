@@ -196,7 +196,8 @@ internal sealed class SimulatedNode
     }
 
     /// <summary>The process stands still until then, in virtual microseconds; what comes meanwhile waits. The fault has hit when something does.</summary>
-    public void Pause(long untilUs, FaultKind fault) => (PausedUntil, _pausedBy) = (untilUs, fault);
+    /// <remarks>A pause within a longer one does not end that: the turn that waits is not brought forward, so the node would count as running while it stands.</remarks>
+    public void Pause(long untilUs, FaultKind fault) => (PausedUntil, _pausedBy) = (Math.Max(PausedUntil, untilUs), fault);
 
     /// <summary>The process goes on at once, however long its pause was meant to be.</summary>
     public void Resume()

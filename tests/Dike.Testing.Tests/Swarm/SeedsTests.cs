@@ -92,6 +92,17 @@ public sealed class SeedsTests
         Assert.Null(Simulator.Run(plan, null).Failure);
     }
 
+    /// <summary>The node stands on behind the short one, so the leader loses its quorum when two others fail.</summary>
+    [Fact]
+    public void Run_ShortSuspensionWithinALongPause_IsClean()
+    {
+        FaultPlan plan = PlanText.Parse(
+            "seed=91002321 nodes=5 replicas=4 groups=1 clients=2 commands=93 snapshot=20 until=41233 faults=pause@4421+19354:n1;competing-candidates@7098+6368;suspend@14743:n1;"
+            + "disk-error@20197:n0,v1;one-way-partition@21784+1937:n2,o3");
+
+        Assert.Null(Simulator.Run(plan, null).Failure);
+    }
+
     private static Task<SwarmSummary> RunAsync(int seeds, PlanRunner runner) =>
         new SwarmRun(new SwarmOptions(From, seeds, Environment.ProcessorCount, false), seed => SwarmPlans.Draw(seed, PlanLimits.None), runner)
             .RunAsync(_ => { }, TestContext.Current.CancellationToken);
