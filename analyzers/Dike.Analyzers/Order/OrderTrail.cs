@@ -159,7 +159,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         "GetEnumerator" => ShownOrder.At(call, isInResult: call.User() is IReturnOperation),
         "CopyTo" or "GetRange" or "IndexOf" or "FindIndex" or "Dequeue" or "TryDequeue" or "Peek" or "TryPeek" or "Pop" or "TryPop" or "TryTake" => ShownOrder.At(call),
         "Find" or "FindLast" => Kept(call, isSearch: true),
-        "ForEach" or "RemoveWhere" when LambdaOf(call) is { } each => new OrderedLoop(engine, this, each).Find(),
+        "ForEach" or "RemoveWhere" when OrderedLoop.OfDelegate(engine, this, call) is { } shown => shown,
         "ForEach" when call.Given("Action") is IDelegateCreationOperation { Target: IMethodReferenceOperation add } && Mutators.Stores(add.Method) && SequenceTypes.KeepsOrderOfArrival(add.Instance?.Type) =>
             OfAppended(add),
         _ when call.TargetMethod.ContainingType.OriginalDefinition.ExtensionParameter is { } receiver => OfHelper(call, receiver),
@@ -186,7 +186,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         "MinBy" or "MaxBy" => Ties.AreLeftBy(call, engine) ? Kept(call, isSearch: true) : null,
         _ when Ties.AreLeftBy(call, engine) => Follow(call, call.Type) is { } ranked ? ranked with { IsSearch = true } : null,
         var name when ByPosition.Contains(name) || IsFoldedInOrder(call) => Kept(call),
-        _ when LambdaOf(call) is { } each && new OrderedLoop(engine, this, each).Find() is { } shown => shown,
+        _ when OrderedLoop.OfDelegate(engine, this, call) is { } shown => shown,
         "GroupBy" or "ToLookup" => OfGrouping(call),
         var name => OfGroups(call) ?? (StillUnordered.Contains(name) ? Follow(call, call.Type) : null),
     };

@@ -19,6 +19,8 @@ namespace Dike.Analyzers.Order;
 /// <param name="isShared">In a helper: whether a parameter, or with null the receiver, is the same for all items.</param>
 internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IOperation scope, Func<IParameterSymbol?, bool>? isShared = null)
 {
+    private ItemResult Result { get; init; }
+
     private IEnumerable<IOperation> Inside => ((scope as ILoopOperation)?.Body ?? scope).DescendantsAndSelf();
 
     /// <summary>Texts grow in the order of their parts, and floating-point sums round in it.</summary>
@@ -47,7 +49,21 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         var list => list,
     };
 
+    /// <summary>Judges the lambda or method that a call of .NET runs for each item.</summary>
+    public static ShownOrder? OfDelegate(DeterminismEngine engine, OrderTrail trail, IInvocationOperation call)
+    {
+        ItemResult result = call.TargetMethod.Name switch { "All" or "Any" => ItemResult.MayEndAll, "ForEach" => ItemResult.Ignored, _ => ItemResult.Used };
+        IOperation[] given = [.. call.Arguments.Select(argument => argument.Value).OfType<IDelegateCreationOperation>().Select(made => made.Target)];
+        return given.OfType<IAnonymousFunctionOperation>().FirstOrDefault() is { } lambda ? new OrderedLoop(engine, trail, lambda) { Result = result }.Find()
+            : given.FirstOrDefault() is IMethodReferenceOperation named && (named.Instance?.IsThis() ?? true) && Enter(engine, trail, named.Method) is { } helper
+                ? new OrderedLoop(engine, trail, helper, parameter => parameter is null) { Result = result }.Find()?.Behind(named)
+                : null;
+    }
+
     public ShownOrder? Find() => ShownOrder.Worst(Inside.Select(Judge)) ?? ShownOrder.Worst(Inside.Where(IsCutShort).Select(exit => ShownOrder.At(exit, isSearch: true)));
+
+    private static IOperation? Enter(DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper) =>
+        helper.IsOf(engine.Compilation) && engine.Catalogue.Find(helper) is null && trail.Enters(helper.Definition()) ? engine.BodyOf(helper).LastOrDefault() : null;
 
     private static bool Commute(BinaryOperatorKind one, BinaryOperatorKind other) =>
         one == other || (one, other) is (BinaryOperatorKind.Add, BinaryOperatorKind.Subtract) or (BinaryOperatorKind.Subtract, BinaryOperatorKind.Add);
@@ -97,12 +113,39 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
             return trail.OfAppended(call);
         }
 
-        return method.IsOf(engine.Compilation) && engine.Catalogue.Find(method) is null && trail.Enters(method.Definition()) && engine.BodyOf(method).LastOrDefault() is { } helper
-            ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared).Find(), call)
-            : null;
+        return Enter(engine, trail, method) is { } helper ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared) { Result = ResultOf(call) }.Find(), call) : null;
 
         bool IsShared(IParameterSymbol? parameter) => !DependsOnItem(parameter is null ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
     }
+
+    private ItemResult ResultOf(IInvocationOperation call)
+    {
+        IOperation[] results = [call, .. call.Arguments.Where(argument => argument.Parameter?.RefKind is RefKind.Out or RefKind.Ref)];
+        ISymbol[] holders =
+        [
+            .. results.Skip(1).SelectMany(argument => argument.Descendants()).Append((call.User() as IAssignmentOperation)?.Target).OfType<IOperation>()
+                .SelectMany(target => target.DescendantsAndSelf()).OfType<ILocalReferenceOperation>().Select(local => local.Local),
+            .. call.User() is IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declared } ? (ISymbol[])[declared.Symbol] : [],
+        ];
+        return Inside.Where(read => read is ILocalReferenceOperation local && holders.Any(local.Local.IsSame) && !call.Contains(read)).Prepend(call).Any(MayEndAll) ? ItemResult.MayEndAll
+            : call.Parent is IReturnOperation && scope is not ILoopOperation ? Result
+            : call.Parent is IExpressionStatementOperation or IAssignmentOperation { Target: IDiscardOperation } ? ItemResult.Ignored
+            : ItemResult.Used;
+    }
+
+    /// <summary>Whether the value decides about an exit, or about a flag that may be one behind the loop.</summary>
+    private bool MayEndAll(IOperation value) => value.Ancestors().TakeWhile(outer => outer != scope).Any(outer => outer switch
+    {
+        IConditionalOperation or ISwitchOperation => outer.ChildOperations.First().Contains(value) && outer.ChildOperations.Skip(1).SelectMany(branch => branch.DescendantsAndSelf()).Any(IsLastStep),
+        _ => IsLastStep(outer),
+    });
+
+    private bool IsLastStep(IOperation step) => step switch
+    {
+        IReturnOperation => Result == ItemResult.MayEndAll,
+        IAssignmentOperation { Target: ILocalReferenceOperation flag } => IsOutside(flag) && (flag.Type?.SpecialType == SpecialType.System_Boolean || step is not ICompoundAssignmentOperation),
+        _ => step is IThrowOperation or IBranchOperation { BranchKind: BranchKind.Break },
+    };
 
     /// <summary>A hash collection that the loop fills has its items in the order of the loop.</summary>
     private bool IsLocalTable(IOperation? collection) => collection is ILocalReferenceOperation && engine.Catalogue.OfType(collection.Type)?.Condition == Condition.ByHistory && IsOutside(collection);
@@ -135,9 +178,18 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     private static bool IsOnlySetOnce(ISimpleAssignmentOperation flag) =>
         (flag.Parent?.Parent is IBlockOperation { Operations.Length: 1 } block ? block : flag.Parent)?.Parent is IConditionalOperation { WhenFalse: null } test && Mentions(test.Condition, flag.Target.Symbol());
 
-    private static bool IsOnlyReasonToLeave(IOperation read) =>
+    private bool IsOnlyReasonToLeave(IOperation read) =>
         read.Ancestors().OfType<IConditionalOperation>().FirstOrDefault() is { WhenFalse: null } test
-        && ((test.WhenTrue as IBlockOperation)?.Operations.FirstOrDefault() ?? test.WhenTrue) is IReturnOperation or IThrowOperation or IBranchOperation { BranchKind: BranchKind.Break };
+        && ((test.WhenTrue as IBlockOperation)?.Operations.FirstOrDefault() ?? test.WhenTrue) switch
+        {
+            IReturnOperation => !ServesWhoComesFirst(test.Condition, read),
+            var exit => exit is IThrowOperation or IBranchOperation { BranchKind: BranchKind.Break },
+        };
+
+    /// <summary><c>if (pot &lt; price) return false</c> in a helper or lambda. Not where all items are alike to it, and not a shortcut for an empty collection.</summary>
+    private bool ServesWhoComesFirst(IOperation condition, IOperation read) =>
+        Result != ItemResult.MayEndAll && condition.Contains(read) && (Result == ItemResult.Used || DependsOnItem(condition) || ChangesItems())
+        && !(read is IPropertyReferenceOperation { Property.Name: "Count" } && read.User() is IBinaryOperation { RightOperand.ConstantValue.Value: 0 });
 
     /// <summary>Whether the target is one and the same for all items: no local of the loop, no member or element that an item leads to, nothing of an object that is just made.</summary>
     private bool IsOutside(IOperation target) =>

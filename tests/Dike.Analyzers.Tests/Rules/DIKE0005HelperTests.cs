@@ -1,0 +1,65 @@
+using Dike.Analyzers.Tests.Verification;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+/// <summary>First come, first served, where a helper or a lambda holds the check: its <c>return</c> leaves out one item, unless the loop gives up on it.</summary>
+public sealed class DIKE0005HelperTests
+{
+    private const string State = """
+        private readonly Dictionary<string, Bill> bills = [];
+        private readonly HashSet<string> names = [];
+        private readonly HashSet<string> chosen = [];
+        private readonly List<string> log = [];
+        private string last = "";
+        private int pot;
+        public sealed class Bill { public int Due { get; set; } public bool Paid { get; set; } }
+        private bool TryPay(int due) { if (pot < due) return false; pot -= due; return true; }
+        private bool TryPay(int due, out string? why) { why = null; if (pot < due) return false; pot -= due; return true; }
+        private bool TryPay(Bill bill) => TryPay(bill.Due);
+        private string? Charge(Bill bill) { if (pot < bill.Due) return "empty"; pot -= bill.Due; return null; }
+        private void Pay(Bill bill) { if (pot < bill.Due) return; pot -= bill.Due; bill.Paid = true; }
+        private bool TakeOne() { if (pot == 0) return false; pot--; return true; }
+
+        """;
+
+    [Theory]
+    [InlineData("foreach (Bill bill in bills.Values) if (TryPay(bill.Due)) bill.Paid = true;")]
+    [InlineData("foreach (Bill bill in bills.Values) { if (!TryPay(bill)) continue; bill.Paid = true; }")]
+    [InlineData("foreach (Bill bill in bills.Values) bill.Paid = TryPay(bill.Due);")]
+    [InlineData("foreach (Bill bill in bills.Values) bill.Paid = TakeOne();")]
+    [InlineData("foreach (Bill bill in bills.Values) { string? why = Charge(bill); bill.Paid = why is null; }")]
+    [InlineData("foreach (Bill bill in bills.Values) Pay(bill);")]
+    [InlineData("foreach (Bill bill in bills.Values) TryPay(bill.Due);")]
+    [InlineData("foreach (Bill bill in bills.Values) Seat(bill); void Seat(Bill one) { if (pot == 0) return; pot--; one.Paid = true; }")]
+    [InlineData("foreach (string name in names) Choose(name); void Choose(string one) { if (chosen.Count >= 3) return; chosen.Add(one); }")]
+    [InlineData("foreach (Bill bill in bills.Values.Where(bill => TryPay(bill.Due))) bill.Paid = true;")]
+    [InlineData("foreach (Bill bill in bills.Values.Where(TryPay)) bill.Paid = true;")]
+    [InlineData("bills.Values.ToList().ForEach(bill => { if (pot < bill.Due) return; pot -= bill.Due; });")]
+    [InlineData("bills.Values.ToList().ForEach(Pay);")]
+    [InlineData("names.ToList().ForEach(Note); void Note(string name) => log.Add(name);")]
+    [InlineData("last = names.Aggregate((one, other) => one.Length >= other.Length ? one : other);")]
+    [InlineData("foreach (string name in names) if (name.Length > last.Length) last = name;")]
+    public async Task Order_ComesThrough_IsFlagged(string body) => Assert.Equal(["DIKE0005"], (await IdsOfAsync(body)).Distinct());
+
+    [Theory]
+    [InlineData("foreach (Bill bill in bills.Values) if (!TryPay(bill.Due)) return Reply.Reject(\"empty\", \"\");")]
+    [InlineData("foreach (Bill bill in bills.Values) { if (TryPay(bill)) bill.Paid = true; else throw new InvalidOperationException(); }")]
+    [InlineData("foreach (Bill bill in bills.Values) { string? why = Charge(bill); if (why is not null) return Reply.Reject(\"empty\", \"\"); }")]
+    [InlineData("foreach (Bill bill in bills.Values) { TryPay(bill.Due, out string? why); if (why is not null) return Reply.Reject(\"empty\", \"\"); }")]
+    [InlineData("foreach (Bill bill in bills.Values) switch (Charge(bill)) { case \"empty\": return Reply.Reject(\"empty\", \"\"); }")]
+    [InlineData("bool all = true; foreach (Bill bill in bills.Values) all &= TryPay(bill); if (!all) throw new InvalidOperationException();")]
+    [InlineData("bool all = true; foreach (Bill bill in bills.Values) if (!TryPay(bill)) all = false; if (!all) throw new InvalidOperationException();")]
+    [InlineData("if (!bills.Values.All(bill => TryPay(bill.Due))) throw new InvalidOperationException();")]
+    [InlineData("if (!bills.Values.All(TryPay)) throw new InvalidOperationException();")]
+    [InlineData("foreach (Bill bill in bills.Values) TakeOne();")]
+    [InlineData("foreach (Bill bill in bills.Values) Add(bill); int Add(Bill one) { if (one.Paid) return pot; pot += one.Due; return 0; }")]
+    [InlineData("foreach (string name in names) Drop(name); void Drop(string one) { if (chosen.Count == 0) return; chosen.Remove(one); }")]
+    [InlineData("foreach (string name in names.Order(StringComparer.Ordinal)) Pay(bills[name]);")]
+    [InlineData("bills.Values.ToList().ForEach(Settle); void Settle(Bill one) { pot += one.Due; one.Paid = true; }")]
+    [InlineData("foreach (string name in names) if (name.Length > last.Length || (name.Length == last.Length && string.CompareOrdinal(name, last) < 0)) last = name;")]
+    public async Task Order_DoesNotMatter_IsQuiet(string body) => Assert.Empty(await IdsOfAsync(body));
+
+    /// <summary>Without the hint that a rejection behind a change is costly.</summary>
+    private static async Task<IEnumerable<string>> IdsOfAsync(string body) =>
+        (await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"{State}[Command] public Reply A() {{ {body} return default; }}"))).Select(said => said.Id).Where(id => id != "DIKE0059");
+}
