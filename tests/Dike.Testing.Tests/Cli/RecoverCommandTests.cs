@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Dike.Cli;
+using Dike.Testing.Simulation;
 
 namespace Dike.Testing.Tests.Cli;
 
@@ -37,6 +38,39 @@ public sealed class RecoverCommandTests
         Assert.Contains("Nothing is to be done", again.Output, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Done, await again.RunAsync("log", "verify", cli.Directory));
         Assert.Contains($"shop, {next}", again.Output, StringComparison.Ordinal);
+    }
+
+    /// <summary>The steps of docs/operations.md, with a ring of which each node alone had a partition.</summary>
+    [Fact]
+    public async Task Recover_EmptyLost_AllKeysAnswerAndEveryNodeFindsTheClusterHealthy()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        string[] keys = [.. Enumerable.Range('a', 26).Select(letter => new string((char)letter, 1))];
+        using var cli = new RecordedCommandLine(_ => null);
+        await using var nodes = new ThreeNodes(cli);
+        await nodes.StartAsync();
+        await nodes.Client.Admin.CreateRingAsync("simulated", 3, 1, cancellationToken: token);
+        await AddToAllAsync();
+        for (int node = 2; node >= 0; node--)
+        {
+            await nodes.StopAsync(node);
+        }
+
+        Assert.Equal(ExitCode.Done, await cli.RunAsync("recover", "--unsafe", "--apply", "--empty-lost", nodes.DirectoryOf(0)));
+        await nodes.StartAsync(0);
+        long[] alone = await AddToAllAsync();
+        await nodes.WipeAsync(1);
+        await nodes.WipeAsync(2);
+
+        Assert.Equal([1, 2], alone.Distinct().Order());
+        for (int node = 0; node < 3; node++)
+        {
+            await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, "status", "--node", nodes.AddressOf(node));
+        }
+
+        Assert.Equal(alone.Select(sum => sum + 1), await AddToAllAsync(node: 2));
+
+        Task<long[]> AddToAllAsync(int node = 0) => Task.WhenAll(keys.Select(async key => await nodes.ClientOf(node).SimulatedMachine(key).AddAsync(1, cancellationToken: token)));
     }
 
     /// <summary>A member of several does not start without the document, and there is nobody left from whom it could come back.</summary>

@@ -54,7 +54,7 @@ internal sealed class ThreeNodes(RecordedCommandLine cli) : IAsyncDisposable
     {
         var options = new DikeNodeOptions
         {
-            Node = { Name = Name(index), Listen = _addresses[index], DataDirectory = cli.PathOf(Name(index)), Listener = Interlocked.Exchange(ref _listeners[index], null) },
+            Node = { Name = Name(index), Listen = _addresses[index], DataDirectory = DirectoryOf(index), Listener = Interlocked.Exchange(ref _listeners[index], null) },
             Client = { Timeout = Bound },
             BufferedInterval = TimeSpan.FromMinutes(1),
         };
@@ -63,12 +63,20 @@ internal sealed class ThreeNodes(RecordedCommandLine cli) : IAsyncDisposable
         _nodes[index] = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken);
     }
 
+    public IDikeClient ClientOf(int index) => _nodes[index]!.Client;
+
+    public string AddressOf(int index) => _addresses[index];
+
+    public string DirectoryOf(int index) => cli.PathOf(Name(index));
+
+    /// <summary>Stops a node, if it runs.</summary>
+    public ValueTask StopAsync(int index) => Interlocked.Exchange(ref _nodes[index], null)?.DisposeAsync() ?? ValueTask.CompletedTask;
+
     /// <summary>Stops a node, and starts it again without its data.</summary>
     public async Task WipeAsync(int index)
     {
-        await _nodes[index]!.DisposeAsync();
-        _nodes[index] = null;
-        Directory.Delete(cli.PathOf(Name(index)), recursive: true);
+        await StopAsync(index);
+        Directory.Delete(DirectoryOf(index), recursive: true);
         await StartAsync(index);
     }
 
