@@ -19,7 +19,8 @@ namespace Dike.Analyzers.Order;
 /// <param name="isShared">In a helper: whether a parameter, or with null the receiver, is the same for all items.</param>
 internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IOperation scope, Func<IParameterSymbol?, bool>? isShared = null)
 {
-    private ItemResult Result { get; init; }
+    /// <summary>Whether the next item is sure to have its turn after a <c>return</c>. To check a shared amount and give up altogether is the same in any order; to leave out an item is not.</summary>
+    private bool ReturnSkipsItem { get; init; }
 
     private IEnumerable<IOperation> Inside => ((scope as ILoopOperation)?.Body ?? scope).DescendantsAndSelf();
 
@@ -49,14 +50,14 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         var list => list,
     };
 
-    /// <summary>Judges the lambda or method that a call of .NET runs for each item.</summary>
+    /// <summary>Judges the lambda that a call of .NET runs for each item, or the method given to <c>ForEach</c>.</summary>
     public static ShownOrder? OfDelegate(DeterminismEngine engine, OrderTrail trail, IInvocationOperation call)
     {
-        ItemResult result = call.TargetMethod.Name switch { "All" or "Any" => ItemResult.MayEndAll, "ForEach" => ItemResult.Ignored, _ => ItemResult.Used };
+        bool isLoop = call.TargetMethod.Name == "ForEach";
         IOperation[] given = [.. call.Arguments.Select(argument => argument.Value).OfType<IDelegateCreationOperation>().Select(made => made.Target)];
-        return given.OfType<IAnonymousFunctionOperation>().FirstOrDefault() is { } lambda ? new OrderedLoop(engine, trail, lambda) { Result = result }.Find()
-            : given.FirstOrDefault() is IMethodReferenceOperation named && (named.Instance?.IsThis() ?? true) && Enter(engine, trail, named.Method) is { } helper
-                ? new OrderedLoop(engine, trail, helper, parameter => parameter is null) { Result = result }.Find()?.Behind(named)
+        return given.OfType<IAnonymousFunctionOperation>().FirstOrDefault() is { } lambda ? new OrderedLoop(engine, trail, lambda) { ReturnSkipsItem = isLoop }.Find()
+            : isLoop && given.FirstOrDefault() is IMethodReferenceOperation named && (named.Instance?.IsThis() ?? true) && Enter(engine, trail, named.Method) is { } helper
+                ? new OrderedLoop(engine, trail, helper, parameter => parameter is null) { ReturnSkipsItem = true }.Find()?.Behind(named)
                 : null;
     }
 
@@ -113,39 +114,21 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
             return trail.OfAppended(call);
         }
 
-        return Enter(engine, trail, method) is { } helper ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared) { Result = ResultOf(call) }.Find(), call) : null;
+        return Enter(engine, trail, method) is { } helper ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared) { ReturnSkipsItem = GoesOnAfter(call) }.Find(), call) : null;
 
         bool IsShared(IParameterSymbol? parameter) => !DependsOnItem(parameter is null ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
     }
 
-    private ItemResult ResultOf(IInvocationOperation call)
+    /// <summary>Only where no way to give up is in sight: the result is dropped, or does no more than decide what an item gets.</summary>
+    private bool GoesOnAfter(IInvocationOperation call) => (scope is ILoopOperation || ReturnSkipsItem) && !Inside.Any(MayGiveUp) && call.Parent switch
     {
-        IOperation[] results = [call, .. call.Arguments.Where(argument => argument.Parameter?.RefKind is RefKind.Out or RefKind.Ref)];
-        ISymbol[] holders =
-        [
-            .. results.Skip(1).SelectMany(argument => argument.Descendants()).Append((call.User() as IAssignmentOperation)?.Target).OfType<IOperation>()
-                .SelectMany(target => target.DescendantsAndSelf()).OfType<ILocalReferenceOperation>().Select(local => local.Local),
-            .. call.User() is IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declared } ? (ISymbol[])[declared.Symbol] : [],
-        ];
-        return Inside.Where(read => read is ILocalReferenceOperation local && holders.Any(local.Local.IsSame) && !call.Contains(read)).Prepend(call).Any(MayEndAll) ? ItemResult.MayEndAll
-            : call.Parent is IReturnOperation && scope is not ILoopOperation ? Result
-            : call.Parent is IExpressionStatementOperation or IAssignmentOperation { Target: IDiscardOperation } ? ItemResult.Ignored
-            : ItemResult.Used;
-    }
-
-    /// <summary>Whether the value decides about an exit, or about a flag that may be one behind the loop.</summary>
-    private bool MayEndAll(IOperation value) => value.Ancestors().TakeWhile(outer => outer != scope).Any(outer => outer switch
-    {
-        IConditionalOperation or ISwitchOperation => outer.ChildOperations.First().Contains(value) && outer.ChildOperations.Skip(1).SelectMany(branch => branch.DescendantsAndSelf()).Any(IsLastStep),
-        _ => IsLastStep(outer),
-    });
-
-    private bool IsLastStep(IOperation step) => step switch
-    {
-        IReturnOperation => Result == ItemResult.MayEndAll,
-        IAssignmentOperation { Target: ILocalReferenceOperation flag } => IsOutside(flag) && (flag.Type?.SpecialType == SpecialType.System_Boolean || step is not ICompoundAssignmentOperation),
-        _ => step is IThrowOperation or IBranchOperation { BranchKind: BranchKind.Break },
+        IExpressionStatementOperation or IReturnOperation => true,
+        _ => !call.Ancestors().TakeWhile(outer => outer != scope).Any(outer => outer is IArgumentOperation)
+            && Inside.Any(change => change is IMemberReferenceOperation && IsItemChange(change))
+            && !Inside.Any(note => note is ILocalReferenceOperation && IsOutside(note) && (note.Assignment() is not null || note.User() is IInvocationOperation)),
     };
+
+    private bool MayGiveUp(IOperation step) => step is IThrowOperation or IBranchOperation { BranchKind: BranchKind.Break } || (step is IReturnOperation && scope is ILoopOperation);
 
     /// <summary>A hash collection that the loop fills has its items in the order of the loop.</summary>
     private bool IsLocalTable(IOperation? collection) => collection is ILocalReferenceOperation && engine.Catalogue.OfType(collection.Type)?.Condition == Condition.ByHistory && IsOutside(collection);
@@ -157,10 +140,11 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         (exit is IBranchOperation jump ? jump.Target.IsSame((scope as ILoopOperation)?.ExitLabel) : exit.Kind == OperationKind.Return && IsOwnExit(exit) && !exit.Descendants().Any(part => part.Symbol()?.Name == "Reject"))
         && ChangesItems(countsLocals: exit is IBranchOperation || exit.Descendants().Any(part => part is ILocalReferenceOperation));
 
-    private bool ChangesItems(bool countsLocals = true) => Inside.Any(change =>
-        (change is IInvocationOperation { Parent: IExpressionStatementOperation } || (change is IMemberReferenceOperation && change.Assignment() is not null))
-        && DependsOnItem(change)
-        && (countsLocals || change.Receiver() is not ILocalReferenceOperation local || DependsOnItem(local)));
+    private bool ChangesItems(bool countsLocals = true) =>
+        Inside.Any(change => IsItemChange(change) && (countsLocals || change.Receiver() is not ILocalReferenceOperation local || DependsOnItem(local)));
+
+    private bool IsItemChange(IOperation change) =>
+        (change is IInvocationOperation { Parent: IExpressionStatementOperation } || (change is IMemberReferenceOperation && change.Assignment() is not null)) && DependsOnItem(change);
 
     private bool IsResized(IOperation collection, bool countsGrowth) => Inside.Any(change => change.Receiver().Symbol()?.IsSame(collection.Symbol()) == true
         && change is IInvocationOperation call && ((countsGrowth && Mutators.Stores(call.TargetMethod)) || Mutators.TakesOut(call.TargetMethod)));
@@ -182,14 +166,32 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         read.Ancestors().OfType<IConditionalOperation>().FirstOrDefault() is { WhenFalse: null } test
         && ((test.WhenTrue as IBlockOperation)?.Operations.FirstOrDefault() ?? test.WhenTrue) switch
         {
-            IReturnOperation => !ServesWhoComesFirst(test.Condition, read),
+            IReturnOperation => !ServesWhoComesFirst(test, read),
             var exit => exit is IThrowOperation or IBranchOperation { BranchKind: BranchKind.Break },
         };
 
-    /// <summary><c>if (pot &lt; price) return false</c> in a helper or lambda. Not where all items are alike to it, and not a shortcut for an empty collection.</summary>
-    private bool ServesWhoComesFirst(IOperation condition, IOperation read) =>
-        Result != ItemResult.MayEndAll && condition.Contains(read) && (Result == ItemResult.Used || DependsOnItem(condition) || ChangesItems())
-        && !(read is IPropertyReferenceOperation { Property.Name: "Count" } && read.User() is IBinaryOperation { RightOperand.ConstantValue.Value: 0 });
+    /// <summary><c>if (pot &lt; bill.Due) return</c> in a helper or lambda, or <c>if (seats == 0) return</c> before an item gets one.</summary>
+    private bool ServesWhoComesFirst(IConditionalOperation guard, IOperation amount)
+    {
+        if (!ReturnSkipsItem || !guard.Condition.Contains(amount) || Inside.Any(MayGiveUp))
+        {
+            return false;
+        }
+
+        IOperation[] behind = [.. Inside.Where(step => step.Syntax.SpanStart >= guard.Syntax.Span.End)];
+        ISymbol? name = (amount is IPropertyReferenceOperation { Property.Name: "Count" } count ? count.Instance : amount).Symbol();
+        bool isHeldAgainstItem = amount.Ancestors().OfType<IBinaryOperation>().FirstOrDefault(test => test.Type?.SpecialType == SpecialType.System_Boolean) is
+        { OperatorKind: BinaryOperatorKind.LessThan or BinaryOperatorKind.LessThanOrEqual or BinaryOperatorKind.GreaterThan or BinaryOperatorKind.GreaterThanOrEqual } comparison && DependsOnItem(comparison);
+        return isHeldAgainstItem ? behind.Any(TakesShare) : behind.Any(IsItemChange) && !behind.Any(TakesShare);
+
+        // An amount that is made of the items' shares is zero only when all are through: to return then is a shortcut.
+        bool TakesShare(IOperation step) => DependsOnItem(step) && step switch
+        {
+            IAssignmentOperation change => Mentions(change.Target, name),
+            IInvocationOperation { Instance: { } collection } call => Mentions(collection, name) && Mutators.TakesOut(call.TargetMethod),
+            _ => false,
+        };
+    }
 
     /// <summary>Whether the target is one and the same for all items: no local of the loop, no member or element that an item leads to, nothing of an object that is just made.</summary>
     private bool IsOutside(IOperation target) =>

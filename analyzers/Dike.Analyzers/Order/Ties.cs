@@ -29,10 +29,7 @@ internal static class Ties
 
     /// <summary>Whether a condition such as <c>one.Score > best.Score</c> keeps the first of several equal items.</summary>
     public static bool AreLeftBy(IOperation condition, ISymbol best) =>
-        condition.Descendants().OfType<IMemberReferenceOperation>().Where(rank => rank.Instance.Symbol().IsSame(best) && !Mutability.IsPlain(rank.Instance!.Type)).ToArray() is { Length: > 0 } ranks
-            ? !ranks.Any(IsUnique)
-            : condition.Descendants().Where(text => text.Symbol().IsSame(best) && !text.IsTestedForNull()).ToArray() is { Length: > 0 } uses
-                && uses.All(text => text.Type?.SpecialType == SpecialType.System_String && text.User() is IPropertyReferenceOperation { Property.Name: "Length" });
+        condition.Descendants().OfType<IMemberReferenceOperation>().Where(rank => rank.Instance.Symbol().IsSame(best) && !Mutability.IsPlain(rank.Instance!.Type)).ToArray() is { Length: > 0 } ranks && !ranks.Any(IsUnique);
 
     public static IOperation? SelectedBy(IOperation? call, int argument = 1) =>
         (call.Arguments().ElementAtOrDefault(argument)?.Value as IDelegateCreationOperation)?.Target.Returns().FirstOrDefault()?.ReturnedValue?.Unconverted();
