@@ -41,6 +41,10 @@ internal sealed class CodeTrace
     /// <summary>Whether it decides if the statements behind it run.</summary>
     public bool MayReturn { get; }
 
+    /// <summary>The compiler lists the members of a partial class in the order of its files, which differs between builds.</summary>
+    public static IEnumerable<T> InOrder<T>(IEnumerable<T> members)
+        where T : ISymbol => members.OrderBy(member => member.Name, StringComparer.Ordinal).ThenBy(member => member.ToDisplayString(), StringComparer.Ordinal);
+
     private void Spell(SyntaxNode code, SemanticModel model)
     {
         foreach (SyntaxNodeOrToken part in code.DescendantNodesAndTokensAndSelf(node => ConstantOf(node, model) is null))
@@ -101,7 +105,7 @@ internal sealed class CodeTrace
 
     private void FollowAll(IEnumerable<ISymbol> members)
     {
-        foreach (ISymbol member in members.OrderBy(member => member.Name, StringComparer.Ordinal))
+        foreach (ISymbol member in InOrder(members))
         {
             Follow(member);
         }

@@ -49,20 +49,24 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
 
     private string Of(INamedTypeSymbol owner, ISymbol member)
     {
-        var initializer = (EqualsValueClauseSyntax?)ObjectMember.InitializerOf(member);
+        // A record's positional member is set by its constructor without a statement.
+        ParameterSyntax? positional = member.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax(cancellationToken)).OfType<ParameterSyntax>().FirstOrDefault();
+        ISymbol? setter = positional is null ? null : ModelOf(positional.SyntaxTree).GetDeclaredSymbol(positional, cancellationToken)?.ContainingSymbol;
+        ISymbol[] sources = setter is null ? [member] : [member, setter];
+        EqualsValueClauseSyntax? initializer = positional?.Default ?? (EqualsValueClauseSyntax?)ObjectMember.InitializerOf(member);
         List<CodeTrace> others =
         [
-            .. MachineLevels.Of(owner).SelectMany(level => level.InstanceConstructors).Where(constructor => constructor.Parameters.All(parameter => parameter.IsOptional || parameter.IsParams))
-                .SelectMany(constructor => constructor.DeclaringSyntaxReferences).SelectMany(reference => StepsOf(reference.GetSyntax(cancellationToken))).Select(Trace),
+            .. MachineLevels.Of(owner).SelectMany(level => CodeTrace.InOrder(level.InstanceConstructors)).Where(constructor => constructor.Parameters.All(parameter => parameter.IsOptional || parameter.IsParams))
+                .SelectMany(constructor => (constructor.PartialImplementationPart ?? constructor).DeclaringSyntaxReferences).SelectMany(reference => StepsOf(reference.GetSyntax(cancellationToken))).Select(Trace),
         ];
-        if (!others.Exists(step => step.Variables.Contains(member)) && (initializer is null ? Default : ValueOf(initializer)) is { } value)
+        if (!others.Exists(step => step.Variables.Overlaps(sources)) && (initializer is null ? Default : ValueOf(initializer)) is { } value)
         {
             return value;
         }
 
         // Only the steps that have to do with the member, so that a constructor can go on changing for the others.
         CodeTrace? first = initializer is null ? null : Trace(initializer);
-        var variables = new HashSet<ISymbol>(first?.Variables ?? [], SymbolEqualityComparer.Default) { member };
+        var variables = new HashSet<ISymbol>(sources.Concat(first?.Variables ?? []), SymbolEqualityComparer.Default);
         for (int known = 0; known < variables.Count;)
         {
             known = variables.Count;
@@ -97,7 +101,8 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
 
         return value switch
         {
-            IDefaultValueOperation when SymbolEqualityComparer.Default.Equals(value.Type, declared) => Default,
+            IDefaultValueOperation or IObjectCreationOperation { Type.IsValueType: true, Constructor.IsImplicitlyDeclared: true, Initializer: null }
+                when SymbolEqualityComparer.Default.Equals(value.Type, declared) => Default,
             { ConstantValue: { HasValue: true, Value: null } } => Default,
             { ConstantValue.Value: { } constant } when SymbolEqualityComparer.Default.Equals(value.Type, type) =>
                 DefaultValues.Literal(constant) is var text && lifted is null && Zeros.Contains(text) ? Default : text,
@@ -110,9 +115,9 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
     private bool IsEmpty(IOperation? value, ITypeSymbol? type) => type is not null && machine.Types.Classify(type) is { Object: null, Form: not (TypeForm.Packable or TypeForm.Union or TypeForm.Scalar) } && value switch
     {
         ICollectionExpressionOperation collection => collection.Elements.IsEmpty,
-        IObjectCreationOperation made => IsCollection(made.Type!) && made.Initializer?.Initializers.IsEmpty != false
+        IObjectCreationOperation { Type: { IsReferenceType: true } kind } made => IsCollection(kind) && made.Initializer?.Initializers.IsEmpty != false
             && made.Arguments.All(argument => argument.Parameter!.Name is "capacity" or "comparer"),
-        IArrayCreationOperation array => array.DimensionSizes[0].ConstantValue.Value is 0,
+        IArrayCreationOperation array => array.DimensionSizes.FirstOrDefault()?.ConstantValue.Value is 0,
         IMemberReferenceOperation { Member: { Name: "Empty" } member } => IsCollection(member.ContainingType),
         IInvocationOperation { TargetMethod: { Name: "Empty", ContainingType.SpecialType: SpecialType.System_Array } } => true,
         _ => false,

@@ -37,6 +37,7 @@ public sealed class DIKE0070Tests
     [InlineData("public decimal Z = 1.0m;", "1.0m", "1.00m", "from 1.0m to 1.00m")]
     [InlineData("public string @class = \"#a|b\\n\";", "#a", "#c", "from \"#a\\u007cb\\n\" to \"#c\\u007cb\\n\"")]
     [InlineData("public List<int>? Z;", "Z;", "Z = [];", "from default to empty")]
+    [InlineData("public System.Collections.Immutable.ImmutableArray<int> Z = [];", "Z = []", "Z = new()", "from empty to default")]
     public async Task KnownValue_Changes_IsABreak(string member, string before, string after, string words)
     {
         Assert.Contains("| initial value of an appended member changed | incompatible |", File.ReadLines(Repository.PathOf("docs/contracts.md")));
@@ -68,6 +69,7 @@ public sealed class DIKE0070Tests
     [InlineData("public int Z; public Owner() { if (Defaults.Size > 1) return; Z = 1; }", "Size > 1", "Size < 1")]
     [InlineData("public int Z; public Owner() { Begin(1); } private void Begin(int n) => Z = n;", "Begin(1)", "Begin(2)")]
     [InlineData("public int Z; public Owner() : this(1) { } private Owner(int n) { Z = n; }", "this(1)", "this(2)")]
+    [InlineData("public long? Z = 5;", "Z = 5", "Z = 6")]
     public async Task Code_Changes_IsReportedUntilItIsRecorded(string member, string before, string after)
     {
         Assert.Contains("| code changed that makes the initial value of an appended member | behaviour |", File.ReadLines(Repository.PathOf("docs/contracts.md")));
@@ -81,6 +83,7 @@ public sealed class DIKE0070Tests
     [InlineData("public class Base { protected Base(int n = 1) => Set(n); public virtual void Set(int n) { } } public class Item : Base { /*here*/ }",
         "public int Z; public override void Set(int n) => Z = n;", "Z = n", "Z = -n")]
     [InlineData("public class Base<T> { public Base() { } /*here*/ } public class Item : Base<int> { public void Set(int n) { } }", "public long Z;", "Base() { }", "Base() { Z = 1; }")]
+    [InlineData("public partial class Item { /*here*/ public void Set(int n) { } public partial Item(); public partial Item() { } }", "public int Z;", "Item() { }", "Item() { Z = 1; }")]
     public Task CodeOfAnotherClass_Changes_IsReported(string types, string member, string before, string after) =>
         AssertChangeAsync(Helpers + types + "[StateMachine] partial class M { [Command] public void Take(Item item) { } }", member, before, after, "DIKE0070", "member {Item}.Z");
 
@@ -100,6 +103,8 @@ public sealed class DIKE0070Tests
     [InlineData("public int Z = 1; public Owner() { A = 1; }", "A = 1", "A = 2")]
     [InlineData("public int Z; public Owner() { A = 1; Z = 1; }", "A = 1", "A = 2")]
     [InlineData("public int Z; public Owner() { } public Owner(int n) { Z = n; }", "Z = n", "Z = -n")]
+    [InlineData("public int Z; public Owner() => Set(1); void Set(int n) => Z = n; void Set(long n) => Z = 2; void Set(byte n) => Z = 3;",
+        "void Set(long n) => Z = 2; void Set(byte n) => Z = 3;", "void Set(byte n) => Z = 3; void Set(long n) => Z = 2;")]
     public async Task Change_LeavesTheValue_IsQuiet(string member, string before, string after)
     {
         using UserProject project = await AppendAsync(OfClass, member);
@@ -107,6 +112,22 @@ public sealed class DIKE0070Tests
         await project.EditAsync(before, after);
 
         Assert.Empty(await project.DiagnosticsAsync());
+    }
+
+    [Theory]
+    [InlineData("int Z = 1", "", "Z = 1", "Z = 2", "DIKE0021", "from 1 to 2")]
+    [InlineData("int Z = 1", "(/*argument*/)", "/*argument*/", "2", "DIKE0070", "member {Item}.Z")]
+    public Task PositionalMemberOfABaseRecord_Changes_IsReported(string member, string arguments, string before, string after, string id, string words) => AssertChangeAsync(
+        $"public abstract record Base({Place}); public record Item() : Base{arguments} {{ public int A; }} [StateMachine] partial class M {{ public List<Item> All = []; }}", member, before, after, id, words);
+
+    [Fact]
+    public async Task Initializer_IsHalfTyped_CrashesNothing()
+    {
+        using UserProject project = await AppendAsync(OfClass, "public int[] Z = [];");
+
+        await project.EditAsync("Z = []", "Z = new int[]");
+
+        Assert.DoesNotContain(await project.DiagnosticsAsync(), diagnostic => diagnostic.Id == "AD0001");
     }
 
     [Fact]
