@@ -124,11 +124,17 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     {
         IExpressionStatementOperation or IReturnOperation => true,
         _ => !call.Ancestors().TakeWhile(outer => outer != scope).Any(outer => outer is IArgumentOperation)
-            && Inside.Any(change => change is IMemberReferenceOperation && IsItemChange(change))
+            && Inside.Any(change => IsItemChange(change) && !change.Contains(call))
             && !Inside.Any(note => note is ILocalReferenceOperation && IsOutside(note) && (note.Assignment() is not null || note.User() is IInvocationOperation)),
     };
 
-    private bool MayGiveUp(IOperation step) => step is IThrowOperation or IBranchOperation { BranchKind: BranchKind.Break } || (step is IReturnOperation && scope is ILoopOperation);
+    private bool MayGiveUp(IOperation step) => step switch
+    {
+        IReturnOperation => scope is ILoopOperation,
+        IBranchOperation jump => jump.Target.IsSame((scope as ILoopOperation)?.ExitLabel),
+        IInvocationOperation { TargetMethod: var helper } => helper.IsOf(engine.Compilation) && engine.BodyOf(helper).Any(body => body.Descendants().Any(part => part is IThrowOperation)),
+        _ => step is IThrowOperation,
+    };
 
     /// <summary>A hash collection that the loop fills has its items in the order of the loop.</summary>
     private bool IsLocalTable(IOperation? collection) => collection is ILocalReferenceOperation && engine.Catalogue.OfType(collection.Type)?.Condition == Condition.ByHistory && IsOutside(collection);

@@ -37,6 +37,8 @@ public sealed class DIKE0005HelperTests
     [InlineData("bills.Values.ToList().ForEach(bill => { if (pot < bill.Due) return; pot -= bill.Due; });")]
     [InlineData("bills.Values.ToList().ForEach(Pay);")]
     [InlineData("names.ToList().ForEach(Note); void Note(string name) => log.Add(name);")]
+    [InlineData("foreach (string name in names) if (TryPay(bills[name])) bills.Remove(name);")]
+    [InlineData("foreach (Bill bill in bills.Values) switch (bill.Due) { case > 0: Pay(bill); break; }")]
     public async Task Order_ComesThrough_IsFlagged(string body) => Assert.Equal(["DIKE0005"], (await IdsOfAsync(body)).Distinct());
 
     [Theory]
@@ -73,6 +75,8 @@ public sealed class DIKE0005HelperTests
     [InlineData("foreach (string name in names) Drop(name); void Drop(string one) { if (chosen.Count is 0) return; chosen.Remove(one); }")]
     [InlineData("lacking = names.Count(_ => TakeOne());")]
     [InlineData("foreach (string name in names) if (\"a/b/c\".StartsWith(name, StringComparison.Ordinal) && name.Length > last.Length) last = name;")]
+    [InlineData("foreach (Bill bill in bills.Values) { if (!TryPay(bill)) Fail(); bill.Paid = true; } void Fail() => throw new InvalidOperationException();")]
+    [InlineData("foreach (Bill bill in bills.Values) { bool ok = TryPay(bill); Require(ok); bill.Paid = true; } void Require(bool met) { if (!met) throw new InvalidOperationException(); }")]
     public async Task Order_DoesNotMatter_IsQuiet(string body) => Assert.Empty(await IdsOfAsync(body));
 
     [Fact]
