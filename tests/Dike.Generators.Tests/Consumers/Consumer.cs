@@ -42,13 +42,12 @@ internal sealed class Consumer
     {
         Result = result;
         _output = output;
-        Problems = [.. output.GetDiagnostics().Where(diagnostic => diagnostic.Severity >= DiagnosticSeverity.Warning)];
     }
 
     public GeneratorDriverRunResult Result { get; }
 
     /// <summary>Warnings and errors of the user's code and the generated code together.</summary>
-    public ImmutableArray<Diagnostic> Problems { get; }
+    public ImmutableArray<Diagnostic> Problems => field.IsDefault ? field = ProblemsAmong(_output.GetDiagnostics()) : field;
 
     /// <summary>The generated files by hint name.</summary>
     public IReadOnlyDictionary<string, string> Files =>
@@ -109,16 +108,10 @@ internal sealed class Consumer
     public string SingleFile() => Assert.Single(Files).Value;
 
     /// <summary>Fails with the diagnostics and the lines they stand on.</summary>
-    public void AssertClean() => Assert.True(
-        Problems.IsEmpty,
-        string.Join('\n', Problems.Take(20).Select(problem => $"{problem}\n    {problem.Location.SourceTree?.GetText().Lines[problem.Location.GetLineSpan().StartLinePosition.Line]}")));
+    public void AssertClean() => AssertNone(Problems);
 
     /// <summary>Compiles, expecting no warning, and loads the assembly.</summary>
-    public Assembly Load()
-    {
-        AssertClean();
-        return Load(_output);
-    }
+    public Assembly Load() => Load(_output);
 
     /// <summary>As <see cref="Load()"/>, after a text in the generated files was replaced: for what this machine cannot be.</summary>
     public static Assembly LoadReplaced(string generated, string replacement, params string[] sources)
@@ -134,7 +127,6 @@ internal sealed class Consumer
         EmitOptions surface = new(metadataOnly: true, includePrivateMembers: false);
         using MemoryStream reference = Emit(Compile(library).WithAssemblyName("Library"), surface);
         Consumer project = Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)));
-        project.AssertClean();
         return Load(Compile(later ?? library).WithAssemblyName("Library"), project._output);
     }
 
@@ -153,8 +145,14 @@ internal sealed class Consumer
     {
         var image = new MemoryStream();
         EmitResult result = compilation.Emit(image, options: options, cancellationToken: TestContext.Current.CancellationToken);
-        Assert.True(result.Success, string.Join('\n', result.Diagnostics.Take(20)));
+        AssertNone(ProblemsAmong(result.Diagnostics));
         image.Position = 0;
         return image;
     }
+
+    private static ImmutableArray<Diagnostic> ProblemsAmong(IEnumerable<Diagnostic> all) => [.. all.Where(diagnostic => diagnostic.Severity >= DiagnosticSeverity.Warning)];
+
+    private static void AssertNone(ImmutableArray<Diagnostic> problems) => Assert.True(
+        problems.IsEmpty,
+        string.Join('\n', problems.Take(20).Select(problem => $"{problem}\n    {problem.Location.SourceTree?.GetText().Lines[problem.Location.GetLineSpan().StartLinePosition.Line]}")));
 }
