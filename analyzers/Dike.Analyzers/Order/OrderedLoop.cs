@@ -122,7 +122,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     /// <summary>Only where no way to give up is in sight: the result is dropped, or does no more than decide what an item gets.</summary>
     private bool GoesOnAfter(IInvocationOperation call) => (scope is ILoopOperation || ReturnSkipsItem) && !Inside.Any(MayGiveUp) && call.Parent switch
     {
-        IExpressionStatementOperation or IReturnOperation => true,
+        IExpressionStatementOperation => true,
+        IReturnOperation when scope is not ILoopOperation => true,
         _ => !call.Ancestors().TakeWhile(outer => outer != scope).Any(outer => outer is IArgumentOperation)
             && Inside.Any(change => IsItemChange(change) && !change.Contains(call))
             && !Inside.Any(note => note is ILocalReferenceOperation && IsOutside(note) && (note.Assignment() is not null || note.User() is IInvocationOperation)),
@@ -130,7 +131,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
 
     private bool MayGiveUp(IOperation step) => step switch
     {
-        IReturnOperation => scope is ILoopOperation,
+        IReturnOperation => IsOwnExit(step),
         IBranchOperation jump => jump.Target.IsSame((scope as ILoopOperation)?.ExitLabel),
         IInvocationOperation { TargetMethod: var helper } => helper.IsOf(engine.Compilation) && engine.BodyOf(helper).Any(body => body.Descendants().Any(part => part is IThrowOperation)),
         _ => step is IThrowOperation,

@@ -39,6 +39,10 @@ public sealed class DIKE0005HelperTests
     [InlineData("names.ToList().ForEach(Note); void Note(string name) => log.Add(name);")]
     [InlineData("foreach (string name in names) if (TryPay(bills[name])) bills.Remove(name);")]
     [InlineData("foreach (Bill bill in bills.Values) switch (bill.Due) { case > 0: Pay(bill); break; }")]
+    [InlineData("if (pot < bills.Values.Where(bill => bill.Paid).Sum(bill => bill.Due)) return default; foreach (Bill bill in bills.Values) Pay(bill);")]
+    [InlineData("foreach (string name in names) { int due = name.Sum(letter => letter); if (pot < due) continue; TryPay(due); }")]
+    [InlineData("foreach (string name in names) { Bill? bill = Of(name); ArgumentNullException.ThrowIfNull(bill); bill.Paid = TryPay(bill); } Bill? Of(string name) => bills.GetValueOrDefault(name);")]
+    [InlineData("foreach (string name in names) if (log.Count < 3) Note(name); log.Sort(StringComparer.Ordinal); void Note(string name) => log.Add(name);")]
     public async Task Order_ComesThrough_IsFlagged(string body) => Assert.Equal(["DIKE0005"], (await IdsOfAsync(body)).Distinct());
 
     [Theory]
@@ -77,6 +81,7 @@ public sealed class DIKE0005HelperTests
     [InlineData("foreach (string name in names) if (\"a/b/c\".StartsWith(name, StringComparison.Ordinal) && name.Length > last.Length) last = name;")]
     [InlineData("foreach (Bill bill in bills.Values) { if (!TryPay(bill)) Fail(); bill.Paid = true; } void Fail() => throw new InvalidOperationException();")]
     [InlineData("foreach (Bill bill in bills.Values) { bool ok = TryPay(bill); Require(ok); bill.Paid = true; } void Require(bool met) { if (!met) throw new InvalidOperationException(); }")]
+    [InlineData("bool all = true; foreach (Bill bill in bills.Values) all &= log.All(_ => TryPay(bill)); if (!all) return Reply.Reject(\"short\");")]
     public async Task Order_DoesNotMatter_IsQuiet(string body) => Assert.Empty(await IdsOfAsync(body));
 
     [Fact]
