@@ -46,6 +46,65 @@ public sealed class UndoBoundsTests
         Assert.InRange(longest, least, most);
     }
 
+    /// <summary>As above with 250 milliseconds. The first command makes the state and does not run again.</summary>
+    [Theory]
+    [InlineData(1, 5_000, 4_999, 4_999)]
+    [InlineData(1_000, 250, 249, 249)]
+    [InlineData(1_000, 300, 47, 49)]
+    [InlineData(1_000, 2_000, 229, 243)]
+    [InlineData(300_000, 10, 0, 0)]
+    public void Apply_FirstFailure_RunsAgainWhatTookNoLongerThanItsBound(int microsecondsEach, int commands, int least, int most)
+    {
+        MachineProbe probe = MachineProbe.Of(Consumer.Of(Large).Load(), "M");
+        var clock = new SlowHandlers(TimeSpan.FromMicroseconds(microsecondsEach));
+        var replica = new LoneReplica(probe, notes: clock);
+        for (int command = 0; command < commands; command++)
+        {
+            clock.Now += TimeSpan.FromHours(1);
+            replica.Apply("Do", []);
+        }
+
+        replica.Apply("Fail", []);
+
+        Assert.InRange(BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span) - commands, least, most);
+        Assert.Equal(commands + 1, BitConverter.ToInt64(replica.Apply("Do", []).Value.Span));
+    }
+
+    /// <summary>The first undo searches the log, of which the bound has let go in part, for a key whose point may be from before that.</summary>
+    [Fact]
+    public void Apply_FirstFailureAnywhereAmongSlowCommandsOfSeveralKeys_LosesAndDoublesNothing()
+    {
+        const int Commands = 60;
+        MachineProbe probe = MachineProbe.Of(Consumer.Of(Large).Load(), "M");
+        for (int failure = 0; failure < Commands; failure++)
+        {
+            (var replica, var random, long[] done) = (new LoneReplica(probe, notes: new SlowHandlers(TimeSpan.FromMilliseconds(30))), new Random(failure), new long[5]);
+            foreach (int[] batch in Enumerable.Range(0, Commands + 20).Chunk(4))
+            {
+                (int Number, int Key)[] commands = [.. batch.Select(number => (number, random.Next(done.Length)))];
+                LogEntry[] entries = [.. commands.Select(one => LoneReplica.Command((ulong)one.Number + 1, one.Number == failure ? "Fail" : "Do", [], $"key-{one.Key}"))];
+
+                List<AppliedCommand> applied = replica.Apply(new BatchHeader(1, 1, Seed: 1, long.MaxValue, MaxTimers: 1), entries);
+
+                Assert.Equal(
+                    [.. commands.Select(one => one.Number == failure ? -1 : ++done[one.Key])],
+                    applied.Select(one => one.Result!.KeepsChanges ? BitConverter.ToInt64(one.Result.Value.Span) : -1));
+            }
+        }
+    }
+
+    /// <summary>The first undo makes a new point. To count what came before it would make another one too soon.</summary>
+    [Fact]
+    public void Apply_SlowCommandsBeforeTheFirstFailure_DoNotCountBehindIt()
+    {
+        var replica = new LoneReplica(MachineProbe.Of(Consumer.Of(Large).Load(), "M"), notes: new SlowHandlers(TimeSpan.FromMilliseconds(1)));
+        string[] forty = [.. Enumerable.Repeat("Do", 40), "Fail"];
+
+        forty.Concat(forty).ToList().ForEach(command => replica.Apply(command, []));
+
+        Assert.Equal(40 + 39 + 40 + 40, BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span));
+    }
+
     [Fact]
     public void Apply_SlowCommandsInTheBatchOfTheFirstFailure_CountTowardsTheTime()
     {

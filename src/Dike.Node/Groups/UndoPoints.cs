@@ -45,6 +45,12 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
     /// </summary>
     public static readonly TimeSpan MostTime = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>
+    /// The same before a group's first undo, half the usual election timeout. Most groups never have one, so only commands of some microseconds pay for this bound;
+    /// without it one exception behind commands of a millisecond would stop every node of the group for a minute.
+    /// </summary>
+    public static readonly TimeSpan MostTimeAtFirst = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Several times as slow as an export is, so that a large state, whose import takes long in any case, is not exported most of the time.</summary>
     public const int ExportBytesPerMicrosecond = 32;
 
@@ -90,7 +96,8 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
         Invariant.Require(timerBytes >= _timerBytes, $"{timerBytes} bytes of timers after {_timerBytes}");
         _commands.Weigh(_replays ? timerBytes - _timerBytes : 0);
         _timerBytes = timerBytes;
-        if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes || _applied > MostTime + TimeSpan.FromMicroseconds(Bytes / ExportBytesPerMicrosecond))
+        TimeSpan mostTime = (_hasUndone ? MostTime : MostTimeAtFirst) + TimeSpan.FromMicroseconds(Bytes / ExportBytesPerMicrosecond);
+        if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes || _applied > mostTime)
         {
             _wasFull = true;
             DropCommands();
@@ -99,7 +106,7 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
         if (_replays)
         {
             _commands.Enter(stretch, _hasUndone);
-            _entered ??= _hasUndone ? notes?.Now : null;
+            _entered ??= notes?.Now;
         }
     }
 
@@ -208,7 +215,7 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
         kept.Credit = kept.Last == 0 ? kept.Credit : 0;
         if (!_hasUndone)
         {
-            (_hasUndone, _entered) = (true, notes?.Now);
+            (_hasUndone, _applied, _entered) = (true, TimeSpan.Zero, notes?.Now);
             _commands.MakeRoomForLinks();
             EndEra();
         }

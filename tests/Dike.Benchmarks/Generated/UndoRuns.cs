@@ -207,7 +207,7 @@ internal static class UndoRuns
             return this;
         }
 
-        /// <summary>A group that has had to undo a command notes more of the next ones, and times their batches.</summary>
+        /// <summary>A group that has had to undo a command notes more of the next ones.</summary>
         public Load AfterFailure()
         {
             _points.TryPrepare(ref _kept);

@@ -65,8 +65,10 @@ public sealed class ProofTests
         ICheckedRacks racks = cluster.Client.CheckedRacks("k");
         await racks.AddAsync(1);
         await racks.ShareAsync();
-        await racks.AddAsync(1);
-        Assert.Equal(3, await racks.CountAsync());
+
+        // Any command on the spoiled key may halt the replicas, if a pause has made an export for undo due.
+        await cluster.Client.CheckedRacks("other").AddAsync(1);
+        Assert.Equal(2, await racks.CountAsync());
 
         await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.CheckedRacks("k", TestCluster.Unanswered).FailAsync());
         await Eventually.TrueAsync(() => cluster.Logs.All(log => log.Count(Halted) > 0), "the end of all replicas");
@@ -80,7 +82,7 @@ public sealed class ProofTests
 
         await RequireEqualAsync(cluster);
         await cluster.Client.CheckedRacks("k").AddAsync(1);
-        Assert.Equal(3, await cluster.Client.CheckedRacks("k").CountAsync());
+        Assert.Equal((2, 1), (await cluster.Client.CheckedRacks("k").CountAsync(), await cluster.Client.CheckedRacks("other").CountAsync()));
     }
 
     /// <summary>Only one node has got the new build yet.</summary>
