@@ -17,8 +17,6 @@ internal static class MessageCheck
 
     public static string? NotNegative(Slot slot, string name) => slot.Value is >= 0 and <= Limit ? null : $"{name} is {slot}, expected 0 to {Limit}";
 
-    public static string? NotNegative(long value, string name) => value is >= 0 and <= Limit ? null : $"{name} is {value}, expected 0 to {Limit}";
-
     public static string? NotBeyond(Slot slot, Slot end, string name) => slot <= end ? null : $"{name} {slot} lies beyond the log's end {end}";
 
     public static string? Consecutive(ImmutableArray<EntryBatch> batches, Slot? after)
