@@ -73,6 +73,55 @@ public sealed class CandidateTests
         Assert.True(replica.IsLeader);
     }
 
+    /// <summary>Only a source that has begun to give its log is waited for longer.</summary>
+    [Fact]
+    public void OnTick_SourceOfTheLogGivesNothing_LeadsWithTheRestAfterTwoTimeouts()
+    {
+        var replica = new Replica(StopSigns.Members(1, 2, 3)[1], StopSigns.Members(1, 2, 3), RecoveredState.Empty, Options);
+        ImmutableArray<Prepare> prepares = Stand(replica);
+        replica.Receive(Peers[0], new Promise(One, prepares[0].Ballot, prepares[0].Nonce, Earlier, new Slot(5), Slot.None), _effects);
+        replica.Receive(Peers[1], new Promise(One, prepares[1].Ballot, prepares[1].Nonce, Ballot.None, Slot.None, Slot.None), _effects);
+        Tick(replica, (2 * Options.ElectionTimeoutTicks) - 1);
+        Assert.False(replica.IsLeader);
+
+        Tick(replica, 1);
+
+        Assert.True(replica.IsLeader);
+    }
+
+    /// <summary>A letter for each other member of five: it has <c>p</c>romised, has done so in <c>d</c>oubt, is <c>u</c>p and silent, is <c>g</c>iven up, or is not there.</summary>
+    [Theory]
+    [InlineData("dd--", true)]
+    [InlineData("pdd-", true)]
+    [InlineData("dd-g", true)]
+    [InlineData("ddu-", false)]
+    [InlineData("ddgg", false)]
+    [InlineData("dddd", false)]
+    [InlineData("pp--", false)]
+    [InlineData("d---", false)]
+    public void ReachesTooFew_OnlyIfItNeedsSomebodyWhoIsNotThere(string others, bool expected)
+    {
+        var members = new Membership(new ReplicaId(5), StopSigns.Members(1, 2, 3, 4, 5));
+        var outbox = new Outbox();
+        outbox.Begin(_effects);
+        var acceptor = new Acceptor(RecoveredState.Empty, outbox);
+        var candidate = new Candidate(new Ballot(1, 5, new ReplicaId(5)), members, acceptor, outbox, Options);
+        foreach ((int member, char letter) in others.Index())
+        {
+            _ = letter == 'g' ? members.GiveUp(member) : members.SetUp(member, isUp: letter != '-');
+        }
+
+        candidate.Start();
+        acceptor.Synced(_effects.Writes[^1].Number);
+        candidate.OnSynced();
+        foreach ((int member, char letter) in others.Index().Where(other => other.Item is 'p' or 'd'))
+        {
+            Assert.True(candidate.OnPromise(member, new Promise(One, candidate.Ballot, candidate.NonceOf(member), Ballot.None, Slot.None, Slot.None, IsInDoubt: letter == 'd')));
+        }
+
+        Assert.Equal(expected, candidate.ReachesTooFew);
+    }
+
     /// <summary>
     /// The others have gone on without member 1 and perhaps ended the configuration at slot 2, where it knows something else to be decided. With its promise this replica would have a quorum, and could
     /// put anything there.

@@ -51,6 +51,21 @@ public sealed class EntriesInMemoryTests
         Assert.True(omitted > 10, $"{omitted} records stayed in memory");
     }
 
+    /// <summary>The lost entry was on disk, so the one that replaces it goes there too.</summary>
+    [Fact]
+    public void Write_Repair_ReachesTheJournalAndTheNextCheckpoint()
+    {
+        var whole = new EntryBatch(Slot.First, 1, EntryKind.Commands, new byte[] { 7 });
+        RecoveredState damaged = RecoveredState.Empty with { Log = [whole with { Payload = default, Lost = LostPayload.Of([7]) }] };
+        var entries = new EntriesInMemory(damaged);
+        List<LogWrite> disk = [];
+
+        entries.Write(new RepairWrite(1, damaged.Configuration, whole), isKept: false, disk.Add);
+
+        Assert.Equal([whole], LogReplay.Replay(damaged, disk).Log);
+        Assert.Equal([whole], entries.Checkpoint(new CheckpointWrite(0, damaged, damaged.Last), long.MaxValue).State.Log);
+    }
+
     private static CheckpointWrite InDoubt(EntriesInMemory entries, LogReplay all)
     {
         CheckpointWrite checkpoint = entries.Checkpoint(new CheckpointWrite(0, all.Known, all.Known.Last), 0);

@@ -85,8 +85,61 @@ public sealed class LogWindowTests
 
         Assert.False(log.TryRepair(whole with { Payload = new byte[] { 1, 3 } }));
         Assert.True(log.TryRepair(whole));
-        Assert.Equal((true, 4, 22), (log.IsWhole, log.Readable.Value, log.Bytes));
+        Assert.Equal((true, 4, 22, 22), (log.IsWhole, log.Readable.Value, log.Bytes, log.BytesInMemory));
         Assert.Equal([1, 3, 4], log.Behind(Slot.None, 100).Select(batch => batch.Last.Value));
+    }
+
+    /// <summary>The twin is a list of the batches as they were appended, and the number of those at its front that are released.</summary>
+    [Fact]
+    public void Release_AmongAppendsAndCuts_AgreesWithDumbTwin() =>
+        Gen.Select(Gen.Int[0, 7], Gen.Int[0, 12], Gen.Int[0, 6]).Array[60].Sample(steps =>
+        {
+            (var log, List<EntryBatch> twin, int released) = (new LogWindow(), [], 0);
+            foreach ((int step, int place, int bytes) in steps)
+            {
+                int count = Math.Min(place, twin.Count);
+                Slot end = count == 0 ? log.Base : twin[count - 1].Last;
+                if (step < 4)
+                {
+                    twin.Add(new EntryBatch(log.Last + 1, step == 0 ? 1 : step, step == 0 ? EntryKind.StopSign : EntryKind.Commands, Enumerable.Repeat((byte)place, bytes + 1).ToArray()));
+                    log.Append(twin[^1]);
+                }
+                else if (step < 6)
+                {
+                    log.Release(end, bytes);
+                    released += Enumerable.Range(1, count).Count(front => front > released && BytesOf(twin.Take(count).Skip(front)) >= bytes);
+                }
+                else if (step == 6 && count >= released)
+                {
+                    log.CutBehind(end);
+                    twin.RemoveRange(count, twin.Count - count);
+                }
+                else if (step == 7 && count > 0)
+                {
+                    log.StartBehind(end);
+                    twin.RemoveRange(0, count);
+                    released = Math.Max(0, released - count);
+                }
+
+                Assert.Equal((BytesOf(twin), BytesOf(twin.Skip(released))), (log.Bytes, log.BytesInMemory));
+                Assert.Equal(
+                    twin.Select((batch, index) => index < released && batch.Kind == EntryKind.Commands ? batch with { Payload = default, Released = LostPayload.Of(batch.Payload.Span) } : batch),
+                    log.ToImmutable());
+            }
+
+            static long BytesOf(IEnumerable<EntryBatch> batches) => batches.Sum(batch => (long)batch.Payload.Length);
+        });
+
+    /// <summary>What is read from the store to be sent has to fit into a message like anything else.</summary>
+    [Fact]
+    public void Between_ReleasedBatches_CountWithTheirLengths()
+    {
+        LogWindow log = Filled([1, 2, 3]);
+
+        log.Release(log.Last, keptBytes: 0);
+
+        Assert.Equal([1, 2], log.Behind(Slot.None, 20).Select(batch => batch.Count));
+        Assert.Equal([1, 2], log.Between(Slot.None, new Slot(5), 100).Select(batch => batch.Count));
     }
 
     [Fact]

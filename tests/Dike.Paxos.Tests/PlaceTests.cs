@@ -42,6 +42,41 @@ public sealed class PlaceTests
         Assert.NotEqual(ReplicaRole.Voter, replica.Role);
     }
 
+    [Theory]
+    [InlineData(9, 9, 1)]
+    [InlineData(7, 7, 0)]
+    [InlineData(2, 7, 0)]
+    public void Admit_UnderAnId_TakesItUnlessItIsAMembersAndKeepsItThroughARestart(uint offered, uint taken, int writes)
+    {
+        Replica replica = Newcomer(RecoveredState.Empty);
+        int before = _effects.Writes.Count;
+
+        replica.Admit(new ReplicaId(offered), _effects);
+
+        Assert.Equal((new ReplicaId(taken), writes), (replica.Self.Id, _effects.Writes.Count - before));
+        Replica again = Newcomer(LogReplay.Replay(RecoveredState.Empty, _effects.Writes));
+        Assert.Equal(new ReplicaId(taken), again.Self.Id);
+        Assert.NotEqual(ReplicaRole.Voter, again.Role);
+    }
+
+    /// <summary>An invitation may arrive late. Under another id the votes of this replica would count twice.</summary>
+    [Fact]
+    public void Admit_OfOneThatVotes_ChangesNothing()
+    {
+        Replica replica = Newcomer(RecoveredState.Empty);
+        LearnOfAdmission(replica, Self);
+        _effects.Clear();
+
+        replica.Admit(new ReplicaId(9), _effects);
+
+        Assert.Equal((Self.Id, ReplicaRole.Voter), (replica.Self.Id, replica.Role));
+        Assert.Empty(_effects.Writes);
+    }
+
+    [Fact]
+    public void New_NoMemberWithALogThatHasAPromise_IsRefused() =>
+        Assert.Throws<ArgumentException>("recovered", () => Newcomer(RecoveredState.Empty with { Promised = new Ballot(1, 1, Leader) }));
+
     /// <summary>Whoever asks from the end of its log on may be admitted for it: a crash must not be able to take it away any more.</summary>
     [Fact]
     public void OnTick_LearnedButNotSynced_AsksForMoreOnlyAfterTheSync()
