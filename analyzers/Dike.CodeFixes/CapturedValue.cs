@@ -36,7 +36,7 @@ internal sealed record CapturedValue(IOperation Use, string Copy)
             var type when MayBeNull(use) || type.Parts().Any(Mutability.CanChange) => null,
             IArrayTypeSymbol { Rank: 1 } or { Name: "List" or "IEnumerable" or "IList" or "IReadOnlyList" or "IReadOnlyCollection" } => $"[.. {value}]",
             { Name: "Queue" } => $"new({value})",
-            { Name: "Dictionary" or "HashSet" or "SortedDictionary" or "SortedSet" } => $"new({value}, {value}.Comparer)",
+            { Name: "Dictionary" or "HashSet" or "OrderedDictionary" or "SortedDictionary" or "SortedList" or "SortedSet" } => $"new({value}, {value}.Comparer)",
             { IsRecord: true } record when !record.Levels().SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Any(field => Mutability.CanChange(field.Type)) => value + " with { }",
             _ => null,
         };

@@ -15,6 +15,7 @@ public sealed class ContractChangesTests
         {
             private long balance; private int spare;
             private readonly List<Item> items = [];
+            private readonly Dictionary<int, long> totals = [];
 
             [Command] public long Deposit(long amount) => balance += amount;
             [Command] public void Move(int source, int target) { }
@@ -51,6 +52,7 @@ public sealed class ContractChangesTests
     [InlineData("parameter no longer nullable", "incompatible", "string? note", "string note", "from String? to String")]
     [InlineData("result retyped", "incompatible", "long Read", "decimal Read", "the result of Read changes from Int64 to Decimal")]
     [InlineData("member retyped", "incompatible", "int spare", "uint spare", "state member spare changes from Int32 to UInt32")]
+    [InlineData("`OrderedDictionary` becomes another dictionary, or the reverse", "incompatible", "Dictionary<int", "OrderedDictionary<int", "from map<Int32, Int64> to ordered<Int32, Int64>")]
     [InlineData("member removed, or made `[Transient]`", "incompatible", "private int spare", "[Transient] private int spare", "state member spare is removed")]
     [InlineData("member renamed in the source alone", "incompatible", "spare", "extra", "state member spare is removed or renamed")]
     [InlineData("member added to a class, without a default", "incompatible", "Place Place)", "Place Place, int Amount)", "member {Item}.Amount is new")]

@@ -78,29 +78,31 @@ public interface IAll
         "All state Value66 | 67 | list<nullable<tuple<String, list<Int32>>>>\n" +
         "All state Value67 | 68 | map<Guid, set<tuple<Int32, String>>>\n" +
         "All state Value68 | 69 | map<DateOnly, nullable<Decimal>>\n" +
-        "All state Value69 | 70 | {Shapes.Person}\n" +
-        "All state Value70 | 71 | {Shapes.Person}\n" +
-        "All state Value71 | 72 | {Shapes.Wife}\n" +
-        "All state Value72 | 73 | {Shapes.Point}\n" +
-        "All state Value73 | 74 | nullable<{Shapes.Point}>\n" +
-        "All state Value74 | 75 | {Shapes.Padded}\n" +
-        "All state Value75 | 76 | {Shapes.Settable}\n" +
-        "All state Value76 | 77 | {Shapes.ReadOnly}\n" +
-        "All state Value77 | 78 | {Shapes.Holder}\n" +
-        "All state Value78 | 79 | list<{Shapes.Cell}>\n" +
-        "All state Value79 | 80 | {Shapes.Derived}\n" +
-        "All state Value80 | 81 | {Shapes.Tree}\n" +
-        "All state Value81 | 82 | {Shapes.Forest}\n" +
-        "All state Value82 | 83 | {Shapes.Box<Shapes.Box<int>>}\n" +
-        "All state Value83 | 84 | {Shapes.Box<Shapes.Outer.Person>}\n" +
-        "All state Value84 | 85 | {Shapes.@class}\n" +
-        "All state Value85 | 86 | {Shapes.Figure}\n" +
-        "All state Value86 | 87 | {Shapes.Figure}\n" +
-        "All state Value87 | 88 | list<{Shapes.IRound}>\n" +
-        "All state Value88 | 89 | map<Int32, {Shapes.Figure}>\n" +
-        "All state Value89 | 90 | set<{Shapes.Circle}>\n" +
-        "All state Value90 | 91 | list<list<{Shapes.Point}>>\n" +
-        "All state Value91 | 92 | map<{Shapes.Point}, {Shapes.Person}>\n" +
+        "All state Value69 | 70 | ordered<String, Int32>\n" +
+        "All state Value70 | 71 | map<Int16, Boolean>\n" +
+        "All state Value71 | 72 | {Shapes.Person}\n" +
+        "All state Value72 | 73 | {Shapes.Person}\n" +
+        "All state Value73 | 74 | {Shapes.Wife}\n" +
+        "All state Value74 | 75 | {Shapes.Point}\n" +
+        "All state Value75 | 76 | nullable<{Shapes.Point}>\n" +
+        "All state Value76 | 77 | {Shapes.Padded}\n" +
+        "All state Value77 | 78 | {Shapes.Settable}\n" +
+        "All state Value78 | 79 | {Shapes.ReadOnly}\n" +
+        "All state Value79 | 80 | {Shapes.Holder}\n" +
+        "All state Value80 | 81 | list<{Shapes.Cell}>\n" +
+        "All state Value81 | 82 | {Shapes.Derived}\n" +
+        "All state Value82 | 83 | {Shapes.Tree}\n" +
+        "All state Value83 | 84 | {Shapes.Forest}\n" +
+        "All state Value84 | 85 | {Shapes.Box<Shapes.Box<int>>}\n" +
+        "All state Value85 | 86 | {Shapes.Box<Shapes.Outer.Person>}\n" +
+        "All state Value86 | 87 | {Shapes.@class}\n" +
+        "All state Value87 | 88 | {Shapes.Figure}\n" +
+        "All state Value88 | 89 | {Shapes.Figure}\n" +
+        "All state Value89 | 90 | list<{Shapes.IRound}>\n" +
+        "All state Value90 | 91 | map<Int32, {Shapes.Figure}>\n" +
+        "All state Value91 | 92 | set<{Shapes.Circle}>\n" +
+        "All state Value92 | 93 | list<list<{Shapes.Point}>>\n" +
+        "All state Value93 | 94 | map<{Shapes.Point}, {Shapes.Person}>\n" +
         "All type {Shapes.@class} | class\n" +
         "All member {Shapes.@class}.event | 1 | Int32\n" +
         "All member {Shapes.@class}.int | 2 | String\n" +
@@ -161,7 +163,7 @@ public interface IAll
         "All member {Shapes.Wife}.Spouse | 4 | {Shapes.Person}\n";
 
     /// <summary>The SHA-256 of <see cref="Contract"/>, in hexadecimal.</summary>
-    const string ContractHash = "a16cd125d2cc5005ea4f2c0ff3d17ace32d5a7f37d9672880153d79546505a10";
+    const string ContractHash = "66caa3543ffcb18f444962b7c9b6724216f2c6b21188c56b4f07711798c547fb";
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>All</c>.</summary>
@@ -326,29 +328,31 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.WriteListOfNullableOfTupleOfStringAndArrayOfInt32(ref writer, machine.Value66);
         global::AllCodec.ExportDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref writer, machine.Value67, DikeState.Initial.Value67);
         global::AllCodec.ExportDictionaryOfDateOnlyAndNullableOfDecimal(ref writer, machine.Value68, DikeState.Initial.Value68);
-        global::AllCodec.WritePerson_2(ref writer, machine.Value69);
-        global::AllCodec.WritePerson_2(ref writer, machine.Value70);
-        global::AllCodec.WriteWife(ref writer, machine.Value71);
-        global::AllCodec.WritePoint(ref writer, machine.Value72);
-        global::AllCodec.WriteNullableOfPoint(ref writer, machine.Value73);
-        global::AllCodec.WritePadded(ref writer, machine.Value74);
-        global::AllCodec.WriteSettable(ref writer, machine.Value75);
-        global::AllCodec.WriteReadOnly(ref writer, machine.Value76);
-        global::AllCodec.WriteHolder(ref writer, machine.Value77);
-        global::AllCodec.WriteImmutableListOfCell(ref writer, machine.Value78);
-        global::AllCodec.WriteDerived(ref writer, machine.Value79);
-        global::AllCodec.WriteTree(ref writer, machine.Value80, 0);
-        global::AllCodec.WriteForest(ref writer, machine.Value81, 0);
-        global::AllCodec.WriteBoxOfBoxOfInt32(ref writer, machine.Value82);
-        global::AllCodec.WriteBoxOfPerson(ref writer, machine.Value83);
-        global::AllCodec.Writeclass(ref writer, machine.Value84);
-        global::AllCodec.WriteFigure(ref writer, machine.Value85);
-        global::AllCodec.WriteFigure(ref writer, machine.Value86);
-        global::AllCodec.WriteListOfIRound(ref writer, machine.Value87);
-        global::AllCodec.ExportDictionaryOfInt32AndFigure(ref writer, machine.Value88, DikeState.Initial.Value88);
-        global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value89, DikeState.Initial.Value89);
-        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value90);
-        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value91, DikeState.Initial.Value91);
+        global::AllCodec.ExportOrderedDictionaryOfStringAndInt32(ref writer, machine.Value69, DikeState.Initial.Value69);
+        global::AllCodec.ExportSortedListOfInt16AndBoolean(ref writer, machine.Value70, DikeState.Initial.Value70);
+        global::AllCodec.WritePerson_2(ref writer, machine.Value71);
+        global::AllCodec.WritePerson_2(ref writer, machine.Value72);
+        global::AllCodec.WriteWife(ref writer, machine.Value73);
+        global::AllCodec.WritePoint(ref writer, machine.Value74);
+        global::AllCodec.WriteNullableOfPoint(ref writer, machine.Value75);
+        global::AllCodec.WritePadded(ref writer, machine.Value76);
+        global::AllCodec.WriteSettable(ref writer, machine.Value77);
+        global::AllCodec.WriteReadOnly(ref writer, machine.Value78);
+        global::AllCodec.WriteHolder(ref writer, machine.Value79);
+        global::AllCodec.WriteImmutableListOfCell(ref writer, machine.Value80);
+        global::AllCodec.WriteDerived(ref writer, machine.Value81);
+        global::AllCodec.WriteTree(ref writer, machine.Value82, 0);
+        global::AllCodec.WriteForest(ref writer, machine.Value83, 0);
+        global::AllCodec.WriteBoxOfBoxOfInt32(ref writer, machine.Value84);
+        global::AllCodec.WriteBoxOfPerson(ref writer, machine.Value85);
+        global::AllCodec.Writeclass(ref writer, machine.Value86);
+        global::AllCodec.WriteFigure(ref writer, machine.Value87);
+        global::AllCodec.WriteFigure(ref writer, machine.Value88);
+        global::AllCodec.WriteListOfIRound(ref writer, machine.Value89);
+        global::AllCodec.ExportDictionaryOfInt32AndFigure(ref writer, machine.Value90, DikeState.Initial.Value90);
+        global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value91, DikeState.Initial.Value91);
+        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value92);
+        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value93, DikeState.Initial.Value93);
     }
 
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
@@ -430,29 +434,31 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value66 = global::AllCodec.RestoreListOfNullableOfTupleOfStringAndArrayOfInt32(ref reader, machine.Value66);
         machine.Value67 = global::AllCodec.RestoreDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref reader, machine.Value67);
         machine.Value68 = global::AllCodec.RestoreDictionaryOfDateOnlyAndNullableOfDecimal(ref reader, machine.Value68);
-        machine.Value69 = global::AllCodec.ReadPerson_2(ref reader);
-        machine.Value70 = global::AllCodec.ReadPerson_2(ref reader);
-        machine.Value71 = global::AllCodec.ReadWife(ref reader);
-        machine.Value72 = global::AllCodec.ReadPoint(ref reader);
-        machine.Value73 = global::AllCodec.ReadNullableOfPoint(ref reader);
-        machine.Value74 = global::AllCodec.ReadPadded(ref reader);
-        machine.Value75 = global::AllCodec.ReadSettable(ref reader);
-        machine.Value76 = global::AllCodec.ReadReadOnly(ref reader);
-        machine.Value77 = global::AllCodec.ReadHolder(ref reader);
-        machine.Value78 = global::AllCodec.ReadImmutableListOfCell(ref reader);
-        machine.Value79 = global::AllCodec.ReadDerived(ref reader);
-        machine.Value80 = global::AllCodec.ReadTree(ref reader, 0);
-        machine.Value81 = global::AllCodec.ReadForest(ref reader, 0);
-        machine.Value82 = global::AllCodec.ReadBoxOfBoxOfInt32(ref reader);
-        machine.Value83 = global::AllCodec.ReadBoxOfPerson(ref reader);
-        machine.Value84 = global::AllCodec.Readclass(ref reader);
-        machine.Value85 = global::AllCodec.ReadFigure(ref reader);
-        machine.Value86 = global::AllCodec.ReadFigure(ref reader);
-        machine.Value87 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value87);
-        machine.Value88 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value88);
-        machine.Value89 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value89);
-        machine.Value90 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
-        machine.Value91 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value91);
+        machine.Value69 = global::AllCodec.RestoreOrderedDictionaryOfStringAndInt32(ref reader, machine.Value69);
+        machine.Value70 = global::AllCodec.RestoreSortedListOfInt16AndBoolean(ref reader, machine.Value70);
+        machine.Value71 = global::AllCodec.ReadPerson_2(ref reader);
+        machine.Value72 = global::AllCodec.ReadPerson_2(ref reader);
+        machine.Value73 = global::AllCodec.ReadWife(ref reader);
+        machine.Value74 = global::AllCodec.ReadPoint(ref reader);
+        machine.Value75 = global::AllCodec.ReadNullableOfPoint(ref reader);
+        machine.Value76 = global::AllCodec.ReadPadded(ref reader);
+        machine.Value77 = global::AllCodec.ReadSettable(ref reader);
+        machine.Value78 = global::AllCodec.ReadReadOnly(ref reader);
+        machine.Value79 = global::AllCodec.ReadHolder(ref reader);
+        machine.Value80 = global::AllCodec.ReadImmutableListOfCell(ref reader);
+        machine.Value81 = global::AllCodec.ReadDerived(ref reader);
+        machine.Value82 = global::AllCodec.ReadTree(ref reader, 0);
+        machine.Value83 = global::AllCodec.ReadForest(ref reader, 0);
+        machine.Value84 = global::AllCodec.ReadBoxOfBoxOfInt32(ref reader);
+        machine.Value85 = global::AllCodec.ReadBoxOfPerson(ref reader);
+        machine.Value86 = global::AllCodec.Readclass(ref reader);
+        machine.Value87 = global::AllCodec.ReadFigure(ref reader);
+        machine.Value88 = global::AllCodec.ReadFigure(ref reader);
+        machine.Value89 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value89);
+        machine.Value90 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value90);
+        machine.Value91 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value91);
+        machine.Value92 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
+        machine.Value93 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value93);
         machine.OnRestored();
     }
 
@@ -506,32 +512,36 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.VisitDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(shared, machine.Value67);
         shared.Enter("Value68");
         global::AllCodec.VisitDictionaryOfDateOnlyAndNullableOfDecimal(shared, machine.Value68);
-        shared.Enter("Value75");
-        global::AllCodec.VisitSettable(shared, machine.Value75);
+        shared.Enter("Value69");
+        global::AllCodec.VisitOrderedDictionaryOfStringAndInt32(shared, machine.Value69);
+        shared.Enter("Value70");
+        global::AllCodec.VisitSortedListOfInt16AndBoolean(shared, machine.Value70);
         shared.Enter("Value77");
-        global::AllCodec.VisitHolder(shared, machine.Value77);
-        shared.Enter("Value78");
-        global::AllCodec.VisitImmutableListOfCell(shared, machine.Value78);
+        global::AllCodec.VisitSettable(shared, machine.Value77);
         shared.Enter("Value79");
-        global::AllCodec.VisitDerived(shared, machine.Value79);
+        global::AllCodec.VisitHolder(shared, machine.Value79);
+        shared.Enter("Value80");
+        global::AllCodec.VisitImmutableListOfCell(shared, machine.Value80);
         shared.Enter("Value81");
-        global::AllCodec.VisitForest(shared, machine.Value81);
-        shared.Enter("Value84");
-        global::AllCodec.Visitclass(shared, machine.Value84);
-        shared.Enter("Value85");
-        global::AllCodec.VisitFigure(shared, machine.Value85);
+        global::AllCodec.VisitDerived(shared, machine.Value81);
+        shared.Enter("Value83");
+        global::AllCodec.VisitForest(shared, machine.Value83);
         shared.Enter("Value86");
-        global::AllCodec.VisitFigure(shared, machine.Value86);
+        global::AllCodec.Visitclass(shared, machine.Value86);
         shared.Enter("Value87");
-        global::AllCodec.VisitListOfIRound(shared, machine.Value87);
+        global::AllCodec.VisitFigure(shared, machine.Value87);
         shared.Enter("Value88");
-        global::AllCodec.VisitDictionaryOfInt32AndFigure(shared, machine.Value88);
+        global::AllCodec.VisitFigure(shared, machine.Value88);
         shared.Enter("Value89");
-        global::AllCodec.VisitHashSetOfCircle(shared, machine.Value89);
+        global::AllCodec.VisitListOfIRound(shared, machine.Value89);
         shared.Enter("Value90");
-        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value90);
+        global::AllCodec.VisitDictionaryOfInt32AndFigure(shared, machine.Value90);
         shared.Enter("Value91");
-        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value91);
+        global::AllCodec.VisitHashSetOfCircle(shared, machine.Value91);
+        shared.Enter("Value92");
+        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value92);
+        shared.Enter("Value93");
+        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value93);
     }
 
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
@@ -606,24 +616,34 @@ partial class All : global::Dike.IStateMachine<global::All>
                 machine.Value68 = new global::System.Collections.Generic.Dictionary<global::System.DateOnly, decimal?>(machine.Value68, machine.Value68.Comparer);
             }
 
-            if (machine.Value87 is not null && (global::System.Object.ReferenceEquals(machine.Value87, DikeState.Initial.Value87)))
+            if (machine.Value69 is not null && (global::System.Object.ReferenceEquals(machine.Value69, DikeState.Initial.Value69)))
             {
-                machine.Value87 = new global::System.Collections.Generic.List<global::Shapes.IRound>(machine.Value87);
+                machine.Value69 = new global::System.Collections.Generic.OrderedDictionary<string, int>(machine.Value69, machine.Value69.Comparer);
             }
 
-            if (machine.Value88 is not null && (global::System.Object.ReferenceEquals(machine.Value88, DikeState.Initial.Value88)))
+            if (machine.Value70 is not null && (global::System.Object.ReferenceEquals(machine.Value70, DikeState.Initial.Value70)))
             {
-                machine.Value88 = new global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure>(machine.Value88, machine.Value88.Comparer);
+                machine.Value70 = new global::System.Collections.Generic.SortedList<short, bool>(machine.Value70, machine.Value70.Comparer);
             }
 
             if (machine.Value89 is not null && (global::System.Object.ReferenceEquals(machine.Value89, DikeState.Initial.Value89)))
             {
-                machine.Value89 = new global::System.Collections.Generic.HashSet<global::Shapes.Circle>(machine.Value89, machine.Value89.Comparer);
+                machine.Value89 = new global::System.Collections.Generic.List<global::Shapes.IRound>(machine.Value89);
+            }
+
+            if (machine.Value90 is not null && (global::System.Object.ReferenceEquals(machine.Value90, DikeState.Initial.Value90)))
+            {
+                machine.Value90 = new global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure>(machine.Value90, machine.Value90.Comparer);
             }
 
             if (machine.Value91 is not null && (global::System.Object.ReferenceEquals(machine.Value91, DikeState.Initial.Value91)))
             {
-                machine.Value91 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value91, machine.Value91.Comparer);
+                machine.Value91 = new global::System.Collections.Generic.HashSet<global::Shapes.Circle>(machine.Value91, machine.Value91.Comparer);
+            }
+
+            if (machine.Value93 is not null && (global::System.Object.ReferenceEquals(machine.Value93, DikeState.Initial.Value93)))
+            {
+                machine.Value93 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value93, machine.Value93.Comparer);
             }
         }
     }
@@ -638,7 +658,7 @@ file static class AllContract
         (global::Dike.StateScope)0,
         1,
         1,
-        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:double[]; Value40:string[]; Value41:int[][]; Value42:System.Collections.Generic.List<int>; Value43:System.Collections.Generic.List<string>; Value44:System.Collections.Generic.Queue<short>; Value45:System.Collections.Generic.Stack<short>; Value46:System.Collections.Generic.HashSet<int>; Value47:System.Collections.Generic.SortedSet<string>; Value48:System.Collections.Generic.Dictionary<string, int>; Value49:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value50:System.Collections.Generic.SortedDictionary<int, bool>; Value51:System.Collections.Immutable.ImmutableArray<int>; Value52:System.Collections.Immutable.ImmutableList<string>; Value53:System.Collections.Immutable.ImmutableHashSet<string>; Value54:System.Collections.Immutable.ImmutableSortedSet<int>; Value55:System.Collections.Immutable.ImmutableDictionary<string, int>; Value56:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value57:System.Collections.Frozen.FrozenSet<int>; Value58:System.Collections.Frozen.FrozenSet<string>; Value59:System.Collections.Frozen.FrozenDictionary<string, int>; Value60:System.Collections.Generic.IReadOnlyList<int>; Value61:System.Collections.Generic.KeyValuePair<int, string>; Value62:System.ValueTuple<int, string>; Value63:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value64:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value65:System.ValueTuple<int>; Value66:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value67:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value68:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value69:Shapes.Person; Value70:Shapes.Person; Value71:Shapes.Wife; Value72:Shapes.Point; Value73:Shapes.Point?; Value74:Shapes.Padded; Value75:Shapes.Settable; Value76:Shapes.ReadOnly; Value77:Shapes.Holder; Value78:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value79:Shapes.Derived; Value80:Shapes.Tree; Value81:Shapes.Forest; Value82:Shapes.Box<Shapes.Box<int>>; Value83:Shapes.Box<Shapes.Outer.Person>; Value84:Shapes.@class; Value85:Shapes.Figure; Value86:Shapes.Figure; Value87:System.Collections.Generic.List<Shapes.IRound>; Value88:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value89:System.Collections.Generic.HashSet<Shapes.Circle>; Value90:System.Collections.Generic.List<Shapes.Point>[]; Value91:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>",
+        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:double[]; Value40:string[]; Value41:int[][]; Value42:System.Collections.Generic.List<int>; Value43:System.Collections.Generic.List<string>; Value44:System.Collections.Generic.Queue<short>; Value45:System.Collections.Generic.Stack<short>; Value46:System.Collections.Generic.HashSet<int>; Value47:System.Collections.Generic.SortedSet<string>; Value48:System.Collections.Generic.Dictionary<string, int>; Value49:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value50:System.Collections.Generic.SortedDictionary<int, bool>; Value51:System.Collections.Immutable.ImmutableArray<int>; Value52:System.Collections.Immutable.ImmutableList<string>; Value53:System.Collections.Immutable.ImmutableHashSet<string>; Value54:System.Collections.Immutable.ImmutableSortedSet<int>; Value55:System.Collections.Immutable.ImmutableDictionary<string, int>; Value56:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value57:System.Collections.Frozen.FrozenSet<int>; Value58:System.Collections.Frozen.FrozenSet<string>; Value59:System.Collections.Frozen.FrozenDictionary<string, int>; Value60:System.Collections.Generic.IReadOnlyList<int>; Value61:System.Collections.Generic.KeyValuePair<int, string>; Value62:System.ValueTuple<int, string>; Value63:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value64:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value65:System.ValueTuple<int>; Value66:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value67:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value68:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value69:System.Collections.Generic.OrderedDictionary<string, int>; Value70:System.Collections.Generic.SortedList<short, bool>; Value71:Shapes.Person; Value72:Shapes.Person; Value73:Shapes.Wife; Value74:Shapes.Point; Value75:Shapes.Point?; Value76:Shapes.Padded; Value77:Shapes.Settable; Value78:Shapes.ReadOnly; Value79:Shapes.Holder; Value80:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value81:Shapes.Derived; Value82:Shapes.Tree; Value83:Shapes.Forest; Value84:Shapes.Box<Shapes.Box<int>>; Value85:Shapes.Box<Shapes.Outer.Person>; Value86:Shapes.@class; Value87:Shapes.Figure; Value88:Shapes.Figure; Value89:System.Collections.Generic.List<Shapes.IRound>; Value90:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value91:System.Collections.Generic.HashSet<Shapes.Circle>; Value92:System.Collections.Generic.List<Shapes.Point>[]; Value93:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>",
         global::IAll.ContractHash,
         global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>())
     {
@@ -3396,6 +3416,80 @@ file static class AllCodec
         VisitTupleOfStringAndArrayOfInt32(shared, value.GetValueOrDefault());
     }
 
+    internal static void WriteEntriesOfOrderedDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.OrderedDictionary<string, int> value)
+    {
+        if (value is null)
+        {
+            WriteNumber(ref writer, -1);
+            return;
+        }
+
+        WriteNumber(ref writer, value.Count);
+        foreach (global::System.Collections.Generic.KeyValuePair<string, int> item in value)
+        {
+            WriteString(ref writer, item.Key);
+            WriteInt32(ref writer, item.Value);
+        }
+    }
+
+    internal static void WriteOrderedDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.OrderedDictionary<string, int> value)
+    {
+        if (value is not null)
+        {
+            RequireComparer(value.Comparer, (object)global::System.Collections.Generic.EqualityComparer<string>.Default, "System.Collections.Generic.OrderedDictionary<string, int>");
+        }
+
+        WriteEntriesOfOrderedDictionaryOfStringAndInt32(ref writer, value);
+    }
+
+    internal static void ExportOrderedDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.OrderedDictionary<string, int> value, global::System.Collections.Generic.OrderedDictionary<string, int> initial)
+    {
+        if (value is not null)
+        {
+            RequireComparer(value.Comparer, initial is null ? (object)global::System.Collections.Generic.EqualityComparer<string>.Default : initial.Comparer, "System.Collections.Generic.OrderedDictionary<string, int>");
+        }
+
+        WriteEntriesOfOrderedDictionaryOfStringAndInt32(ref writer, value);
+    }
+
+    internal static global::System.Collections.Generic.OrderedDictionary<string, int> RestoreOrderedDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackReader reader, global::System.Collections.Generic.OrderedDictionary<string, int> existing)
+    {
+        if (!TryReadLength(ref reader, 8, out int length))
+        {
+            return null;
+        }
+
+        var items = existing ?? new global::System.Collections.Generic.OrderedDictionary<string, int>();
+        items.Clear();
+        for (int index = 0; index < length; index++)
+        {
+            string key = ReadString(ref reader);
+            if (key is null || items.ContainsKey(key))
+            {
+                throw Malformed("System.Collections.Generic.OrderedDictionary<string, int>");
+            }
+
+            items.Add(key, ReadInt32(ref reader));
+        }
+
+        return items;
+    }
+
+    internal static global::System.Collections.Generic.OrderedDictionary<string, int> ReadOrderedDictionaryOfStringAndInt32(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        return RestoreOrderedDictionaryOfStringAndInt32(ref reader, null);
+    }
+
+    internal static void VisitOrderedDictionaryOfStringAndInt32(global::Dike.SharedObjects shared, global::System.Collections.Generic.OrderedDictionary<string, int> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.OrderedDictionary<string, int>");
+    }
+
     internal static void WritePadded(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Padded value)
     {
         WriteByte(ref writer, value.A);
@@ -3741,6 +3835,96 @@ file static class AllCodec
         }
 
         shared.Refuse(value, "System.Collections.Generic.SortedDictionary<int, bool>");
+    }
+
+    internal static void WriteEntriesOfSortedListOfInt16AndBoolean(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.SortedList<short, bool> value)
+    {
+        if (value is null)
+        {
+            WriteNumber(ref writer, -1);
+            return;
+        }
+
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
+        foreach (global::System.Collections.Generic.KeyValuePair<short, bool> item in value)
+        {
+            WriteInt16(ref entries, item.Key);
+            WriteBoolean(ref entries, item.Value);
+            sorted.End(entries.WrittenCount);
+        }
+
+        entries.Flush();
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
+    }
+
+    internal static void WriteSortedListOfInt16AndBoolean(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.SortedList<short, bool> value)
+    {
+        if (value is not null)
+        {
+            RequireComparer(value.Comparer, (object)global::System.Collections.Generic.Comparer<short>.Default, "System.Collections.Generic.SortedList<short, bool>");
+        }
+
+        WriteEntriesOfSortedListOfInt16AndBoolean(ref writer, value);
+    }
+
+    internal static void ExportSortedListOfInt16AndBoolean(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.SortedList<short, bool> value, global::System.Collections.Generic.SortedList<short, bool> initial)
+    {
+        if (value is not null)
+        {
+            RequireComparer(value.Comparer, initial is null ? (object)global::System.Collections.Generic.Comparer<short>.Default : initial.Comparer, "System.Collections.Generic.SortedList<short, bool>");
+        }
+
+        WriteEntriesOfSortedListOfInt16AndBoolean(ref writer, value);
+    }
+
+    internal static global::System.Collections.Generic.SortedList<short, bool> RestoreSortedListOfInt16AndBoolean(ref global::MemoryPack.MemoryPackReader reader, global::System.Collections.Generic.SortedList<short, bool> existing)
+    {
+        if (!TryReadLength(ref reader, 3, out int length))
+        {
+            return null;
+        }
+
+        var list = existing ?? new global::System.Collections.Generic.SortedList<short, bool>();
+        list.Clear();
+        var items = new global::System.Collections.Generic.SortedDictionary<short, bool>(list.Comparer);
+        for (int index = 0; index < length; index++)
+        {
+            short key = ReadInt16(ref reader);
+            if (items.ContainsKey(key))
+            {
+                throw Malformed("System.Collections.Generic.SortedList<short, bool>");
+            }
+
+            items.Add(key, ReadBoolean(ref reader));
+        }
+
+        foreach (var item in items)
+        {
+            list.Add(item.Key, item.Value);
+        }
+
+        return list;
+    }
+
+    internal static global::System.Collections.Generic.SortedList<short, bool> ReadSortedListOfInt16AndBoolean(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        return RestoreSortedListOfInt16AndBoolean(ref reader, null);
+    }
+
+    internal static void VisitSortedListOfInt16AndBoolean(global::Dike.SharedObjects shared, global::System.Collections.Generic.SortedList<short, bool> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.SortedList<short, bool>");
     }
 
     internal static void WriteEntriesOfSortedSetOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.SortedSet<string> value)

@@ -48,7 +48,7 @@ internal static class FrameworkCalls
             ("CompareTo", 1) when type is ITypeParameterSymbol or { IsTupleType: true } => (Behaviour.Compare, type),
             ("op_Equality" or "op_Inequality" or "Equals", _) when method.IsImplicitlyDeclared => (Behaviour.Equate, method.ContainingType),
             ("Equals", 2) when method.ContainingType.SpecialType == SpecialType.System_Object => (Behaviour.Equate, call.Subject()?.Unconverted().Type),
-            _ when isOfFramework && (Equating.Contains(method.Name) || (method.Name, method.ContainingType.Name) is ("Add", "HashSet" or "Dictionary") or ("Join", "Enumerable"))
+            _ when isOfFramework && (Equating.Contains(method.Name) || (method.Name, method.ContainingType.Name) is ("Add", "HashSet" or "Dictionary") or ("Add" or "Insert", "OrderedDictionary") or ("Join", "Enumerable"))
                 && (method.Name, method.ContainingType.Name) is not ("GetValueOrDefault", "Nullable") and not ("SetItem", "ImmutableList" or "ImmutableArray") => (Behaviour.Equate, KeyOf(method)),
             _ => default,
         };

@@ -25,7 +25,7 @@ internal sealed class FrameworkReads(IMethodSymbol command)
     private static readonly ImmutableHashSet<string> Readers =
     [
         "Contains", "ContainsKey", "ContainsValue", "TryGetValue", "GetValueOrDefault", "Peek", "TryPeek", "IndexOf", "Exists", "Find", "FindIndex", "FindLast", "TrueForAll",
-        "Overlaps", "IsSubsetOf", "IsSupersetOf", "SetEquals", "SequenceEqual", "ToArray", "AsSpan",
+        "Overlaps", "IsSubsetOf", "IsSupersetOf", "SetEquals", "SequenceEqual", "ToArray", "AsSpan", "GetAt", "GetKeyAtIndex", "GetValueAtIndex", "IndexOfKey",
     ];
 
     public static bool IsOfReply(IMethodSymbol method) => method.ContainingType.Is(KnownNames.Reply) || method.ContainingType.Is(KnownNames.ReplyOfT);

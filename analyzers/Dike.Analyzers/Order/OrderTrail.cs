@@ -39,6 +39,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         IConditionalAccessOperation access => Follow(access.Operation == items ? access.WhenNotNull.Descendants().FirstOrDefault(part => part is IConditionalAccessInstanceOperation) ?? access : access, type),
         IPropertyReferenceOperation { Property: { GetMethod: not null, ContainingType.OriginalDefinition.ExtensionParameter: { } receiver } } extension => OfHelper(extension, receiver),
         IPropertyReferenceOperation { Property.Name: "Keys" or "Values" or "UnorderedItems" } part => Follow(part, part.Type),
+        IPropertyReferenceOperation { Property.IsIndexer: true } when SequenceTypes.IsOrderedDictionary(type) => null,
         IPropertyReferenceOperation { Property.IsIndexer: true } or IArrayElementReferenceOperation or IImplicitIndexerReferenceOperation => SequenceTypes.KeepsOrderOfArrival(type) ? OfElement(items.Parent) : null,
         IInvocationOperation call => OfOwnMethod(call),
 
@@ -157,7 +158,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
         "CopyTo" when call.Arguments.FirstOrDefault()?.Value is ILocalReferenceOperation copy => OfVariable(copy.Local, call),
         _ when OrderedLoop.Draining(call) is { } each => new OrderedLoop(engine, this, each).Find(),
         "GetEnumerator" => ShownOrder.At(call, isInResult: call.User() is IReturnOperation),
-        "CopyTo" or "GetRange" or "IndexOf" or "FindIndex" or "Dequeue" or "TryDequeue" or "Peek" or "TryPeek" or "Pop" or "TryPop" or "TryTake" => ShownOrder.At(call),
+        "CopyTo" or "GetAt" or "GetRange" or "IndexOf" or "FindIndex" or "Dequeue" or "TryDequeue" or "Peek" or "TryPeek" or "Pop" or "TryPop" or "TryTake" => ShownOrder.At(call),
         "Find" or "FindLast" => Kept(call, isSearch: true),
         "ForEach" or "RemoveWhere" when OrderedLoop.OfDelegate(engine, this, call) is { } shown => shown,
         "ForEach" when call.Given("Action") is IDelegateCreationOperation { Target: IMethodReferenceOperation add } && Mutators.Stores(add.Method) && SequenceTypes.KeepsOrderOfArrival(add.Instance?.Type) =>

@@ -91,7 +91,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         ICompoundAssignmentOperation sum when IsOutside(sum.Target) && ((IsInexact(sum.Type) && DependsOnItem(sum.Value)) || IsUsed(sum, sum.Target) || IsMixed(sum)) => ShownOrder.At(operation),
         IIncrementOrDecrementOperation number when IsOutside(number.Target) && IsUsed(number, number.Target) => ShownOrder.At(operation),
         IPropertyReferenceOperation { Member: { Name: "Random", ContainingType: var type } } when type.Is(KnownNames.CommandContext) => ShownOrder.At(operation),
-        ISimpleAssignmentOperation { Target: IPropertyReferenceOperation { Property.IsIndexer: true } entry } when IsLocalTable(entry.Instance) => trail.OfAppended(operation, entry.Instance),
+        ISimpleAssignmentOperation { Target: IPropertyReferenceOperation { Property.IsIndexer: true } entry } put when IsLocalTable(entry.Instance) || MayAppend(entry, put.Value) =>
+            trail.OfAppended(operation, entry.Instance),
         IInvocationOperation call when IsLocalTable(call.Instance) && Mutators.Stores(call.TargetMethod) && call.Arguments.Any(DependsOnItem) => trail.OfAppended(call),
         IInvocationOperation call => OfCall(call, call.TargetMethod),
         _ => null,
@@ -139,6 +140,10 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
 
     /// <summary>A hash collection that the loop fills has its items in the order of the loop.</summary>
     private bool IsLocalTable(IOperation? collection) => collection is ILocalReferenceOperation && engine.Catalogue.OfType(collection.Type)?.Condition == Condition.ByHistory && IsOutside(collection);
+
+    /// <summary>A key that an ordered dictionary lacks goes to its end. One that was just read by the indexer is there.</summary>
+    private bool MayAppend(IPropertyReferenceOperation entry, IOperation value) => SequenceTypes.IsOrderedDictionary(entry.Instance?.Type) && IsOutside(entry.Instance!) && DependsOnItem(entry)
+        && !(value.Unconverted() is IBinaryOperation { LeftOperand: var read } && read.Syntax.IsEquivalentTo(entry.Syntax, topLevel: false));
 
     private bool IsOwnExit(IOperation exit) => scope is ILoopOperation && exit.Function() == scope.Function();
 

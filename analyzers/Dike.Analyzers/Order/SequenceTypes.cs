@@ -23,7 +23,10 @@ internal static class SequenceTypes
 
     /// <summary>Whether the type keeps items in the order in which they come: arrays, lists, queues, and the interfaces behind which they may be.</summary>
     public static bool KeepsOrderOfArrival(ITypeSymbol? type) =>
-        Mutability.IsWindow(type) || (type is { Name: not ("Dictionary" or "HashSet") } && IsCollection(type) && (type.Name == "OrderedDictionary" || !type.OriginalDefinition.AllInterfaces.Prepend(type).Any(PromisesNoOrder)));
+        Mutability.IsWindow(type) || (type is { Name: not ("Dictionary" or "HashSet") } && IsCollection(type) && (IsOrderedDictionary(type) || !type.OriginalDefinition.AllInterfaces.Prepend(type).Any(PromisesNoOrder)));
+
+    /// <summary>It has an order as a list has, but its indexer takes a key, and appends.</summary>
+    public static bool IsOrderedDictionary(ITypeSymbol? type) => type?.Name == "OrderedDictionary";
 
     public static bool IsSorted(ITypeSymbol? type) => type?.Name.Contains("Sorted") == true;
 

@@ -18,6 +18,7 @@ internal sealed class ForeignCode(StateGraph state)
         "Contains", "ContainsKey", "ContainsValue", "TryGetValue", "GetValueOrDefault", "Remove", "RemoveAt", "RemoveAll", "RemoveRange", "RemoveWhere", "Clear", "Dequeue", "TryDequeue", "Pop", "TryPop",
         "Peek", "TryPeek", "GetEnumerator", "Find", "FindAll", "FindIndex", "FindLast", "FindLastIndex", "IndexOf", "LastIndexOf", "Exists", "TrueForAll", "ForEach", "Sort", "Reverse", "BinarySearch",
         "ToArray", "GetRange", "Slice", "ConvertAll", "AsReadOnly", "EnsureCapacity", "TrimExcess", "AsSpan", "op_Implicit", "GetValueRefOrAddDefault", "GetValueRefOrNullRef",
+        "GetAt", "GetKeyAtIndex", "GetValueAtIndex", "IndexOfKey", "IndexOfValue",
     ];
 
     private static readonly HashSet<string> Removing = ["Remove", "Dequeue", "TryDequeue", "Pop", "TryPop"];
@@ -31,7 +32,7 @@ internal sealed class ForeignCode(StateGraph state)
     [
         "Contains", "ContainsKey", "ContainsValue", "TryGetValue", "Remove", "IndexOf", "LastIndexOf", "Replace", "Equals", "SequenceEqual", "ToHashSet", "ToDictionary",
         "ToLookup", "GroupBy", "Join", "Distinct", "DistinctBy", "Except", "ExceptBy", "Intersect", "IntersectBy", "Union", "UnionBy", "CountBy", "AggregateBy",
-        "GroupJoin", "LeftJoin", "RightJoin",
+        "GroupJoin", "LeftJoin", "RightJoin", "IndexOfValue",
     ];
 
     /// <summary>Nearly all else that can be done with a span compares its items.</summary>
@@ -57,7 +58,7 @@ internal sealed class ForeignCode(StateGraph state)
     public static bool Stores(IMethodSymbol method) => Storing.Contains(method.Name) && IsOfCollections(method) && !IsImmutable(method.ContainingType);
 
     /// <summary>Whether what it gives, as result or by <c>out</c>, is no longer in its collection.</summary>
-    public static bool Removes(IMethodSymbol method) => Removing.Contains(method.Name) && IsOfCollections(method) && method.ContainingType.Name is "Dictionary" or "Queue" or "Stack";
+    public static bool Removes(IMethodSymbol method) => Removing.Contains(method.Name) && IsOfCollections(method) && method.ContainingType.Name is "Dictionary" or "OrderedDictionary" or "Queue" or "Stack";
 
     /// <summary>Whether what a use of .NET gives is in no other place, nor is anything in it.</summary>
     public bool MakesAnew(ISymbol member, IOperation use)
@@ -110,7 +111,7 @@ internal sealed class ForeignCode(StateGraph state)
         OperationKind.Invocation when operation is IInvocationOperation { TargetMethod: { Name: nameof(ReferenceEquals), ContainingType.SpecialType: SpecialType.System_Object } } => true,
         OperationKind.Invocation when operation is IInvocationOperation { TargetMethod: var method } call && (method.IsOfFramework() || method.IsImplicitlyDeclared)
             && (Comparing.Contains(method.Name) || (method.ContainingType.Name == nameof(MemoryExtensions) && !NotComparingSpans.Contains(method.Name))) =>
-            state.IsEqualByChance(method.Name is "Equals" or "ContainsValue" ? call.Arguments.FirstOrDefault()?.Value.Unconverted().Type : FrameworkCalls.KeyOf(method)),
+            state.IsEqualByChance(method.Name is "Equals" or "ContainsValue" or "IndexOfValue" ? call.Arguments.FirstOrDefault()?.Value.Unconverted().Type : FrameworkCalls.KeyOf(method)),
         _ => operation.Type is { Name: "HashSet" or "Dictionary" or "OrderedDictionary" or "ImmutableHashSet" or "ImmutableDictionary" or "FrozenSet" or "FrozenDictionary" } and INamedTypeSymbol { Arity: > 0 } hashed
             && state.IsEqualByChance(hashed.TypeArguments[0]),
     };

@@ -26,7 +26,7 @@ internal static class DIKE0017_NestedComparer
     /// <param name="machines">All machines of the compilation; asked for only where a comparer is suspect.</param>
     public static Diagnostic? Check(IObjectCreationOperation creation, INamedTypeSymbol? owner, Lazy<IReadOnlyList<StateParts>> machines)
     {
-        if (creation.Type is not INamedTypeSymbol { Name: "HashSet" or "Dictionary" or "SortedSet" or "SortedDictionary", Arity: > 0 } type || owner is null)
+        if (creation.Type is not INamedTypeSymbol { Name: "HashSet" or "Dictionary" or "OrderedDictionary" or "SortedSet" or "SortedDictionary" or "SortedList", Arity: > 0 } type || owner is null)
         {
             return null;
         }

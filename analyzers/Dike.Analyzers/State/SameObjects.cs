@@ -11,7 +11,7 @@ namespace Dike.Analyzers.State;
 /// </summary>
 internal static class SameObjects
 {
-    private static readonly HashSet<string> Searching = ["Contains", "ContainsKey", "ContainsValue", "TryGetValue", "GetValueOrDefault", "TryAdd", "IndexOf", "LastIndexOf", "Remove"];
+    private static readonly HashSet<string> Searching = ["Contains", "ContainsKey", "ContainsValue", "TryGetValue", "GetValueOrDefault", "TryAdd", "IndexOf", "IndexOfValue", "LastIndexOf", "Remove"];
 
     public static void Add(IOperation operation, BodyCollector body)
     {
@@ -44,7 +44,7 @@ internal static class SameObjects
                 Compare(call, call.Subject()!, body.Aliases.Of(call.Arguments.Last().Value), body);
             }
         }
-        else if (Searching.Contains(method.Name) && method.IsOfFramework() && (method.Name == "ContainsValue" || !IsSorted(call.Subject()))
+        else if (Searching.Contains(method.Name) && method.IsOfFramework() && (method.Name is "ContainsValue" or "IndexOfValue" || !IsSorted(call.Subject()))
             && call.Arguments.FirstOrDefault(argument => argument.Parameter is { RefKind: RefKind.None, OriginalDefinition.Type: ITypeParameterSymbol }) is { Value: var sought }
             && IsEqualByIdentity(sought.Type))
         {

@@ -50,10 +50,19 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
     private void EmitFilling(CodeWriter read, Func<int, string> partOfEntry)
     {
         CodecModel key = emitter.Part(codec, 0);
-        read.Line($"var items = {Make(key)};");
-        if (CollectionForms.IsRefilled(codec.Form))
+        if (codec.Form == TypeForm.SortedList)
         {
-            read.Line("items.Clear();");
+            // Entries come in the order of their bytes. Each that is added before the end of such a list moves all behind it, so a tree sorts them first.
+            read.Line($"var list = {Make(key)};").Line("list.Clear();");
+            read.Line($"var items = new global::System.Collections.Generic.SortedDictionary<{key.Type}, {emitter.Part(codec, 1).Type}>(list.Comparer);");
+        }
+        else
+        {
+            read.Line($"var items = {Make(key)};");
+            if (CollectionForms.IsRefilled(codec.Form))
+            {
+                read.Line("items.Clear();");
+            }
         }
 
         bool isSet = CollectionForms.IsSet(codec.Form);
@@ -68,8 +77,14 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
         }
 
         read.Close().Line();
+        if (codec.Form == TypeForm.SortedList)
+        {
+            read.Open("foreach (var item in items)").Line("list.Add(item.Key, item.Value);").Close().Line();
+        }
+
         read.Line(codec.Form switch
         {
+            TypeForm.SortedList => "return list;",
             TypeForm.FrozenSet => $"return {Frozen}.FrozenSet.ToFrozenSet(items, items.Comparer);",
             TypeForm.FrozenDictionary => $"return {Frozen}.FrozenDictionary.ToFrozenDictionary(items, items.Comparer);",
             _ when CollectionForms.IsImmutableKeyed(codec.Form) => "return items.ToImmutable();",

@@ -5,7 +5,7 @@ using static Dike.Generators.Emitting.GeneratedNames;
 namespace Dike.Generators.Emitting;
 
 /// <summary>
-/// Emits what writes sets and dictionaries: in the order of their encoded entries, because their own order follows history, culture or hash seeds.
+/// Emits what writes sets and dictionaries: in the order of their encoded entries, because their own order follows history, culture or hash seeds. An ordered dictionary is written as it is.
 /// MemoryPack numbers objects that refer to each other in the order in which they are written, so values that may have such objects are written behind the sorting.
 /// </summary>
 internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
@@ -36,7 +36,6 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
 
     private string Entries()
     {
-        bool isValueLate = !_isSet && emitter.Part(codec, 1).HoldsReferences;
         var write = new CodeWriter();
         emitter.EmitAbsence(write, codec, "value is null");
         if (_key.CanChange && CollectionForms.HasComparer(codec.Form))
@@ -44,6 +43,18 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
             write.Line(emitter.Shared(codec, KeyCheck()));
         }
 
+        return codec.Form == TypeForm.OrderedDictionary ? InTheirOrder(write) : InOrderOfBytes(write);
+    }
+
+    private string InTheirOrder(CodeWriter write)
+    {
+        write.Line(emitter.WriteNumber(codec, "value.Count")).Open(EachItem());
+        return write.Line(emitter.WritePart(codec, 0, "item.Key")).Line(emitter.WritePart(codec, 1, "item.Value")).Close().ToBody();
+    }
+
+    private string InOrderOfBytes(CodeWriter write)
+    {
+        bool isValueLate = !_isSet && emitter.Part(codec, 1).HoldsReferences;
         write.Line("using var sorted = global::Dike.SortedEntries.Rent();");
         if (_key.HoldsReferences)
         {
@@ -56,7 +67,7 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
             write.Line($"var values = new {Lists}.List<{emitter.Part(codec, 1).Type}>();");
         }
 
-        write.Open($"foreach ({(_isSet ? _key.Type : $"{Lists}.KeyValuePair<{_key.Type}, {emitter.Part(codec, 1).Type}>")} item in value)");
+        write.Open(EachItem());
         write.Line(emitter.WritePart(codec, 0, _isSet ? "item" : "item.Key", "entries"));
         if (!_isSet)
         {
@@ -79,6 +90,8 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
 
         return write.Close().ToBody();
     }
+
+    private string EachItem() => $"foreach ({(_isSet ? _key.Type : $"{Lists}.KeyValuePair<{_key.Type}, {emitter.Part(codec, 1).Type}>")} item in value)";
 
     /// <summary>
     /// A reader makes the collection with a comparer it knows: the default one, or the one that the machine's constructor chose. With another one

@@ -86,6 +86,7 @@ internal sealed class ContractLines
             TypeForm.Tuple or TypeForm.KeyValuePair => WithParts("tuple"),
             TypeForm.Stack => WithParts("stack"),
             TypeForm.RawMemory => WithParts("memory"),
+            TypeForm.OrderedDictionary => WithParts("ordered"),
             _ when FormOf(codec) is not null => NameOf(codec),
             _ => WithParts(CollectionForms.IsSet(codec.Form) ? "set" : CollectionForms.IsDictionary(codec.Form) ? "map" : "list"),
         };

@@ -12,20 +12,20 @@ internal static class CollectionForms
 
     /// <summary>Whether an existing instance is refilled.</summary>
     public static bool IsRefilled(TypeForm form) =>
-        IsHashed(form) || form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.List or TypeForm.Queue or TypeForm.Stack;
+        IsHashed(form) || form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.List or TypeForm.Queue or TypeForm.Stack;
 
     public static bool IsSet(TypeForm form) => form is TypeForm.HashSet or TypeForm.SortedSet or TypeForm.SetInterface
         or TypeForm.ImmutableHashSet or TypeForm.ImmutableSortedSet or TypeForm.FrozenSet;
 
-    public static bool IsDictionary(TypeForm form) => form is TypeForm.Dictionary or TypeForm.SortedDictionary or TypeForm.DictionaryInterface
-        or TypeForm.ImmutableDictionary or TypeForm.ImmutableSortedDictionary or TypeForm.FrozenDictionary;
+    public static bool IsDictionary(TypeForm form) => form is TypeForm.Dictionary or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.OrderedDictionary
+        or TypeForm.DictionaryInterface or TypeForm.ImmutableDictionary or TypeForm.ImmutableSortedDictionary or TypeForm.FrozenDictionary;
 
     public static bool IsSorted(TypeForm form) =>
-        form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.ImmutableSortedSet or TypeForm.ImmutableSortedDictionary;
+        form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.ImmutableSortedSet or TypeForm.ImmutableSortedDictionary;
 
     /// <summary>Whether it is made by a builder.</summary>
     public static bool IsImmutableKeyed(TypeForm form) => form is TypeForm.ImmutableHashSet or TypeForm.ImmutableSortedSet
         or TypeForm.ImmutableDictionary or TypeForm.ImmutableSortedDictionary;
 
-    private static bool IsHashed(TypeForm form) => form is TypeForm.HashSet or TypeForm.Dictionary;
+    private static bool IsHashed(TypeForm form) => form is TypeForm.HashSet or TypeForm.Dictionary or TypeForm.OrderedDictionary;
 }

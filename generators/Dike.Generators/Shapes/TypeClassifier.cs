@@ -20,6 +20,8 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         ["System.Collections.Generic.SortedSet`1"] = TypeForm.SortedSet,
         ["System.Collections.Generic.Dictionary`2"] = TypeForm.Dictionary,
         ["System.Collections.Generic.SortedDictionary`2"] = TypeForm.SortedDictionary,
+        ["System.Collections.Generic.SortedList`2"] = TypeForm.SortedList,
+        ["System.Collections.Generic.OrderedDictionary`2"] = TypeForm.OrderedDictionary,
         ["System.Collections.Generic.KeyValuePair`2"] = TypeForm.KeyValuePair,
         ["System.Collections.Immutable.ImmutableArray`1"] = TypeForm.ImmutableArray,
         ["System.Collections.Immutable.ImmutableList`1"] = TypeForm.ImmutableList,

@@ -36,6 +36,10 @@ internal enum TypeForm
     FrozenSet,
     Dictionary,
     SortedDictionary,
+    SortedList,
+
+    /// <summary>The one dictionary whose order is content, and is written.</summary>
+    OrderedDictionary,
     DictionaryInterface,
     ImmutableDictionary,
     ImmutableSortedDictionary,

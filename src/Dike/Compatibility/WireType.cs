@@ -1,7 +1,7 @@
 namespace Dike.Compatibility;
 
 /// <summary>
-/// A type as contracts spell it, by its bytes: a scalar by its name in .NET; <c>list</c>, <c>stack</c>, <c>memory</c>, <c>set</c>, <c>map</c>, <c>tuple</c> or <c>nullable</c> with arguments in angle
+/// A type as contracts spell it, by its bytes: a scalar by its name in .NET; <c>list</c>, <c>stack</c>, <c>memory</c>, <c>set</c>, <c>map</c>, <c>ordered</c>, <c>tuple</c> or <c>nullable</c> with arguments in angle
 /// brackets; a type of the user's by its full name in braces. So an array may become a list without any change of the contract.
 /// </summary>
 /// <param name="Name">The outermost name.</param>

@@ -174,7 +174,7 @@ internal sealed class ArgumentLayout
             _ when node.Size > 0 => WireType.HasLength(form) ? Form.Text : Form.Fixed,
             "class" => Form.Class,
             _ when node.Parts.Length == 0 => Form.Opaque,
-            "list" or "stack" or "memory" or "set" or "map" => Form.Items,
+            "list" or "stack" or "memory" or "set" or "map" or "ordered" => Form.Items,
             "tuple" or "struct" => Form.Members,
             "nullable" => Form.Nullable,
             "union" => Form.Union,

@@ -8,6 +8,8 @@ public sealed class DIKE0017Tests
 
     [Theory]
     [InlineData("[Command] public void A() => rooms[1] = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|};")]
+    [InlineData("readonly List<OrderedDictionary<string, int>> all = []; [Command] public void A() => all.Add({|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|});")]
+    [InlineData("readonly List<SortedList<string, int>> all = []; [Command] public void A() => all.Add({|DIKE0017:{|DIKE0032:new()|}|});")]
     [InlineData("[Command] public void A() => lists.Add({|DIKE0017:{|DIKE0032:new SortedSet<string>()|}|});")]
     [InlineData("[Command] public void A() { var names = {|DIKE0017:new HashSet<string>(StringComparer.OrdinalIgnoreCase)|}; rooms.Add(1, names); }")]
     [InlineData("[Command] public void A() { if (!rooms.TryGetValue(1, out var names)) rooms[1] = names = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]

@@ -11,7 +11,7 @@ public sealed class DIKE0021Tests
         using UserProject project = await UserProject.ShippedAsync(ContractChangesTests.Account);
         await project.EditAsync("private int spare;", "private int other;");
         await project.FixAllAsync(new ContractFixProvider());
-        Assert.Equal("*RETIRED* Account state spare | 3 | Int32\nAccount state other | 4 | Int32 = initial | default\n", await project.ReadAsync(UserProject.Unshipped));
+        Assert.Equal("*RETIRED* Account state spare | 3 | Int32\nAccount state other | 5 | Int32 = initial | default\n", await project.ReadAsync(UserProject.Unshipped));
 
         await project.EditAsync("other;", "other, spare;");
 

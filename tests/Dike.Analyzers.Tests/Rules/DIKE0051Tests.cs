@@ -29,6 +29,9 @@ public sealed class DIKE0051Tests
     [InlineData(
         """[Command] public Reply<int> A() { return Reply.From(reply => stock["a"]); }""",
         """[Command] public Reply<int> A() { Dictionary<string, int> stockNow = new(stock, stock.Comparer); return Reply.From(reply => stockNow["a"]); }""")]
+    [InlineData(
+        "readonly OrderedDictionary<int, int> line = []; [Command] public Reply<int> A() { return Reply.From(reply => line[1]); }",
+        "readonly OrderedDictionary<int, int> line = []; [Command] public Reply<int> A() { OrderedDictionary<int, int> lineNow = new(line, line.Comparer); return Reply.From(reply => lineNow[1]); }")]
     [InlineData("[Command] public Reply<int> A() => Reply.With(++count).Then(reply => Console.WriteLine(count));", null)]
     [InlineData("[Command] public Reply<int> A() => Reply.From(reply => open.Sum(o => o.Amount));", null)]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CaptureFixProvider>(members, expected);

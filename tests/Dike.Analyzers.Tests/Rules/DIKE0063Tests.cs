@@ -17,6 +17,7 @@ public sealed class DIKE0063Tests
 
     [Theory]
     [InlineData("[Command] public bool A() => [|newest == oldest|];")]
+    [InlineData("readonly SortedList<int, Lease> all = []; [Command] public int A() => [|all.IndexOfValue(newest)|];")]
     [InlineData("[Query] public bool A() { Lease head = leases[0]; return [|head != newest|]; }")]
     [InlineData("[Command] public bool A() => [|newest.Equals(oldest)|] || [|Equals(newest, leases[0])|];")]
     [InlineData("[Command] public bool A() => [|ReferenceEquals(first, last)|];")]

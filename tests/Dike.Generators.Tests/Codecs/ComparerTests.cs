@@ -15,6 +15,8 @@ public sealed class ComparerTests
     [InlineData("HashSet<string> value = new(StringComparer.OrdinalIgnoreCase);", "value = new(StringComparer.Ordinal);")]
     [InlineData("HashSet<string> value = new(StringComparer.OrdinalIgnoreCase);", "value = [];")]
     [InlineData("Dictionary<string, int> value = [];", "value = new(StringComparer.OrdinalIgnoreCase);")]
+    [InlineData("OrderedDictionary<string, int> value = [];", "value = new(StringComparer.OrdinalIgnoreCase);")]
+    [InlineData("SortedList<int, int> value = new(new By(1));", "value = new(new By(-1));")]
     [InlineData("SortedSet<int> value = new(new By(1));", "value = new(new By(-1));")]
     [InlineData("SortedSet<int> value = new(new Equal(1));", "value = new(new Equal(-1));")]
     [InlineData("ImmutableSortedSet<int> value = ImmutableSortedSet.Create<int>(new Equal(1));", "value = value.WithComparer(new Equal(-1));")]
@@ -33,6 +35,8 @@ public sealed class ComparerTests
     [InlineData("SortedSet<int> value = new(new Equal(1));", "value = new(new Equal(1));")]
     [InlineData("readonly SortedSet<int> value = new(new By(-1));", "value.Add(1);")]
     [InlineData("readonly SortedDictionary<int, int> value = new(Comparer<int>.Create((x, y) => y - x));", "value.Add(1, 2);")]
+    [InlineData("OrderedDictionary<string, int> value = [];", "value = new(StringComparer.Ordinal) { [\"b\"] = 1, [\"a\"] = 2 };")]
+    [InlineData("SortedList<int, int> value = new(new Equal(-1));", "value.Add(1, 2); value.Add(256, 3);")]
     [InlineData("SortedSet<int>? value;", "value = [];")]
     [InlineData("System.Collections.Frozen.FrozenSet<string>? value;", "value = System.Collections.Frozen.FrozenSet.ToFrozenSet([\"a\"]);")]
     public void Export_ComparerThatARestoreGives_Written(string field, string statement) => Assert.NotEmpty(Export(field, statement));

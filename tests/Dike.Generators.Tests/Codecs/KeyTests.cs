@@ -25,6 +25,8 @@ public sealed class KeyTests
         { $"readonly SortedSet<Seat> all = [.. {Seats}];", "all" },
         { $"ImmutableHashSet<Seat> all = [.. {Seats}];", "all" },
         { $"readonly Dictionary<Seat, int> all = {Seats}.ToDictionary(seat => seat, _ => 0);", "all.Keys" },
+        { $"readonly OrderedDictionary<Seat, int> all = new({Seats}.ToDictionary(seat => seat, _ => 0));", "all.Keys" },
+        { $"readonly SortedList<Seat, int> all = new({Seats}.ToDictionary(seat => seat, _ => 0));", "all.Keys" },
         { $"ImmutableSortedDictionary<Seat, int> all = {Seats}.ToImmutableSortedDictionary(seat => seat, _ => 0);", "all.Keys" },
         { $"readonly HashSet<(int, Seat)> all = [.. {Seats}.Select(seat => (0, seat))];", "all.Select(pair => pair.Item2)" },
     };

@@ -141,6 +141,8 @@ internal static class ShapeCases
         new("List<(string Name, int[] Values)?>", "[(\"a\", [1, 2]), null]"),
         new("Dictionary<Guid, HashSet<(int, string)>>", "new() { [Guid.Empty] = [(2, \"b\"), (1, \"a\")] }"),
         new("Dictionary<DateOnly, decimal?>", "new() { [DateOnly.MaxValue] = null, [DateOnly.MinValue] = 1.0m }"),
+        new("OrderedDictionary<string, int>", "new() { [\"b\"] = 1, [\"a\"] = 2 }", "02000000010000006201000000010000006102000000"),
+        new("SortedList<short, bool>", "new() { [1] = false, [256] = true }", "02000000000101010000"),
     ];
 
     private static IEnumerable<ShapeCase> UserTypes() =>

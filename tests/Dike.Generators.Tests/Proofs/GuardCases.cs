@@ -62,6 +62,8 @@ internal static class GuardCases
         public readonly List<Order> Open = [new()];
         public readonly Dictionary<int, Order> Orders = new() { [1] = new() };
         public readonly Dictionary<int, Paid> Payments = new() { [1] = new("me") };
+        public readonly OrderedDictionary<int, int> Booked = new() { [1] = 1 };
+        public readonly SortedList<int, int> Ranked = new() { [1] = 1 };
         public readonly HashSet<int> Seen = [1];
         public readonly Queue<int> Waiting = [];
         private static Reply No => Reply.Reject("no");
@@ -72,6 +74,7 @@ internal static class GuardCases
         """if (N == 0) return Reply.Reject("no", $"{N} at {context.Time:O} in {Stage}"); N++; return Reply.Done;""",
         """if (!Orders.TryGetValue(2, out Order? order) || order.Amount > 0) return No; order.Amount++; return Reply.Done;""",
         """if (Orders.GetValueOrDefault(1) is not { IsOpen: true, Lines.Count: > 0 } order) return No; order.Amount++; return Reply.Done;""",
+        """if (Booked.GetAt(0).Key == Ranked.GetKeyAtIndex(0) && Ranked.GetValueAtIndex(Ranked.IndexOfKey(1)) > 0) return No; N++; return Reply.Done;""",
         """if (!Seen.Add(1)) return No; N++; return Reply.Done;""",
         """return Orders.Remove(2, out _) ? Reply.Done : No;""",
         """if (N > 0 || !Waiting.TryDequeue(out int next)) return No; N = next; return Reply.Done;""",
@@ -102,6 +105,8 @@ internal static class GuardCases
         "N = 1; return No;",
         "N += 1; return No;",
         "Slots[0] = 7; return No;",
+        "Booked.SetAt(0, 7); return No;",
+        "Ranked.SetValueAtIndex(0, 7); return No;",
         "(N, _) = (1, 2); return No;",
         "Order one = Current; one.Amount = 1; return No;",
         "ref int n = ref N; n = 1; return No;",

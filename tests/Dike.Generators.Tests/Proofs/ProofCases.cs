@@ -22,6 +22,8 @@ internal static class ProofCases
 
     public const string State = """
         public readonly Dictionary<int, Order> Orders = [];
+        public readonly OrderedDictionary<int, Order> Booked = [];
+        public readonly SortedList<int, Order> Ranked = [];
         public readonly List<Order> Open = [];
         public readonly Queue<Order> Waiting = [];
         public readonly Dictionary<int, byte[]> Blobs = [];
@@ -55,6 +57,8 @@ internal static class ProofCases
         "Expire(n); Open.Add(sent); ||| private void Expire(int limit) => Open.RemoveAll(o => IsOld(o, limit) && !Orders.Remove(o.Amount)); private static bool IsOld(Order o, int limit) => o.Amount < limit;",
         "Orders[n] = new Order { Amount = n, Notes = [n] };",
         "Orders[n] = sent;",
+        "if (Booked.Remove(n, out Order? o)) Booked.Insert(0, n, o); else Booked.Add(n, sent); Booked.GetAt(0).Value.Grow();",
+        "Ranked[n] = sent; Ranked.GetValueAtIndex(Ranked.IndexOfKey(n)).Amount = Ranked.GetKeyAtIndex(0);",
         "if (n > 9) _ = Reply.Reject(\"no\", $\"{Current.Amount,3:N0} of {Current}\"); Current.Grow();",
         "Orders.TryAdd(n, new() { Notes = { n } });",
         "if (!Orders.TryGetValue(n, out Order? o)) Orders[n] = o = new(); o.Grow();",
@@ -98,6 +102,10 @@ internal static class ProofCases
     [
         "Open.Add(Current);",
         "Orders[n] = Current;",
+        "Booked[n] = sent; Open.Add(Booked.GetAt(0).Value);",
+        "Booked[n] = sent; Booked.SetAt(0, Current);",
+        "Ranked[n] = sent; Open.Add(Ranked.GetValueAtIndex(0));",
+        "Ranked[n] = sent; Ranked.SetValueAtIndex(0, Current);",
         "Open.Add(sent); Waiting.Enqueue(sent);",
         "Order other = sent; Open.Add(other); Waiting.Enqueue(sent);",
         "Open.Add(Current = sent);",

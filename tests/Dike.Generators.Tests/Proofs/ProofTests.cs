@@ -91,6 +91,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     [InlineData("public sealed record D(DateTime At); public DateTime B; [Command] public void Do(D d) => B = d.At;", true)]
     [InlineData("public struct D { public int X { get => 1 / field; set; } } public D[] B = []; [Command] public void Do() => B = new D[1];", false)]
     [InlineData("public sealed class D { public int X { get; init; } } public readonly List<D> B = []; public D? E; [Command] public void Do() => B.Remove(E!);", false)]
+    [InlineData("public sealed class D { public int X { get; init; } } public readonly SortedList<int, D> B = []; public D? E; [Command] public int Do() => B.IndexOfValue(E!);", false)]
     [InlineData("public sealed record D(ImmutableArray<int> X); public D? B, E; [Command] public bool Do() => B == E;", false)]
     [InlineData("public sealed record D(int X); public readonly List<D> B = []; public D? E; [Command] public void Do() => B.Remove(E!);", true)]
     [InlineData("public sealed class D { public int X { get; init; } } public readonly Dictionary<D, int> B = []; public D? E; [Command] public void Do() => B[E!] = 1;", false)]

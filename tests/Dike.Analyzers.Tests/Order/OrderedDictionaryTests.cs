@@ -1,0 +1,68 @@
+using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
+using Microsoft.CodeAnalysis.Testing;
+
+namespace Dike.Analyzers.Tests.Order;
+
+/// <summary>The dictionary whose order a snapshot keeps: commands may go by it, and so must not fill it in the order of a hash collection.</summary>
+public sealed class OrderedDictionaryTests
+{
+    private const string State = "readonly OrderedDictionary<string, int> line = []; ";
+
+    private const string First = " [Command] public int A() => d.First().Value;";
+
+    [Theory]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) [|line[tag] = 1|]; }")]
+    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) [|line[id] = line.GetValueOrDefault(id) + n|]; }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) [|line[tag] = line[name] + 1|]; }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) [|line.TryAdd(tag, 1)|]; }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) [|line.Insert(0, tag, 1)|]; }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) [|Put(tag)|]; } void Put(string tag) => line[tag] = 1;")]
+    [InlineData("OrderedDictionary<string, int> copy = []; [Command] public void A() => copy = [|new(stock)|];")]
+    [InlineData("[Command] public int A() => [|new OrderedDictionary<string, int>(stock).GetAt(0)|].Value;")]
+    [InlineData("[Command] public OrderedDictionary<string, int> A() { var all = new OrderedDictionary<string, int>(); foreach (string tag in tags) all[tag] = 1; return [|all|]; }")]
+    public Task Filled_InTheOrderOfAHashCollection_IsFlagged(string members) => Shop.FlagsAsync("DIKE0005", State + members);
+
+    [Theory]
+    [InlineData("[Command] public string A(string id) { line[id] = 1; return line.First().Key + line.GetAt(0).Key + string.Join(',', line.Keys); }")]
+    [InlineData("[Command] public void A() { foreach (var (id, n) in line) numbers.Add(n); slots = [.. line.Values]; }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) line.Remove(tag); }")]
+    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) { line[id] += n; line[id] = line[id] + n; } }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) line[name] = 0; }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags.Order(StringComparer.Ordinal)) line[tag] = 1; }")]
+    [InlineData("[Command] public int A() { var copy = new OrderedDictionary<string, int>(stock); return copy[name]; }")]
+    [InlineData("readonly SortedList<int, int> ranked = []; [Command] public int A() { foreach (int n in stock.Values) ranked[n] = 1; return ranked.Keys[0] + ranked.First().Value; }")]
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
+
+    [Theory]
+    [InlineData("[Query] public int A() { [|line.SetAt(0, 1)|]; return 1; }")]
+    [InlineData("readonly SortedList<int, int> ranked = []; [Query] public int A() { [|ranked.SetValueAtIndex(0, 1)|]; return 1; }")]
+    [InlineData("readonly OrderedDictionary<int, Order> booked = []; [Query] public int A() { [|booked.GetAt(0).Value.Grow()|]; return 1; }")]
+    public Task Changed_ByPositionInAQuery_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", State + members);
+
+    [Theory]
+    [InlineData("readonly Dictionary<int, int> d = [];", "readonly OrderedDictionary<int, int> d = [];")]
+    [InlineData(
+        "System.Collections.Generic.Dictionary<string, int> d = new Dictionary<string, int>(StringComparer.Ordinal);",
+        "System.Collections.Generic.OrderedDictionary<string, int> d = new OrderedDictionary<string, int>(StringComparer.Ordinal);")]
+    [InlineData(
+        "Dictionary<int, int> d = new(); [Command] public int[] B(int n) { this.d[n] = d.GetValueOrDefault(n) + d.Keys.Count; d.TryAdd(1, 1); foreach (var e in d) count++; int[] all = [.. d.Keys]; d = []; return all; }",
+        "OrderedDictionary<int, int> d = new(); [Command] public int[] B(int n) { this.d[n] = d.GetValueOrDefault(n) + d.Keys.Count; d.TryAdd(1, 1); foreach (var e in d) count++; int[] all = [.. d.Keys]; d = []; return all; }")]
+    [InlineData("readonly Dictionary<int, int> d = []; [Command] public bool B() => d.Remove(1);", null)]
+    [InlineData("readonly Dictionary<int, int> d = []; [Command] public void B() => d.Clear();", "readonly OrderedDictionary<int, int> d = []; [Command] public void B() => d.Clear();")]
+    [InlineData("readonly Dictionary<int, int> d = []; [Command] public void B() { foreach (int n in d.Values) if (n < 0) d.Clear(); }", null)]
+    [InlineData("readonly Dictionary<int, int> d = []; [Command] public Dictionary<int, int> B() => d;", null)]
+    [InlineData("readonly Dictionary<int, int> d = []; [Command] public int B() { Dictionary<int, int>.KeyCollection keys = d.Keys; return keys.Count; }", null)]
+    [InlineData("Dictionary<int, int> d = []; [Command] public void B(Dictionary<int, int> other) => d = other;", null)]
+    [InlineData("readonly Dictionary<int, int> d = new[] { 1 }.ToDictionary(n => n);", null)]
+    [InlineData("readonly Dictionary<int, int> d = [], e = [];", null)]
+    [InlineData("public readonly Dictionary<int, int> d = [];", null)]
+    [InlineData("[Transient] readonly Dictionary<int, int> d = [];", null)]
+    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<InsertionOrderFixProvider>(members + First, expected is null ? null : expected + First);
+
+    [Fact]
+    public Task Fix_BesideTheGeneratedPartOfTheMachine_IsOffered() => new RuleTest<InsertionOrderFixProvider>(
+        Verify.InMachine("private readonly Dictionary<int, int> d = []; [Command] public int A() => {|DIKE0005:d.Keys.First()|};"),
+        Verify.InMachine("private readonly OrderedDictionary<int, int> d = []; [Command] public int A() => d.Keys.First();"))
+    { RunsGenerator = true, TestBehaviors = TestBehaviors.SkipGeneratedSourcesCheck }.RunAsync(TestContext.Current.CancellationToken);
+}
