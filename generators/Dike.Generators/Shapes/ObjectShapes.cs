@@ -113,7 +113,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         {
             if (SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, compilation.ObjectType.ContainingAssembly) || IsOfBaseLibrary(level))
             {
-                return $"its part {level.Name} belongs to the base library and hides its content";
+                return $"its part {level.Name} belongs to the base library and hides its content{(Substitutes.For(level.Name) is { } other ? "; use " + other : "")}";
             }
 
             var own = new List<ObjectMember>();

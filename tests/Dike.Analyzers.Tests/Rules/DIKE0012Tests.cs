@@ -42,6 +42,17 @@ public sealed class DIKE0012Tests
     [InlineData("public class D { public int X; [field: Transient] public event Action? Opened; } private D? held;")]
     public Task Data_IsQuiet(string members) => Verify.MachineAsync(members);
 
+    [Theory]
+    [InlineData("System.Collections.Concurrent.ConcurrentDictionary<int, int>", "; use a Dictionary: commands run one at a time")]
+    [InlineData("List<PriorityQueue<int, int>>", "; use a SortedDictionary whose key is the priority and a running number")]
+    [InlineData("Lazy<int>", "")]
+    public async Task Message_OfATypeWithASubstitute_NamesThat(string type, string advice)
+    {
+        IEnumerable<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"public {type}? Held;"));
+
+        Assert.EndsWith("hides its content" + advice, Assert.Single(said).GetMessage(null), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Message_NamesTheOffendingMember()
     {

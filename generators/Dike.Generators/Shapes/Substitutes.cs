@@ -1,0 +1,21 @@
+namespace Dike.Generators.Shapes;
+
+/// <summary>What serves in the place of a type of .NET that people keep data in and that cannot be written. Told nothing, they would mark it transient and lose that data.</summary>
+internal static class Substitutes
+{
+    public static string? For(string type) => type switch
+    {
+        "ConcurrentDictionary" => "a Dictionary: commands run one at a time",
+        "ConcurrentQueue" or "BlockingCollection" => "a Queue: commands run one at a time",
+        "ConcurrentStack" => "a Stack: commands run one at a time",
+        "ConcurrentBag" => "a List: commands run one at a time",
+        "PriorityQueue" => "a SortedDictionary whose key is the priority and a running number",
+        "LinkedList" => "a List or a Queue, or a SortedDictionary whose key is a running number",
+        "Collection" or "ObservableCollection" or "ArrayList" or "ImmutableQueue" or "ImmutableStack" => "a List<T> or an ImmutableList<T>",
+        "ReadOnlyCollection" or "ArraySegment" => "an ImmutableArray",
+        "ReadOnlyDictionary" or "Hashtable" => "a Dictionary<TKey, TValue> or an ImmutableDictionary<TKey, TValue>",
+        "BitArray" => "an array of bool or of numbers",
+        "StringBuilder" => "a string, or a List of them",
+        _ => null,
+    };
+}
