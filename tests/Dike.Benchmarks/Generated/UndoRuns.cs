@@ -90,9 +90,6 @@ internal static class UndoRuns
     private const string Plain = nameof(ListSum.Add);
     private const string WithContext = nameof(ListSum.AddWithContext);
 
-    /// <summary>As large as that of a real batch: its bytes count towards the next export.</summary>
-    private static readonly byte[] Payload = new byte[BatchCodec.HeaderBytes + (BatchSlots * BatchCodec.SizeOf(new LogEntry { Kind = LogEntryKind.Command, Key = "key", Arguments = new byte[sizeof(long)] }))];
-
     public static IEnumerable<Figure> Measure(GeneratedOptions options) =>
     [
         .. Loops.Compare(options, "undo_fields", 0, new Load(new MachineType<FlatSum>(), new FlatSum(), Plain, isInLog: true).Dispatch, "dispatch", LoadOf(0).Dispatch, BatchSlots),
@@ -100,6 +97,7 @@ internal static class UndoRuns
         .. Compare(options, "undo_replay_large", 10_000, load => load.WithReplay),
         .. Compare(options, "undo_replay_context", 100, load => load.WithReplay, WithContext),
         .. Compare(options, "undo_replay_timer", 100, load => load.WithReplay, isInLog: false),
+        .. Compare(options, "undo_replay_alone", 100, load => load.WithReplayOneByOne, LoadOf(100, batchSlots: 1)),
         .. Compare(options, "undo_replay_after_failure", 100, load => load.AfterFailure().WithReplay),
         .. Compare(options, "undo_proven", 100, load => load.WithReplay, AccountsOf(100)),
         .. Compare(options, "undo_proven_large", 10_000, load => load.WithReplay, AccountsOf(10_000)),
@@ -132,18 +130,26 @@ internal static class UndoRuns
         return type.Contract.NeedsTrialImport ? new Load(type, machine, Plain, isInLog: true) : throw new BenchmarkException($"This build makes no trial import of {nameof(CheckedSum)}.");
     }
 
-    private static Load LoadOf(int items, string command = Plain, bool isInLog = true)
+    private static Load LoadOf(int items, string command = Plain, bool isInLog = true, int batchSlots = BatchSlots)
     {
         var machine = new ListSum();
         machine.Ballast.AddRange(new long[items]);
-        return new Load(new MachineType<ListSum>(), machine, command, isInLog);
+        return new Load(new MachineType<ListSum>(), machine, command, isInLog, batchSlots);
+    }
+
+    /// <summary>Those between two snapshots. As large as real ones: their bytes count towards the next export.</summary>
+    private static EntryBatch[] BatchesOf(int slots)
+    {
+        byte[] payload = new byte[BatchCodec.HeaderBytes + (slots * BatchCodec.SizeOf(new LogEntry { Kind = LogEntryKind.Command, Key = "key", Arguments = new byte[sizeof(long)] }))];
+        return [.. Enumerable.Range(0, new GroupOptions().SnapshotEverySlots / slots).Select(index => new EntryBatch(Slot.First + (index * slots), slots, EntryKind.Commands, payload))];
     }
 
     /// <param name="type">The machine's class.</param>
     /// <param name="machine">The machine.</param>
     /// <param name="command">What runs on it.</param>
     /// <param name="isInLog">False for the command of a timer, which has to be kept.</param>
-    private sealed class Load(MachineType type, object machine, string command, bool isInLog)
+    /// <param name="batchSlots">How many commands share what a batch costs.</param>
+    private sealed class Load(MachineType type, object machine, string command, bool isInLog, int batchSlots = BatchSlots)
     {
         private readonly UndoPoints _points = new(type, new RunningHandler(hasClock: true));
         private readonly MachineCallScratch _scratch = NewScratch();
@@ -158,8 +164,7 @@ internal static class UndoRuns
         private readonly PendingTimer? _timer = isInLog ? null : new(default, "key", 0, new byte[sizeof(long)]);
 
         // The same ones again and again, so that what is allocated is the undo's own.
-        private readonly EntryBatch[] _batches =
-            [.. Enumerable.Range(0, new GroupOptions().SnapshotEverySlots / BatchSlots).Select(index => new EntryBatch(Slot.First + (index * BatchSlots), BatchSlots, EntryKind.Commands, Payload))];
+        private readonly EntryBatch[] _batches = BatchesOf(batchSlots);
 
         // What a snapshot exports in any case. Only its size counts here.
         private readonly ArrayBufferWriter<byte> _snapshot = ExportOf(type, machine);
@@ -190,7 +195,7 @@ internal static class UndoRuns
 
             EntryBatch batch = _batches[_next++];
             _points.Enter(new BatchStretch(batch, batch.First, Version: 1, LogTime: 0, Seed: 0), timerBytes: 0);
-            for (long slot = batch.First.Value, end = slot + BatchSlots; slot < end; slot++)
+            for (long slot = batch.First.Value, end = slot + batchSlots; slot < end; slot++)
             {
                 _points.TryPrepare(ref _kept);
                 Run();
@@ -198,6 +203,14 @@ internal static class UndoRuns
             }
 
             _points.Leave();
+        }
+
+        public void WithReplayOneByOne()
+        {
+            for (int index = 0; index < BatchSlots; index++)
+            {
+                WithReplay();
+            }
         }
 
         /// <summary>Counts also the search for what a wrong proof has let through, which each snapshot makes and no undo needs.</summary>
