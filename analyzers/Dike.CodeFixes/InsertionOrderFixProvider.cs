@@ -1,6 +1,7 @@
 using System.Composition;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeFixes;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -10,19 +11,22 @@ namespace Dike.CodeFixes;
 
 /// <summary>
 /// Makes a dictionary that is only added to an <c>OrderedDictionary</c>: it has had the order of insertion all along, but for restores, and now keeps it. Not one that is removed from, which
-/// would then take as long as it is large; nor a transient one, whose order no snapshot holds.
+/// would then take as long as it is large, or that is cleared, which a loop over it would not survive. And only a field that the generated snapshot holds: elsewhere the report would go and the fault stay.
 /// </summary>
 [ExportCodeFixProvider(LanguageNames.CSharp, Name = nameof(InsertionOrderFixProvider)), Shared]
 public sealed class InsertionOrderFixProvider() : EditingFixProvider("Keep the order of insertion (stored data becomes incompatible)", DIKE0005_HashOrderInHandler.Id)
 {
+    private const string Ordered = "OrderedDictionary";
+
     private protected override bool EditsCause => true;
 
     private protected override bool TryEdit(SyntaxNode node, SourceEdits edits)
     {
         if (edits.Model.GetOperation(node) is not IFieldReferenceOperation { Field: { DeclaredAccessibility: Accessibility.Private, IsStatic: false, DeclaringSyntaxReferences.Length: 1 } field }
-            || !field.Type.Is("System.Collections.Generic.Dictionary`2") || field.IsTransient()
+            || !field.Type.Is("System.Collections.Generic.Dictionary`2") || !IsWritten(field)
             || field.DeclaringSyntaxReferences[0].GetSyntax() is not VariableDeclaratorSyntax { Parent: VariableDeclarationSyntax { Variables.Count: 1 } declaration } variable
-            || variable.SyntaxTree != node.SyntaxTree)
+            || variable.SyntaxTree != node.SyntaxTree
+            || !edits.Model.LookupNamespacesAndTypes(variable.SpanStart, name: Ordered).All(type => type.IsOfFramework()))
         {
             return false;
         }
@@ -37,9 +41,12 @@ public sealed class InsertionOrderFixProvider() : EditingFixProvider("Keep the o
             return false;
         }
 
-        Array.ForEach(names, name => edits.Replace(name!.Identifier.Span, "OrderedDictionary"));
+        Array.ForEach(names, name => edits.Replace(name!.Identifier.Span, Ordered));
         return true;
     }
+
+    private static bool IsWritten(IFieldSymbol field) =>
+        !field.IsTransient() && SymbolNames.HasAttribute(field.ContainingType, KnownNames.StateMachineAttribute) && !SnapshotShape.MethodsOf(field.ContainingType).Any();
 
     private static GenericNameSyntax? NameIn(TypeSyntax? type) => type switch
     {
@@ -64,13 +71,14 @@ public sealed class InsertionOrderFixProvider() : EditingFixProvider("Keep the o
         IPropertyReferenceOperation { Property.Name: "Keys" or "Values" } part => IsOnlyEnumerated(part) || part.Parent.Symbol()?.Name is "Count" or "Contains",
         IPropertyReferenceOperation { Property: { IsIndexer: true } or { Name: "Count" or "Comparer" } } => true,
         IInvocationOperation { TargetMethod.Name: "Add" or "TryAdd" or "TryGetValue" or "ContainsKey" or "ContainsValue" } => true,
-
-        // A loop over a Dictionary ends when that is cleared; one over the other throws.
-        IInvocationOperation { TargetMethod.Name: "Clear" } => !use.Ancestors().Any(outer => outer is IForEachLoopOperation),
         ISimpleAssignmentOperation assignment => assignment.Target == use && assignment.Value.Syntax is CollectionExpressionSyntax or ImplicitObjectCreationExpressionSyntax,
         _ => use is not null && IsOnlyEnumerated(use),
     };
 
     private static bool IsOnlyEnumerated(IOperation items) =>
-        items.User() is IForEachLoopOperation or ISpreadOperation || items.Parent is IConversionOperation { Type.Name: "IEnumerable" or "IReadOnlyCollection" or "IReadOnlyDictionary" };
+        items.User() is IForEachLoopOperation or ISpreadOperation
+        || (items.Parent is IConversionOperation { Type.Name: "IEnumerable" or "IReadOnlyCollection" or "IReadOnlyDictionary" } && !IsOverloaded(items.User().Symbol()));
+
+    /// <summary>The other class is a list as well, so another overload may fit.</summary>
+    private static bool IsOverloaded(ISymbol? taker) => taker is IMethodSymbol && !taker.IsOfFramework() && taker.ContainingType.GetMembers(taker.Name).Length > 1;
 }

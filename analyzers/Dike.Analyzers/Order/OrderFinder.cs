@@ -76,7 +76,7 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases)
     private IMethodSymbol? MakerOf(IOperation value) => value.Type!.IsOf(engine.Compilation)
         ? value.Parent is IConversionOperation or ISpreadOperation ? value.Type!.Parameterless("GetEnumerator") : null
         : CallAliases.MethodOf(value) is { } method && method.IsOf(engine.Compilation)
-            && (SequenceTypes.IsCollection(value.Type) || method.Parameters.Any(list => SequenceTypes.KeepsOrderOfArrival(list.Type))) ? method : null;
+            && (SequenceTypes.IsCollection(value.Type) || method.Parameters.Any(list => SequenceTypes.KeepsOrderOfArrival(list.Type) || SequenceTypes.MayBeOrdered(list))) ? method : null;
 
     private Unordered[] ReturnedBy(ISymbol helper)
     {

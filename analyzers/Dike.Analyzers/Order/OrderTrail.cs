@@ -79,10 +79,15 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
     /// <summary>What a helper only hands back is judged by what its caller does with it.</summary>
     public ShownOrder? Leaving(ShownOrder? inside, IOperation call) => inside switch
     {
-        { Output.Ordinal: var ordinal } => OfAppended(call, call.Arguments().FirstOrDefault(argument => argument.Parameter?.Ordinal == ordinal)?.Value.Unconverted()),
+        { Output: { } output } => call.Arguments().FirstOrDefault(argument => argument.Parameter?.Ordinal == output.Ordinal)?.Value.Unconverted() is var given
+            && SequenceTypes.MayBeOrdered(output) && !MayBeOrderedDictionary(given, engine) ? null : OfAppended(call, given),
         { IsInResult: true } => Follow(call, call.Type),
         _ => inside?.Behind(call),
     };
+
+    /// <summary>Whether it is one, or the parameter of a helper that may be given one. A handler is given a hash collection.</summary>
+    public static bool MayBeOrderedDictionary(IOperation? table, DeterminismEngine engine) => SequenceTypes.IsOrderedDictionary(table?.Type)
+        || (table is IParameterReferenceOperation { Parameter: var parameter } && SequenceTypes.MayBeOrdered(parameter) && !engine.Types.IsRoot(parameter.ContainingSymbol));
 
     /// <summary>Whether the helper is entered for the first time, and may be.</summary>
     public bool Enters(ISymbol helper) => _followed.Count < MaxVariables && _followed.Add(helper);

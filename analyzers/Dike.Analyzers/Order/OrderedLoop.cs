@@ -115,6 +115,11 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
             return trail.OfAppended(call);
         }
 
+        if (IsSharedAndOrdered(call.Subject()) && Mutators.Stores(method) && call.Arguments.Any(DependsOnItem))
+        {
+            return trail.OfAppended(call, call.Subject()!.Unconverted());
+        }
+
         return Enter(engine, trail, method) is { } helper ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared) { ReturnSkipsItem = GoesOnAfter(call) }.Find(), call) : null;
 
         bool IsShared(IParameterSymbol? parameter) => !DependsOnItem(parameter is null ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
@@ -141,9 +146,15 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     /// <summary>A hash collection that the loop fills has its items in the order of the loop.</summary>
     private bool IsLocalTable(IOperation? collection) => collection is ILocalReferenceOperation && engine.Catalogue.OfType(collection.Type)?.Condition == Condition.ByHistory && IsOutside(collection);
 
-    /// <summary>A key that an ordered dictionary lacks goes to its end. One that was just read by the indexer is there.</summary>
-    private bool MayAppend(IPropertyReferenceOperation entry, IOperation value) => SequenceTypes.IsOrderedDictionary(entry.Instance?.Type) && IsOutside(entry.Instance!) && DependsOnItem(entry)
-        && !(value.Unconverted() is IBinaryOperation { LeftOperand: var read } && read.Syntax.IsEquivalentTo(entry.Syntax, topLevel: false));
+    private bool IsSharedAndOrdered(IOperation? table) => OrderTrail.MayBeOrderedDictionary(table?.Unconverted(), engine) && IsOutside(table!);
+
+    /// <summary>A key that an ordered dictionary lacks goes to its end. One that the indexer has just read, whatever the case, is there.</summary>
+    private bool MayAppend(IPropertyReferenceOperation entry, IOperation value) => IsSharedAndOrdered(entry.Instance) && DependsOnItem(entry)
+        && !value.DescendantsAndSelf().Any(read => read.Syntax.IsEquivalentTo(entry.Syntax, topLevel: false) && read.Ancestors().TakeWhile(outer => outer != value.Parent).All(RunsAllParts));
+
+    private static bool RunsAllParts(IOperation value) =>
+        value is IConversionOperation or IArgumentOperation or IInvocationOperation or IObjectCreationOperation or IMemberReferenceOperation or IWithOperation or ITupleOperation or IUnaryOperation
+            or IBinaryOperation { OperatorKind: not (BinaryOperatorKind.ConditionalAnd or BinaryOperatorKind.ConditionalOr) };
 
     private bool IsOwnExit(IOperation exit) => scope is ILoopOperation && exit.Function() == scope.Function();
 

@@ -37,6 +37,11 @@ internal static class DIKE0028_PackableLosesContent
             return [(path, $"MemoryPack makes a {type.Name} with the comparer of the culture; use a list, or take [MemoryPackable] off the type that holds it")];
         }
 
+        if (type.Is("System.Collections.Generic.OrderedDictionary`2"))
+        {
+            return [(path, "MemoryPack has no formatter for an OrderedDictionary, and throws; use a list, or take [MemoryPackable] off the type that holds it")];
+        }
+
         // A struct without references is copied as it is.
         if (type is not INamedTypeSymbol { IsUnmanagedType: false } named || PackableShapes.Find(named) is not { Form: TypeForm.Packable })
         {

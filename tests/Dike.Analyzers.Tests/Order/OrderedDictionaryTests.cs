@@ -9,6 +9,14 @@ public sealed class OrderedDictionaryTests
 {
     private const string State = "readonly OrderedDictionary<string, int> line = []; ";
 
+    private const string Extensions = """
+        }
+        static class Tables
+        {
+            public static void Note<T>(this IDictionary<T, int> to, T key) => to[key] = to.TryGetValue(key, out int n) ? n + 1 : 1;
+            public static void AddAll<T>(this IDictionary<T, int> to, IEnumerable<KeyValuePair<T, int>> all) { foreach (var (key, n) in all) to.Add(key, n); }
+        """;
+
     private const string First = " [Command] public int A() => d.First().Value;";
 
     [Theory]
@@ -21,6 +29,12 @@ public sealed class OrderedDictionaryTests
     [InlineData("OrderedDictionary<string, int> copy = []; [Command] public void A() => copy = [|new(stock)|];")]
     [InlineData("[Command] public int A() => [|new OrderedDictionary<string, int>(stock).GetAt(0)|].Value;")]
     [InlineData("[Command] public OrderedDictionary<string, int> A() { var all = new OrderedDictionary<string, int>(); foreach (string tag in tags) all[tag] = 1; return [|all|]; }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) [|line[tag] = line.ContainsKey(tag) ? line[tag] + 1 : 1|]; }")]
+    [InlineData("[Command] public void A() => [|Fill(line)|]; void Fill(IDictionary<string, int> to) { foreach (var (id, n) in stock) to[id] = n; }")]
+    [InlineData("[Command] public void A() => [|Pass(line)|]; void Pass(IDictionary<string, int> on) => Fill(on); void Fill(IDictionary<string, int> to) { foreach (string tag in tags) to.TryAdd(tag, 1); }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) [|line.Note(tag)|]; } " + Extensions)]
+    [InlineData("[Command] public void A() => [|line.AddAll(stock)|]; " + Extensions)]
+    [InlineData("[Command] public void A() => [|Both(stock, numbers)|]; void Both(IDictionary<string, int> to, List<int> all) { foreach (string tag in tags) { to[tag] = 1; all.Add(tag.Length); } }")]
     public Task Filled_InTheOrderOfAHashCollection_IsFlagged(string members) => Shop.FlagsAsync("DIKE0005", State + members);
 
     [Theory]
@@ -32,6 +46,10 @@ public sealed class OrderedDictionaryTests
     [InlineData("[Command] public void A() { foreach (string tag in tags.Order(StringComparer.Ordinal)) line[tag] = 1; }")]
     [InlineData("[Command] public int A() { var copy = new OrderedDictionary<string, int>(stock); return copy[name]; }")]
     [InlineData("readonly SortedList<int, int> ranked = []; [Command] public int A() { foreach (int n in stock.Values) ranked[n] = 1; return ranked.Keys[0] + ranked.First().Value; }")]
+    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) line[id] = Math.Max(n + line[id] + 1, 0); }")]
+    [InlineData("readonly OrderedDictionary<string, Item> items = []; [Command] public void A() { foreach (var (id, n) in stock) items[id] = items[id] with { Price = n }; }")]
+    [InlineData("[Command] public int A() { foreach (string tag in tags) stock.Note(tag); var copy = new Dictionary<string, int>(); copy.AddAll(stock); return copy[name]; } " + Extensions)]
+    [InlineData("[Command] public int A(IDictionary<string, int> sent) { foreach (string tag in tags) sent[tag] = 1; sent.AddAll(stock); return sent.Count; } " + Extensions)]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
 
     [Theory]
@@ -49,8 +67,9 @@ public sealed class OrderedDictionaryTests
         "Dictionary<int, int> d = new(); [Command] public int[] B(int n) { this.d[n] = d.GetValueOrDefault(n) + d.Keys.Count; d.TryAdd(1, 1); foreach (var e in d) count++; int[] all = [.. d.Keys]; d = []; return all; }",
         "OrderedDictionary<int, int> d = new(); [Command] public int[] B(int n) { this.d[n] = d.GetValueOrDefault(n) + d.Keys.Count; d.TryAdd(1, 1); foreach (var e in d) count++; int[] all = [.. d.Keys]; d = []; return all; }")]
     [InlineData("readonly Dictionary<int, int> d = []; [Command] public bool B() => d.Remove(1);", null)]
-    [InlineData("readonly Dictionary<int, int> d = []; [Command] public void B() => d.Clear();", "readonly OrderedDictionary<int, int> d = []; [Command] public void B() => d.Clear();")]
-    [InlineData("readonly Dictionary<int, int> d = []; [Command] public void B() { foreach (int n in d.Values) if (n < 0) d.Clear(); }", null)]
+    [InlineData("readonly Dictionary<int, int> d = []; [Command] public void B() => d.Clear();", null)]
+    [InlineData("readonly Dictionary<int, int> d = []; sealed class OrderedDictionary<TKey, TValue>;", null)]
+    [InlineData("readonly Dictionary<int, int> d = []; int F() => F(d); int F(IReadOnlyDictionary<int, int> all) => 1; int F(IReadOnlyList<KeyValuePair<int, int>> all) => 2;", null)]
     [InlineData("readonly Dictionary<int, int> d = []; [Command] public Dictionary<int, int> B() => d;", null)]
     [InlineData("readonly Dictionary<int, int> d = []; [Command] public int B() { Dictionary<int, int>.KeyCollection keys = d.Keys; return keys.Count; }", null)]
     [InlineData("Dictionary<int, int> d = []; [Command] public void B(Dictionary<int, int> other) => d = other;", null)]
@@ -59,6 +78,11 @@ public sealed class OrderedDictionaryTests
     [InlineData("public readonly Dictionary<int, int> d = [];", null)]
     [InlineData("[Transient] readonly Dictionary<int, int> d = [];", null)]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<InsertionOrderFixProvider>(members + First, expected is null ? null : expected + First);
+
+    [Theory]
+    [InlineData("[Transient] readonly Index index = new(); sealed class Index { readonly Dictionary<int, int> d = []; public int First() => d.First().Key; } [Command] public int A() => index.First();")]
+    [InlineData("} partial class Auction : ISnapshotState<int> { public int Export() => 0; public void Import(int snapshot) { } readonly Dictionary<int, int> d = [];" + First)]
+    public Task Fix_OfAFieldThatNoGeneratedSnapshotHolds_IsNotOffered(string members) => Shop.FixesAsync<InsertionOrderFixProvider>(members, null);
 
     [Fact]
     public Task Fix_BesideTheGeneratedPartOfTheMachine_IsOffered() => new RuleTest<InsertionOrderFixProvider>(

@@ -21,6 +21,7 @@ public sealed class DIKE0028Tests
     [InlineData("record P(string Name) { private int visits; public void Visit() => visits++; }", "'held.visits'", "not public")]
     [InlineData("record P(Q[] Inner, P? Next); " + Packable + "class Q { protected int N; }", "'held.Inner.N'", "not public")]
     [InlineData("record P(SortedSet<string> Names);", "'held.Names'", "culture")]
+    [InlineData("record P(OrderedDictionary<int, int> Line);", "'held.Line'", "no formatter")]
     [InlineData("class P { public SortedDictionary<string, int> Map { get; set; } = new(StringComparer.Ordinal); }", "'held.Map'", "culture")]
     [InlineData("class P { public SortedSet<int> Top { get; set; } = new(Comparer<int>.Create((a, b) => b - a)); }", "'held.Top'", "default comparer")]
     [InlineData("class P : B { [MemoryPack.MemoryPackConstructor] P() { } public P(int id) : base(id) { } } public class B { protected B() { } protected B(int id) => Id = id; public int Id { get; } }", "'held.Id'", "setter")]
