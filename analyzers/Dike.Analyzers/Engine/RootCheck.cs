@@ -36,14 +36,8 @@ internal sealed class RootCheck
         IEnumerable<Finding> late = _engine.Types.IsCommand(_root) ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value) : [];
 
         return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
-            .Concat(OnePerPlace(effects.Concat(OrdersOfSnapshot()).Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding.Fault));
+            .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding.Fault));
     }
-
-    /// <summary>Other arguments are the same on every replica. What a machine's own import gets only restored ones see, with its hash collections sorted.</summary>
-    private IEnumerable<ReachedEffect> OrdersOfSnapshot() =>
-        _root is IMethodSymbol { Parameters.Length: 1 } import && _engine.Types.IsOfSnapshot(import)
-            ? _search.Of(Reached.Visits[0].Visit, import.Parameters[0]).Where(reached => reached.Effect.Kind == EffectKind.Order)
-            : [];
 
     /// <summary>Whoever queries gets the items in some order, and nothing keeps it. A handler that is async has its one diagnostic for that. A machine's own import can restore references.</summary>
     private bool Concerns(Fault fault) => fault switch

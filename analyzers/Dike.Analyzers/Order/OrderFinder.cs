@@ -7,8 +7,13 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Dike.Analyzers.Order;
 
 /// <summary>Finds the values of one body that come in no order: hash collections, and what helpers make of them and return. <see cref="OrderTrail"/> says whether it matters.</summary>
-internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases)
+/// <param name="engine">The engine.</param>
+/// <param name="aliases">Those of the body.</param>
+/// <param name="ordered">Its parameters that one caller gives an <c>OrderedDictionary</c>.</param>
+internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases, params IParameterSymbol[] ordered)
 {
+    private readonly OrderedTables _tables = new(ordered);
+
     public void Add(IOperation operation, MemberSummary summary)
     {
         foreach ((Finding finding, Alias? collection, _) in Find(operation))
@@ -62,7 +67,7 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases)
     }
 
     private IEnumerable<Unordered> OfResult(IOperation value, ISymbol helper) =>
-        from returned in engine.Remember(helper, aliases.Calls.Depth, () => ReturnedBy(helper))
+        from returned in _tables.GivenBy(value) is { Length: > 0 } given ? ReturnedBy(helper, given) : engine.Remember(helper, aliases.Calls.Depth, () => ReturnedBy(helper, []))
         from collection in returned.Collection is not { } inner ? [null]
             : (helper.Name == "GetEnumerator" ? aliases.Of(value).Select(owner => owner.Then(inner)) : aliases.Calls.AtCall(value, [inner]).Cast<Alias?>()).Where(alias => alias is { IsItself: true })
         let shown = Followed(value, returned.Output)
@@ -70,17 +75,17 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases)
         select new Unordered(shown.Of(returned.Finding with { Steps = returned.Finding.Steps.Insert(0, new Step(value.Name(), value.Syntax)) }), collection, shown.Output);
 
     private ShownOrder? Followed(IOperation value, IParameterSymbol? output) =>
-        new OrderTrail(engine, aliases).Leaving(new ShownOrder([], IsSearch: false, IsInResult: true) { Output = output }, value);
+        new OrderTrail(engine, aliases, new OrderedTables(ordered)).Leaving(new ShownOrder([], IsSearch: false, IsInResult: true) { Output = output }, value);
 
     /// <summary>The method that gives the items: the enumerator of a collection of the project's own, or what has returned them.</summary>
     private IMethodSymbol? MakerOf(IOperation value) => value.Type!.IsOf(engine.Compilation)
         ? value.Parent is IConversionOperation or ISpreadOperation ? value.Type!.Parameterless("GetEnumerator") : null
         : CallAliases.MethodOf(value) is { } method && method.IsOf(engine.Compilation)
-            && (SequenceTypes.IsCollection(value.Type) || method.Parameters.Any(list => SequenceTypes.KeepsOrderOfArrival(list.Type) || SequenceTypes.MayBeOrdered(list))) ? method : null;
+            && (SequenceTypes.IsCollection(value.Type) || method.Parameters.Any(list => SequenceTypes.KeepsOrderOfArrival(list.Type)) || _tables.GivenBy(value).Length > 0) ? method : null;
 
-    private Unordered[] ReturnedBy(ISymbol helper)
+    private Unordered[] ReturnedBy(ISymbol helper, IParameterSymbol[] given)
     {
-        var inner = new OrderFinder(engine, new AliasFinder(engine, helper, aliases.Calls.Depth - 1));
+        var inner = new OrderFinder(engine, new AliasFinder(engine, helper, aliases.Calls.Depth - 1), given);
         return [.. engine.BodyOf(helper).SelectMany(body => body.Descendants()).SelectMany(inner.Find).Where(one => one.Finding.IsInResult).GroupBy(one => (one.Collection, one.Output?.Ordinal)).Select(same => same.First()).Take(8)];
     }
 

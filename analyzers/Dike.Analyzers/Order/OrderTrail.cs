@@ -12,7 +12,7 @@ namespace Dike.Analyzers.Order;
 /// Follows items that come in no order, through conversions, LINQ, locals and helpers, to where they are sorted, counted or kept: in a list, a text, a result, or by taking the first.
 /// Counting, looking up, and loops whose outcome is the same in any order are no fault; where it loses the track it is silent. One instance per collection.
 /// </summary>
-internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
+internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, OrderedTables tables)
 {
     private const int MaxVariables = 64;
 
@@ -29,6 +29,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
 
     private readonly HashSet<ISymbol> _followed = new(SymbolEqualityComparer.Default);
     private ISymbol[] _groupedBy = [];
+
+    public OrderedTables Tables { get; } = tables;
 
     /// <param name="items">The collection.</param>
     /// <param name="type">What it is to whoever takes it.</param>
@@ -79,15 +81,10 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
     /// <summary>What a helper only hands back is judged by what its caller does with it.</summary>
     public ShownOrder? Leaving(ShownOrder? inside, IOperation call) => inside switch
     {
-        { Output: { } output } => call.Arguments().FirstOrDefault(argument => argument.Parameter?.Ordinal == output.Ordinal)?.Value.Unconverted() is var given
-            && SequenceTypes.MayBeOrdered(output) && !MayBeOrderedDictionary(given, engine) ? null : OfAppended(call, given),
+        { Output.Ordinal: var ordinal } => OfAppended(call, call.Arguments().FirstOrDefault(argument => argument.Parameter?.Ordinal == ordinal)?.Value.Unconverted()),
         { IsInResult: true } => Follow(call, call.Type),
         _ => inside?.Behind(call),
     };
-
-    /// <summary>Whether it is one, or the parameter of a helper that may be given one. A handler is given a hash collection.</summary>
-    public static bool MayBeOrderedDictionary(IOperation? table, DeterminismEngine engine) => SequenceTypes.IsOrderedDictionary(table?.Type)
-        || (table is IParameterReferenceOperation { Parameter: var parameter } && SequenceTypes.MayBeOrdered(parameter) && !engine.Types.IsRoot(parameter.ContainingSymbol));
 
     /// <summary>Whether the helper is entered for the first time, and may be.</summary>
     public bool Enters(ISymbol helper) => _followed.Count < MaxVariables && _followed.Add(helper);
@@ -258,6 +255,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases)
             return SequenceTypes.KeepsOrderOfArrival(parameter.Type) ? ShownOrder.At(call) : null;
         }
 
+        Tables.Enter(call);
         ShownOrder? inside = engine.Catalogue.Find(helper) is null && engine.BodyOf(helper).LastOrDefault() is { } body ? OfVariable(parameter.ContainingSymbol is ITypeSymbol ? parameter : helper.Parameters[parameter.Ordinal], body) : null;
         return Leaving(inside, call);
     }

@@ -115,11 +115,12 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
             return trail.OfAppended(call);
         }
 
-        if (IsSharedAndOrdered(call.Subject()) && Mutators.Stores(method) && call.Arguments.Any(DependsOnItem))
+        if (IsSharedAndOrdered(call.Subject()?.Unconverted()) && Mutators.Stores(method) && call.Arguments.Any(DependsOnItem))
         {
             return trail.OfAppended(call, call.Subject()!.Unconverted());
         }
 
+        trail.Tables.Enter(call);
         return Enter(engine, trail, method) is { } helper ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared) { ReturnSkipsItem = GoesOnAfter(call) }.Find(), call) : null;
 
         bool IsShared(IParameterSymbol? parameter) => !DependsOnItem(parameter is null ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
@@ -146,15 +147,15 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     /// <summary>A hash collection that the loop fills has its items in the order of the loop.</summary>
     private bool IsLocalTable(IOperation? collection) => collection is ILocalReferenceOperation && engine.Catalogue.OfType(collection.Type)?.Condition == Condition.ByHistory && IsOutside(collection);
 
-    private bool IsSharedAndOrdered(IOperation? table) => OrderTrail.MayBeOrderedDictionary(table?.Unconverted(), engine) && IsOutside(table!);
+    private bool IsSharedAndOrdered(IOperation? table) => trail.Tables.Contains(table) && IsOutside(table!);
 
     /// <summary>A key that an ordered dictionary lacks goes to its end. One that the indexer has just read, whatever the case, is there.</summary>
     private bool MayAppend(IPropertyReferenceOperation entry, IOperation value) => IsSharedAndOrdered(entry.Instance) && DependsOnItem(entry)
-        && !value.DescendantsAndSelf().Any(read => read.Syntax.IsEquivalentTo(entry.Syntax, topLevel: false) && read.Ancestors().TakeWhile(outer => outer != value.Parent).All(RunsAllParts));
+        && !value.DescendantsAndSelf().Any(read => read.Syntax.IsEquivalentTo(entry.Syntax, topLevel: false) && !read.Ancestors().Prepend(read).TakeWhile(part => part != value.Parent).Any(MayBeLeftOut));
 
-    private static bool RunsAllParts(IOperation value) =>
-        value is IConversionOperation or IArgumentOperation or IInvocationOperation or IObjectCreationOperation or IMemberReferenceOperation or IWithOperation or ITupleOperation or IUnaryOperation
-            or IBinaryOperation { OperatorKind: not (BinaryOperatorKind.ConditionalAnd or BinaryOperatorKind.ConditionalOr) };
+    private static bool MayBeLeftOut(IOperation part) => part is IAnonymousFunctionOperation or INameOfOperation
+        || (part.Parent is IConditionalOperation or ISwitchExpressionOperation or ICoalesceOperation or ICoalesceAssignmentOperation or IConditionalAccessOperation
+            or IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalAnd or BinaryOperatorKind.ConditionalOr } && part != part.Parent.ChildOperations.First());
 
     private bool IsOwnExit(IOperation exit) => scope is ILoopOperation && exit.Function() == scope.Function();
 

@@ -28,9 +28,6 @@ internal static class SequenceTypes
     /// <summary>It has an order as a list has, but its indexer takes a key, and appends.</summary>
     public static bool IsOrderedDictionary(ITypeSymbol? type) => type?.Name == "OrderedDictionary";
 
-    /// <summary>Whether only the caller knows if what is stored in it keeps its order.</summary>
-    public static bool MayBeOrdered(IParameterSymbol? parameter) => parameter is { Type.Name: "IDictionary", ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.Ordinary } };
-
     public static bool IsSorted(ITypeSymbol? type) => type?.Name.Contains("Sorted") == true;
 
     public static bool IsCollection(ITypeSymbol? type) => type is { SpecialType: not (>= SpecialType.System_Void and <= SpecialType.System_String) } && (IsEnumerable(type) || type.OriginalDefinition.AllInterfaces.Any(IsEnumerable));

@@ -14,12 +14,10 @@ internal sealed record ShownOrder(ImmutableArray<Step> Steps, bool IsSearch, boo
     /// <summary>The parameter, a list, in which they are returned.</summary>
     public IParameterSymbol? Output { get; init; }
 
-    private (bool, bool, bool) Rank => (SequenceTypes.MayBeOrdered(Output), IsInResult, IsSearch);
-
     public static ShownOrder At(IOperation site, bool isSearch = false, bool isInResult = false) => new([new Step(null, site.Syntax)], isSearch, isInResult);
 
     public static ShownOrder? Worst(IEnumerable<ShownOrder?> all) =>
-        all.Aggregate((ShownOrder?)null, static (worst, one) => worst is null || (one is not null && one.Rank.CompareTo(worst.Rank) < 0) ? one : worst);
+        all.Aggregate((ShownOrder?)null, static (worst, one) => worst is null || (one is not null && (one.IsInResult, one.IsSearch).CompareTo((worst.IsInResult, worst.IsSearch)) < 0) ? one : worst);
 
     public ShownOrder Behind(IOperation call) => this with { Steps = Steps.Insert(0, new Step(call.Symbol(), call.Syntax)) };
 

@@ -36,14 +36,6 @@ public sealed class SnapshotMethodsTests
     public Task Export_OfAHashCollectionsOrder_IsFlagged(string members) => Verify.SourceAsync(Machine("string[]", members));
 
     [Theory]
-    [InlineData("private readonly List<int> line = []; public HashSet<int> Export() => [.. line]; public void Import(HashSet<int> snapshot) => {|DIKE0005:line.AddRange(snapshot)|};")]
-    [InlineData("private readonly OrderedDictionary<int, int> line = []; public HashSet<int> Export() => [.. line.Keys]; "
-        + "void ISnapshotState<HashSet<int>>.Import(HashSet<int> snapshot) { foreach (int key in snapshot) {|DIKE0005:line[key] = 0|}; }")]
-    public Task Import_ThatTakesAnOrderFromAHashCollection_IsFlagged(string members) => Verify.SourceAsync(Machine("HashSet<int>", members));
-
-    [Theory]
-    [InlineData("HashSet<int>", "private readonly List<int> line = []; public HashSet<int> Export() => [.. line]; public void Import(HashSet<int> snapshot) => line.AddRange(snapshot.Order());")]
-    [InlineData("Dictionary<int, int>", "private Dictionary<int, int> all = []; public Dictionary<int, int> Export() => all; public void Import(Dictionary<int, int> snapshot) { all = new(snapshot); foreach (var (k, v) in snapshot) all[k] = v; }")]
     [InlineData("string[]", "private readonly HashSet<string> names = []; public string[] Export() => [.. names.Order(StringComparer.Ordinal)]; public void Import(string[] snapshot) => names.UnionWith(snapshot);")]
     [InlineData("HashSet<string>", "private readonly HashSet<string> names = []; public HashSet<string> Export() => names; public void Import(HashSet<string> snapshot) => names.UnionWith(snapshot);")]
     [InlineData("long", "private readonly Func<long, long> twice = n => 2 * n; public event Action? Changed; public long Export() => twice(value); public void Import(long snapshot) { value = snapshot / 2; Changed?.Invoke(); }")]

@@ -1,5 +1,6 @@
 using Dike.Analyzers.Tests.Verification;
 using Dike.CodeFixes;
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Testing;
 
 namespace Dike.Analyzers.Tests.Order;
@@ -35,7 +36,15 @@ public sealed class OrderedDictionaryTests
     [InlineData("[Command] public void A() { foreach (string tag in tags) [|line.Note(tag)|]; } " + Extensions)]
     [InlineData("[Command] public void A() => [|line.AddAll(stock)|]; " + Extensions)]
     [InlineData("[Command] public void A() => [|Both(stock, numbers)|]; void Both(IDictionary<string, int> to, List<int> all) { foreach (string tag in tags) { to[tag] = 1; all.Add(tag.Length); } }")]
+    [InlineData("[Command] public void A() => [|Both(stock, line)|]; void Both(IDictionary<string, int> a, IDictionary<string, int> b) { foreach (string tag in tags) { a[tag] = 1; b[tag] = 1; } }")]
+    [InlineData("[Command] public void A() => [|Note(stock)|]; void Note(IDictionary<string, int> seen) => numbers.AddRange(tags.Where(tag => seen.TryAdd(tag, 1)).Select(tag => tag.Length));")]
     public Task Filled_InTheOrderOfAHashCollection_IsFlagged(string members) => Shop.FlagsAsync("DIKE0005", State + members);
+
+    [Fact]
+    public Task Loop_ThatFillsAPlainDictionaryAndEndsEarly_IsStillFlagged() => Shop.FlagsAsync(
+        "DIKE0005",
+        "[Command] public void A() => [|Take(stock)|]; void Take(IDictionary<string, int> to) { foreach (string tag in tags) { if (to.Count >= 3) break; to[tag] = 1; } }",
+        DiagnosticSeverity.Warning);
 
     [Theory]
     [InlineData("[Command] public string A(string id) { line[id] = 1; return line.First().Key + line.GetAt(0).Key + string.Join(',', line.Keys); }")]
@@ -46,6 +55,7 @@ public sealed class OrderedDictionaryTests
     [InlineData("[Command] public void A() { foreach (string tag in tags.Order(StringComparer.Ordinal)) line[tag] = 1; }")]
     [InlineData("[Command] public int A() { var copy = new OrderedDictionary<string, int>(stock); return copy[name]; }")]
     [InlineData("readonly SortedList<int, int> ranked = []; [Command] public int A() { foreach (int n in stock.Values) ranked[n] = 1; return ranked.Keys[0] + ranked.First().Value; }")]
+    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) line[id] = line[id] > n ? line[id] - n : 0; }")]
     [InlineData("[Command] public void A() { foreach (var (id, n) in stock) line[id] = Math.Max(n + line[id] + 1, 0); }")]
     [InlineData("readonly OrderedDictionary<string, Item> items = []; [Command] public void A() { foreach (var (id, n) in stock) items[id] = items[id] with { Price = n }; }")]
     [InlineData("[Command] public int A() { foreach (string tag in tags) stock.Note(tag); var copy = new Dictionary<string, int>(); copy.AddAll(stock); return copy[name]; } " + Extensions)]
