@@ -1,7 +1,6 @@
 using Dike.Analyzers.Tests.Verification;
 using Dike.CodeFixes;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Testing;
 
 namespace Dike.Analyzers.Tests.Order;
 
@@ -93,10 +92,4 @@ public sealed class OrderedDictionaryTests
     [InlineData("[Transient] readonly Index index = new(); sealed class Index { readonly Dictionary<int, int> d = []; public int First() => d.First().Key; } [Command] public int A() => index.First();")]
     [InlineData("} partial class Auction : ISnapshotState<int> { public int Export() => 0; public void Import(int snapshot) { } readonly Dictionary<int, int> d = [];" + First)]
     public Task Fix_OfAFieldThatNoGeneratedSnapshotHolds_IsNotOffered(string members) => Shop.FixesAsync<InsertionOrderFixProvider>(members, null);
-
-    [Fact]
-    public Task Fix_BesideTheGeneratedPartOfTheMachine_IsOffered() => new RuleTest<InsertionOrderFixProvider>(
-        Verify.InMachine("private readonly Dictionary<int, int> d = []; [Command] public int A() => {|DIKE0005:d.Keys.First()|};"),
-        Verify.InMachine("private readonly OrderedDictionary<int, int> d = []; [Command] public int A() => d.Keys.First();"))
-    { RunsGenerator = true, TestBehaviors = TestBehaviors.SkipGeneratedSourcesCheck }.RunAsync(TestContext.Current.CancellationToken);
 }

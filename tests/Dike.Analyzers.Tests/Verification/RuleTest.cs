@@ -23,9 +23,5 @@ internal sealed class RuleTest<TFix> : CSharpCodeFixTest<HandlerDeterminismAnaly
         }
     }
 
-    public bool RunsGenerator { get; init; }
-
-    protected override IEnumerable<Type> GetSourceGenerators() => RunsGenerator ? [typeof(Generators.DikeGenerator)] : [];
-
     protected override IEnumerable<DiagnosticAnalyzer> GetDiagnosticAnalyzers() => [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer()];
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Reflection;
 using Dike.CodeFixes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeActions;
@@ -9,18 +10,20 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Dike.Analyzers.Tests.Verification;
 
-/// <summary>A project of one source file as its author takes it through time: edits, fixes, releases. Generator and all analyzers run on it, as in a build.</summary>
+/// <summary>A project of one source file as its author takes it through time: edits, fixes, releases. Generator and all analyzers run on it, as in a build, and fixes see the generated code, as in an editor.</summary>
 internal sealed class UserProject : IDisposable
 {
     public const string Shipped = "DikeContracts.Shipped.txt";
     public const string Unshipped = "DikeContracts.Unshipped.txt";
+
+    private static readonly AnalyzerFileReference Generator = new(typeof(Generators.DikeGenerator).Assembly.Location, new LoadedAlready());
 
     private readonly AdhocWorkspace _workspace = new();
     private Project _project;
 
     public UserProject(string source, CSharpParseOptions? options = null) => _project = _workspace.AddProject("Machines", LanguageNames.CSharp)
         .WithParseOptions(options ?? AnalyzerRun.Parse).WithCompilationOptions(AnalyzerRun.Compile().Options).WithMetadataReferences(References.All)
-        .AddDocument("Machines.cs", Verify.WithUsings(source)).Project;
+        .AddAnalyzerReference(Generator).AddDocument("Machines.cs", Verify.WithUsings(source)).Project;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -52,8 +55,10 @@ internal sealed class UserProject : IDisposable
     /// <summary>The errors of the compiler, and all that the analyzers say.</summary>
     public async Task<ImmutableArray<Diagnostic>> DiagnosticsAsync()
     {
+        // The workspace keeps the failures of a generator to itself.
+        Compilation written = (await _project.GetCompilationAsync(Token))!.RemoveAllSyntaxTrees().AddSyntaxTrees((await _project.Documents.Single().GetSyntaxTreeAsync(Token))!);
         CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], _project.AnalyzerOptions.AdditionalFiles, (CSharpParseOptions?)_project.ParseOptions)
-            .RunGeneratorsAndUpdateCompilation((await _project.GetCompilationAsync(Token))!, out Compilation generated, out ImmutableArray<Diagnostic> failures, Token);
+            .RunGeneratorsAndUpdateCompilation(written, out Compilation generated, out ImmutableArray<Diagnostic> failures, Token);
         Assert.Empty(failures);
         ImmutableArray<Diagnostic> all = await generated.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new ProofHintAnalyzer()], _project.AnalyzerOptions)
             .GetAllDiagnosticsAsync(Token);
@@ -120,6 +125,13 @@ internal sealed class UserProject : IDisposable
         CodeAction? action = null;
         await provider.RegisterCodeFixesAsync(new CodeFixContext(_project.Documents.Single(), diagnostics[0], (offered, _) => action = offered, Token));
         return (diagnostics, action);
+    }
+
+    private sealed class LoadedAlready : IAnalyzerAssemblyLoader
+    {
+        public void AddDependencyLocation(string fullPath) => Assert.Equal(typeof(Generators.DikeGenerator).Assembly.Location, fullPath);
+
+        public Assembly LoadFromPath(string fullPath) => typeof(Generators.DikeGenerator).Assembly;
     }
 
     private sealed class Found(IEnumerable<Diagnostic> diagnostics) : FixAllContext.DiagnosticProvider
