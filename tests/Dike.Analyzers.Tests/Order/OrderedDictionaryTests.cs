@@ -62,6 +62,14 @@ public sealed class OrderedDictionaryTests
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
 
     [Theory]
+    [InlineData("[|all.Add(new Key(), 1)|]")]
+    [InlineData("[|all.Insert(0, new Key(), 1)|]")]
+    public Task Stored_UnderAKeyWhoseEqualsReadsTheClock_IsFlagged(string call) => Shop.FlagsAsync(
+        "DIKE0001",
+        $"[Command] public void A() {{ var all = new OrderedDictionary<Key, int>(); {call}; }} "
+        + "sealed class Key { public override bool Equals(object? other) => DateTime.UtcNow.Second > 0; public override int GetHashCode() => 0; }");
+
+    [Theory]
     [InlineData("[Query] public int A() { [|line.SetAt(0, 1)|]; return 1; }")]
     [InlineData("readonly SortedList<int, int> ranked = []; [Query] public int A() { [|ranked.SetValueAtIndex(0, 1)|]; return 1; }")]
     [InlineData("readonly OrderedDictionary<int, Order> booked = []; [Query] public int A() { [|booked.GetAt(0).Value.Grow()|]; return 1; }")]

@@ -94,6 +94,25 @@ public sealed class ReferenceTests
         Assert.Equal(true, Call(restored, "IsOne", "c", "a"));
     }
 
+    [Fact]
+    public void Import_SuchObjectsAsKeysOfAnOrderedDictionary_AreTheSameObjectsAgain()
+    {
+        const string Line = """
+            [StateMachine]
+            public sealed partial class Line
+            {
+                private readonly OrderedDictionary<Node, Node> all = [];
+                [Command] public void Add() { Node a = new() { Value = 2 }, b = new() { Value = 1, Next = a }; (all[a], all[b]) = (b, a); }
+                [Query] public bool IsWhole() => all.GetAt(0) is { Key.Value: 2 } first && all[first.Value] == first.Key && first.Value.Next == first.Key;
+            }
+            """;
+        MachineProbe probe = MachineProbe.Of(Consumer.Of(Node, Line).Load(), "Line");
+        object machine = probe.Create();
+        Call(machine, "Add");
+
+        Assert.Equal(true, Call(probe.Import(probe.Export(machine)), "IsWhole"));
+    }
+
     [Theory]
     [InlineData("HashSet<Node> held = []; [Command] public void Add() => held.Add(new());")]
     [InlineData("Dictionary<Node, int> held = []; [Command] public void Add() => held.Add(new(), 1);")]
