@@ -44,11 +44,15 @@ internal struct PastCommands()
     public long Bytes { get; private set; }
 
     /// <summary>The next commands are of this stretch.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Enter(in BatchStretch stretch, bool areLinked)
     {
         Invariant.Require(_stretches.Count == 0 || stretch.First > _stretches[^1].First, $"slot {stretch.First} behind {Slots} slots");
         _first = _stretches.Count == 0 ? stretch.First : _first;
-        _stretches.Add(stretch);
+
+        // Not by Add: the JIT copies a whole struct with a reference into the heap by `rep movs`, which is slow to start.
+        CollectionsMarshal.SetCount(_stretches, _stretches.Count + 1);
+        CollectionsMarshal.AsSpan(_stretches)[^1] = new(stretch.Batch, stretch.First, stretch.Version, stretch.LogTime, stretch.Seed);
         Bytes += stretch.Batch.Payload.Length;
         Slots = checked((int)(stretch.Batch.Last.Value + 1 - _first.Value));
         if (areLinked)

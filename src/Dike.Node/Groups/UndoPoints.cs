@@ -91,26 +91,26 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
     /// <summary>The next commands are of this stretch.</summary>
     /// <param name="stretch">The stretch.</param>
     /// <param name="timerBytes">The <see cref="Timers.TimerTable.BytesEverSet"/> so far.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Enter(in BatchStretch stretch, long timerBytes)
     {
-        Invariant.Require(timerBytes >= _timerBytes, $"{timerBytes} bytes of timers after {_timerBytes}");
-        _commands.Weigh(_replays ? timerBytes - _timerBytes : 0);
-        _timerBytes = timerBytes;
-        TimeSpan mostTime = (_hasUndone ? MostTime : MostTimeAtFirst) + TimeSpan.FromMicroseconds(Bytes / ExportBytesPerMicrosecond);
-        if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes || _applied > mostTime)
+        if (!_replays)
         {
-            _wasFull = true;
-            DropCommands();
+            return;
         }
 
-        if (_replays)
+        // Below the least that any bound can be, none has to be worked out.
+        if (timerBytes != _timerBytes || _commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes || _applied > MostTime)
         {
-            _commands.Enter(stretch, _hasUndone);
-            _entered ??= notes?.Now;
+            KeepBounds(timerBytes);
         }
+
+        _commands.Enter(stretch, _hasUndone);
+        _entered ??= notes?.Now;
     }
 
     /// <summary>The stretches that were entered have been applied.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Leave()
     {
         if (_entered is { } entered)
@@ -246,6 +246,19 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
         }
 
         _wasFull = false;
+    }
+
+    private void KeepBounds(long timerBytes)
+    {
+        Invariant.Require(timerBytes >= _timerBytes, $"{timerBytes} bytes of timers after {_timerBytes}");
+        _commands.Weigh(timerBytes - _timerBytes);
+        _timerBytes = timerBytes;
+        TimeSpan mostTime = (_hasUndone ? MostTime : MostTimeAtFirst) + TimeSpan.FromMicroseconds(Bytes / ExportBytesPerMicrosecond);
+        if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes || _applied > mostTime)
+        {
+            _wasFull = true;
+            DropCommands();
+        }
     }
 
     private bool LeadsTo(in KeptMachine kept) => kept is { Room: > 0, Point: { } point } && point.Machine == kept.Machine && (kept.Last == 0 || point.Era == _era);

@@ -21,7 +21,7 @@ internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null, 
     public long Number => Volatile.Read(ref _number);
 
     /// <summary>The coarse clock, which is several times as quick to read. Most batches take none of its ticks and a few a whole one, so their sum is about right.</summary>
-    public TimeSpan Now => hasClock ? TimeSpan.FromMilliseconds(Environment.TickCount64) : TimeSpan.Zero;
+    public TimeSpan Now => new(hasClock ? Environment.TickCount64 * TimeSpan.TicksPerMillisecond : 0);
 
     public void Enter(in HandlerCall call)
     {
