@@ -136,7 +136,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             emitter.EmitAccessor(AccessorOf(codec, part), model, codec.IsReference);
 
             // Where old data lack it, what the constructor makes of the default counts, as when their commands run again: Tags = tags ?? [].
-            string ifGiven = part.IsAppended && codec.ConstructorParts.Contains(index) ? $"if (count > {Number(index)}) " : "";
+            string ifGiven = part is { IsAppended: true, IsMadeByConstructor: true } ? $"if (count > {Number(index)}) " : "";
             string ifChanged = part.Correction is null ? "" : $"if (!{emitter.Shared(codec, $"HaveSameBits(value.{part.Member}, {locals[index]})")}) ";
             read.Line($"{ifGiven}{ifChanged}{field} = {(IsFilledLater(part) ? $"{IfAbsent(codec, index)}{emitter.MethodOfPart(codec, index, "Fill")}({locals[index]}, {field})" : locals[index])};");
         }
@@ -182,10 +182,10 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
 
     private static string AccessorOf(CodecModel codec, CodecPart part) => $"FieldOf{codec.Name}_{part.Member.TrimStart('@')}";
 
-    /// <summary>What stands for a parameter that the data lack is still the constructor's to say.</summary>
+    /// <summary>What stands for a parameter that the data lack is still the constructor's to say, unless it is known to store the default.</summary>
     private static string WithoutConstructor(CodecModel codec)
     {
-        int last = codec.ConstructorParts.Where(index => codec.Parts[index].IsAppended).DefaultIfEmpty(-1).Max();
+        int last = codec.ConstructorParts.Where(index => codec.Parts[index] is { IsAppended: true, IsMadeByConstructor: true }).DefaultIfEmpty(-1).Max();
         return !codec.IsReference ? "default"
             : (last < 0 ? "" : $"count <= {Number(last)} ? {Construct(codec)} : ")
                 + $"({codec.Type})global::System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof({codec.Type}))";

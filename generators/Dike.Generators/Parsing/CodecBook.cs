@@ -136,8 +136,9 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 
     private CodecPart PartOf(Entry entry, int index, string codec) => entry.Shape switch
     {
-        { Object: { } members } shape => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? DefaultValues.OfMember(members, index) : null)
+        { Object: { } members } shape => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? AbsentMembers.ValueOf(members, index, types) : null)
         {
+            IsMadeByConstructor = AbsentMembers.IsMadeByConstructor(members, index),
             Field = entry.SkipsConstructor ? ToModel(members.Members[index], ComparerSource.Default)
                 : members.FieldMembers.Contains(index) ? ToModel(members.Members[index], MemberComparers.Of(members, index, types))
                 : null,

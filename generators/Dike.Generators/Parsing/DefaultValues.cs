@@ -1,6 +1,4 @@
 using System.Globalization;
-using Dike.Generators.Models;
-using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -22,28 +20,18 @@ internal static class DefaultValues
             return "default";
         }
 
-        ITypeSymbol type = parameter.Type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable
-            ? nullable.TypeArguments[0]
-            : parameter.Type;
-        return type.TypeKind == TypeKind.Enum ? $"({TypeNames.ForCodec(type)})({Literal(value)})" : Literal(value);
+        return Of(value, parameter.Type);
     }
 
-    /// <summary>What a member of a class is if it is not given: as in C#. Null where that is not known without making the object, or would be a null that its type excludes.</summary>
-    public static string? OfMember(ObjectShape shape, int index)
-    {
-        ObjectMember member = shape.Members[index];
-        if (shape.ConstructorMembers.IndexOf(index) is >= 0 and int parameter)
-        {
-            return Of(shape.Constructor.Parameters[parameter]);
-        }
+    /// <summary>A constant as source text for a value of this type.</summary>
+    public static string Of(object value, ITypeSymbol type) =>
+        WithoutNullable(type) is { TypeKind: TypeKind.Enum } names ? $"({TypeNames.ForCodec(names)})({Literal(value)})" : Literal(value);
 
-        if (shape.IsMadeOfNothing)
-        {
-            return CodecPart.Initial;
-        }
+    public static ITypeSymbol WithoutNullable(ITypeSymbol type) =>
+        type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable ? nullable.TypeArguments[0] : type;
 
-        return member.Initializer is not null || member.IsRequired || TypeNames.ExcludesNull(member.Type) ? null : "default";
-    }
+    /// <summary>Whether a constant has the bits of the default of its type, which <c>0.0m</c> and <c>-0d</c> have not.</summary>
+    public static bool IsZero(object value) => Literal(value) is "0" or "0f" or "0d" or "0m" or "false" or @"'\0'";
 
     /// <summary>A constant as source text.</summary>
     public static string Literal(object value) => value switch
