@@ -1,4 +1,5 @@
 using System.Text;
+using Dike.Analyzers.Rules;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -7,14 +8,26 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Dike.Analyzers;
 
 /// <summary>
-/// A hash of what a handler says: its tokens, those of the constructors, which make what it starts from, and those of the machine's own members that these name, and so on.
-/// By names alone, so a local that is called like a member brings that member in; that costs a hint too many at worst.
+/// A hash of what a handler says: its tokens, those of the constructors, which make what it starts from, and those of the members that these name, and so on. Members are those of the machine,
+/// and of the project's types that it writes. By names alone, so a local that is called like a member brings that member in; that costs a hint too many at worst.
 /// </summary>
-internal sealed class BodyHashes(INamedTypeSymbol machine)
+internal sealed class BodyHashes
 {
     private const int Digits = 8;
 
-    private readonly ILookup<string, ISymbol> _members = MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).ToLookup(member => member.Name, StringComparer.Ordinal);
+    /// <summary>With the name of a type behind it, the name of that type's constructors; alone, of those of all types, which a <c>new(…)</c> may mean.</summary>
+    private const string New = "new ";
+
+    private readonly ILookup<string, SyntaxNode> _bodies;
+    private readonly ILookup<string, SyntaxNode> _ofTypes;
+    private readonly Dictionary<SyntaxNode, (string Text, HashSet<string> Names)> _read = [];
+
+    public BodyHashes(MachineShape machine)
+    {
+        _bodies = BodiesOf(MachineLevels.Of(machine.Type)).ToLookup(body => body.Name, body => body.Code, StringComparer.Ordinal);
+        _ofTypes = TypePart.AllOf(machine).Select(part => part.Shape.Type.OriginalDefinition).OfType<INamedTypeSymbol>().Where(type => type.TypeKind != TypeKind.Enum).Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default)
+            .SelectMany(type => CodeOf(type, machine.Type.ContainingAssembly)).Distinct().ToLookup(body => body.Name, body => body.Code, StringComparer.Ordinal);
+    }
 
     public string Of(IMethodSymbol handler, CancellationToken cancellationToken)
     {
@@ -22,21 +35,16 @@ internal sealed class BodyHashes(INamedTypeSymbol machine)
         var seen = new HashSet<string>(StringComparer.Ordinal) { handler.Name, WellKnownMemberNames.InstanceConstructorName, WellKnownMemberNames.StaticConstructorName };
         for (var open = new Stack<string>(seen); open.Count > 0;)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             string name = open.Pop();
-            IEnumerable<SyntaxReference> declarations = _members[name].SelectMany(member => ((member as IMethodSymbol)?.PartialImplementationPart ?? member).DeclaringSyntaxReferences);
-            foreach (SyntaxNode body in declarations.SelectMany(reference => reference.GetSyntax(cancellationToken).ChildNodes()).Where(part => IsBody(part, name)))
+            foreach (SyntaxNode body in _bodies[name].Concat(_ofTypes[name]))
             {
-                var text = new StringBuilder(name == handler.Name ? "" : name);
-                foreach (SyntaxToken token in body.DescendantTokens())
+                (string text, HashSet<string> names) = _read.TryGetValue(body, out (string, HashSet<string>) known) ? known : _read[body] = Read(body);
+                bodies.Add(name == handler.Name ? text : name + text);
+                foreach (string next in names.Where(seen.Add))
                 {
-                    text.Append(token.Text).Append(' ');
-                    if (token.IsKind(SyntaxKind.IdentifierToken) && seen.Add(token.ValueText))
-                    {
-                        open.Push(token.ValueText);
-                    }
+                    open.Push(next);
                 }
-
-                bodies.Add(text.ToString());
             }
         }
 
@@ -47,6 +55,64 @@ internal sealed class BodyHashes(INamedTypeSymbol machine)
 
     public static bool IsBody(SyntaxNode part, string member) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax
         || (member == WellKnownMemberNames.InstanceConstructorName && part is ConstructorInitializerSyntax or ParameterListSyntax or BaseListSyntax);
+
+    private static IEnumerable<(string Name, SyntaxNode Code)> BodiesOf(IEnumerable<INamedTypeSymbol> levels) =>
+        from member in levels.SelectMany(level => level.GetMembers())
+        from reference in ((member as IMethodSymbol)?.PartialImplementationPart ?? member).DeclaringSyntaxReferences
+        from part in reference.GetSyntax().ChildNodes()
+        where IsBody(part, member.Name)
+        select (member.Name, part);
+
+    /// <summary>Without what only declares or stores a member: to append one changes no command.</summary>
+    private static IEnumerable<(string Name, SyntaxNode Code)> CodeOf(INamedTypeSymbol type, IAssemblySymbol own) =>
+        BodiesOf(MachineLevels.Of(type).Where(level => SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, own))).SelectMany(body => body.Name switch
+        {
+            WellKnownMemberNames.InstanceConstructorName => StepsOf(body.Code).Where(step => !OnlyStores(step)).SelectMany(step => new[] { (New + type.Name, step), (New, step) }),
+            WellKnownMemberNames.StaticConstructorName => [(type.Name, body.Code)],
+            _ => body.Code is AccessorListSyntax all && all.Accessors.All(one => one is { Body: null, ExpressionBody: null }) ? [] : [body],
+        });
+
+    private static IEnumerable<SyntaxNode> StepsOf(SyntaxNode part) => part switch
+    {
+        BlockSyntax body => body.Statements.Select(statement => (statement as ExpressionStatementSyntax)?.Expression ?? (SyntaxNode)statement),
+        ArrowExpressionClauseSyntax body => [body.Expression],
+        _ => [],
+    };
+
+    private static bool OnlyStores(SyntaxNode step) => step is AssignmentExpressionSyntax assignment && assignment.IsKind(SyntaxKind.SimpleAssignmentExpression)
+        && assignment.Right.DescendantNodesAndSelf().All(node => node is IdentifierNameSyntax or TupleExpressionSyntax or ArgumentSyntax);
+
+    private static (string Text, HashSet<string> Names) Read(SyntaxNode body)
+    {
+        var text = new StringBuilder();
+        var names = new HashSet<string>(StringComparer.Ordinal);
+        foreach (SyntaxToken token in body.DescendantTokens())
+        {
+            text.Append(token.Text).Append(' ');
+            if (token.IsKind(SyntaxKind.IdentifierToken))
+            {
+                names.Add(token.ValueText);
+            }
+            else if (token.IsKind(SyntaxKind.NewKeyword))
+            {
+                names.UnionWith(TypesMadeBy(token.Parent!).Select(type => New + type));
+            }
+        }
+
+        return (text.ToString(), names);
+    }
+
+    private static IEnumerable<string> TypesMadeBy(SyntaxNode creation) => creation switch
+    {
+        ObjectCreationExpressionSyntax { Type: var type } => NameOf(type),
+        ImplicitObjectCreationExpressionSyntax { Parent: EqualsValueClauseSyntax { Parent: PropertyDeclarationSyntax property } } => NameOf(property.Type),
+        ImplicitObjectCreationExpressionSyntax { Parent: EqualsValueClauseSyntax { Parent.Parent: VariableDeclarationSyntax variable } } => NameOf(variable.Type),
+        ImplicitObjectCreationExpressionSyntax => [""],
+        _ => [],
+    };
+
+    private static IEnumerable<string> NameOf(TypeSyntax type) =>
+        type.DescendantTokens(node => node is not TypeArgumentListSyntax).Where(token => token.IsKind(SyntaxKind.IdentifierToken)).Select(token => token.ValueText);
 
     /// <summary>A checkout with other line ends is the same source.</summary>
     private static string WithoutReturns(string text) => text.Replace("\r", "");

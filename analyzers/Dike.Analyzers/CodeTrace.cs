@@ -23,7 +23,7 @@ internal sealed class CodeTrace
     public CodeTrace(SyntaxNode code, INamedTypeSymbol owner, Func<SyntaxTree, SemanticModel> models, CancellationToken cancellationToken)
     {
         _levels = [.. MachineLevels.Of(owner).Select(level => level.OriginalDefinition)];
-        _cancellationToken = cancellationToken;
+        (Code, _cancellationToken) = (code, cancellationToken);
         MayReturn = code.DescendantNodesAndSelf(node => node is not (AnonymousFunctionExpressionSyntax or LocalFunctionStatementSyntax)).Any(node => node is ReturnStatementSyntax);
         for (_open.Enqueue(code); _open.Count > 0;)
         {
@@ -31,6 +31,8 @@ internal sealed class CodeTrace
             Spell(next, models(next.SyntaxTree));
         }
     }
+
+    public SyntaxNode Code { get; }
 
     /// <summary>Its tokens, without comments and layout.</summary>
     public string Text => _text.ToString();

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
 using Dike.Compatibility;
 using Dike.Generators.Models;
@@ -21,7 +22,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         DIKE0020_ContractNotRecorded.Descriptor, DIKE0021_ContractBroken.Descriptor, DIKE0022_ContractExtended.Descriptor, DIKE0023_BehaviourChanged.Descriptor,
-        DIKE0024_ContractFileFaulty.Descriptor, DIKE0029_TrialImportChanged.Descriptor, DIKE0070_InitialValueMayChange.Descriptor,
+        DIKE0024_ContractFileFaulty.Descriptor, DIKE0029_TrialImportChanged.Descriptor, DIKE0070_InitialValueMayChange.Descriptor, DIKE0071_InitialValueNotDeterministic.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -45,7 +46,8 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         if (types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Any())
         {
             var names = new Lazy<MachineNames>(() => new(types, start.Compilation));
-            start.RegisterSymbolAction(symbol => OnType(symbol, types, recorded, names), SymbolKind.NamedType);
+            var engine = new Lazy<DeterminismEngine>(() => new(start.Compilation, types));
+            start.RegisterSymbolAction(symbol => OnType(symbol, types, recorded, names, engine), SymbolKind.NamedType);
         }
 
         if (files.Length > 0)
@@ -61,7 +63,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    private static void OnType(SymbolAnalysisContext context, KnownTypes types, ContractSet files, Lazy<MachineNames> names)
+    private static void OnType(SymbolAnalysisContext context, KnownTypes types, ContractSet files, Lazy<MachineNames> names, Lazy<DeterminismEngine> engine)
     {
         var type = (INamedTypeSymbol)context.Symbol;
 
@@ -74,22 +76,31 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
             return;
         }
 
-        var bodies = new BodyHashes(type);
+        var bodies = new BodyHashes(machine);
         ContractSheet bare = LinesOf(RecordedIds.Apply(MachineParser.Parse(machine, context.Compilation, context.CancellationToken), files), context.Compilation);
         var values = new InitialValues(machine, context.Compilation, context.CancellationToken);
         var present = new ContractSheet(
             machine.WireName,
-            bare.Lines.Select(values.AddTo).Concat(machine.Handlers.Select(handler => bare.Find(LineKind.Command, handler.WireName)!.WithBody(bodies.Of(handler.Method, context.CancellationToken)))));
-        ContractSheet? recorded = files.Find(machine.WireName);
-        IReadOnlyList<ContractChange> changes = ContractDiff.Of(recorded, present);
-        if (changes.Count == 0 && recorded!.Methods.Any(line => line.Body is null))
+            bare.Lines.Select(values.AddTo).Concat(TupleNames.Of(machine, bare))
+                .Concat(machine.Handlers.Select(handler => bare.Find(LineKind.Command, handler.WireName)!.WithBody(bodies.Of(handler.Method, context.CancellationToken)))));
+        foreach (ContractLine line in present.Lines)
         {
-            changes = [new ContractChange(ChangeVerdict.Compatible, "the handlers have bodies, whose hashes the file lacks", "")];
+            if (values.MakerOf(line) is { } maker && DIKE0071_InitialValueNotDeterministic.Check(
+                machine.WireName, line.Name, maker, engine.Value.With(context.CancellationToken), new(context.Options.AnalyzerConfigOptionsProvider.GetOptions(maker.Owner.Location.SourceTree!))) is { } fault)
+            {
+                context.ReportDiagnostic(fault);
+            }
         }
 
-        if (changes.Count == 0 && present.Lines.Any(line => line.IsMember && line.Member.InitialValue is not null && recorded!.Find(line.Kind, line.Name)?.Member.InitialValue is null))
+        Compare(context, machine, files.Find(machine.WireName), present);
+    }
+
+    private static void Compare(SymbolAnalysisContext context, MachineShape machine, ContractSheet? recorded, ContractSheet present)
+    {
+        IReadOnlyList<ContractChange> changes = ContractDiff.Of(recorded, present, isOlderRecord: true);
+        if (changes.Count == 0 && FindLack(recorded!, present) is { } lack)
         {
-            changes = [new ContractChange(ChangeVerdict.Compatible, "appended members have initial values, which the file lacks", "")];
+            changes = [new ContractChange(ChangeVerdict.Compatible, lack, "")];
         }
 
         // Whoever records a harmless change must not record a break along with it.
@@ -100,6 +111,13 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
             context.ReportDiagnostic(Diagnostic.Create(RuleOf(change, recorded?.Head is not null), LocationOf(change, machine), properties, machine.WireName, change.Text));
         }
     }
+
+    /// <summary>What only contract files hold is missing in one that was made of an assembly.</summary>
+    private static string? FindLack(ContractSheet recorded, ContractSheet present) =>
+        recorded.Methods.Any(line => line.Body is null) ? "the handlers have bodies, whose hashes the file lacks"
+        : present.Lines.Any(line => line.IsMember && line.Member.InitialValue is not null && recorded.Find(line.Kind, line.Name)?.Member.InitialValue is null) ? "appended members have initial values, which the file lacks"
+        : present.Lines.Any(line => line.Kind == LineKind.Tuples && recorded.Find(line.Kind, line.Name) is null) ? "the elements of tuples have names, which the file lacks"
+        : null;
 
     /// <summary>Here a type also has the code that other generators have given it, which ours has not seen. That would change the trial import, so its line is taken from what was generated.</summary>
     private static ContractSheet LinesOf(MachineModel model, Compilation compilation)

@@ -17,9 +17,8 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
 {
     private const string Default = "default";
     private const string Empty = "empty";
-    private static readonly string[] Zeros = ["0", "0f", "0d", "0m", "false", @"'\0'"];
 
-    private readonly Lazy<ILookup<string, TypeShape>> _types = new(() => TypePart.AllOf(machine).ToLookup(part => ContractLines.NameOf(part.Shape.Type), part => part.Shape, StringComparer.Ordinal));
+    private readonly Lazy<ILookup<string, TypePart>> _types = new(() => TypePart.AllOf(machine).ToLookup(part => ContractLines.NameOf(part.Shape.Type), StringComparer.Ordinal));
     private readonly Dictionary<SyntaxTree, SemanticModel> _models = [];
 
     /// <summary>The line as it is, unless it is about such a member in this project: an editor sees the source of another one, and a build does not.</summary>
@@ -34,6 +33,33 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
         return SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly) ? line.WithInitialValue(Of((INamedTypeSymbol)owner.OriginalDefinition, member.OriginalDefinition)) : line;
     }
 
+    /// <summary>For an appended member of a class whose value a reader gets by running code of the project: the constructor, and its initializers and statements that have nothing to do with that value.</summary>
+    public (TypePart Owner, IMethodSymbol Constructor, SyntaxNode[] Unrelated)? MakerOf(ContractLine line)
+    {
+        if (line is not { Kind: LineKind.Member, Member.Absent: not null })
+        {
+            return null;
+        }
+
+        TypePart part = _types.Value[line.Owner].First();
+        (ObjectShape shape, var owner) = (part.Shape.Object!, (INamedTypeSymbol)part.Shape.Type.OriginalDefinition);
+        int index = shape.Members.IndexOf(shape.Members.First(member => member.Name == line.Member.Name));
+        ISymbol member = shape.Members[index].Symbol.OriginalDefinition;
+        if (line.Member.InitialValue?.FirstOrDefault() == ContractLine.HashMark)
+        {
+            Making making = MakingOf(owner, member);
+            return (part, shape.Constructor, [.. CodeOf(owner, making.Variables).Where(code => !making.Steps.Exists(step => step.Code == code))]);
+        }
+
+        if (shape.Members[index].Field is null || !AbsentMembers.IsMadeByConstructor(shape, index))
+        {
+            return null;
+        }
+
+        string[] names = [member.Name, shape.Constructor.Parameters[shape.ConstructorMembers.IndexOf(index)].Name];
+        return (part, shape.Constructor, [.. CodeOf(owner, new(SymbolEqualityComparer.Default) { member }).Where(code => !names.Any(name => MemberComparers.Mentions(code, name)))]);
+    }
+
     private (ITypeSymbol Owner, ISymbol Member) Find(ContractLine line)
     {
         string name = line.Member.Name;
@@ -43,29 +69,27 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
             return (machine.Type, field.AssociatedSymbol ?? field);
         }
 
-        TypeShape owner = _types.Value[line.Owner].First();
+        TypeShape owner = _types.Value[line.Owner].First().Shape;
         return (owner.Type, owner.Object!.Members.First(member => member.Name == name).Symbol);
     }
 
     private string Of(INamedTypeSymbol owner, ISymbol member)
     {
+        Making making = MakingOf(owner, member);
+        return (making.IsOfConstructor ? null : making.Initializer is null ? Default : ValueOf((EqualsValueClauseSyntax)making.Initializer.Code))
+            ?? ContractLine.HashMark + BodyHashes.HashOf(making.Steps.Select(step => step.Text).Prepend(making.Initializer?.Text ?? ""));
+    }
+
+    private Making MakingOf(INamedTypeSymbol owner, ISymbol member)
+    {
         // A record's positional member is set by its constructor without a statement.
         ParameterSyntax? positional = member.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax(cancellationToken)).OfType<ParameterSyntax>().FirstOrDefault();
         ISymbol? setter = positional is null ? null : ModelOf(positional.SyntaxTree).GetDeclaredSymbol(positional, cancellationToken)?.ContainingSymbol;
         ISymbol[] sources = setter is null ? [member] : [member, setter];
-        EqualsValueClauseSyntax? initializer = positional?.Default ?? (EqualsValueClauseSyntax?)ObjectMember.InitializerOf(member);
-        List<CodeTrace> others =
-        [
-            .. MachineLevels.Of(owner).SelectMany(level => CodeTrace.InOrder(level.InstanceConstructors)).Where(constructor => constructor.Parameters.All(parameter => parameter.IsOptional || parameter.IsParams))
-                .SelectMany(constructor => (constructor.PartialImplementationPart ?? constructor).DeclaringSyntaxReferences).SelectMany(reference => StepsOf(reference.GetSyntax(cancellationToken))).Select(Trace),
-        ];
-        if (!others.Exists(step => step.Variables.Overlaps(sources)) && (initializer is null ? Default : ValueOf(initializer)) is { } value)
-        {
-            return value;
-        }
+        CodeTrace? first = (positional?.Default ?? ObjectMember.InitializerOf(member)) is { } initializer ? Trace(initializer) : null;
+        List<CodeTrace> others = [.. ConstructorsOf(owner).Where(constructor => constructor.Parameters.All(parameter => parameter.IsOptional || parameter.IsParams)).SelectMany(StepsOf).Select(Trace)];
 
         // Only the steps that have to do with the member, so that a constructor can go on changing for the others.
-        CodeTrace? first = initializer is null ? null : Trace(initializer);
         var variables = new HashSet<ISymbol>(sources.Concat(first?.Variables ?? []), SymbolEqualityComparer.Default);
         for (int known = 0; known < variables.Count;)
         {
@@ -73,12 +97,21 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
             variables.UnionWith([.. others.Where(Counts).SelectMany(step => step.Variables)]);
         }
 
-        return ContractLine.HashMark + BodyHashes.HashOf(others.Where(Counts).Select(step => step.Text).Prepend(first?.Text ?? ""));
+        return new Making(first, others.FindAll(Counts), variables, others.Exists(step => step.Variables.Overlaps(sources)));
 
         bool Counts(CodeTrace step) => step.MayReturn || step.Variables.Overlaps(variables);
 
         CodeTrace Trace(SyntaxNode code) => new(code, owner, ModelOf, cancellationToken);
     }
+
+    private static IEnumerable<IMethodSymbol> ConstructorsOf(INamedTypeSymbol owner) => MachineLevels.Of(owner).SelectMany(level => CodeTrace.InOrder(level.InstanceConstructors));
+
+    /// <summary>The statements of the constructors, and the initializers of all but some members. The call of another constructor is the way to its statements.</summary>
+    private IEnumerable<SyntaxNode> CodeOf(INamedTypeSymbol owner, HashSet<ISymbol> without) => ConstructorsOf(owner).SelectMany(StepsOf).Where(step => step is StatementSyntax or ArrowExpressionClauseSyntax).Concat(
+        MachineLevels.Of(owner).SelectMany(level => level.OriginalDefinition.GetMembers()).Where(member => !member.IsStatic && !without.Contains(member)).Select(ObjectMember.InitializerOf).OfType<SyntaxNode>());
+
+    private IEnumerable<SyntaxNode> StepsOf(IMethodSymbol constructor) =>
+        (constructor.PartialImplementationPart ?? constructor).DeclaringSyntaxReferences.SelectMany(reference => StepsOf(reference.GetSyntax(cancellationToken)));
 
     private static IEnumerable<SyntaxNode> StepsOf(SyntaxNode constructor) => constructor.ChildNodes().SelectMany(part => part switch
     {
@@ -105,7 +138,7 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
                 when SymbolEqualityComparer.Default.Equals(value.Type, declared) => Default,
             { ConstantValue: { HasValue: true, Value: null } } => Default,
             { ConstantValue.Value: { } constant } when SymbolEqualityComparer.Default.Equals(value.Type, type) =>
-                DefaultValues.Literal(constant) is var text && lifted is null && Zeros.Contains(text) ? Default : text,
+                lifted is null && DefaultValues.IsZero(constant) ? Default : DefaultValues.Literal(constant),
             IFieldReferenceOperation { Field: { Name: nameof(string.Empty), ContainingType.SpecialType: SpecialType.System_String } } => "\"\"",
             _ => IsEmpty(value, type) ? Empty : null,
         };
@@ -128,4 +161,10 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
 #pragma warning disable RS1030 // An action for a symbol has no model. Only files with appended members, or with what these are made by, are asked for.
     private SemanticModel ModelOf(SyntaxTree tree) => _models.TryGetValue(tree, out SemanticModel? model) ? model : _models[tree] = compilation.GetSemanticModel(tree);
 #pragma warning restore RS1030
+
+    /// <param name="Initializer">That of the member.</param>
+    /// <param name="Steps">Those of constructors that have to do with it.</param>
+    /// <param name="Variables">Through which they do.</param>
+    /// <param name="IsOfConstructor">Whether one of them names the member itself.</param>
+    private sealed record Making(CodeTrace? Initializer, List<CodeTrace> Steps, HashSet<ISymbol> Variables, bool IsOfConstructor);
 }

@@ -14,6 +14,7 @@ public sealed class ContractChangesTests
         [StateMachine] public sealed partial class Account
         {
             private long balance; private int spare;
+            private (long Debit, long Credit) sums;
             private readonly List<Item> items = [];
             private readonly Dictionary<int, long> totals = [];
 
@@ -32,13 +33,14 @@ public sealed class ContractChangesTests
     [InlineData("context taken, or a value wrapped in `Reply`", "same", "long Deposit(long amount)", "Reply<long> Deposit(CommandContext context, long amount)", null)]
     [InlineData("parameter renamed", "compatible", "int source", "int origin", "parameter origin of Move is renamed from source")]
     [InlineData("type renamed or moved", "compatible", "Item", "Article", "type {Article} is renamed from {Item}")]
+    [InlineData("element of a tuple renamed", "compatible", "long Credit", "long Owed", "the names in the tuples of state sums have changed")]
     [InlineData("name added to an enum, or taken from it", "compatible", "Cash, Card", "Cash, Card, Cheque", "the names of {Kind} have changed")]
     [InlineData("`Version` raised", "compatible", "[StateMachine]", "[StateMachine(Version = 2)]", "from 1..1 to 1..2")]
     [InlineData("body of a query changed", "compatible", "=> balance;", "=> -balance;", "the body of query Read")]
     [InlineData("command added", "addition", "[Query]", "[Command] public void Open() { } [Query]", "command Open is new")]
     [InlineData("query added", "addition", "[Query]", "[Query] public int Size() => 1; [Query]", "query Size is new")]
     [InlineData("parameter appended, with a default", "addition", "long amount", "long amount, string memo = \"a|b; c\"", "parameter memo of Deposit is appended")]
-    [InlineData("parameter made nullable", "addition", "string reason", "string? reason", "from String to String?")]
+    [InlineData("parameter of a reference type made nullable", "addition", "string reason", "string? reason", "from String to String?")]
     [InlineData("member added to the state", "addition", "private long balance;", "private string? alias; private long balance;", "state member alias is appended")]
     [InlineData("member added to a class, with a default", "addition", "Place Place)", "Place Place, int Amount = 1)", "member {Item}.Amount is appended")]
     [InlineData("body of a command changed", "behaviour", "balance += amount", "balance -= amount", "the body of command Deposit")]
@@ -59,6 +61,8 @@ public sealed class ContractChangesTests
     [InlineData("member added to a struct", "incompatible", "int Row", "int Row, int Seat = 0", "member {Place}.Seat is new")]
     [InlineData("struct becomes a class", "incompatible", "record struct", "record", "from struct {Place} to class {Place}")]
     [InlineData("enum renumbered", "incompatible", "Cash, Card", "Cash, Cheque, Card", "member {Kind}.Card changes from number 1 to 2")]
+    [InlineData("value of an enum gets another name in the source alone", "incompatible", "Cash, Card", "Cash, Cheque", "member {Kind}.Cheque gets the value that was Card")]
+    [InlineData("elements of a tuple reordered", "incompatible", "long Debit, long Credit", "long Credit, long Debit", "element Debit of a tuple in state sums changes its place")]
     [InlineData("scope changed", "incompatible", "[StateMachine]", "[StateMachine(Scope = StateScope.Partition)]", "from key to partition")]
     [InlineData("`MinVersion` raised above the recorded `Version`", "incompatible", "[StateMachine]", "[StateMachine(Version = 2, MinVersion = 2)]", "from 1..1 to 2..2")]
     public async Task Change_HasItsVerdict(string row, string verdict, string before, string after, string? words)

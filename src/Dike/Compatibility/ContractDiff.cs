@@ -12,21 +12,29 @@ internal sealed class ContractDiff
     /// <summary>Stands where other members have a type.</summary>
     public const string EnumValue = "value";
 
+    private const string RenameThere = " (what is only renamed needs its new name in the contract file)";
+
     private readonly ContractSheet _older;
     private readonly ContractSheet _newer;
     private readonly List<ContractChange> _changes = [];
     private readonly HashSet<(string, string)> _compared = [];
     private string _subject = "";
+    private bool _isOlderRecord;
 
     private ContractDiff(ContractSheet older, ContractSheet newer) => (_older, _newer) = (older, newer);
 
     /// <summary>All changes. Either side may be null, or retired: the machine is new, or gone.</summary>
-    public static IReadOnlyList<ContractChange> Of(ContractSheet? older, ContractSheet? newer) => (older?.Head, newer?.Head) switch
+    /// <param name="older">One contract.</param>
+    /// <param name="newer">The other.</param>
+    /// <param name="isOlderRecord">
+    /// Whether the older one is what the contract files have for the build of the newer. Who renames says so there, and then nothing differs; so here a new name may as well be another thing in an old place.
+    /// </param>
+    public static IReadOnlyList<ContractChange> Of(ContractSheet? older, ContractSheet? newer, bool isOlderRecord = false) => (older?.Head, newer?.Head) switch
     {
         (null, null) => [],
         (_, null) => [new(Incompatible, "the machine is removed or renamed", "")],
         (null, { } head) => [older?.IsRetired(head) == true ? new(Incompatible, "the machine has a retired name", "") : new(Addition, "the machine is new", "")],
-        _ => Run(older!, newer!, diff => diff.CompareAll()),
+        _ => Run(older!, newer!, diff => diff.CompareAll(isOlderRecord)),
     };
 
     /// <summary>The changes of the arguments of a method that both have.</summary>
@@ -50,8 +58,9 @@ internal sealed class ContractDiff
         return diff._changes;
     }
 
-    private void CompareAll()
+    private void CompareAll(bool isOlderRecord)
     {
+        _isOlderRecord = isOlderRecord;
         (ContractLine was, ContractLine now) = (_older.Head!, _newer.Head!);
         if ((was.MinVersion, was.Version) != (now.MinVersion, now.Version))
         {
@@ -88,6 +97,31 @@ internal sealed class ContractDiff
                 Note(method.Kind == LineKind.Command && now.Version == was.Version ? Behaviour : Compatible, $"the body of {method.Title} has changed");
             }
         }
+
+        if (_changes.TrueForAll(change => change.Verdict != Incompatible))
+        {
+            CompareTuples();
+        }
+    }
+
+    /// <summary>The elements of a tuple are written by their places, and used by their names.</summary>
+    private void CompareTuples()
+    {
+        foreach (ContractLine now in _newer.Lines.Where(line => line is { Kind: LineKind.Tuples, IsRetired: false }))
+        {
+            _subject = _newer.Lines.FirstOrDefault(line => line.Title == now.Name)?.Name ?? "";
+            ContractLine? was = _older.Find(LineKind.Tuples, now.Name);
+            if (was?.Tuples.Zip(now.Tuples, FindMoved).FirstOrDefault(name => name is not null) is { } moved)
+            {
+                Note(Incompatible, $"element {moved} of a tuple in {now.Name} changes its place");
+            }
+            else if (was is not null && was.Fields[0] != now.Fields[0])
+            {
+                Note(Compatible, $"the names in the tuples of {now.Name} have changed");
+            }
+        }
+
+        static string? FindMoved(string[] older, string[] newer) => older.Where((name, place) => Array.IndexOf(newer, name) is >= 0 and int other && other != place).FirstOrDefault();
     }
 
     /// <summary>A trial does not ask for the active version, so a new one makes no change of it harmless.</summary>
@@ -253,13 +287,26 @@ internal sealed class ContractDiff
         if (!form.StartsWith("enum", StringComparison.Ordinal))
         {
             CompareParts(older, newer, Enter, depth, isTagged: form == "union");
+
+            // Without a record under its new name a type is written in the order of the names. Only members of one type can change places unnoticed.
+            if (was != now && Heirs(older).GroupBy(pair => pair.Now.Type).FirstOrDefault(alike => alike.Count() > 1) is { } unsure)
+            {
+                Note(Incompatible, $"{string.Join(" and ", unsure.Select(pair => $"{Enter(pair.Now.Name)} gets what was {pair.Was.Name}"))}, by the order of their names{RenameThere}");
+            }
         }
         else if (!FindMoved(older, newer, Enter) && !older.SequenceEqual(newer))
         {
-            Note(Compatible, $"the names of {now} have changed");
+            (ContractPart? gone, ContractPart? heir) = Heirs(older.Concat(_older.RetiredMembersOf(was))).FirstOrDefault();
+            Note(gone is null ? Compatible : Incompatible, gone is null ? $"the names of {now} have changed" : $"{Enter(heir!.Name)} gets the value that was {gone.Name}{RenameThere}");
         }
 
         string Enter(string name) => $"member {now}.{name}";
+
+        IEnumerable<(ContractPart Was, ContractPart Now)> Heirs(IEnumerable<ContractPart> before) =>
+            from gone in before
+            where _isOlderRecord && !newer.Any(part => part.Name == gone.Name || (part.Id == gone.Id && older.Any(old => old.Name == part.Name)))
+            join heir in newer on gone.Id equals heir.Id
+            select (gone, heir);
     }
 
     private void Note(ChangeVerdict verdict, string text) => _changes.Add(new ContractChange(verdict, text, _subject));

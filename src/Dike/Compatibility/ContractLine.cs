@@ -28,6 +28,9 @@ internal enum LineKind
 
     /// <summary>A member of such a type. Fields as of one of the state. The id of a class of a union is its tag, that of a name of an enum its value.</summary>
     Member,
+
+    /// <summary>The tuples in the line whose title is its name; only in contract files. Field: the names of their elements, as <c>Debit, Credit; X, Y</c>.</summary>
+    Tuples,
 }
 
 /// <summary>One line of a contract: <c>machine kind name | field | field</c>. The only file that knows this text; see docs/contracts.md.</summary>
@@ -49,8 +52,8 @@ internal sealed record ContractLine(string Machine, LineKind Kind, string Name, 
     private const string RetiredMark = "*RETIRED* ";
     private const int MethodFields = 3;
     private const int MemberFields = 2;
-    private static readonly string[] Kinds = ["machine", "command", "query", "state", "snapshot", "trial", "type", "member"];
-    private static readonly int[] FieldCounts = [3, MethodFields, MethodFields, MemberFields, 1, 1, 1, MemberFields];
+    private static readonly string[] Kinds = ["machine", "command", "query", "state", "snapshot", "trial", "type", "member", "tuples"];
+    private static readonly int[] FieldCounts = [3, MethodFields, MethodFields, MemberFields, 1, 1, 1, MemberFields, 1];
     private static readonly char[] Space = [' '];
 
     /// <summary>Whether it is gone on purpose. Its name and id are not used again: old logs and callers may still mean it.</summary>
@@ -87,6 +90,8 @@ internal sealed record ContractLine(string Machine, LineKind Kind, string Name, 
     public ContractPart Member =>
         ContractPart.Of(Name.Remove(0, Kind == LineKind.Member ? Owner.Length + 1 : 0), NumberOf(Fields[0])!.Value, Fields[1]) with { InitialValue = Fields.ElementAtOrDefault(MemberFields) };
 
+    public IEnumerable<string[]> Tuples => Fields[0].Split(';').Select(tuple => tuple.Split(',').Select(name => name.Trim()).ToArray());
+
     private IEnumerable<string> ParameterTexts => Fields[1].Length == 2 ? [] : Fields[1].Substring(1, Fields[1].Length - 2).Split(';');
 
     public static ContractLine OfMethod(string machine, bool isQuery, string name, uint tag, IEnumerable<ContractPart> parameters, string result) => new(
@@ -99,6 +104,9 @@ internal sealed record ContractLine(string Machine, LineKind Kind, string Name, 
 
     public static ContractLine OfMember(string machine, string owner, ContractPart member) => new(
         machine, owner.Length == 0 ? LineKind.State : LineKind.Member, owner.Length == 0 ? member.Name : $"{owner}.{member.Name}", member.Id.ToString(CultureInfo.InvariantCulture), member.ToString());
+
+    public static ContractLine OfTuples(ContractLine place, IEnumerable<IEnumerable<string>> names) =>
+        new(place.Machine, LineKind.Tuples, place.Title, string.Join("; ", names.Select(tuple => string.Join(", ", tuple))));
 
     /// <summary>Null if the text is no line of a contract.</summary>
     public static ContractLine? Parse(string text)
@@ -126,6 +134,6 @@ internal sealed record ContractLine(string Machine, LineKind Kind, string Name, 
         LineKind.State => NumberOf(Fields[0]) is > 0 and <= int.MaxValue,
         LineKind.Member => NumberOf(Fields[0]) is >= long.MinValue and <= ulong.MaxValue && Name[0] == '{' && Name.Split('}') is { Length: 2 } parts && parts[1].Length > 1,
         LineKind.Trial => Fields[0] is Imported or Compared,
-        LineKind.Snapshot or LineKind.Type => true,
+        LineKind.Snapshot or LineKind.Type or LineKind.Tuples => true,
     };
 }

@@ -42,6 +42,8 @@ internal sealed class ContractSheet
     /// <summary>The members of a type, or with an empty name those of the state, in the order of their ids.</summary>
     public IReadOnlyList<ContractPart> MembersOf(string owner) => [.. _members[owner].Where(line => !line.IsRetired).Select(line => line.Member)];
 
+    public IEnumerable<ContractPart> RetiredMembersOf(string owner) => _members[owner].Where(line => line.IsRetired).Select(line => line.Member);
+
     /// <summary>The greatest id that a member has or had; 0 if there never was one.</summary>
     public decimal LastIdOf(string owner) => _members[owner].LastOrDefault()?.Member.Id ?? 0;
 

@@ -11,7 +11,7 @@ public sealed class DIKE0021Tests
         using UserProject project = await UserProject.ShippedAsync(ContractChangesTests.Account);
         await project.EditAsync("private int spare;", "private int other;");
         await project.FixAllAsync(new ContractFixProvider());
-        Assert.Equal("*RETIRED* Account state spare | 3 | Int32\nAccount state other | 5 | Int32 = initial | default\n", await project.ReadAsync(UserProject.Unshipped));
+        Assert.Equal("*RETIRED* Account state spare | 3 | Int32\nAccount state other | 6 | Int32 = initial | default\n", await project.ReadAsync(UserProject.Unshipped));
 
         await project.EditAsync("other;", "other, spare;");
 
@@ -26,6 +26,67 @@ public sealed class DIKE0021Tests
         project.Write(UserProject.Shipped, (await project.ReadAsync(UserProject.Shipped)).Replace("spare", "aside", StringComparison.Ordinal));
 
         Assert.Empty(await project.DiagnosticsAsync());
+    }
+
+    [Theory]
+    [InlineData("Payment(string Source, string Destination, int Value)", "DIKE0021")]
+    [InlineData("Payment(string From, string Target, int Value)", "DIKE0022")]
+    [InlineData("Payment(string From, string Target, int Worth)", "DIKE0022")]
+    public async Task TypeAndMembersAreRenamed_IsABreakIfTheyMayChangePlaces(string after, string id)
+    {
+        Assert.Contains("| type renamed, and members of one type with it, in the source alone | incompatible |", File.ReadLines(Repository.PathOf("docs/contracts.md")));
+        using UserProject project = await UserProject.ShippedAsync("public record Transfer(string From, string Title, int Value); [StateMachine] partial class M { public List<Transfer> All = []; }");
+
+        await project.EditAsync("Transfer(string From, string Title, int Value)", after);
+        await project.EditAsync("Transfer", "Payment");
+
+        Assert.Equal([id], (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Distinct());
+    }
+
+    [Theory]
+    [InlineData("Cash, Cheque", "DIKE0021")]
+    [InlineData("Cash, Cheque = 2", "DIKE0022")]
+    [InlineData("Cash, Card", "DIKE0022")]
+    [InlineData("Cash, Coins = 0", "DIKE0022")]
+    public async Task ValueOfAnEnumWasRetired_NoOtherNameGetsIt(string names, string id)
+    {
+        using UserProject project = await UserProject.ShippedAsync(ContractChangesTests.Account);
+        await project.EditAsync("{ Cash, Card }", "{ Cash }");
+        await project.FixAllAsync(new ContractFixProvider());
+
+        await project.EditAsync("{ Cash }", $"{{ {names} }}");
+
+        await project.AssertSaysAsync(id, "{Kind}");
+        await project.FixAllAsync(new ContractFixProvider());
+        Assert.Empty(await project.DiagnosticsAsync());
+    }
+
+    [Theory]
+    [InlineData("[Command] public void Put(int n, List<(int A, int B)[]> all) { }", "command Put")]
+    [InlineData("[Query] public (int, (int A, int B))? Get() => null;", "query Get")]
+    [InlineData("public Box<(int A, int B)>? Held; public record Box<T>(T Value);", "state Held")]
+    [InlineData("public Pair? Held; public record Pair((int A, int B) Both);", "member {M.Pair}.Both")]
+    [InlineData("public (int A, int B) Export() => default; public void Import((int A, int B) state) { }", "snapshot")]
+    public async Task ElementsOfATupleAreReordered_IsABreakWhereverItStands(string members, string place)
+    {
+        using UserProject project = await UserProject.ShippedAsync($"[StateMachine] public partial class M {(place == "snapshot" ? ": ISnapshotState<(int A, int B)>" : "")} {{ {members} }}");
+
+        await project.EditAsync("int A, int B", "int B, int A");
+
+        await project.AssertSaysAsync("DIKE0021", $"element A of a tuple in {place} changes its place");
+    }
+
+    [Fact]
+    public async Task File_LacksTheNamesInATuple_AsksForThem()
+    {
+        const string Line = "Account tuples state sums | Debit, Credit\n";
+        using UserProject project = await UserProject.ShippedAsync(ContractChangesTests.Account);
+
+        project.Write(UserProject.Shipped, (await project.ReadAsync(UserProject.Shipped)).Replace(Line, "", StringComparison.Ordinal));
+
+        await project.AssertSaysAsync("DIKE0022", "tuples have names, which the file lacks");
+        await project.FixAllAsync(new ContractFixProvider());
+        Assert.Equal(Line, await project.ReadAsync(UserProject.Unshipped));
     }
 
     [Fact]

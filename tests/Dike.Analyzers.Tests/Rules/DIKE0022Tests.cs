@@ -16,6 +16,6 @@ public sealed class DIKE0022Tests
             await project.FixAllAsync(new ContractFixProvider());
         }
 
-        Assert.Equal("# for the next release\nAccount state z | 5 | Int32 = initial | default\nAccount state a | 6 | Int32 = initial | default\n", await project.ReadAsync(UserProject.Unshipped));
+        Assert.Equal("# for the next release\nAccount state z | 6 | Int32 = initial | default\nAccount state a | 7 | Int32 = initial | default\n", await project.ReadAsync(UserProject.Unshipped));
     }
 }

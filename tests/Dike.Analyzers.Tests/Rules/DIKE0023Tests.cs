@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dike.Analyzers.Tests.Verification;
 
 namespace Dike.Analyzers.Tests.Rules;
@@ -19,6 +20,38 @@ public sealed class DIKE0023Tests
         await project.EditAsync(before, after);
 
         Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id)));
+    }
+
+    [Theory]
+    [InlineData("Left -= n", "Left -= 2 * n", "Spend")]
+    [InlineData("Left > 0", "Left > 1", "Spend")]
+    [InlineData("Fee = 1", "Fee = 2", "Spend")]
+    [InlineData("Left = 3", "Left = 4", "Add Put")]
+    [InlineData("Size = 5", "Size = 6", "Put Wrap")]
+    [InlineData("Unused() => 1", "Unused() => 2", "")]
+    [InlineData("{ get; private set; }", "{ get; set; }", "")]
+    [InlineData("Id = id;", "this.Id = id;", "")]
+    public async Task Edit_OfATypeThatTheMachineWrites_CountsForWhoGetsThere(string before, string after, string commands)
+    {
+        using UserProject project = await UserProject.ShippedAsync("""
+            public abstract class Work { protected const int Fee = 1; public int Left { get; private set; } protected Work() { Left = 3; } protected void Use(int n) => Left -= n + Fee; }
+            public sealed class Job : Work { public Job(int id) { Id = id; } public int Id { get; } bool IsOpen => Left > 0; public void Pay(int n) { if (IsOpen) Use(n); } public int Unused() => 1; }
+            public sealed class Box<T> { public int Size; public Box() => Size = 5; }
+            [StateMachine] partial class M
+            {
+                List<Job> jobs = new(); Box<Job>? box;
+                [Command] public void Add(int id) => jobs.Add(new Job(id));
+                [Command] public void Put(int id) => jobs.Add(new(id));
+                [Command] public void Wrap() { Box<Job> made = new(); box = made; }
+                [Command] public void Spend(int n) => jobs[0].Pay(n);
+            }
+            """);
+
+        await project.EditAsync(before, after);
+
+        Assert.Equal(
+            commands.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(command => ("DIKE0023", $"the body of command {command} ")),
+            (await project.DiagnosticsAsync()).Select(diagnostic => (diagnostic.Id, Regex.Match(diagnostic.GetMessage(null), @"the body of command \w+ ").Value)).Order());
     }
 
     [Theory]
