@@ -26,6 +26,9 @@ internal enum Condition
     /// <summary>No style keeps the host's zone out.</summary>
     NoStyle,
 
+    /// <summary>What it makes of a text is or holds a time, which is local unless the text has just the right kind of offset.</summary>
+    ReadsTimes,
+
     /// <summary>Its value is used.</summary>
     Used,
 

@@ -59,6 +59,7 @@ internal static class RowConditions
         Condition.Compresses => use.Given("CompressionMode")?.Symbol()?.Name != "Decompress",
         Condition.Salted => use.Given("RSASignaturePadding") is { } padding && body.Aliases.Variables.ValuesOf(padding).Any(value => value.Symbol()?.Name == "Pss"),
         Condition.NoStyle => Formatting.HasCulture(use) && !KeepsZoneOut(member, use),
+        Condition.ReadsTimes => HoldsTime(use.Type, new(SymbolEqualityComparer.Default)) && !IsOwnText(use.Subject(), body),
         Condition.Used => use.Parent is not IExpressionStatementOperation && !use.IsOverwritten(),
         Condition.Unsorted => !IsSortedOrCounted(use),
         Condition.Distinguishable => FrameworkCalls.KeyOf(member) is { SpecialType: SpecialType.None, TypeKind: not TypeKind.Enum } && ComparesOneMember(use),
@@ -67,6 +68,14 @@ internal static class RowConditions
         Condition.Timeout => use.Given("TimeSpan") is { } timeout && timeout.Symbol()?.Name is not ("InfiniteMatchTimeout" or "InfiniteTimeSpan"),
         _ => false,
     };
+
+    private static bool HoldsTime(ITypeSymbol? type, HashSet<ITypeSymbol> seen) => type is not null && (type.Is("System.DateTime") || type.Is("System.DateTimeOffset") || type.Parts().Any(part => HoldsTime(part, seen))
+        || (!type.IsOfFramework() && seen.Add(type.OriginalDefinition)
+            && type.Levels().SelectMany(level => level.GetMembers()).Any(member => member is IPropertySymbol { IsStatic: false } property && property.IsStored() && HoldsTime(property.Type, seen))));
+
+    /// <summary>A copy by way of JSON: each time is written with what it takes to read it.</summary>
+    private static bool IsOwnText(IOperation? text, BodyCollector body) =>
+        text is not null && body.Aliases.Variables.OnlyValueOf(text).Symbol() is { ContainingType.Name: "JsonSerializer" };
 
     private static bool IsGivenComparerNext(IOperation use) => use.User() is IInvocationOperation { TargetMethod.Name: "WithComparer" or "WithComparers" };
 

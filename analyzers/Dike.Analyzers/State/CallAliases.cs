@@ -85,41 +85,62 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         return ofCallee.SelectMany(relative => (relative.Root switch
         {
             null when !callee.IsNestedFunction() => aliases.Of(callee.IsOfExtensionBlock() ? call.Subject() : call.Receiver()),
-            IParameterSymbol own when own.ContainingSymbol.IsSame(callee) => aliases.Of(OperatorOf(call) is null
-                ? call.Arguments().FirstOrDefault(argument => OrdinalOf(argument) == own.Ordinal)?.Value
-                : call.ChildOperations.ElementAtOrDefault(own.Ordinal)),
+            IParameterSymbol own when own.ContainingSymbol.IsSame(callee) => aliases.Of(OperatorOf(call) is null ? ValueOf(call, own.Ordinal) : call.ChildOperations.ElementAtOrDefault(own.Ordinal)),
             var shared => [Alias.Of(shared)],
         }).Select(actual => actual.Then(relative))).OfType<Alias>();
     }
 
     /// <summary>What a parameter of a lambda or method group gets from the method that it is an argument of.</summary>
-    public IEnumerable<Alias> GivenTo(IOperation function, IParameterSymbol parameter)
+    public IEnumerable<Alias> GivenTo(IOperation function, IParameterSymbol parameter) => function.Parent?.Parent is IArgumentOperation argument ? GivenThrough(argument, parameter.Ordinal) : [];
+
+    /// <summary>What an argument is or holds once a method of the project has put it, or its items, into the object of the caller.</summary>
+    public IEnumerable<Alias> KeptBy(IInvocationOperation call, IArgumentOperation argument) =>
+        Depth > 0 && MethodOf(call)!.Definition() is IMethodSymbol method && method.IsOf(engine.Compilation) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
+            ? AtCall(call, engine.Remember(parameter, Depth, () => KeptOf(parameter, method))).Where(alias => alias.Root is null && aliases.Of(call.Instance).Any(keeper => keeper.IsItself))
+            : [];
+
+    /// <summary>What a call gives to the parameter with this ordinal.</summary>
+    public static IOperation? ValueOf(IOperation call, int ordinal) =>
+        ordinal == Alias.Receiver ? call.Receiver() : call.Arguments().FirstOrDefault(argument => OrdinalOf(argument) == ordinal)?.Value;
+
+    private IEnumerable<Alias> GivenThrough(IArgumentOperation argument, int ordinal)
     {
-        if (function.Parent?.Parent is not IArgumentOperation { Parameter: { OriginalDefinition.Type: INamedTypeSymbol { DelegateInvokeMethod: { } invoke } } taker, Parent: { } call }
-            || parameter.Ordinal >= invoke.Parameters.Length || MethodOf(call)?.Definition() is not IMethodSymbol method)
+        if (argument is not { Parameter: { OriginalDefinition.Type: INamedTypeSymbol { DelegateInvokeMethod: { } invoke } } taker, Parent: { } call }
+            || ordinal >= invoke.Parameters.Length || MethodOf(call)?.Definition() is not IMethodSymbol method)
         {
             return [];
         }
 
         if (taker.IsOfFramework())
         {
-            return ByType(call, invoke.Parameters[parameter.Ordinal].Type);
+            return ByType(call, invoke.Parameters[ordinal].Type);
         }
 
-        return Depth == 0 || method.Parameters.ElementAtOrDefault(OrdinalOf((IArgumentOperation)function.Parent.Parent)) is not { } callback ? []
-            : AtCall(call, AliasFinder.Few(engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[parameter.Ordinal]));
+        return Depth == 0 || method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is not { } callback ? []
+            : AtCall(call, AliasFinder.Few(engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[ordinal]));
+    }
+
+    private Alias[] KeptOf(IParameterSymbol parameter, IMethodSymbol method)
+    {
+        Variables inner = new AliasFinder(engine, method, Depth - 1).Variables;
+        return AliasFinder.Few(engine.BodyOf(method).SelectMany(body => inner.UsesOf(parameter, body)).SelectMany(inner.KeptBy));
     }
 
     /// <summary>A member of an extension block that is called as a static method gets its receiver first.</summary>
     private static int OrdinalOf(IArgumentOperation argument) =>
         argument.Parameter is { } parameter ? parameter.Ordinal - (argument.Parent is IInvocationOperation { TargetMethod: { IsStatic: true } called } && !called.AsDeclared().IsStatic ? 1 : 0) : int.MaxValue;
 
-    /// <summary>What a method invokes its callback with, by ordinal.</summary>
+    /// <summary>What a method invokes its callback with, or has it invoked with, by ordinal.</summary>
     private ILookup<int, Alias> ArgumentsOf(IParameterSymbol callback, IMethodSymbol method)
     {
         var inner = new AliasFinder(engine, method, Depth - 1);
-        return engine.BodyOf(method).SelectMany(body => body.Descendants()).Where(run => run.Receiver().Symbol().IsSame(callback)).SelectMany(run => inner.Calls.PassedBy(run))
-            .ToLookup(passed => passed.Ordinal, passed => passed.Value);
+        int count = (callback.Type as INamedTypeSymbol)?.DelegateInvokeMethod?.Parameters.Length ?? 0;
+        return engine.BodyOf(method).SelectMany(body => inner.Variables.UsesOf(callback, body)).SelectMany(use => use.Parent switch
+        {
+            IArgumentOperation passedOn => Enumerable.Range(0, count).SelectMany(ordinal => inner.Calls.GivenThrough(passedOn, ordinal).Select(value => (Ordinal: ordinal, Value: value))),
+            { } run when run.Receiver() == use => inner.Calls.PassedBy(run),
+            _ => [],
+        }).ToLookup(passed => passed.Ordinal, passed => passed.Value);
     }
 
     private Alias[] Returned(IMethodSymbol method, IParameterSymbol? output)

@@ -37,7 +37,7 @@ internal static class Captures
                     Fault.ChangedCapture, Verdict.Warning, "copy it into a local that stays as it is", [new Step(captured.Key, captured.First().Syntax), new Step(null, later.Syntax)]));
             }
 
-            foreach (IOperation use in captured.Where(use => !Mutability.IsPlain(use.Type) && !Mutability.IsOnlyAskedWhatStays(use)).Take(1))
+            foreach (IOperation use in captured.Where(use => !Mutability.IsPlain(use.Type) && !Mutability.IsOnlyAskedWhatStays(use) && !IsCopyAskedWhatStays(use, body.Aliases)).Take(1))
             {
                 AddEscape(use, body);
             }
@@ -48,6 +48,22 @@ internal static class Captures
     public static IEnumerable<IOperation> UsesIn(IOperation function, IEnumerable<ISymbol>? parameters = null) => function.Descendants().Where(use => use.IsThis()
         ? use.Parent is not IMemberReferenceOperation { Member: var member } || !member.IsStored() || Mutability.SeesChanges(use.Parent)
         : (IsCaptured(use, function) || parameters?.Any(one => one.IsSame(use.Symbol())) == true) && !Mutability.IsOnlyAskedWhatStays(use));
+
+    /// <summary>A list of the handler's own with items of the state, of which only the number is read, or members of the items that are set for good.</summary>
+    private static bool IsCopyAskedWhatStays(IOperation list, AliasFinder aliases)
+    {
+        return list.User() switch
+        {
+            IPropertyReferenceOperation { Property: { Name: "Count" } size } => size.IsOfFramework(),
+            IForEachLoopOperation { LoopControlVariable: IVariableDeclaratorOperation item } => Stays(item.Symbol),
+            IInvocationOperation { TargetMethod: { Name: "Select" or "Any" or "All" or "Count" or "Sum" } query } call => query.IsOfFramework()
+                && call.Arguments.Skip(1).All(argument => argument.Value is IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda } && lambda.Symbol.Parameters.All(Stays)),
+            _ => false,
+        }
+            && aliases.Of(list).All(alias => alias is { IsView: false, Holders.IsEmpty: false } && alias.Holders.Last().Member is null);
+
+        bool Stays(ISymbol item) => aliases.Variables.UsesOf(item, list).All(use => use is IVariableDeclaratorOperation || Mutability.IsOnlyAskedWhatStays(use));
+    }
 
     private static bool IsCaptured(IOperation use, IOperation function) => use.Kind is OperationKind.LocalReference or OperationKind.ParameterReference && !function.Declares(use.Symbol()!);
 

@@ -25,7 +25,12 @@ internal sealed class EffectFinder(BodyCollector body)
             case OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.EventReference or OperationKind.ArrayElementReference or OperationKind.Invocation:
             case OperationKind.ImplicitIndexerReference or OperationKind.InlineArrayAccess or OperationKind.ParameterReference or OperationKind.LocalReference:
                 AddAssignment(operation);
-                AddSharing(operation);
+                break;
+            case OperationKind.SimpleAssignment or OperationKind.CoalesceAssignment when operation is IAssignmentOperation { Target: IMemberReferenceOperation or IArrayElementReferenceOperation } assignment:
+                AddSharing(assignment.Value, body.Aliases.Of(assignment.Value), () => IsMemberOfState(assignment.Target.Symbol()) || IsState(body.Aliases.Owners(assignment.Target)));
+                break;
+            case OperationKind.FieldInitializer or OperationKind.PropertyInitializer when operation is ISymbolInitializerOperation initializer:
+                AddSharing(initializer.Value, body.Aliases.Of(initializer.Value), () => IsMemberOfState(body.Member));
                 break;
         }
     }
@@ -35,6 +40,11 @@ internal sealed class EffectFinder(BodyCollector body)
         foreach (IOperation changed in Mutators.ChangedBy(call))
         {
             AddWrite(body.Aliases.Changed(changed), call, call);
+        }
+
+        if (!call.Arguments.IsEmpty && Mutators.Stores(call.TargetMethod))
+        {
+            AddSharing(call.Arguments.Last().Value, body.Aliases.Variables.PutInBy(call), () => IsState(body.Aliases.Of(call.Subject())));
         }
 
         // What only makes another reference or a span of it changes nothing.
@@ -67,16 +77,22 @@ internal sealed class EffectFinder(BodyCollector body)
     }
 
     /// <summary>A static object that becomes state is changed with it, for all keys of a process, until a restore makes a copy. Arrays are mostly tables, or empty.</summary>
-    private void AddSharing(IOperation value)
+    private void AddSharing(IOperation value, IEnumerable<Alias> stored, Func<bool> isKeptInState)
     {
-        if (value is IMemberReferenceOperation { Member: { IsStatic: true } shared, Type: INamedTypeSymbol { IsReferenceType: true } type }
-            && (value.Parent is ISymbolInitializerOperation ? body.Member : (value.Parent as IAssignmentOperation)?.Target.Symbol()) is { IsStatic: false } keeper and (IFieldSymbol or IPropertySymbol)
-            && body.Aliases.Of(value).Length > 0 && !keeper.IsTransient() && body.Engine.States.Contains(keeper.ContainingType)
-            && (type.IsOfFramework() ? Mutability.IsChangedInPlace(type) : type.GetMembers().Any(member => member is IFieldSymbol { IsStatic: false } && !member.IsFixed())))
+        const string Advice = "give the state a copy, or all keys of a process change one object";
+        if (stored.FirstOrDefault(alias => alias is { Root.IsStatic: true, IsView: false } && Mutability.CanChangeBesideArrays(alias.Hops.LastOrDefault()?.Type ?? TypeOf(alias.Root))) is { Root: { } shared }
+            && isKeptInState() && !body.Summary.Findings.Exists(said => said.Advice == Advice && said.Steps[0].Member.IsSame(shared)))
         {
-            body.Add(Fault.Static, Verdict.Warning, "give the state a copy, or all keys of a process change one object", new Step(shared, value.Syntax));
+            body.Add(Fault.Static, Verdict.Warning, Advice, new Step(shared, value.Syntax));
         }
+
+        static ITypeSymbol? TypeOf(ISymbol member) => (member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type;
     }
+
+    private bool IsMemberOfState(ISymbol? member) => member is { IsStatic: false } and (IFieldSymbol or IPropertySymbol) && !member.IsTransient() && body.Engine.States.Contains(member.ContainingType);
+
+    private bool IsState(IEnumerable<Alias> objects) => !body.Member.IsStatic && body.Engine.States.Contains(body.Member.ContainingType)
+        && objects.Any(alias => alias is { Root: null, IsItself: true } && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true));
 
     private void AddWrite(IEnumerable<Alias> objects, IOperation named, IOperation change)
     {

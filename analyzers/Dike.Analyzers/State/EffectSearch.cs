@@ -20,12 +20,14 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
     {
         HashSet<Entry> seen = [];
         HashSet<Callee> bodies = [];
-        var pending = new Queue<(Visit Visit, ISymbol? Root, Alias Value)>([(start, root, Alias.Of(root))]);
+        var pending = new Queue<Reach>([new(start, root, Alias.Of(root), IsTakenOut: false)]);
         while (pending.Count > 0)
         {
-            (Visit visit, ISymbol? name, Alias value) = pending.Dequeue();
+            Reach reach = pending.Dequeue();
+            (Visit visit, ISymbol? name, Alias value, bool isTakenOut) = reach;
             IOperation? flagged = DeadBranches.HasFlag(visit.Link?.Edge.Call) ? visit.Link!.Edge.Call : null;
-            if (!seen.Add(new(visit.Callee, flagged, name, value.Holders.LastOrDefault(), value.Holders.Length, value.IsView, IsTransient(value), visit.IsInReply)))
+            if ((isTakenOut && visit.IsInReply)
+                || !seen.Add(new(visit.Callee, flagged, name, value.Holders.LastOrDefault(), value.Holders.Length, value.IsView, IsTransient(value), visit.IsInReply, isTakenOut)))
             {
                 continue;
             }
@@ -40,7 +42,7 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
             CallNode node = engine.NodeOf(visit.Callee);
             foreach (Effect effect in node.Summary.Effects)
             {
-                if (effect.Target.Root.IsSame(name) && value.Then(effect.Target) is { } target && (target.IsItself || effect.Kind == EffectKind.Capture) && !DeadBranches.Contain(effect.Operation, flagged))
+                if (effect.Target.Root.IsSame(name) && value.Then(effect.Target) is { } target && (effect.Kind == EffectKind.Capture ? !isTakenOut : target.IsItself) && !DeadBranches.Contain(effect.Operation, flagged))
                 {
                     yield return new ReachedEffect(visit, effect, target, IsTransient(target));
                 }
@@ -50,32 +52,43 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
             {
                 if (!DeadBranches.Contain(link.Edge.Call, flagged))
                 {
-                    Pass(visit, link, name, value, pending);
+                    Pass(reach, link, pending);
                 }
             }
         }
     }
 
-    private static void Pass(Visit visit, Link link, ISymbol? name, Alias value, Queue<(Visit, ISymbol?, Alias)> pending)
+    private void Pass(Reach reach, Link link, Queue<Reach> pending)
     {
         if (link.Target.Member.IsNestedFunction())
         {
-            pending.Enqueue((visit.Along(link), name, value));
+            pending.Enqueue(reach with { Visit = reach.Visit.Along(link) });
         }
 
         ImmutableArray<IParameterSymbol> parameters = (link.Target.Member as IMethodSymbol)?.Parameters ?? [];
         foreach ((int ordinal, Alias given) in link.Edge.Passed)
         {
-            if (given.Root.IsSame(name) && ordinal < parameters.Length && value.Then(given) is { } passed)
+            if (given.Root.IsSame(reach.Root) && ordinal < parameters.Length && reach.Value.Then(given) is { } passed)
             {
-                pending.Enqueue((visit.Along(link), ordinal == Alias.Receiver ? null : parameters[ordinal], passed));
+                pending.Enqueue(new(reach.Visit.Along(link), ordinal == Alias.Receiver ? null : parameters[ordinal], passed, reach.IsTakenOut || IsTakenOut(given, ordinal, link.Edge.Call)));
             }
         }
     }
+
+    /// <summary>Asked only of calls that can give a reply delegate back: nothing else depends on it.</summary>
+    private bool IsTakenOut(Alias given, int ordinal, IOperation? call) => call?.Type is { Name: "Reply" } or { TypeKind: TypeKind.Delegate }
+        && CallAliases.ValueOf(call, ordinal) is { } value && Removals.IsTakenOut(given, value.Unconverted(), engine);
 
     /// <summary>A transient index is not state, but the orders that it leads to are.</summary>
     private bool IsTransient(Alias alias) => alias.Hops.Aggregate(false, (isBehind, hop) => hop.Member?.IsTransient() == true || (isBehind && !engine.States.Contains(hop.Type)));
 
     /// <summary>All by which two visits of a body can come to different results.</summary>
-    private sealed record Entry(Callee Body, IOperation? CallWithFlag, ISymbol? Root, Hop? Holder, int Holders, bool IsView, bool IsTransient, bool IsInReply);
+    private sealed record Entry(Callee Body, IOperation? CallWithFlag, ISymbol? Root, Hop? Holder, int Holders, bool IsView, bool IsTransient, bool IsInReply, bool IsTakenOut);
+
+    /// <summary>A body in which the object is still to be followed.</summary>
+    /// <param name="Visit">The body.</param>
+    /// <param name="Root">By which it knows the value.</param>
+    /// <param name="Value">What that has to do with the object.</param>
+    /// <param name="IsTakenOut">Whether a caller has removed the value from the object, so that a reply delegate may have it.</param>
+    private sealed record Reach(Visit Visit, ISymbol? Root, Alias Value, bool IsTakenOut);
 }

@@ -20,7 +20,7 @@ internal static class Mutators
     public static IEnumerable<IOperation> ChangedBy(IInvocationOperation call)
     {
         IMethodSymbol method = call.TargetMethod;
-        if ((Stores(method) || TakesOut(method) || IsOneOf(method, Others) || IsOfBits(method)) && call.Subject() is { } subject)
+        if ((Stores(method) || TakesOut(method) || IsOneOf(method, Others) || IsOfBits(method) || IsOfHasher(method)) && call.Subject() is { } subject)
         {
             yield return subject;
         }
@@ -36,6 +36,9 @@ internal static class Mutators
     }
 
     private static bool IsOfBits(IMethodSymbol method) => method is { Name: "Set" or "And" or "Or" or "Xor" or "Not" or "LeftShift" or "RightShift", ContainingType.Name: "BitArray" };
+
+    private static bool IsOfHasher(IMethodSymbol method) =>
+        method is { IsStatic: false, Name: "ComputeHash" or "TryComputeHash" or "TransformBlock" or "TransformFinalBlock" or "GetHashAndReset" or "TryGetHashAndReset" } && Mutability.IsHasher(method.ContainingType);
 
     private static bool IsOneOf(IMethodSymbol method, string[] verbs)
     {

@@ -16,8 +16,22 @@ internal static class Removals
             from pair in UsesAround(member, use, engine)
             where pair.Use.User() is IInvocationOperation call
                 ? Mutators.TakesOut(call.TargetMethod) && hop != alias.Hops.Last()
-                : pair.Use.IsOverwritten() && WasReadBefore(member, pair.InBody.Assignment() ?? pair.InBody, engine)
-            select pair.InBody).Any(removal => GoesWith(removal, use)));
+                : pair.Use.IsOverwritten() && !IsNew(pair.Use.Receiver(), engine) && WasReadBefore(member, pair.InBody.Assignment() ?? pair.InBody, engine)
+            select pair.InBody).Any(removal => GoesWith(removal, use) && !IsReadOnlyBehind(removal, member, use, engine)));
+
+    /// <summary>To give a copy its members replaces nothing in the original.</summary>
+    private static bool IsNew(IOperation? owner, DeterminismEngine engine) => owner is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver }
+        || (owner is ILocalReferenceOperation local && engine.Bodies.UsesOf(local.Local, local).FirstOrDefault() is IVariableDeclaratorOperation { Initializer.Value: var value } && value.Unconverted() is IObjectCreationOperation);
+
+    /// <summary>What is looked up behind a purge has survived it.</summary>
+    private static bool IsReadOnlyBehind(IOperation removal, ISymbol member, IOperation use, DeterminismEngine engine)
+    {
+        IOperation call = removal.Kind == OperationKind.Invocation ? removal : removal.User()!;
+        int start = use.Symbol() is ILocalSymbol or IParameterSymbol ? use.Symbol()!.Locations[0].SourceSpan.Start : use.Syntax.SpanStart;
+        return call is { Kind: OperationKind.Invocation, Parent.Kind: OperationKind.ExpressionStatement } && call.Syntax.Span.End <= start
+            && UsesAround(member, use, engine).Select(pair => pair.InBody).Where(other => !call.Contains(other)).ToList() is { Count: > 0 } others
+            && others.TrueForAll(other => other.Syntax.SpanStart >= call.Syntax.Span.End);
+    }
 
     /// <summary>The uses of a member in the body, and in the methods of the same object that it calls.</summary>
     private static IEnumerable<(IOperation Use, IOperation InBody)> UsesAround(ISymbol member, IOperation within, DeterminismEngine engine) =>

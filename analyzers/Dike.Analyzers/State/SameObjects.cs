@@ -1,5 +1,6 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Faults;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -12,15 +13,17 @@ namespace Dike.Analyzers.State;
 internal static class SameObjects
 {
     private static readonly HashSet<string> Searching = ["Contains", "ContainsKey", "ContainsValue", "TryGetValue", "GetValueOrDefault", "TryAdd", "IndexOf", "IndexOfValue", "LastIndexOf", "Remove"];
+    private static readonly HashSet<string> Matching =
+        ["Except", "Intersect", "Union", "SequenceEqual", "ExceptWith", "IntersectWith", "UnionWith", "SymmetricExceptWith", "Overlaps", "SetEquals", "IsSubsetOf", "IsSupersetOf"];
 
     public static void Add(IOperation operation, BodyCollector body)
     {
         switch (operation.Kind)
         {
             case OperationKind.Binary when operation is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals } test:
-                if (test.OperatorMethod is null ? test.LeftOperand.Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String } : IsImmutableArray(test.OperatorMethod.ContainingType))
+                if (test.OperatorMethod is null ? test.LeftOperand.Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String } : IsEqualByParts(test.OperatorMethod.ContainingType))
                 {
-                    Compare(test, test.LeftOperand, body.Aliases.Of(test.RightOperand), body);
+                    Compare(test, test.LeftOperand, PlacesOf(test.RightOperand, body), body);
                 }
 
                 break;
@@ -41,7 +44,7 @@ internal static class SameObjects
         {
             if (method.Name == nameof(ReferenceEquals) || IsEqualByIdentity(call.Subject()!.Unconverted().Type))
             {
-                Compare(call, call.Subject()!, body.Aliases.Of(call.Arguments.Last().Value), body);
+                Compare(call, call.Subject()!, PlacesOf(call.Arguments.Last().Value, body), body);
             }
         }
         else if (Searching.Contains(method.Name) && method.IsOfFramework() && (method.Name is "ContainsValue" or "IndexOfValue" || !IsSorted(call.Subject()))
@@ -50,14 +53,31 @@ internal static class SameObjects
         {
             Compare(call, sought, body.Aliases.Of(call.Subject()).Enter(sought.Type), body);
         }
+        else if (Matching.Contains(method.Name) && method.IsOfFramework() && !IsSorted(call.Subject()) && FrameworkCalls.KeyOf(method) is { } item && IsEqualByIdentity(item)
+            && call.Arguments.FirstOrDefault(argument => argument.Value != call.Subject()) is { Value: var other })
+        {
+            Compare(call, item, [.. body.Aliases.Of(call.Subject()).Enter(item)], [.. body.Aliases.Of(other).Enter(item)], body);
+        }
     }
 
-    private static void Compare(IOperation test, IOperation value, IEnumerable<Alias> others, BodyCollector body)
+    /// <summary>Where a value stands, or has stood until it was taken out.</summary>
+    private static Alias[] PlacesOf(IOperation value, BodyCollector body) => body.Aliases.Of(value) is { Length: > 0 } places ? places :
+    [
+        .. from origin in body.Aliases.Variables.ValuesOf(value).Concat(value.Unconverted() is ILocalReferenceOperation local
+               ? body.Aliases.Variables.UsesOf(local.Local, local).Select(use => (use.Parent as IDeclarationExpressionOperation ?? use).Assignment()?.Parent)
+               : [])
+           where origin is IInvocationOperation call && Mutators.TakesOut(call.TargetMethod)
+           from place in body.Aliases.Of(origin.Subject()).Enter(value.Unconverted().Type)
+           select place,
+    ];
+
+    private static void Compare(IOperation test, IOperation value, IEnumerable<Alias> others, BodyCollector body) => Compare(test, value.Unconverted().Type, PlacesOf(value, body), [.. others], body);
+
+    private static void Compare(IOperation test, ITypeSymbol? type, Alias[] ones, Alias[] rest, BodyCollector body)
     {
-        (Alias[] ones, Alias[] rest) = (body.Aliases.Of(value), [.. others]);
         INamedTypeSymbol owner = body.Member.ContainingType;
         if (ones.Length > 0 && rest.Length > 0 && ones.All(one => rest.All(other => AreApart(one, other)))
-            && !Mutability.CanChange(value.Unconverted().Type) && (body.Engine.Types.IsPartOfMachine(owner) || body.Engine.States.Contains(owner)))
+            && !Mutability.CanChange(type) && (body.Engine.Types.IsPartOfMachine(owner) || body.Engine.States.Contains(owner)))
         {
             body.Add(Fault.SameObject, Verdict.Warning, "compare their contents, or an id", new Step(null, test.Syntax, $"{NameOf(ones[0])} and {NameOf(rest[0])}"));
         }
@@ -79,6 +99,11 @@ internal static class SameObjects
 
     private static bool IsImmutableArray(ITypeSymbol? type) => type.Is("System.Collections.Immutable.ImmutableArray`1");
 
-    private static bool IsEqualByIdentity(ITypeSymbol? type) => IsImmutableArray(type)
+    /// <summary>An immutable array is equal to itself alone, and so is a record that holds one, or an object without an <c>Equals</c>.</summary>
+    private static bool IsEqualByParts(ITypeSymbol? type, int depth = DeterminismEngine.ValueDepth) => IsImmutableArray(type)
+        || (type is { IsRecord: true } && depth > 0 && type.Methods(nameof(Equals)).All(method => method.IsImplicitlyDeclared || method.IsOfFramework())
+            && type.Levels().SelectMany(level => level.GetMembers()).Any(member => member is IFieldSymbol { IsStatic: false } field && !field.Type.IsSame(type) && IsEqualByIdentity(field.Type, depth - 1)));
+
+    private static bool IsEqualByIdentity(ITypeSymbol? type, int depth = DeterminismEngine.ValueDepth) => IsEqualByParts(type, depth)
         || (type is { TypeKind: TypeKind.Class, IsAbstract: false } && !type.AllInterfaces.Any(role => role.Is("System.IEquatable`1")) && !type.Methods(nameof(Equals)).Any(method => method.IsOverride));
 }

@@ -60,6 +60,21 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
             ? aliases.Of(argument.Value).HeldAs(argument.Value.Type)
             : argument.Value.Type.Parts().SelectMany(item => aliases.Of(argument.Value).Enter(item).HeldAs(item)));
 
+    /// <summary>What the value of a variable is or holds once one of its uses has put it, or its items, into the object of the body.</summary>
+    public IEnumerable<Alias> KeptBy(IOperation use) => KeepingOf(use) switch
+    {
+        IAssignmentOperation assignment => InState(aliases.Of(assignment.Target), aliases.Owners(assignment.Target)),
+        IForEachLoopOperation { LoopControlVariable: IVariableDeclaratorOperation { Symbol: var item } } => UsesOf(item, use).SelectMany(KeptBy).HeldAs(item.Type),
+        IInvocationOperation call when !call.TargetMethod.IsOfFramework() => aliases.Calls.KeptBy(call, ArgumentOf(use)!),
+        IInvocationOperation call when ArgumentOf(use)!.Parameter!.OriginalDefinition.Type is ITypeParameterSymbol => InState(aliases.Of(call.Subject()).Enter(use.Type), aliases.Of(call.Subject())),
+        IInvocationOperation call => use.Type.Parts().SelectMany(item => InState(aliases.Of(call.Subject()).Enter(item), aliases.Of(call.Subject())).HeldAs(item)),
+        _ => [],
+    };
+
+    private static IEnumerable<Alias> InState(IEnumerable<Alias> kept, IEnumerable<Alias> keepers) => kept.Where(alias => alias is { Root: null, IsItself: true } && keepers.Any(keeper => keeper.IsItself));
+
+    private static IArgumentOperation? ArgumentOf(IOperation value) => (value.Parent is IConversionOperation ? value.Parent.Parent : value.Parent) as IArgumentOperation;
+
     private IEnumerable<IOperation> ValuesOf(IOperation? value, HashSet<ISymbol> seen) => value?.Unconverted() switch
     {
         null => [],
@@ -85,7 +100,9 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
     private static IOperation? KeepingOf(IOperation variable) => variable.User() switch
     {
         ISimpleAssignmentOperation { Target: IMemberReferenceOperation or IArrayElementReferenceOperation } assignment => assignment,
-        IInvocationOperation call when variable.Parent is IArgumentOperation { Parameter.OriginalDefinition.Type: ITypeParameterSymbol } && Mutators.Stores(call.TargetMethod) => call,
+        IInvocationOperation call when ArgumentOf(variable) is { Parameter.RefKind: RefKind.None } argument =>
+            (call.TargetMethod.IsOfFramework() ? Mutators.Stores(call.TargetMethod) && argument.Value != call.Subject() : call.Instance is not null) ? call : null,
+        IForEachLoopOperation loop when loop.Collection.Unconverted() == variable => loop,
         _ => null,
     };
 
@@ -99,14 +116,17 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
 
         IEnumerable<Alias> given = change is null || other.Assignment() is not null ? GivenTo(other)
             : change == FillingOf(other) ? PutInBy(change)
-            : (change is IAssignmentOperation kept ? aliases.Of(kept.Target) : aliases.Of(change.Subject()).Enter(use.Type)).Where(alias => alias is { Root: null, IsItself: true } && IsInState(change));
+            : KeptBy(other);
         foreach (Alias alias in given)
         {
             yield return alias;
         }
     }
 
-    private bool IsInState(IOperation keeping) => (keeping is IAssignmentOperation assignment ? aliases.Owners(assignment.Target) : aliases.Of(keeping.Subject())).Any(keeper => keeper.IsItself);
+    /// <summary>A record that holds the value gives it out by the name of its parameter.</summary>
+    private static ISymbol? PartOf(Alias whole, INamedTypeSymbol tuple, int index) => whole.Holders.LastOrDefault()?.Member?.ContainingType is { IsTupleType: false } type
+        ? type.Methods(WellKnownMemberNames.DeconstructMethodName).FirstOrDefault(method => method.Parameters.Length == tuple.TupleElements.Length)?.Parameters[index]
+        : tuple.TupleElements.ElementAtOrDefault(index);
 
     private IEnumerable<Alias> GivenTo(IOperation target) => target.Parent switch
     {
@@ -115,7 +135,8 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
         _ when target is IPatternOperation pattern => MatchedBy(pattern),
         IDeclarationExpressionOperation declaration => GivenTo(declaration),
         IAssignmentOperation assignment when assignment.Target == target => aliases.Of(assignment.Value),
-        ITupleOperation { Type: INamedTypeSymbol { IsTupleType: true } type } tuple => GivenTo(tuple).Enter(target.Type, type.TupleElements.ElementAtOrDefault(tuple.Elements.IndexOf(target))),
+        ITupleOperation { Type: INamedTypeSymbol { IsTupleType: true } type } tuple =>
+            GivenTo(tuple).SelectMany(whole => new[] { whole }.Enter(target.Type, PartOf(whole, type, tuple.Elements.IndexOf(target)))),
         IArgumentOperation { Parameter: { RefKind: RefKind.Out } parameter, Parent: { } call } => aliases.Calls.ResultOf(call, parameter),
         _ => [],
     };

@@ -10,6 +10,7 @@ internal sealed class MemberUse(CatalogueRow row, Compilation framework)
     private readonly ITypeSymbol _item = row.Condition switch
     {
         Condition.Distinguishable => framework.GetTypeByMetadataName("System.Version")!,
+        Condition.ReadsTimes => framework.GetSpecialType(SpecialType.System_DateTime),
         Condition.Formats => framework.GetSpecialType(SpecialType.System_Double),
         _ => framework.GetSpecialType(row.Fault is Fault.Culture or Fault.Identity or Fault.Order or Fault.GC ? SpecialType.System_String : SpecialType.System_Int32),
     };
@@ -55,6 +56,7 @@ internal sealed class MemberUse(CatalogueRow row, Compilation framework)
         Condition.OwnFormat => method.Parameters.Any(parameter => parameter.Name == "format"),
         Condition.NoStyle => types.Contains("IFormatProvider"),
         Condition.Formats => types.Contains("Object") || method.Arity == 1,
+        Condition.ReadsTimes => method.Arity == 1 || method.ReturnType.Name == "DateTime",
         Condition.Compares => method.TypeArguments().Any(),
         Condition.Timeout => types.Contains("TimeSpan"),
         _ => true,

@@ -15,6 +15,7 @@ public sealed class DIKE0030Tests
     [InlineData("""[Command] public string A(DateTime d) => [|d.ToString("HH:mm zzz", CultureInfo.InvariantCulture)|];""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(DateTime? d) => string.Create(CultureInfo.InvariantCulture, $"{[|d|]:U}");""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(DateTime d) => string.Format(CultureInfo.InvariantCulture, "{0:'at' zz}", [|d|]);""", DiagnosticSeverity.Warning)]
+    [InlineData("record Hook(List<Step> Steps); record Step(DateTime? At); [Command] public int A(string json) => [|JsonSerializer.Deserialize<Hook>(json)|]!.Steps.Count;", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0030", members, severity);
 
     [Theory]
@@ -29,5 +30,7 @@ public sealed class DIKE0030Tests
     [InlineData("DateTime? at; [Command] public void Set(bool b, CommandContext c) => at = b ? c.Time.UtcDateTime : null; [Command] public DateTimeOffset A() => at is { } set ? set : at!.Value;")]
     [InlineData("""[Command] public string A(CommandContext c) => string.Create(CultureInfo.InvariantCulture, $"{c.Time:zzz} {c.Time.UtcDateTime:zzz}");""")]
     [InlineData("""[Command] public string A(DateTime d) => d.ToString(@"HH\z 'zulu' ""zone"" Z", CultureInfo.InvariantCulture);""")]
+    [InlineData("record Hook(string At, Hook? Next) { public DateTime Due => default; } [Command] public string A(string json) => JsonSerializer.Deserialize<Hook>(json)!.At;")]
+    [InlineData("[Command] public DateTime A(DateTime at) => JsonSerializer.Deserialize<DateTime>(JsonSerializer.SerializeToElement(at));")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

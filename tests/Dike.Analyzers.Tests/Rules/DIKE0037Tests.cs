@@ -16,6 +16,15 @@ public sealed class DIKE0037Tests
     [InlineData("static readonly Order Limits = new(); public static void Boot(int n) => Limits.Amount = n; [Command] public int A() => [|Limits|].Amount;", DiagnosticSeverity.Warning)]
     [InlineData("static readonly HashSet<string> Sent = []; [Command] public Reply<bool> A(string s) => Reply.With([|Sent|].Contains(s)).Then(reply => Sent.Add(s));", DiagnosticSeverity.Warning)]
     [InlineData("static readonly List<int> None = []; private List<int> own = [|None|];", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly Order Usual = new(); [Command] public void A(string s) => orders[s] = [|Usual|];", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly Order Usual = new(); [Command] public void A(Order? given) => current = [|given ?? Usual|];", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly Order Usual = new(); [Command] public void A(string s) => orders.TryAdd(s, [|Usual|]);", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly Order Usual = new(); record Box(Order In); Box? box; [Command] public void A() => box = [|new Box(Usual)|];", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly List<string> None = []; [Command] public void A() => open.Add([|new() { Notes = None }|]);", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly List<Order> All = []; [Command] public void A() => open.AddRange([|All|]);", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly Dictionary<int, Order> All = []; [Command] public void A(int n) { if (All.TryGetValue(n, out Order? o)) current = [|o|]; }", DiagnosticSeverity.Warning)]
+    [InlineData("record Plan(List<int> Limits); static readonly Plan Free = new([]); Plan? plan; [Command] public void A() => plan ??= [|Free|];", DiagnosticSeverity.Warning)]
+    [InlineData("static readonly SHA256 Sha = SHA256.Create(); [Command] public byte[] A(byte[] data) => [|Sha.ComputeHash(data)|];")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0037", members, severity);
 
     [Theory]
@@ -30,5 +39,11 @@ public sealed class DIKE0037Tests
     [InlineData("private static readonly ImmutableList<int> None = []; [Command] public int A() => None.Add(1).Count + Encoding.UTF8.GetByteCount(string.Empty);")]
     [InlineData("static readonly Order Limits = new() { Amount = 1 }; public static int Show() => Limits.Amount; [Command] public int A() => Limits.Amount;")]
     [InlineData("private static readonly MemoryStream Head = new([1]); [Command] public long A() { var into = new MemoryStream(); Head.WriteTo(into); return into.Length; }")]
+    [InlineData("static readonly Order Usual = new(); [Command] public void A(string s) { orders[s] = Usual.Copy(); current = new() { Amount = Usual.Amount, Notes = [.. Usual.Notes] }; }")]
+    [InlineData("static readonly Order Usual = new(); [Command] public int A() { var all = new List<Order>(open); all.Add(Usual); return all.Count; }")]
+    [InlineData("static readonly Order Usual = new(); [Transient] readonly List<Order> shown = []; [Command] public void A() => shown.Add(Usual);")]
+    [InlineData("record Plan(string[] Names); static readonly List<Plan> All = [new([])]; readonly List<Plan> plans = []; [Command] public void A() => plans.AddRange(All);")]
+    [InlineData("static readonly List<int> First = [1]; [Command] public void A() => numbers.AddRange(First);")]
+    [InlineData("[Command] public byte[] A(byte[] data) { using var sha = SHA256.Create(); return sha.ComputeHash(SHA256.HashData(data)); }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

@@ -46,6 +46,10 @@ public sealed class DIKE0052Tests
     [InlineData("[Query] public int A() { List<Order>? some = count > 0 ? [] : null; some?.Add(current); [|some![0].Amount++|]; return 0; }")]
     [InlineData("sealed class Ticket { public int N; public int Next => ++N; } sealed class Desk { public Ticket Last = new(); } readonly Desk desk = new(); [Query] public bool A() => desk is { Last: { [|Next|]: > 0 } };")]
     [InlineData("sealed class Row { public int[] All = [1]; public static implicit operator Span<int>(Row a) => MemoryMarshal.CreateSpan(ref a.All[0], 1); } readonly Row row = new(); [Query] public int A() { Span<int> all = row; [|all.Clear()|]; return 0; }")]
+    [InlineData("[Query] public bool A() => [|Shallow(current).Notes.Remove(name)|]; static Order Shallow(Order o) => new() { Notes = o.Notes };")]
+    [InlineData("[Query] public bool A() => [|Shallow(current).Notes.Remove(name)|]; static Order Shallow(Order o) { var notes = o.Notes; var made = new Order(); made.Notes = notes; return made; }")]
+    [InlineData("record Found(Order Kept, Order Made); Found Load() => new(open[0], new()); [Query] public int A() { var (kept, made) = Load(); made.Amount++; return [|kept.Amount++|]; }")]
+    [InlineData("void Each(Action<Order> act) => open.ForEach(act); void All(Action<Order> act) => Each(act); [Query] public int A() { All(o => [|o.Amount++|]); return 0; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", members);
 
     [Theory]
@@ -82,5 +86,6 @@ public sealed class DIKE0052Tests
     [InlineData("sealed class Bag(List<int> all) { public List<int> All = all; public static implicit operator List<int>(Bag a) => [.. a.All]; } readonly Bag bag = new([]); [Query] public int A() { List<int> all = bag; all.Add(1); return 0; }")]
     [InlineData("[Query] public int A() { List<Order>? some = count > 0 ? [] : null; some?.Add(current.Copy()); some![0].Amount++; return 0; }")]
     [InlineData("sealed class Ticket { public int N; public int Next => ++N; } sealed class Desk { public int M; public Ticket Fresh => new(); } readonly Desk desk = new(); [Query] public bool A() => desk is { Fresh.Next: > 0 };")]
+    [InlineData("void Each(Action<Order> act) => open.ConvertAll(o => o.Copy()).ForEach(act); [Query] public int A() { Each(o => o.Amount++); return 0; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

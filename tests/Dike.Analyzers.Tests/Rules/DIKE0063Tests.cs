@@ -31,6 +31,12 @@ public sealed class DIKE0063Tests
     [InlineData("readonly Dictionary<Lease, int> uses = []; [Query] public int A() => [|uses[leases[0]]|];")]
     [InlineData("static readonly Lease None = new(); readonly Dictionary<Lease, int> uses = []; [Command] public int A() => [|uses.GetValueOrDefault(None)|];")]
     [InlineData("readonly Dictionary<Lease, int> uses = []; [Command] public bool A() => [|uses.TryAdd(newest, 1)|];")]
+    [InlineData("readonly Queue<Lease> line = []; [Command] public bool A() => line.TryDequeue(out Lease? next) && [|leases.Remove(next)|];")]
+    [InlineData("readonly Stack<Lease> pile = []; [Command] public bool A() { Lease top = pile.Pop(); return [|newest == top|] || [|pile.Pop() == oldest|]; }")]
+    [InlineData("[Command] public bool A(string holder) => byHolder.Remove(holder, out Lease? lease) && [|leases.Remove(lease)|];")]
+    [InlineData("readonly HashSet<Lease> held = []; [Query] public int A() => [|leases.Except(held)|].Count() + ([|held.Overlaps(leases)|] ? 1 : 0);")]
+    [InlineData("record Rules(ImmutableArray<int> All); record Set(Rules Of); Set draft = new(new([])), live = new(new([])); [Command] public bool A() => [|draft == live|];")]
+    [InlineData("record Pair(Lease A); Pair? top; readonly List<Pair> pairs = []; [Command] public bool A() => [|pairs.Remove(top!)|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]
@@ -49,5 +55,8 @@ public sealed class DIKE0063Tests
     [InlineData("static readonly Lease None = new(), All = new(); [Command] public bool A() => None == All;")]
     [InlineData("} [StateMachine] public partial class Own : ISnapshotState<int> { readonly List<Auction.Lease> all = [new()]; Auction.Lease? one; "
         + "public int Export() => all.IndexOf(one!); public void Import(int at) => one = all[at];")]
+    [InlineData("readonly Queue<Lease> line = []; [Command] public bool A() => line.TryDequeue(out Lease? next) && line.Contains(next);")]
+    [InlineData("[Command] public int A(Lease[] given) => leases.Except(given).Count() + leases.Except(leases.Take(1)).Count() + items.Except([first]).Count();")]
+    [InlineData("sealed record Rules(ImmutableArray<int> All) { public bool Equals(Rules? other) => All.SequenceEqual(other!.All); public override int GetHashCode() => 0; } Rules? a, b; [Command] public bool A() => a == b;")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
 }
