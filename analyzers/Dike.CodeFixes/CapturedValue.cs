@@ -17,7 +17,8 @@ internal sealed record CapturedValue(IOperation Use, string Copy)
     public static CapturedValue? Of(IOperation use)
     {
         bool isLazy = use.Type?.Name == "IEnumerable";
-        if (use is not (IFieldReferenceOperation or IPropertyReferenceOperation { Arguments.IsEmpty: true } or ILocalReferenceOperation or IParameterReferenceOperation) || use.Assignment() is not null)
+        if (use is not (IFieldReferenceOperation or IPropertyReferenceOperation { Arguments.IsEmpty: true } or ILocalReferenceOperation or IParameterReferenceOperation) || use.Assignment() is not null
+            || (use is IPropertyReferenceOperation { Property: var computed } && !computed.IsOfFramework() && !computed.IsStored() && MayBeSkipped(use)))
         {
             return null;
         }
@@ -49,15 +50,32 @@ internal sealed record CapturedValue(IOperation Use, string Copy)
         string words = string.Concat(Use.Syntax.DescendantTokens().Where(token => token.IsKind(SyntaxKind.IdentifierToken)).Select(token => token.ValueText.TrimStart('_'))) + "Now";
         string type = Copy == Use.Syntax.ToString() ? "var" : Use.Type!.WithNullableAnnotation(NullableAnnotation.None).ToMinimalDisplayString(edits.Model, statement.SpanStart);
         string name = edits.Declare(statement, type, char.ToLowerInvariant(words[0]) + words.Substring(1), Copy);
-        return Use.Syntax.Parent switch
-        {
-            AnonymousObjectMemberDeclaratorSyntax { NameEquals: null } => $"{Use.Symbol()!.Name} = {name}",
-            ArgumentSyntax { NameColon: null, Parent: TupleExpressionSyntax } when Use.Parent?.Parent is not IConversionOperation => $"{Use.Symbol()!.Name}: {name}",
-            _ => name,
-        };
+        return InPlaceOf(Use, name);
     }
 
+    /// <summary>What to write for another value in the place of a use. An anonymous object or a tuple has its name from it, and keeps that.</summary>
+    public static string InPlaceOf(IOperation use, string value) => use.Syntax.Parent switch
+    {
+        _ when use is IInvocationOperation or IObjectCreationOperation => value,
+        AnonymousObjectMemberDeclaratorSyntax { NameEquals: null } => $"{use.Symbol()!.Name} = {value}",
+        ArgumentSyntax { NameColon: null, Parent: TupleExpressionSyntax } when use.Parent?.Parent is not (IConversionOperation or IDeconstructionAssignmentOperation) => $"{use.Symbol()!.Name}: {value}",
+        _ => value,
+    };
+
+    /// <summary>A variable counts as well if the statement has a way around it, unless it is evidently given an object: the test may be of something else, as behind a <c>TryGetValue</c>.</summary>
     private static bool MayBeNull(IOperation use) => use.Symbol() is IFieldSymbol { NullableAnnotation: NullableAnnotation.Annotated } or IPropertySymbol { NullableAnnotation: NullableAnnotation.Annotated }
         || use.SemanticModel!.GetTypeInfo(use.Syntax).Nullability.FlowState == NullableFlowState.MaybeNull
-        || use.Function()?.Descendants().Any(test => test.Symbol().IsSame(use.Symbol()) && test.User() is IIsPatternOperation or IBinaryOperation or IConditionalAccessOperation) == true;
+        || StatementOf(use).Descendants().Any(test => test.Symbol().IsSame(use.Symbol()) && test.User() is IIsPatternOperation or IBinaryOperation or IConditionalAccessOperation or ISwitchExpressionOperation)
+        || (use is ILocalReferenceOperation or IParameterReferenceOperation && MayBeSkipped(use) && !IsGivenAnObject(use));
+
+    private static bool IsGivenAnObject(IOperation variable) => variable is IParameterReferenceOperation parameter ? parameter.Parameter.NullableAnnotation == NullableAnnotation.NotAnnotated
+        : variable.Symbol()!.DeclaringSyntaxReferences[0].GetSyntax() is VariableDeclaratorSyntax { Initializer.Value: var value }
+            && variable.SemanticModel!.GetTypeInfo(value).Nullability.FlowState == NullableFlowState.NotNull;
+
+    /// <summary>Whether anything in the statement decides what of it runs. A local before it is always evaluated.</summary>
+    private static bool MayBeSkipped(IOperation use) => StatementOf(use).Descendants().Any(part => part is IConditionalOperation or ISwitchExpressionOperation or ISwitchOperation or ICoalesceOperation
+        or IConditionalAccessOperation or ILoopOperation or ITryOperation or IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalAnd or BinaryOperatorKind.ConditionalOr });
+
+    private static IOperation StatementOf(IOperation use) =>
+        (use.Ancestors().LastOrDefault(outer => outer is IAnonymousFunctionOperation) ?? use).Ancestors().FirstOrDefault(outer => outer.Syntax is StatementSyntax) ?? use.Root();
 }

@@ -101,6 +101,6 @@ public abstract class ContextFixProvider : CodeFixProvider
         async Task<bool> TryReplaceAsync(IOperation one) => one.Symbol() is { ContainingType: not null } member
             && !one.Descendants().Any(part => part is IConditionalAccessInstanceOperation)
             && Replacement(member, one) is { } replacement
-            && await supply.TryReplaceAsync(cause with { Node = one.Syntax }, replacement).ConfigureAwait(false);
+            && await supply.TryReplaceAsync(cause with { Node = one.Syntax }, one, replacement).ConfigureAwait(false);
     }
 }

@@ -23,14 +23,14 @@ internal sealed class ContextSupply(Project project, IReadOnlyList<SourcePlace> 
     public List<(SourcePlace Place, Action<SourceEdits> Make)> Edits { get; } = [];
 
     /// <summary>Plans to put a member of the context in the place of an expression. Plans nothing if no context can be had there.</summary>
-    public Task<bool> TryReplaceAsync(SourcePlace place, string member) => AllOrNothingAsync(async () =>
+    public Task<bool> TryReplaceAsync(SourcePlace place, IOperation use, string member) => AllOrNothingAsync(async () =>
     {
         if (await NameAtAsync(place, mayAdd: true).ConfigureAwait(false) is not { } name)
         {
             return false;
         }
 
-        Edits.Add((place, edits => edits.Replace(place.Node.Span, $"{name}.{member}")));
+        Edits.Add((place, edits => edits.Replace(place.Node.Span, CapturedValue.InPlaceOf(use, $"{name}.{member}"))));
         return true;
     });
 
@@ -174,7 +174,8 @@ internal sealed class ContextSupply(Project project, IReadOnlyList<SourcePlace> 
         return uses;
     }
 
-    private bool IsCallInMachine(SourcePlace use, IMethodSymbol command) => use.Document is not SourceGeneratedDocument && CallOf(use.Node) is not null
+    private bool IsCallInMachine(SourcePlace use, IMethodSymbol command) => use.Document is not SourceGeneratedDocument
+        && (CallOf(use.Node) is not null || use.Node.AncestorsAndSelf().Take(2).Any(name => use.Model.GetOperation(name, cancellation) is IMethodReferenceOperation))
         && use.Model.GetEnclosingSymbol(use.Node.SpanStart, cancellation)?.ContainingType.Levels().Any(level => level.OriginalDefinition.IsSame(command.ContainingType)) == true;
 
     private static InvocationExpressionSyntax? CallOf(SyntaxNode name)

@@ -25,8 +25,29 @@ public sealed class CultureFixProvider() : EditingFixProvider("Use the ordinal o
 
         // A parsed number that is then formatted has two diagnostics at one place: the call is mended first.
         bool isOfCall = (use.Symbol() ?? (use as ICollectionExpressionOperation)?.ConstructMethod) is { ContainingType: not null } member && CatalogueText.RowOf(member) is { Verdict: not Verdict.Allowed };
-        return (isOfCall && (TryRename(use, edits) || TryAddArgument(use, edits))) || TryFormat(use, edits);
+        if (!isOfCall || !(TryRename(use, edits) || TryAddArgument(use, edits)))
+        {
+            return TryFormat(use, edits);
+        }
+
+        // By culture texts compare as -1, 0 or 1, by ordinal as any number.
+        if (use.Symbol()?.Name is "Compare" or "CompareTo" && IsTakenForItsSign(use))
+        {
+            edits.Wrap(use.Syntax, edits.NameOf("System.Math", use.Syntax) + ".Sign(", ")");
+        }
+
+        return true;
     }
+
+    private static bool IsTakenForItsSign(IOperation order) => order.User() switch
+    {
+        IBinaryOperation test => test.ChildOperations.Any(IsOne) && test.OperatorKind != BinaryOperatorKind.Multiply,
+        IIsPatternOperation or ISwitchExpressionOperation or ISwitchOperation => order.User()!.Descendants().Any(part => part.Parent is IConstantPatternOperation or ISingleValueCaseClauseOperation && IsOne(part)),
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } => order.Root().Descendants().Any(use => use.Symbol().IsSame(local.Symbol) && IsTakenForItsSign(use)),
+        _ => false,
+    };
+
+    private static bool IsOne(IOperation value) => value.ConstantValue.Value is 1 or -1;
 
     private static string Invariant(SyntaxNode at, SourceEdits edits) => edits.NameOf("System.Globalization.CultureInfo", at) + ".InvariantCulture";
 
@@ -38,7 +59,7 @@ public sealed class CultureFixProvider() : EditingFixProvider("Use the ordinal o
         string name = use.Symbol()?.Name ?? "";
         if (use is IInvocationOperation { Instance: { } left and not IConditionalAccessInstanceOperation, Syntax: InvocationExpressionSyntax call } && name == "CompareTo" && use.Given("String") is not null)
         {
-            edits.Wrap(call, "string.CompareOrdinal(", "");
+            edits.Wrap(call.Expression, "string.CompareOrdinal(", "");
             edits.Replace(Microsoft.CodeAnalysis.Text.TextSpan.FromBounds(left.Syntax.Span.End, call.ArgumentList.OpenParenToken.Span.End), ", ");
             return true;
         }
@@ -117,6 +138,12 @@ public sealed class CultureFixProvider() : EditingFixProvider("Use the ordinal o
         string invariant = Invariant(value.Syntax, edits);
         if (user?.Syntax is InterpolationSyntax or InterpolatedStringExpressionSyntax)
         {
+            // That takes no finished text.
+            if (user.Ancestors().FirstOrDefault(outer => !outer.IsImplicit && outer is IInvocationOperation) is IInvocationOperation { TargetMethod.Name: "TryWrite" })
+            {
+                return false;
+            }
+
             edits.Wrap(user.Syntax.FirstAncestorOrSelf<InterpolatedStringExpressionSyntax>()!, $"string.Create({invariant}, ", ")");
             return true;
         }

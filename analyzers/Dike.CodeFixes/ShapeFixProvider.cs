@@ -44,10 +44,10 @@ public sealed class ShapeFixProvider : CodeFixProvider
         (ShapeEdit.MakeSynchronous, MethodDeclarationSyntax method) when method.Modifiers.Any(SyntaxKind.AsyncKeyword) && !Waits(method) =>
             ("Make it synchronous", Without(SyntaxKind.AsyncKeyword, method.WithReturnType(ValueOf(method.ReturnType).WithTriviaFrom(method.ReturnType)))),
         (ShapeEdit.MarkTransient, _) => ("Leave it out of the state", generator.AddAttributes(declaration, generator.Attribute("Dike.Transient").WithAdditionalAnnotations(Simplifier.Annotation))),
-        (ShapeEdit.RemoveStatic, _) => ("Remove 'static'", Without(SyntaxKind.StaticKeyword, declaration)),
+        (ShapeEdit.RemoveStatic, _) when !IsNamedByStatics(declaration) => ("Remove 'static'", Without(SyntaxKind.StaticKeyword, declaration)),
         (ShapeEdit.RemoveAbstract, _) => ("Remove 'abstract'", Without(SyntaxKind.AbstractKeyword, declaration)),
         (ShapeEdit.MakePublic, _) => ("Make it public", generator.WithAccessibility(declaration, Accessibility.Public)),
-        (ShapeEdit.PassByValue, MethodDeclarationSyntax method) =>
+        (ShapeEdit.PassByValue, MethodDeclarationSyntax method) when method.ParameterList.Parameters.SkipWhile(parameter => parameter.Default is null).All(parameter => parameter.Default is not null) =>
             ("Take plain values", method.ReplaceNodes(method.ParameterList.Parameters, (parameter, _) => parameter.WithModifiers([]).WithTriviaFrom(parameter))),
         (ShapeEdit.OwnWireName, MethodDeclarationSyntax method) when method.AttributeLists.SelectMany(list => list.Attributes).FirstOrDefault(IsOfHandler) is { } attribute =>
             ("Give it a wire name of its own", method.ReplaceNode(attribute, Named(attribute, method))),
@@ -69,6 +69,20 @@ public sealed class ShapeFixProvider : CodeFixProvider
         SyntaxToken next = declaration.Modifiers[index].GetNextToken();
         declaration = declaration.ReplaceToken(next, next.WithLeadingTrivia(declaration.Modifiers[index].LeadingTrivia));
         return declaration.WithModifiers(declaration.Modifiers.RemoveAt(index));
+    }
+
+    /// <summary>Those have no object to find it in.</summary>
+    private static bool IsNamedByStatics(MemberDeclarationSyntax member)
+    {
+        string[] names = member switch
+        {
+            BaseFieldDeclarationSyntax field => [.. field.Declaration.Variables.Select(variable => variable.Identifier.ValueText)],
+            PropertyDeclarationSyntax property => [property.Identifier.ValueText],
+            MethodDeclarationSyntax method => [method.Identifier.ValueText],
+            _ => [],
+        };
+        return member.Parent!.ChildNodes().OfType<MemberDeclarationSyntax>().Where(other => other != member && other.Modifiers.Any(SyntaxKind.StaticKeyword))
+            .Any(other => other.DescendantNodes().Any(node => node is IdentifierNameSyntax name && names.Contains(name.Identifier.ValueText)));
     }
 
     private static bool Waits(MethodDeclarationSyntax method) =>

@@ -32,4 +32,7 @@ public sealed class DIKE0013Tests
     [InlineData("private static T Same<T>(T value) => value; private void Swap(ref int a, params int[] b) { }")]
     [InlineData("[Command] public void Equals() { } [Command(\"two\")] public void Equals(int a, int b) { } [Command] public void GetType(int id) { } [Query(\"same\")] public bool Equals(int n) => n == 0;")]
     public Task Signature_Callable_IsQuiet(string members) => Verify.MachineAsync(members);
+
+    [Fact]
+    public Task Fix_WouldLeaveARequiredParameterLast_IsNotOffered() => Shop.FixesAsync<CodeFixes.ShapeFixProvider>("[Command] public void A(int n = 3, params string[] more) { }", null);
 }

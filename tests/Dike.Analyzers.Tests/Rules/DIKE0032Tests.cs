@@ -127,5 +127,12 @@ public sealed class DIKE0032Tests
         """[Command] public bool A() => name.Equals("a", StringComparison.OrdinalIgnoreCase);""")]
     [InlineData("""[Command] public string A(Item item) => $"{item}";""", null)]
     [InlineData("private readonly SortedSet<(int, string)> sorted = new();", null)]
+    [InlineData(
+        "[Command] public bool A(string s) => name.CompareTo(s) == 1;",
+        "[Command] public bool A(string s) => Math.Sign(string.CompareOrdinal(name, s)) == 1;")]
+    [InlineData(
+        "[Command] public bool A(string s) { int order = string.Compare(name, s); return order is -1; }",
+        "[Command] public bool A(string s) { int order = Math.Sign(string.Compare(name, s, StringComparison.Ordinal)); return order is -1; }")]
+    [InlineData("[Command] public bool A(double d) => new char[9].AsSpan().TryWrite($\"{d}\", out _);", null)]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CultureFixProvider>(members, expected);
 }

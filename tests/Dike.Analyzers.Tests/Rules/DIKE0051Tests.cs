@@ -34,5 +34,6 @@ public sealed class DIKE0051Tests
         "readonly OrderedDictionary<int, int> line = []; [Command] public Reply<int> A() { OrderedDictionary<int, int> lineNow = new(line, line.Comparer); return Reply.From(reply => lineNow[1]); }")]
     [InlineData("[Command] public Reply<int> A() => Reply.With(++count).Then(reply => Console.WriteLine(count));", null)]
     [InlineData("[Command] public Reply<int> A() => Reply.From(reply => open.Sum(o => o.Amount));", null)]
+    [InlineData("int Mean => 9 / count; [Command] public Reply A(bool any) { return Reply.Done.Then(reply => { if (any) Console.WriteLine(Mean); }); }", null)]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CaptureFixProvider>(members, expected);
 }

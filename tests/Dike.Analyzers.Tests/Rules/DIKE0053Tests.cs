@@ -16,6 +16,14 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply A() => Reply.Done.Then([|new Mail(current)|].Send); "
         + "private record Mail(Order Order) { public void Send(ReplyContext reply) => Console.WriteLine(Order.Amount); }")]
     [InlineData("[Command] public Reply<int> A() { Order o = Open(); return Reply.From(reply => [|o|].Amount); } private Order Open() { var made = new Order(); open.Add(made); return made; }")]
+    [InlineData("[Command] public Reply<int> A() { var copy = new Order { Notes = current.Notes }; return Reply.From(reply => [|copy|].Notes.Count); }")]
+    [InlineData("[Command] public Reply<int> A() { var o = new Order(); Track(o); return Reply.From(reply => [|o|].Amount); } void Track(Order o) => Keep(o); void Keep(Order o) => open.Add(o);")]
+    [InlineData("[Command] public Reply<int> A(List<Order> all) { open.AddRange(all); return Reply.From(reply => [|all|][0].Amount); }")]
+    [InlineData("[Command] public Reply<int> A(Order[] all) { foreach (Order o in all) orders[o.Id] = o; return Reply.From(reply => [|all|].Sum(o => o.Amount)); }")]
+    [InlineData("[Command] public Reply<int> A() { Purge(); Order o = open[0]; return Reply.From(reply => [|o|].Amount); } void Purge() => open.RemoveAll(o => o.Amount == 0);")]
+    [InlineData("[Command] public Reply A() { Order gone = open[0]; open.RemoveAt(0); return gone.Amount > 0 ? Mailed(gone) : [|Mailed(current)|]; } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
+    [InlineData("[Command] public Reply A() { var all = open.ToList(); return Reply.Done.Then(reply => { foreach (Order o in [|all|]) Console.WriteLine(o.Amount); }); }")]
+    [InlineData("[Command] public Reply<int> A() { var all = open; return Reply.From(reply => [|all|].Count); }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0053", members);
 
     [Theory]
@@ -33,6 +41,15 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply<int> A(string id) { Order o = orders[id]; Drop(o); return Reply.From(reply => o.Amount); } private void Drop(Order o) => orders.Remove(o.Id);")]
     [InlineData("[Command] public Reply<int> A(string id) { if (orders.TryGetValue(id, out Order? old)) orders.Remove(id); return Reply.From(reply => old?.Amount ?? 0); }")]
     [InlineData("""[Command] public Reply<string> A(string id) { Order? o = orders.GetValueOrDefault(id); return Reply.From(reply => o is null ? "" : "of " + o?.Id); }""")]
+    [InlineData("[Command] public Reply A(string id) { Order o = orders[id]; orders.Remove(id); return Mailed(o); } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
+    [InlineData("List<Order> due = []; [Command] public Reply A() { var all = due; due = []; return Sent(all); } static Reply Sent(List<Order> all) => Reply.Done.Then(reply => all.Clear());")]
+    [InlineData("[Command] public Reply<int> A() { var all = open.Where(o => o.Amount > 0).ToList(); return Reply.From(reply => all.Count + all.Select(o => o.Id).Count()); }")]
+    [InlineData("[Command] public Reply A() { var all = open.ToList(); return Reply.Done.Then(reply => { foreach (Order o in all) Console.WriteLine(o.Id); }); }")]
+    [InlineData("[Command] public Reply<int> A(Order o) { Track(o); return Reply.From(reply => o.Amount); } void Track(Order o) => open.Add(o.Copy());")]
+    [InlineData("[Command] public Reply<int> A(Order o) { new Note().Keep(o); return Reply.From(reply => o.Amount); } class Note { Order? of; public void Keep(Order o) => of = o; }")]
+    [InlineData("[Command] public Reply<int> A(List<Order> all) { foreach (Order o in all) stock[o.Id] = o.Amount; return Reply.From(reply => all[0].Amount); }")]
+    [InlineData("[Command] public Reply<int> A() { var gone = open.ToList(); open.Clear(); Order o = gone[0]; count = open.Count; return Reply.From(reply => o.Amount); }")]
+    [InlineData("[Command] public Reply<int> A() { Order o = First; open.RemoveAt(0); count = open.Count; return Reply.From(reply => o.Amount); } Order First => open[0];")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]
@@ -45,5 +62,10 @@ public sealed class DIKE0053Tests
     [InlineData(
         "public record Box { public int N { get; set; } } Box box = new(); [Command] public Reply<Box> A() { Box b = box; return Reply.From(reply => b); }",
         "public record Box { public int N { get; set; } } Box box = new(); [Command] public Reply<Box> A() { Box b = box; Box bNow = b with { }; return Reply.From(reply => bNow); }")]
+    [InlineData("[Command] public Reply A(string id) { orders.TryGetValue(id, out var o); return o is null ? Reply.Done : Reply.Done.Then(reply => Console.WriteLine(o.Amount)); }", null)]
+    [InlineData("[Command] public Reply A(string id) { bool has = orders.TryGetValue(id, out var o); return has ? Reply.Done.Then(reply => Console.WriteLine(o!.Amount)) : Reply.Done; }", null)]
+    [InlineData(
+        "[Command] public Reply<int> A(bool b) { Order o = current; return b ? Reply.From(reply => o.Amount) : 0; }",
+        "[Command] public Reply<int> A(bool b) { Order o = current; var oAmountNow = o.Amount; return b ? Reply.From(reply => oAmountNow) : 0; }")]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CaptureFixProvider>(members, expected);
 }
