@@ -88,21 +88,23 @@ public interface IAll
         "All state Value76 | 77 | {Shapes.Padded}\n" +
         "All state Value77 | 78 | {Shapes.Settable}\n" +
         "All state Value78 | 79 | {Shapes.ReadOnly}\n" +
-        "All state Value79 | 80 | {Shapes.Holder}\n" +
-        "All state Value80 | 81 | list<{Shapes.Cell}>\n" +
-        "All state Value81 | 82 | {Shapes.Derived}\n" +
-        "All state Value82 | 83 | {Shapes.Tree}\n" +
-        "All state Value83 | 84 | {Shapes.Forest}\n" +
-        "All state Value84 | 85 | {Shapes.Box<Shapes.Box<int>>}\n" +
-        "All state Value85 | 86 | {Shapes.Box<Shapes.Outer.Person>}\n" +
-        "All state Value86 | 87 | {Shapes.@class}\n" +
-        "All state Value87 | 88 | {Shapes.Figure}\n" +
-        "All state Value88 | 89 | {Shapes.Figure}\n" +
-        "All state Value89 | 90 | list<{Shapes.IRound}>\n" +
-        "All state Value90 | 91 | map<Int32, {Shapes.Figure}>\n" +
-        "All state Value91 | 92 | set<{Shapes.Circle}>\n" +
-        "All state Value92 | 93 | list<list<{Shapes.Point}>>\n" +
-        "All state Value93 | 94 | map<{Shapes.Point}, {Shapes.Person}>\n" +
+        "All state Value79 | 80 | {Shapes.Closed}\n" +
+        "All state Value80 | 81 | {Shapes.Cents}\n" +
+        "All state Value81 | 82 | {Shapes.Holder}\n" +
+        "All state Value82 | 83 | list<{Shapes.Cell}>\n" +
+        "All state Value83 | 84 | {Shapes.Derived}\n" +
+        "All state Value84 | 85 | {Shapes.Tree}\n" +
+        "All state Value85 | 86 | {Shapes.Forest}\n" +
+        "All state Value86 | 87 | {Shapes.Box<Shapes.Box<int>>}\n" +
+        "All state Value87 | 88 | {Shapes.Box<Shapes.Outer.Person>}\n" +
+        "All state Value88 | 89 | {Shapes.@class}\n" +
+        "All state Value89 | 90 | {Shapes.Figure}\n" +
+        "All state Value90 | 91 | {Shapes.Figure}\n" +
+        "All state Value91 | 92 | list<{Shapes.IRound}>\n" +
+        "All state Value92 | 93 | map<Int32, {Shapes.Figure}>\n" +
+        "All state Value93 | 94 | set<{Shapes.Circle}>\n" +
+        "All state Value94 | 95 | list<list<{Shapes.Point}>>\n" +
+        "All state Value95 | 96 | map<{Shapes.Point}, {Shapes.Person}>\n" +
         "All type {Shapes.@class} | class\n" +
         "All member {Shapes.@class}.event | 1 | Int32\n" +
         "All member {Shapes.@class}.int | 2 | String\n" +
@@ -114,7 +116,11 @@ public interface IAll
         "All member {Shapes.Box<int>}.Content | 1 | Int32\n" +
         "All type {Shapes.Cell} | class\n" +
         "All member {Shapes.Cell}.Value | 1 | Int32\n" +
+        "All type {Shapes.Cents} | struct\n" +
+        "All member {Shapes.Cents}._cents | 1 | Int32\n" +
         "All type {Shapes.Circle} | packable\n" +
+        "All type {Shapes.Closed} | class\n" +
+        "All member {Shapes.Closed}._all | 1 | list<Byte>\n" +
         "All type {Shapes.Derived} | class\n" +
         "All member {Shapes.Derived}.First | 1 | Int32\n" +
         "All member {Shapes.Derived}.Second | 2 | Int32\n" +
@@ -163,7 +169,7 @@ public interface IAll
         "All member {Shapes.Wife}.Spouse | 4 | {Shapes.Person}\n";
 
     /// <summary>The SHA-256 of <see cref="Contract"/>, in hexadecimal.</summary>
-    const string ContractHash = "66caa3543ffcb18f444962b7c9b6724216f2c6b21188c56b4f07711798c547fb";
+    const string ContractHash = "5c4dbe348871e2474bc194e32fb6265dbdb67a65ce9acc1e352073e10cd296b6";
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>All</c>.</summary>
@@ -338,21 +344,23 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.WritePadded(ref writer, machine.Value76);
         global::AllCodec.WriteSettable(ref writer, machine.Value77);
         global::AllCodec.WriteReadOnly(ref writer, machine.Value78);
-        global::AllCodec.WriteHolder(ref writer, machine.Value79);
-        global::AllCodec.WriteImmutableListOfCell(ref writer, machine.Value80);
-        global::AllCodec.WriteDerived(ref writer, machine.Value81);
-        global::AllCodec.WriteTree(ref writer, machine.Value82, 0);
-        global::AllCodec.WriteForest(ref writer, machine.Value83, 0);
-        global::AllCodec.WriteBoxOfBoxOfInt32(ref writer, machine.Value84);
-        global::AllCodec.WriteBoxOfPerson(ref writer, machine.Value85);
-        global::AllCodec.Writeclass(ref writer, machine.Value86);
-        global::AllCodec.WriteFigure(ref writer, machine.Value87);
-        global::AllCodec.WriteFigure(ref writer, machine.Value88);
-        global::AllCodec.WriteListOfIRound(ref writer, machine.Value89);
-        global::AllCodec.ExportDictionaryOfInt32AndFigure(ref writer, machine.Value90, DikeState.Initial.Value90);
-        global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value91, DikeState.Initial.Value91);
-        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value92);
-        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value93, DikeState.Initial.Value93);
+        global::AllCodec.WriteClosed(ref writer, machine.Value79);
+        global::AllCodec.WriteCents(ref writer, machine.Value80);
+        global::AllCodec.WriteHolder(ref writer, machine.Value81);
+        global::AllCodec.WriteImmutableListOfCell(ref writer, machine.Value82);
+        global::AllCodec.WriteDerived(ref writer, machine.Value83);
+        global::AllCodec.WriteTree(ref writer, machine.Value84, 0);
+        global::AllCodec.WriteForest(ref writer, machine.Value85, 0);
+        global::AllCodec.WriteBoxOfBoxOfInt32(ref writer, machine.Value86);
+        global::AllCodec.WriteBoxOfPerson(ref writer, machine.Value87);
+        global::AllCodec.Writeclass(ref writer, machine.Value88);
+        global::AllCodec.WriteFigure(ref writer, machine.Value89);
+        global::AllCodec.WriteFigure(ref writer, machine.Value90);
+        global::AllCodec.WriteListOfIRound(ref writer, machine.Value91);
+        global::AllCodec.ExportDictionaryOfInt32AndFigure(ref writer, machine.Value92, DikeState.Initial.Value92);
+        global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value93, DikeState.Initial.Value93);
+        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value94);
+        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value95, DikeState.Initial.Value95);
     }
 
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
@@ -444,21 +452,23 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value76 = global::AllCodec.ReadPadded(ref reader);
         machine.Value77 = global::AllCodec.ReadSettable(ref reader);
         machine.Value78 = global::AllCodec.ReadReadOnly(ref reader);
-        machine.Value79 = global::AllCodec.ReadHolder(ref reader);
-        machine.Value80 = global::AllCodec.ReadImmutableListOfCell(ref reader);
-        machine.Value81 = global::AllCodec.ReadDerived(ref reader);
-        machine.Value82 = global::AllCodec.ReadTree(ref reader, 0);
-        machine.Value83 = global::AllCodec.ReadForest(ref reader, 0);
-        machine.Value84 = global::AllCodec.ReadBoxOfBoxOfInt32(ref reader);
-        machine.Value85 = global::AllCodec.ReadBoxOfPerson(ref reader);
-        machine.Value86 = global::AllCodec.Readclass(ref reader);
-        machine.Value87 = global::AllCodec.ReadFigure(ref reader);
-        machine.Value88 = global::AllCodec.ReadFigure(ref reader);
-        machine.Value89 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value89);
-        machine.Value90 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value90);
-        machine.Value91 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value91);
-        machine.Value92 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
-        machine.Value93 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value93);
+        machine.Value79 = global::AllCodec.ReadClosed(ref reader);
+        machine.Value80 = global::AllCodec.ReadCents(ref reader);
+        machine.Value81 = global::AllCodec.ReadHolder(ref reader);
+        machine.Value82 = global::AllCodec.ReadImmutableListOfCell(ref reader);
+        machine.Value83 = global::AllCodec.ReadDerived(ref reader);
+        machine.Value84 = global::AllCodec.ReadTree(ref reader, 0);
+        machine.Value85 = global::AllCodec.ReadForest(ref reader, 0);
+        machine.Value86 = global::AllCodec.ReadBoxOfBoxOfInt32(ref reader);
+        machine.Value87 = global::AllCodec.ReadBoxOfPerson(ref reader);
+        machine.Value88 = global::AllCodec.Readclass(ref reader);
+        machine.Value89 = global::AllCodec.ReadFigure(ref reader);
+        machine.Value90 = global::AllCodec.ReadFigure(ref reader);
+        machine.Value91 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value91);
+        machine.Value92 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value92);
+        machine.Value93 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value93);
+        machine.Value94 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
+        machine.Value95 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value95);
         machine.OnRestored();
     }
 
@@ -519,29 +529,31 @@ partial class All : global::Dike.IStateMachine<global::All>
         shared.Enter("Value77");
         global::AllCodec.VisitSettable(shared, machine.Value77);
         shared.Enter("Value79");
-        global::AllCodec.VisitHolder(shared, machine.Value79);
-        shared.Enter("Value80");
-        global::AllCodec.VisitImmutableListOfCell(shared, machine.Value80);
+        global::AllCodec.VisitClosed(shared, machine.Value79);
         shared.Enter("Value81");
-        global::AllCodec.VisitDerived(shared, machine.Value81);
+        global::AllCodec.VisitHolder(shared, machine.Value81);
+        shared.Enter("Value82");
+        global::AllCodec.VisitImmutableListOfCell(shared, machine.Value82);
         shared.Enter("Value83");
-        global::AllCodec.VisitForest(shared, machine.Value83);
-        shared.Enter("Value86");
-        global::AllCodec.Visitclass(shared, machine.Value86);
-        shared.Enter("Value87");
-        global::AllCodec.VisitFigure(shared, machine.Value87);
+        global::AllCodec.VisitDerived(shared, machine.Value83);
+        shared.Enter("Value85");
+        global::AllCodec.VisitForest(shared, machine.Value85);
         shared.Enter("Value88");
-        global::AllCodec.VisitFigure(shared, machine.Value88);
+        global::AllCodec.Visitclass(shared, machine.Value88);
         shared.Enter("Value89");
-        global::AllCodec.VisitListOfIRound(shared, machine.Value89);
+        global::AllCodec.VisitFigure(shared, machine.Value89);
         shared.Enter("Value90");
-        global::AllCodec.VisitDictionaryOfInt32AndFigure(shared, machine.Value90);
+        global::AllCodec.VisitFigure(shared, machine.Value90);
         shared.Enter("Value91");
-        global::AllCodec.VisitHashSetOfCircle(shared, machine.Value91);
+        global::AllCodec.VisitListOfIRound(shared, machine.Value91);
         shared.Enter("Value92");
-        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value92);
+        global::AllCodec.VisitDictionaryOfInt32AndFigure(shared, machine.Value92);
         shared.Enter("Value93");
-        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value93);
+        global::AllCodec.VisitHashSetOfCircle(shared, machine.Value93);
+        shared.Enter("Value94");
+        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value94);
+        shared.Enter("Value95");
+        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value95);
     }
 
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
@@ -626,24 +638,24 @@ partial class All : global::Dike.IStateMachine<global::All>
                 machine.Value70 = new global::System.Collections.Generic.SortedList<short, bool>(machine.Value70, machine.Value70.Comparer);
             }
 
-            if (machine.Value89 is not null && (global::System.Object.ReferenceEquals(machine.Value89, DikeState.Initial.Value89)))
-            {
-                machine.Value89 = new global::System.Collections.Generic.List<global::Shapes.IRound>(machine.Value89);
-            }
-
-            if (machine.Value90 is not null && (global::System.Object.ReferenceEquals(machine.Value90, DikeState.Initial.Value90)))
-            {
-                machine.Value90 = new global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure>(machine.Value90, machine.Value90.Comparer);
-            }
-
             if (machine.Value91 is not null && (global::System.Object.ReferenceEquals(machine.Value91, DikeState.Initial.Value91)))
             {
-                machine.Value91 = new global::System.Collections.Generic.HashSet<global::Shapes.Circle>(machine.Value91, machine.Value91.Comparer);
+                machine.Value91 = new global::System.Collections.Generic.List<global::Shapes.IRound>(machine.Value91);
+            }
+
+            if (machine.Value92 is not null && (global::System.Object.ReferenceEquals(machine.Value92, DikeState.Initial.Value92)))
+            {
+                machine.Value92 = new global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure>(machine.Value92, machine.Value92.Comparer);
             }
 
             if (machine.Value93 is not null && (global::System.Object.ReferenceEquals(machine.Value93, DikeState.Initial.Value93)))
             {
-                machine.Value93 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value93, machine.Value93.Comparer);
+                machine.Value93 = new global::System.Collections.Generic.HashSet<global::Shapes.Circle>(machine.Value93, machine.Value93.Comparer);
+            }
+
+            if (machine.Value95 is not null && (global::System.Object.ReferenceEquals(machine.Value95, DikeState.Initial.Value95)))
+            {
+                machine.Value95 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value95, machine.Value95.Comparer);
             }
         }
     }
@@ -658,7 +670,7 @@ file static class AllContract
         (global::Dike.StateScope)0,
         1,
         1,
-        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:double[]; Value40:string[]; Value41:int[][]; Value42:System.Collections.Generic.List<int>; Value43:System.Collections.Generic.List<string>; Value44:System.Collections.Generic.Queue<short>; Value45:System.Collections.Generic.Stack<short>; Value46:System.Collections.Generic.HashSet<int>; Value47:System.Collections.Generic.SortedSet<string>; Value48:System.Collections.Generic.Dictionary<string, int>; Value49:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value50:System.Collections.Generic.SortedDictionary<int, bool>; Value51:System.Collections.Immutable.ImmutableArray<int>; Value52:System.Collections.Immutable.ImmutableList<string>; Value53:System.Collections.Immutable.ImmutableHashSet<string>; Value54:System.Collections.Immutable.ImmutableSortedSet<int>; Value55:System.Collections.Immutable.ImmutableDictionary<string, int>; Value56:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value57:System.Collections.Frozen.FrozenSet<int>; Value58:System.Collections.Frozen.FrozenSet<string>; Value59:System.Collections.Frozen.FrozenDictionary<string, int>; Value60:System.Collections.Generic.IReadOnlyList<int>; Value61:System.Collections.Generic.KeyValuePair<int, string>; Value62:System.ValueTuple<int, string>; Value63:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value64:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value65:System.ValueTuple<int>; Value66:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value67:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value68:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value69:System.Collections.Generic.OrderedDictionary<string, int>; Value70:System.Collections.Generic.SortedList<short, bool>; Value71:Shapes.Person; Value72:Shapes.Person; Value73:Shapes.Wife; Value74:Shapes.Point; Value75:Shapes.Point?; Value76:Shapes.Padded; Value77:Shapes.Settable; Value78:Shapes.ReadOnly; Value79:Shapes.Holder; Value80:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value81:Shapes.Derived; Value82:Shapes.Tree; Value83:Shapes.Forest; Value84:Shapes.Box<Shapes.Box<int>>; Value85:Shapes.Box<Shapes.Outer.Person>; Value86:Shapes.@class; Value87:Shapes.Figure; Value88:Shapes.Figure; Value89:System.Collections.Generic.List<Shapes.IRound>; Value90:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value91:System.Collections.Generic.HashSet<Shapes.Circle>; Value92:System.Collections.Generic.List<Shapes.Point>[]; Value93:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>",
+        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:double[]; Value40:string[]; Value41:int[][]; Value42:System.Collections.Generic.List<int>; Value43:System.Collections.Generic.List<string>; Value44:System.Collections.Generic.Queue<short>; Value45:System.Collections.Generic.Stack<short>; Value46:System.Collections.Generic.HashSet<int>; Value47:System.Collections.Generic.SortedSet<string>; Value48:System.Collections.Generic.Dictionary<string, int>; Value49:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value50:System.Collections.Generic.SortedDictionary<int, bool>; Value51:System.Collections.Immutable.ImmutableArray<int>; Value52:System.Collections.Immutable.ImmutableList<string>; Value53:System.Collections.Immutable.ImmutableHashSet<string>; Value54:System.Collections.Immutable.ImmutableSortedSet<int>; Value55:System.Collections.Immutable.ImmutableDictionary<string, int>; Value56:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value57:System.Collections.Frozen.FrozenSet<int>; Value58:System.Collections.Frozen.FrozenSet<string>; Value59:System.Collections.Frozen.FrozenDictionary<string, int>; Value60:System.Collections.Generic.IReadOnlyList<int>; Value61:System.Collections.Generic.KeyValuePair<int, string>; Value62:System.ValueTuple<int, string>; Value63:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value64:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value65:System.ValueTuple<int>; Value66:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value67:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value68:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value69:System.Collections.Generic.OrderedDictionary<string, int>; Value70:System.Collections.Generic.SortedList<short, bool>; Value71:Shapes.Person; Value72:Shapes.Person; Value73:Shapes.Wife; Value74:Shapes.Point; Value75:Shapes.Point?; Value76:Shapes.Padded; Value77:Shapes.Settable; Value78:Shapes.ReadOnly; Value79:Shapes.Closed; Value80:Shapes.Cents; Value81:Shapes.Holder; Value82:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value83:Shapes.Derived; Value84:Shapes.Tree; Value85:Shapes.Forest; Value86:Shapes.Box<Shapes.Box<int>>; Value87:Shapes.Box<Shapes.Outer.Person>; Value88:Shapes.@class; Value89:Shapes.Figure; Value90:Shapes.Figure; Value91:System.Collections.Generic.List<Shapes.IRound>; Value92:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value93:System.Collections.Generic.HashSet<Shapes.Circle>; Value94:System.Collections.Generic.List<Shapes.Point>[]; Value95:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>",
         global::IAll.ContractHash,
         global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>())
     {
@@ -1153,6 +1165,25 @@ file static class AllCodec
         shared.Refuse(value, "Shapes.Cell");
     }
 
+    private static class FieldOfCents__cents
+    {
+        [global::System.Runtime.CompilerServices.UnsafeAccessorAttribute(global::System.Runtime.CompilerServices.UnsafeAccessorKind.Field, Name = "_cents")]
+        internal static extern ref int In(ref global::Shapes.Cents owner);
+    }
+
+    internal static void WriteCents(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Cents value)
+    {
+        WriteInt32(ref writer, FieldOfCents__cents.In(ref value));
+    }
+
+    internal static global::Shapes.Cents ReadCents(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        int member0 = ReadInt32(ref reader);
+        global::Shapes.Cents value = default;
+        FieldOfCents__cents.In(ref value) = member0;
+        return value;
+    }
+
     internal static void WriteChar(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, char value)
     {
         WriteNumber(ref writer, value);
@@ -1181,6 +1212,47 @@ file static class AllCodec
         }
 
         shared.Copy(value);
+    }
+
+    private static class FieldOfClosed__all
+    {
+        [global::System.Runtime.CompilerServices.UnsafeAccessorAttribute(global::System.Runtime.CompilerServices.UnsafeAccessorKind.Field, Name = "_all")]
+        internal static extern ref global::System.Collections.Generic.List<byte> In(global::Shapes.Closed owner);
+    }
+
+    internal static void WriteClosed(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Closed value)
+    {
+        if (value is null)
+        {
+            writer.WriteNullObjectHeader();
+            return;
+        }
+
+        writer.WriteObjectHeader(1);
+        WriteListOfByte(ref writer, FieldOfClosed__all.In(value));
+    }
+
+    internal static global::Shapes.Closed ReadClosed(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        if (!TryReadMembers(ref reader, 1, 1, "Shapes.Closed", out int count))
+        {
+            return null;
+        }
+
+        global::System.Collections.Generic.List<byte> member0 = ReadListOfByte(ref reader);
+        global::Shapes.Closed value = (global::Shapes.Closed)global::System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof(global::Shapes.Closed));
+        FieldOfClosed__all.In(value) = member0;
+        return value;
+    }
+
+    internal static void VisitClosed(global::Dike.SharedObjects shared, global::Shapes.Closed value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        VisitListOfByte(shared, FieldOfClosed__all.In(value));
     }
 
     internal static void WriteDateOnly(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.DateOnly value)
@@ -2962,6 +3034,49 @@ file static class AllCodec
         int member0 = ReadInt32(ref reader);
         string member1 = ReadString(ref reader);
         return new global::System.Collections.Generic.KeyValuePair<int, string>(member0, member1);
+    }
+
+    internal static void WriteListOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.List<byte> value)
+    {
+        if (value is null)
+        {
+            WriteNumber(ref writer, -1);
+            return;
+        }
+
+        WriteRaw<byte>(ref writer, value.Count, global::System.Runtime.InteropServices.CollectionsMarshal.AsSpan(value));
+    }
+
+    internal static global::System.Collections.Generic.List<byte> RestoreListOfByte(ref global::MemoryPack.MemoryPackReader reader, global::System.Collections.Generic.List<byte> existing)
+    {
+        if (!TryReadLength(ref reader, 1, out int length))
+        {
+            return null;
+        }
+
+        global::System.Collections.Generic.List<byte> items = existing ?? new global::System.Collections.Generic.List<byte>(length);
+        items.Clear();
+        for (int index = 0; index < length; index++)
+        {
+            items.Add(ReadByte(ref reader));
+        }
+
+        return items;
+    }
+
+    internal static global::System.Collections.Generic.List<byte> ReadListOfByte(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        return RestoreListOfByte(ref reader, null);
+    }
+
+    internal static void VisitListOfByte(global::Dike.SharedObjects shared, global::System.Collections.Generic.List<byte> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.List<byte>");
     }
 
     internal static void WriteListOfForest(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.List<global::Shapes.Forest> value, int depth)

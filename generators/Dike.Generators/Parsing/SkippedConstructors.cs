@@ -11,19 +11,20 @@ namespace Dike.Generators.Parsing;
 /// </summary>
 internal static class SkippedConstructors
 {
-    public static bool Always(ObjectShape shape, TypeClassifier types) =>
+    public static bool Always(ObjectShape shape, TypeClassifier types) => shape.IsNeverConstructed || (
         shape.ConstructorRunsCode
         && shape.Members.All(member => member.Field is not null)
         && !shape.Constructor.Parameters.All(parameter => WasAccepted(shape, parameter, types))
         && Enumerable.Range(0, shape.Members.Length).All(index => MemberComparers.Of(shape, index, types) == ComparerSource.Default || HasDefaultComparer(shape.Members[index], types))
-        && Below([shape.Constructor.ContainingType], types).All(part => IsAllContent(part, shape.Constructor.ContainingAssembly));
+        && Below([shape.Constructor.ContainingType], types).All(part => IsAllContent(part, shape.Constructor.ContainingAssembly)));
 
     /// <summary>The default of a struct comes into being without its constructor or setters, in every field that nobody has assigned.</summary>
     public static bool ForDefault(ObjectShape shape, TypeClassifier types) =>
         shape.Constructor.ContainingType is { IsValueType: true } type
         && (shape.ConstructorRunsCode || shape.InitializerMembers.Any(index => shape.Members[index].RunsCode))
         && UndoKinds.FieldsOf(type).Count() == shape.Members.Length && !HiddenFields.EventsOf(type).Any()
-        && Below(shape.Members.Select(member => member.Type), types).All(part => part.Type.IsReferenceType || (part.Object is { } members ? UndoKinds.IsAllSeen((INamedTypeSymbol)part.Type, members) : part.Form != TypeForm.Packable))
+        && Below(shape.Members.Select(member => member.Type), types).All(part => part.Type.IsReferenceType
+            || (part.Object is { } members ? UndoKinds.IsAllSeen((INamedTypeSymbol)part.Type, members) && members.Members.All(member => member.IsReadable) : part.Form != TypeForm.Packable))
         && !Always(shape, types);
 
     /// <summary>Whether what a reader gives the constructor here is what that was given when the object was made. A base class is asked by the name of the parameter.</summary>

@@ -15,6 +15,9 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
 {
     public string Name => Symbol.Name;
 
+    /// <summary>False if generated code has no other way to it than its <see cref="Field"/>.</summary>
+    public bool IsReadable { get; init; } = true;
+
     /// <summary>Whether code that was written by hand stands between the member and its <see cref="Field"/>. It may throw, or store something else, or change other members.</summary>
     public bool RunsCode { get; init; }
 
@@ -65,6 +68,9 @@ internal sealed record ObjectShape(
     /// <summary>Whether the constructor has parameters and may do more than to store them: all but that of a record whose other members make no use of them.</summary>
     public bool ConstructorRunsCode { get; init; }
 
+    /// <summary>Whether no constructor can be given its members, so that a reader assigns all their fields. <see cref="Constructor"/> is just any one then.</summary>
+    public bool IsNeverConstructed { get; init; }
+
     /// <summary>Whether <c>new T()</c> makes one.</summary>
-    public bool IsMadeOfNothing => Constructor.Parameters.IsEmpty && !Members.Any(member => member.IsRequired);
+    public bool IsMadeOfNothing => !IsNeverConstructed && Constructor.Parameters.IsEmpty && !Members.Any(member => member.IsRequired);
 }

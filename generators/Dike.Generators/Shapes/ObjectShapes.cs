@@ -6,7 +6,7 @@ namespace Dike.Generators.Shapes;
 
 /// <summary>
 /// Finds out whether a user type can be written member by member and read back without loss: every instance field, or the property it backs,
-/// must be readable, and settable, matched by a constructor parameter or declared in the machine's own project. A type that hides content is refused rather than written in part.
+/// must be declared in the machine's own project, or else be readable, and settable or matched by a constructor parameter. A type that hides content is refused rather than written in part.
 /// </summary>
 internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol machine)
 {
@@ -51,9 +51,17 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return TypeShape.Unsupported(type, "it has no readable members");
         }
 
+        if (members.Find(member => !member.IsReadable) is { } closed && ClosedTypes.FindObstacle(type) is { } obstacle)
+        {
+            return TypeShape.Unsupported(type, $"its member {closed.Name} cannot be read from outside, and {obstacle}");
+        }
+
         if (FindConstruction(type, members) is not { } shape)
         {
-            return TypeShape.Unsupported(type, "it has no accessible constructor from which all members can be set, by parameters of their names or by setters");
+            const string Lack = "it has no accessible constructor from which all members can be set, by parameters of their names or by setters";
+            return members.Count == 0 || members.Exists(member => member.Field is null) ? TypeShape.Unsupported(type, Lack)
+                : ClosedTypes.FindObstacle(type) is { } reason ? TypeShape.Unsupported(type, $"{Lack}, and {reason}")
+                : TypeShape.OfObject(type, new ObjectShape(type.InstanceConstructors[0], [.. members], [], [], []) { IsNeverConstructed = true });
         }
 
         return FindRequiredWithoutValue(type, shape) is { } required
@@ -175,19 +183,21 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return null;
         }
 
-        if (property.IsIndexer || property.GetMethod is not { } getter || !IsAccessible(property) || !IsAccessible(getter))
+        bool isReadable = property is { IsIndexer: false, GetMethod: { } getter } && IsAccessible(property) && IsAccessible(getter);
+        if (!isReadable && (IfOwn(field) is null || !property.CanBeReferencedByName))
         {
             return $"its property {property.Name} cannot be read from outside";
         }
 
-        bool settable = property.SetMethod is { } setter && IsAccessible(setter);
-        members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired, IfOwn(field)));
+        bool settable = isReadable && property.SetMethod is { } setter && IsAccessible(setter);
+        members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired, IfOwn(field)) { IsReadable = isReadable });
         return null;
     }
 
     private string? AddField(IFieldSymbol field, List<ObjectMember> members)
     {
-        if (!IsAccessible(field))
+        bool isReadable = IsAccessible(field);
+        if (!isReadable && IfOwn(field) is null)
         {
             return $"its field {field.Name} cannot be read from outside";
         }
@@ -197,7 +207,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return $"its field {field.Name} is a buffer or a reference";
         }
 
-        members.Add(new ObjectMember(field, field.Type, !field.IsReadOnly, field.IsRequired, IfOwn(field)));
+        members.Add(new ObjectMember(field, field.Type, isReadable && !field.IsReadOnly, field.IsRequired, IfOwn(field)) { IsReadable = isReadable });
         return null;
     }
 

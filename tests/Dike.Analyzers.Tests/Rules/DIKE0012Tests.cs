@@ -98,4 +98,27 @@ public sealed class DIKE0012Tests
             private sealed partial class Inner { [Command] public void Place(int a, Hidden[] {|DIKE0012:hidden|}) { } }
         }
         """);
+
+    [Theory]
+    [InlineData("class T { readonly List<int> a = []; [Transient] public IList<int> View; public T() => View = a.AsReadOnly(); }", "its member a cannot be read from outside, and nothing would rebuild T.View")]
+    [InlineData("class T { T(P[] a) => A = a; public P[] A { get; } } public class P { public int N; [field: Transient] public event Action? Changed; }", "or by setters, and nothing would rebuild P.Changed")]
+    [InlineData("class T { T(int a) => A = a; public int A { get; } public static T One { get; } = new(1); }", "equal to none of its static ones")]
+    [InlineData("class T { P? a; class P { public int N; } }", "not accessible")]
+    [InlineData("class T : IProgress { int IProgress.A { get; } } public interface IProgress { int A { get; } }", "cannot be read from outside")]
+    [InlineData("class T(int a) { public int Up() => ++a; }", "what it keeps in a")]
+    public async Task ClosedType_IsMoreThanItsFields_IsRefused(string types, string words)
+    {
+        using var project = new UserProject($"public {types} [StateMachine] public partial class M {{ public T? Held; }}");
+
+        await project.AssertSaysAsync("DIKE0012", words);
+    }
+
+    [Fact]
+    public async Task ClosedType_IsNeverConstructedAndHasAComparer_IsReportedWhereItIsGiven()
+    {
+        using var project = new UserProject(
+            "public class T(int n) { readonly HashSet<string> a = new(n, StringComparer.OrdinalIgnoreCase); } [StateMachine] public partial class M { T? held; [Command] public void A() => held = new(1); }");
+
+        Assert.Contains(await project.DiagnosticsAsync(), diagnostic => diagnostic.Id == "DIKE0017");
+    }
 }

@@ -172,6 +172,31 @@ public sealed class GetOnlyMemberTests
         Assert.Equal(bytes, probe.Export(restored));
     }
 
+    [Theory]
+    [InlineData("class T { private readonly List<int> _a = [7]; public IReadOnlyList<int> A => _a; public void Up() => _a.Add(1); }", "new()", "t.Up();", "t.A is [7, 1]")]
+    [InlineData(
+        "class T { private int left; public T(int left) => this.left = left > 0 ? left : throw new FormatException(); public int Use() => --left; public int Left => left; }",
+        "new(1)", "t.Use();", "t.Left == 0")]
+    [InlineData(
+        "class T { private readonly SortedSet<string> _a = new(StringComparer.OrdinalIgnoreCase); public bool Up(string s) => _a.Add(s); public bool Has(string s) => _a.Contains(s); }",
+        "new()", "t.Up(\"a\");", "t.Has(\"A\")")]
+    [InlineData("class T : B<int> { public int Up() => ++A; public int Is => A; } class B<X> { protected X? A { get; set; } }", "new()", "t.Up();", "t.Is == 1")]
+    [InlineData("class T { public int A { private get; set; } public int Is => A; }", "new()", "t.A = 2;", "t.Is == 2")]
+    [InlineData("readonly struct T(long cents) { private readonly long _cents = cents > 0 ? cents : throw new FormatException(); public long Cents => _cents; }", "new(3)", "", "t.Cents == 3")]
+    [InlineData(
+        "struct T(int n) { public int N { get; } = 9 / n; public P A { get; init; } } struct P { private int _x; public int Up() => ++_x; public int X => _x; }",
+        "new(3)", "P p = default; p.Up(); t = t with { A = p };", "t is { N: 3, A.X: 1 }")]
+    public void Import_MemberThatCannotBeReadFromOutside_IsRestored(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
+
+    [Theory]
+    [InlineData("class T { private T(int a) => A = a; public static T Of(int a) => new(a); public int A { get; } }", "T.Of(2)", "", "t.A == 2")]
+    [InlineData(
+        "class T { public T(IEnumerable<int> a, int more) => A = [.. a, more]; public List<int> A { get; } public required string B { get; init; } }",
+        "new([1], 2) { B = \"b\" }", "", "t is { A: [1, 2], B: \"b\" }")]
+    [InlineData("class T(string name) { private readonly Dictionary<string, int> _a = new() { [name] = 1 }; public int Of(string key) => _a[key]; }", "new(\"a\")", "", "t.Of(\"a\") == 1")]
+    [InlineData("record T { private T(int a) => A = a; public static readonly T One = new(1); public int A { get; } }", "T.One", "", "t == T.One")]
+    public void Import_NoConstructorTakesTheMembers_NoneIsRun(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
+
     [Fact]
     public void Generate_MembersWithoutSetters_ExactText() => Verified.Matches(
         Consumer.Of("public sealed record Order<T>(int Id) { public HashSet<T> Tags { get; } = []; } [StateMachine] public partial class M { public Order<int>? Held; }").SingleFile(), "GetOnly");

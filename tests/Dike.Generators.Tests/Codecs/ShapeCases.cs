@@ -15,6 +15,8 @@ internal static class ShapeCases
         public struct Padded { public byte A; public long B; public bool C; }
         public class Settable { public string? Text { get; set; } public int Number { get; init; } public required Guid Id { get; set; } }
         public sealed class ReadOnly { public ReadOnly(int number, string text) { Number = number; Text = text; } public int Number { get; } public string Text { get; } }
+        public sealed class Closed { private readonly List<byte> _all = []; private Closed() { } public IReadOnlyList<byte> All => _all; public static Closed Of(byte one) { Closed made = new(); made._all.Add(one); return made; } }
+        public readonly struct Cents(int whole) { private readonly int _cents = 100 * whole; public int Value => _cents; }
         public class Base { public int First { get; set; } }
         public class Derived : Base { public int Second; }
         public sealed record Tree(int Value, Tree? Left, Tree? Right);
@@ -155,6 +157,8 @@ internal static class ShapeCases
         new("Shapes.Padded", "new() { A = 1, B = 2, C = true }", "01020000000000000001"),
         new("Shapes.Settable", "new() { Text = \"t\", Number = 1, Id = Guid.Empty }"),
         new("Shapes.ReadOnly", "new(3, \"x\")", "02030000000100000078"),
+        new("Shapes.Closed", "Shapes.Closed.Of(7)", "010100000007"),
+        new("Shapes.Cents", "new(2)", "C8000000"),
         new("Shapes.Holder", "new(new() { Value = 1 })", "010101000000"),
         new("ImmutableList<Shapes.Cell>", "[new() { Value = 1 }]", "010000000101000000"),
         new("Shapes.Derived", "new() { First = 1, Second = 2 }", "020100000002000000"),
