@@ -15,6 +15,9 @@ internal sealed class BodyHashes
 {
     private const int Digits = 8;
 
+    /// <summary>In front of the names of the members of types, which a handler's own name does not bring in.</summary>
+    private const string OfType = ".";
+
     /// <summary>With the name of a type behind it, the name of that type's constructors; alone, of those of all types, which a <c>new(…)</c> may mean.</summary>
     private const string New = "new ";
 
@@ -25,8 +28,9 @@ internal sealed class BodyHashes
     public BodyHashes(MachineShape machine)
     {
         _bodies = BodiesOf(MachineLevels.Of(machine.Type)).ToLookup(body => body.Name, body => body.Code, StringComparer.Ordinal);
-        _ofTypes = TypePart.AllOf(machine).Select(part => part.Shape.Type.OriginalDefinition).OfType<INamedTypeSymbol>().Where(type => type.TypeKind != TypeKind.Enum).Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default)
-            .SelectMany(type => CodeOf(type, machine.Type.ContainingAssembly)).Distinct().ToLookup(body => body.Name, body => body.Code, StringComparer.Ordinal);
+        _ofTypes = TypePart.AllOf(machine).Where(part => part.IsCompared).Concat(TypePart.OfArguments(machine)).Select(part => part.Shape.Type.OriginalDefinition).OfType<INamedTypeSymbol>()
+            .Where(type => type.TypeKind != TypeKind.Enum).Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default)
+            .SelectMany(type => CodeOf(type, machine.Type.ContainingAssembly)).Distinct().ToLookup(body => OfType + body.Name, body => body.Code, StringComparer.Ordinal);
     }
 
     public string Of(IMethodSymbol handler, CancellationToken cancellationToken)
@@ -91,11 +95,11 @@ internal sealed class BodyHashes
             text.Append(token.Text).Append(' ');
             if (token.IsKind(SyntaxKind.IdentifierToken))
             {
-                names.Add(token.ValueText);
+                names.UnionWith([token.ValueText, OfType + token.ValueText]);
             }
             else if (token.IsKind(SyntaxKind.NewKeyword))
             {
-                names.UnionWith(TypesMadeBy(token.Parent!).Select(type => New + type));
+                names.UnionWith(TypesMadeBy(token.Parent!).Select(type => OfType + New + type));
             }
         }
 

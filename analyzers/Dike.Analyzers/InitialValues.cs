@@ -17,6 +17,7 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
 {
     private const string Default = "default";
     private const string Empty = "empty";
+    private static readonly string[] Zeros = ["0", "0f", "0d", "0m", "false", @"'\0'"];
 
     private readonly Lazy<ILookup<string, TypePart>> _types = new(() => TypePart.AllOf(machine).ToLookup(part => ContractLines.NameOf(part.Shape.Type), StringComparer.Ordinal));
     private readonly Dictionary<SyntaxTree, SemanticModel> _models = [];
@@ -36,28 +37,20 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
     /// <summary>For an appended member of a class whose value a reader gets by running code of the project: the constructor, and its initializers and statements that have nothing to do with that value.</summary>
     public (TypePart Owner, IMethodSymbol Constructor, SyntaxNode[] Unrelated)? MakerOf(ContractLine line)
     {
-        if (line is not { Kind: LineKind.Member, Member.Absent: not null })
+        if (line.Kind != LineKind.Member || line.Member.InitialValue?.FirstOrDefault() != ContractLine.HashMark)
         {
             return null;
         }
 
-        TypePart part = _types.Value[line.Owner].First();
-        (ObjectShape shape, var owner) = (part.Shape.Object!, (INamedTypeSymbol)part.Shape.Type.OriginalDefinition);
-        int index = shape.Members.IndexOf(shape.Members.First(member => member.Name == line.Member.Name));
-        ISymbol member = shape.Members[index].Symbol.OriginalDefinition;
-        if (line.Member.InitialValue?.FirstOrDefault() == ContractLine.HashMark)
-        {
-            Making making = MakingOf(owner, member);
-            return (part, shape.Constructor, [.. CodeOf(owner, making.Variables).Where(code => !making.Steps.Exists(step => step.Code == code))]);
-        }
+        (TypePart part, (ITypeSymbol type, ISymbol member)) = (_types.Value[line.Owner].First(), Find(line));
+        var owner = (INamedTypeSymbol)type.OriginalDefinition;
+        Making making = MakingOf(owner, member.OriginalDefinition);
 
-        if (shape.Members[index].Field is null || !AbsentMembers.IsMadeByConstructor(shape, index))
-        {
-            return null;
-        }
-
-        string[] names = [member.Name, shape.Constructor.Parameters[shape.ConstructorMembers.IndexOf(index)].Name];
-        return (part, shape.Constructor, [.. CodeOf(owner, new(SymbolEqualityComparer.Default) { member }).Where(code => !names.Any(name => MemberComparers.Mentions(code, name)))]);
+        // The call of another constructor is the way to its statements.
+        IEnumerable<SyntaxNode> steps = ConstructorsOf(owner).SelectMany(StepsOf).Where(code => !making.Steps.Exists(step => step.Code == code))
+            .Select(code => (code as ConstructorInitializerSyntax)?.ArgumentList ?? (code as PrimaryConstructorBaseTypeSyntax)?.ArgumentList ?? code);
+        IEnumerable<ISymbol> others = MachineLevels.Of(owner).SelectMany(level => level.OriginalDefinition.GetMembers()).Where(other => !other.IsStatic && !making.Variables.Contains(other));
+        return (part, part.Shape.Object!.Constructor, [.. steps, .. others.Select(ObjectMember.InitializerOf).OfType<SyntaxNode>()]);
     }
 
     private (ITypeSymbol Owner, ISymbol Member) Find(ContractLine line)
@@ -106,10 +99,6 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
 
     private static IEnumerable<IMethodSymbol> ConstructorsOf(INamedTypeSymbol owner) => MachineLevels.Of(owner).SelectMany(level => CodeTrace.InOrder(level.InstanceConstructors));
 
-    /// <summary>The statements of the constructors, and the initializers of all but some members. The call of another constructor is the way to its statements.</summary>
-    private IEnumerable<SyntaxNode> CodeOf(INamedTypeSymbol owner, HashSet<ISymbol> without) => ConstructorsOf(owner).SelectMany(StepsOf).Where(step => step is StatementSyntax or ArrowExpressionClauseSyntax).Concat(
-        MachineLevels.Of(owner).SelectMany(level => level.OriginalDefinition.GetMembers()).Where(member => !member.IsStatic && !without.Contains(member)).Select(ObjectMember.InitializerOf).OfType<SyntaxNode>());
-
     private IEnumerable<SyntaxNode> StepsOf(IMethodSymbol constructor) =>
         (constructor.PartialImplementationPart ?? constructor).DeclaringSyntaxReferences.SelectMany(reference => StepsOf(reference.GetSyntax(cancellationToken)));
 
@@ -138,7 +127,7 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
                 when SymbolEqualityComparer.Default.Equals(value.Type, declared) => Default,
             { ConstantValue: { HasValue: true, Value: null } } => Default,
             { ConstantValue.Value: { } constant } when SymbolEqualityComparer.Default.Equals(value.Type, type) =>
-                lifted is null && DefaultValues.IsZero(constant) ? Default : DefaultValues.Literal(constant),
+                DefaultValues.Literal(constant) is var text && lifted is null && Zeros.Contains(text) ? Default : text,
             IFieldReferenceOperation { Field: { Name: nameof(string.Empty), ContainingType.SpecialType: SpecialType.System_String } } => "\"\"",
             _ => IsEmpty(value, type) ? Empty : null,
         };

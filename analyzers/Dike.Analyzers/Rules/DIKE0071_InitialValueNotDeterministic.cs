@@ -26,7 +26,7 @@ internal static class DIKE0071_InitialValueNotDeterministic
     /// <param name="options">What is taken on trust.</param>
     public static Diagnostic? Check(string machine, string member, (TypePart Owner, IMethodSymbol Constructor, SyntaxNode[] Unrelated) maker, DeterminismEngine engine, CheckOptions options)
     {
-        Finding? worst = new Exploration(engine, Callee.Of(maker.Constructor), options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && Counts(link.Edge.Site)).Findings
+        Finding? worst = new Exploration(engine, Callee.Of(maker.Constructor), options, Follows).Findings
             .Where(finding => finding is { Fault: <= Fault.Declared and not Fault.Log, Verdict: Verdict.Error or Verdict.Warning } && options.Wants(finding) && finding.Steps.All(step => Counts(step.Site)))
             .OrderBy(finding => finding.Verdict).FirstOrDefault();
         return worst is null ? null : Diagnostic.Create(
@@ -38,6 +38,10 @@ internal static class DIKE0071_InitialValueNotDeterministic
             machine,
             member,
             new PathWording(null).PathOf(worst.Steps.Prepend(new Step(maker.Constructor, null))));
+
+        // A base class of another project does not know the member.
+        bool Follows(Link link) => !link.IsJudged && !options.Assumes(link.Target.Member) && Counts(link.Edge.Site)
+            && (link.Target.Member.IsOf(engine.Compilation) || !maker.Constructor.ContainingType.Levels().Any(level => level.OriginalDefinition.IsSame(link.Target.Member.ContainingType.OriginalDefinition)));
 
         bool Counts(SyntaxNode? site) => !Array.Exists(maker.Unrelated, code => code.Contains(site));
     }

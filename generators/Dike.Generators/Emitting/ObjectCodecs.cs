@@ -135,8 +135,8 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             string field = FieldOf(codec, part, model, "value");
             emitter.EmitAccessor(AccessorOf(codec, part), model, codec.IsReference);
 
-            // Where old data lack it, what the constructor makes of the default counts, as when their commands run again: Tags = tags ?? [].
-            string ifGiven = part is { IsAppended: true, IsMadeByConstructor: true } ? $"if (count > {Number(index)}) " : "";
+            // What a constructor of another assembly makes of a default is not known here. Where old data lack the member that counts, as when their commands run again.
+            string ifGiven = part is { IsAppended: true, Correction: not null } && codec.ConstructorParts.Contains(index) ? $"if (count > {Number(index)}) " : "";
             string ifChanged = part.Correction is null ? "" : $"if (!{emitter.Shared(codec, $"HaveSameBits(value.{part.Member}, {locals[index]})")}) ";
             read.Line($"{ifGiven}{ifChanged}{field} = {(IsFilledLater(part) ? $"{IfAbsent(codec, index)}{emitter.MethodOfPart(codec, index, "Fill")}({locals[index]}, {field})" : locals[index])};");
         }
@@ -182,14 +182,8 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
 
     private static string AccessorOf(CodecModel codec, CodecPart part) => $"FieldOf{codec.Name}_{part.Member.TrimStart('@')}";
 
-    /// <summary>What stands for a parameter that the data lack is still the constructor's to say, unless it is known to store the default.</summary>
-    private static string WithoutConstructor(CodecModel codec)
-    {
-        int last = codec.ConstructorParts.Where(index => codec.Parts[index] is { IsAppended: true, IsMadeByConstructor: true }).DefaultIfEmpty(-1).Max();
-        return !codec.IsReference ? "default"
-            : (last < 0 ? "" : $"count <= {Number(last)} ? {Construct(codec)} : ")
-                + $"({codec.Type})global::System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof({codec.Type}))";
-    }
+    private static string WithoutConstructor(CodecModel codec) =>
+        codec.IsReference ? $"({codec.Type})global::System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof({codec.Type}))" : "default";
 
     private static string Construct(CodecModel codec)
     {

@@ -22,9 +22,6 @@ internal sealed record CodecPart(string Codec, string Member, decimal Id, string
     /// <summary>Stands for the expression where that is the member of a newly made object.</summary>
     public const string Initial = "initial";
 
-    /// <summary>Whether it takes the constructor to tell what a member is that data lack: that may store something else than the default of its parameter.</summary>
-    public bool IsMadeByConstructor { get; init; }
-
     /// <summary>Null unless it is a member whose field is assigned behind constructor and initializer.</summary>
     public FieldModel? Field { get; init; }
 

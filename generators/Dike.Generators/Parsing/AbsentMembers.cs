@@ -6,67 +6,127 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Parsing;
 
-/// <summary>What stands for a member of a class in data from before it was appended. That must be what the member gets when the commands of those data run again, or replicas would differ by their snapshots.</summary>
-internal static class AbsentMembers
+/// <summary>
+/// What stands for a member of a class in data from before it was appended. That must be what the member gets when the commands of those data run again, or replicas would differ by their snapshots:
+/// so it is what every constructor leaves in it when it is called as it was before. By the looks of the code, for no body is bound; methods that a constructor calls are not looked into.
+/// </summary>
+internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
 {
-    private const string Default = "default";
+    /// <summary>The value depends on what a caller says, whose code has changed then.</summary>
+    private const string OfCaller = "caller";
+
+    /// <summary>Constructors that call each other without end do not compile, but can be typed.</summary>
+    private const int MostCalls = 8;
 
     /// <summary>As source text. Null where that is not known without making the object, or would be a null that its type excludes: such a member cannot be appended.</summary>
     public static string? ValueOf(ObjectShape shape, int index, TypeClassifier types)
     {
         ObjectMember member = shape.Members[index];
-        if (ParameterOf(shape, index) is { } parameter)
+        IParameterSymbol? parameter = shape.ConstructorMembers.IndexOf(index) is >= 0 and int ordinal ? shape.Constructor.Parameters[ordinal] : null;
+        if (parameter is { HasExplicitDefaultValue: false })
         {
-            return DefaultValues.Of(parameter) is { } value && !(IsMadeByConstructor(shape, index) && CannotBeAsked(shape, parameter, types)) ? value : null;
+            return null;
         }
 
-        if (shape.IsMadeOfNothing)
-        {
-            return CodecPart.Initial;
-        }
-
-        // An editor sees the source of another project, and a build does not.
-        bool isOwn = member.Field is not null;
-        string? initial = member.Initializer is not EqualsValueClauseSyntax initializer ? Default : isOwn ? Spell(initializer.Value, member.Type, types) : null;
-        return member.IsRequired || (initial == Default && TypeNames.ExcludesNull(member.Type)) || (isOwn && IsNamedByConstructor(shape, member)) ? null : initial;
+        var values = new PlainValues(member.Type, types);
+        string? made = member.Field is not null ? new AbsentMembers(member, values).Common(shape)
+            : parameter is not null ? DefaultValues.Of(parameter)
+            : member.Initializer is null ? PlainValues.Default : PlainValues.Unknown(member.Initializer);
+        return made is null ? null
+            : shape.IsMadeOfNothing ? CodecPart.Initial
+            : PlainValues.IsUnknown(made) ? null
+            : parameter is not null ? made == values.Final(values.Of(parameter)) ? DefaultValues.Of(parameter) : made
+            : member.IsRequired || (made == PlainValues.Default && TypeNames.ExcludesNull(member.Type)) ? null : made;
     }
 
-    /// <summary>Whether the constructor takes the member, and may store something else than the default of that parameter: <c>Tags = tags ?? []</c>.</summary>
-    public static bool IsMadeByConstructor(ObjectShape shape, int index) =>
-        ParameterOf(shape, index) is { HasExplicitDefaultValue: true } parameter && !(shape.Members[index] is { Field: not null, RunsCode: false } member && ParameterUses.IsKeptIn(parameter, member.Symbol));
+    private static bool Copies(IMethodSymbol constructor) => constructor.Parameters.Length == 1 && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType)
+        && constructor.Parameters[0].NullableAnnotation != NullableAnnotation.Annotated;
 
-    private static IParameterSymbol? ParameterOf(ObjectShape shape, int index) => shape.ConstructorMembers.IndexOf(index) is >= 0 and int ordinal ? shape.Constructor.Parameters[ordinal] : null;
+    private static SyntaxNode? DeclarationOf(IMethodSymbol constructor) => (constructor.PartialImplementationPart ?? constructor).DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax();
 
-    /// <summary>A constructor that is left out would get the other members as they have become. It might refuse them, or make another value of them than it did when the object was new.</summary>
-    private static bool CannotBeAsked(ObjectShape shape, IParameterSymbol parameter, TypeClassifier types) => SkippedConstructors.Always(shape, types) && shape.Constructor.Parameters.Any(other =>
-        other.Ordinal != parameter.Ordinal && !SkippedConstructors.WasAccepted(shape, other, types)
-        && (shape.Members[shape.ConstructorMembers[other.Ordinal]].RunsCode || !ParameterUses.IsHarmless(other, parameter)));
-
-    /// <summary>One that copies another object gives nothing of its own.</summary>
-    private static bool IsNamedByConstructor(ObjectShape shape, ObjectMember member) => MachineLevels.Of(shape.Constructor.ContainingType).SelectMany(level => level.InstanceConstructors)
-        .Where(constructor => !constructor.Parameters.Any(parameter => SymbolEqualityComparer.Default.Equals(parameter.Type, constructor.ContainingType)))
-        .SelectMany(constructor => (constructor.PartialImplementationPart ?? constructor).DeclaringSyntaxReferences)
-        .Any(reference => reference.GetSyntax() is ConstructorDeclarationSyntax code && MemberComparers.Mentions(code, member.Name));
-
-    /// <summary>By its looks, for no body is bound: a literal, a name of an enum, or an empty collection. Spellings that editors turn into each other come out alike.</summary>
-    private static string? Spell(ExpressionSyntax value, ITypeSymbol type, TypeClassifier types)
+    /// <summary>Null if the constructors differ. Old commands cannot have given anything for it to the one that takes the members.</summary>
+    private string? Common(ObjectShape shape)
     {
-        ITypeSymbol bare = DefaultValues.WithoutNullable(type);
-        TypeForm form = types.Classify(bare).Form;
-        bool isPrimitive = form == TypeForm.Scalar && bare.SpecialType != SpecialType.None;
+        string[] all =
+        [
+            .. from constructor in shape.Constructor.ContainingType.InstanceConstructors
+               where !Copies(constructor)
+               let isOld = shape.IsNeverConstructed || SymbolEqualityComparer.Default.Equals(constructor, shape.Constructor)
+               let made = MadeBy(constructor, parameter => parameter.HasExplicitDefaultValue ? values.Of(parameter) : isOld ? PlainValues.Unknown(DeclarationOf(constructor)) : OfCaller, MostCalls)
+               where made != OfCaller
+               select values.Final(made),
+        ];
+        return all.Distinct().Count() == 1 ? all[0] : null;
+    }
+
+    private string MadeBy(IMethodSymbol constructor, Func<IParameterSymbol, string> given, int calls)
+    {
+        SyntaxNode? declaration = DeclarationOf(constructor);
+        var code = declaration as ConstructorDeclarationSyntax;
+        SyntaxNode[] changes = code is null ? [] : [.. code.DescendantNodes().OfType<IdentifierNameSyntax>().Select(name => ChangeAt(name, constructor)).OfType<SyntaxNode>()];
+        if (changes.Length > 0)
+        {
+            return changes.Length == 1 && !member.RunsCode && !code!.DescendantNodes().Any(node => node is ReturnStatementSyntax) && ParameterUses.AlwaysGivenTo(changes[0]) is { } value
+                ? Evaluate(value, constructor, given)
+                : PlainValues.Unknown(changes[0]);
+        }
+
+        bool callsOwn = code?.Initializer?.ThisOrBaseKeyword.ValueText == "this";
+        if (!callsOwn && SymbolEqualityComparer.Default.Equals(constructor.ContainingType, member.Symbol.ContainingType))
+        {
+            return constructor.Parameters.FirstOrDefault(parameter => parameter.Locations.SequenceEqual(member.Symbol.Locations)) is { } positional ? given(positional)
+                : member.Initializer is EqualsValueClauseSyntax initializer ? Evaluate(initializer.Value, code is null ? constructor : null, given)
+                : PlainValues.Default;
+        }
+
+        SeparatedSyntaxList<ArgumentSyntax> arguments =
+            (code?.Initializer?.ArgumentList ?? ((declaration as TypeDeclarationSyntax)?.BaseList?.Types.FirstOrDefault() as PrimaryConstructorBaseTypeSyntax)?.ArgumentList)?.Arguments ?? default;
+        string[] all =
+        [
+            .. from called in (callsOwn ? constructor.ContainingType : constructor.ContainingType.BaseType)?.InstanceConstructors ?? []
+               where calls > 0 && !Copies(called) && !SymbolEqualityComparer.Default.Equals(called, constructor)
+                   && arguments.Count <= called.Parameters.Length && called.Parameters.Skip(arguments.Count).All(parameter => parameter.IsOptional || parameter.IsParams)
+               select MadeBy(called, Passed, calls - 1),
+        ];
+        return all.Distinct().Count() == 1 ? all[0] : PlainValues.Unknown(declaration);
+
+        string Passed(IParameterSymbol parameter) =>
+            arguments.Where((argument, place) => argument.NameColon is { } named ? named.Name.Identifier.ValueText == parameter.Name : place == parameter.Ordinal).FirstOrDefault() is { } passed
+                ? Evaluate(passed.Expression, constructor, given)
+                : parameter.HasExplicitDefaultValue ? values.Of(parameter) : PlainValues.Unknown(declaration);
+    }
+
+    /// <summary>The member itself where a name stands for it and may change it, as any use of an object may; otherwise null.</summary>
+    private SyntaxNode? ChangeAt(IdentifierNameSyntax name, IMethodSymbol constructor)
+    {
+        SyntaxNode? place = name.Identifier.ValueText != member.Name ? null : name.Parent switch
+        {
+            MemberAccessExpressionSyntax access when access.Name == name => access.Expression is InstanceExpressionSyntax ? access : null,
+            MemberBindingExpressionSyntax or NameColonSyntax or NameEqualsSyntax or AssignmentExpressionSyntax { Parent: InitializerExpressionSyntax } => null,
+            _ => SyntaxFacts.IsInTypeOnlyContext(name) || constructor.Parameters.Any(parameter => parameter.Name == member.Name) ? null : name,
+        };
+        return place is not null && (ParameterUses.IsChanged(place) || (!values.IsOfScalar && member.Name != member.Type.Name)) ? place : null;
+    }
+
+    /// <param name="value">An expression.</param>
+    /// <param name="scope">The constructor whose parameters it can name.</param>
+    /// <param name="given">What those are.</param>
+    private string Evaluate(ExpressionSyntax value, IMethodSymbol? scope, Func<IParameterSymbol, string> given)
+    {
         return value switch
         {
-            _ when value.Kind() is SyntaxKind.NullLiteralExpression or SyntaxKind.DefaultLiteralExpression => form is TypeForm.Object or TypeForm.Packable && type.IsValueType ? null : Default,
-            LiteralExpressionSyntax { Token.Value: { } constant } when isPrimitive => Constant(constant),
-            PrefixUnaryExpressionSyntax { OperatorToken.ValueText: "-", Operand: LiteralExpressionSyntax { Token.Value: { } number } } when isPrimitive => "-" + DefaultValues.Literal(number),
-            MemberAccessExpressionSyntax { Expression: PredefinedTypeSyntax or IdentifierNameSyntax { Identifier.ValueText: nameof(String) }, Name.Identifier.ValueText: nameof(string.Empty) } when isPrimitive => Constant(""),
-            MemberAccessExpressionSyntax access when form == TypeForm.Enum && access.Expression.GetLastToken().ValueText == bare.Name
-                && bare.GetMembers(access.Name.Identifier.ValueText).FirstOrDefault() is IFieldSymbol { ConstantValue: { } constant } => Constant(constant),
-            CollectionExpressionSyntax { Elements.Count: 0 } when form is not (TypeForm.Object or TypeForm.Packable or TypeForm.Union) => "[]",
-            BaseObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null } when CollectionForms.IsRefilled(form) => "[]",
-            _ => null,
+            ParenthesizedExpressionSyntax inner => Of(inner.Expression),
+            IdentifierNameSyntax name when ParameterOf(name) is { } parameter && !ParameterUses.IsEverChanged(parameter) => given(parameter),
+            ConditionalExpressionSyntax { WhenFalse: ThrowExpressionSyntax } check => Of(check.WhenTrue),
+            ConditionalExpressionSyntax { WhenTrue: ThrowExpressionSyntax } check => Of(check.WhenFalse),
+            BinaryExpressionSyntax { OperatorToken.ValueText: "??" } fallback => Of(fallback.Left) is not PlainValues.Null and var first ? first : Of(fallback.Right),
+            ConditionalAccessExpressionSyntax access when Of(access.Expression) == PlainValues.Null => PlainValues.Null,
+            _ => values.Of(value)
+                ?? (value.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>().Any(name => ParameterOf(name) is { } parameter && given(parameter) == OfCaller) ? OfCaller : PlainValues.Unknown(value)),
         };
 
-        string Constant(object constant) => ReferenceEquals(bare, type) && DefaultValues.IsZero(constant) ? Default : DefaultValues.Of(constant, type);
+        string Of(ExpressionSyntax part) => Evaluate(part, scope, given);
+
+        IParameterSymbol? ParameterOf(IdentifierNameSyntax name) => scope?.Parameters.FirstOrDefault(parameter => parameter.Name == name.Identifier.ValueText);
     }
 }

@@ -30,9 +30,6 @@ internal static class DefaultValues
     public static ITypeSymbol WithoutNullable(ITypeSymbol type) =>
         type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable ? nullable.TypeArguments[0] : type;
 
-    /// <summary>Whether a constant has the bits of the default of its type, which <c>0.0m</c> and <c>-0d</c> have not.</summary>
-    public static bool IsZero(object value) => Literal(value) is "0" or "0f" or "0d" or "0m" or "false" or @"'\0'";
-
     /// <summary>A constant as source text.</summary>
     public static string Literal(object value) => value switch
     {

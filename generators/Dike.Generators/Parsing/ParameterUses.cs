@@ -19,38 +19,18 @@ internal static class ParameterUses
         return Array.Exists(uses, IsChanged) || (uses.Length > 0 && !Array.Exists(uses, use => IsStored(Checked(use)) || IsHandedOn(use)));
     }
 
-    /// <summary>Whether a constructor that returns leaves in the member just what the parameter was given.</summary>
-    public static bool IsKeptIn(IParameterSymbol parameter, ISymbol member)
+    public static bool IsEverChanged(IParameterSymbol parameter) => Array.Exists(UsesOf(parameter), IsChanged);
+
+    public static bool IsChanged(SyntaxNode place) => (place.Parent is AssignmentExpressionSyntax assignment && assignment.Left == place) || IsTarget(place)
+        || place.Parent is ArgumentSyntax { RefKindKeyword.ValueText: "ref" or "out" } or PostfixUnaryExpressionSyntax { OperatorToken.ValueText: "++" or "--" } or PrefixUnaryExpressionSyntax { OperatorToken.ValueText: "++" or "--" };
+
+    /// <summary>The value that a constructor assigns to a target; null if that does not happen in every run, or the value has no expression of its own.</summary>
+    public static ExpressionSyntax? AlwaysGivenTo(SyntaxNode target) => !IsTarget(target) ? null : target.Parent switch
     {
-        var constructor = (IMethodSymbol)parameter.ContainingSymbol;
-        if (member.Locations.SequenceEqual(parameter.Locations))
-        {
-            return true;
-        }
-
-        IdentifierNameSyntax[] uses = UsesOf(parameter);
-        if (Array.Exists(uses, IsChanged) || LooksAtObject(constructor) || CodeOf(constructor).Any(node => node is ReturnStatementSyntax))
-        {
-            return false;
-        }
-
-        SyntaxNode?[] values =
-        [
-            .. CodeOf(constructor).OfType<IdentifierNameSyntax>().Where(name => name.Identifier.ValueText == member.Name).Select(name => IsBehindDot(name) ? name.Parent! : name).Where(IsTarget).Select(AlwaysGivenTo),
-            .. CodeOf(constructor).OfType<EqualsValueClauseSyntax>().Where(initializer => initializer == ObjectMember.InitializerOf(member)).Select(initializer => initializer.Value),
-        ];
-        return values.Length == 0
-            ? uses.Select(use => TakerOf(use, constructor.ContainingType)).Any(taker => taker is not null && IsKeptIn(taker, member))
-            : values.All(uses.Contains);
-    }
-
-    /// <summary>Whether no value of the parameter makes a constructor throw, or changes what it makes of <paramref name="other"/>.</summary>
-    public static bool IsHarmless(IParameterSymbol parameter, IParameterSymbol other) => !LooksAtObject((IMethodSymbol)parameter.ContainingSymbol) && Array.TrueForAll(UsesOf(parameter), use =>
-    {
-        SyntaxNode value = use.AncestorsAndSelf().First(node => node.Parent is not (ParenthesizedExpressionSyntax or ConditionalExpressionSyntax or IsPatternExpressionSyntax or BinaryExpressionSyntax)
-            || node.Parent.Kind() is SyntaxKind.DivideExpression or SyntaxKind.ModuloExpression);
-        return IsStored(value) && !MemberComparers.Mentions(value, other.Name) && !value.DescendantNodes().Any(node => node is ThrowExpressionSyntax);
-    });
+        ArgumentSyntax { Parent: TupleExpressionSyntax all } item => (AlwaysGivenTo(all) as TupleExpressionSyntax)?.Arguments.ElementAtOrDefault(all.Arguments.IndexOf(item))?.Expression,
+        AssignmentExpressionSyntax { Parent: ArrowExpressionClauseSyntax { Parent: ConstructorDeclarationSyntax } or ExpressionStatementSyntax { Parent.Parent: ConstructorDeclarationSyntax } } assignment => assignment.Right,
+        _ => null,
+    };
 
     private static IdentifierNameSyntax[] UsesOf(IParameterSymbol parameter) =>
         [.. CodeOf((IMethodSymbol)parameter.ContainingSymbol).OfType<IdentifierNameSyntax>().Where(name => name.Identifier.ValueText == parameter.Name && !IsBehindDot(name))];
@@ -63,31 +43,7 @@ internal static class ParameterUses
         _ => false,
     });
 
-    private static bool IsChanged(IdentifierNameSyntax use) => (use.Parent is AssignmentExpressionSyntax assignment && assignment.Left == use) || IsTarget(use)
-        || use.Parent is ArgumentSyntax { RefKindKeyword.ValueText: "ref" or "out" } or PostfixUnaryExpressionSyntax { OperatorToken.ValueText: "++" or "--" } or PrefixUnaryExpressionSyntax { OperatorToken.ValueText: "++" or "--" };
-
     private static bool IsHandedOn(SyntaxNode value) => value.Parent is ArgumentSyntax { Parent.Parent: ConstructorInitializerSyntax or PrimaryConstructorBaseTypeSyntax };
-
-    /// <summary>The parameter of the base class that gets a value; null also if there are several constructors that could be meant.</summary>
-    private static IParameterSymbol? TakerOf(SyntaxNode value, INamedTypeSymbol type)
-    {
-        if (!IsHandedOn(value) || value.Parent is not ArgumentSyntax { Parent: ArgumentListSyntax { Parent: not ConstructorInitializerSyntax { ThisOrBaseKeyword.ValueText: "this" } } all } argument)
-        {
-            return null;
-        }
-
-        IMethodSymbol[] constructors = [.. type.BaseType?.InstanceConstructors.Where(constructor => !constructor.IsImplicitlyDeclared && constructor.Parameters.Length >= all.Arguments.Count) ?? []];
-        return constructors.Length != 1 ? null
-            : constructors[0].Parameters.FirstOrDefault(parameter => argument.NameColon is { } named ? parameter.Name == named.Name.Identifier.ValueText : parameter.Ordinal == all.Arguments.IndexOf(argument));
-    }
-
-    /// <summary>The value that is assigned to a target; null if that does not happen in every run, or the value has no expression of its own.</summary>
-    private static ExpressionSyntax? AlwaysGivenTo(SyntaxNode target) => target.Parent switch
-    {
-        ArgumentSyntax { Parent: TupleExpressionSyntax all } item => (AlwaysGivenTo(all) as TupleExpressionSyntax)?.Arguments.ElementAtOrDefault(all.Arguments.IndexOf(item))?.Expression,
-        AssignmentExpressionSyntax { Parent: ArrowExpressionClauseSyntax { Parent: ConstructorDeclarationSyntax } or ExpressionStatementSyntax { Parent.Parent: ConstructorDeclarationSyntax } } assignment => assignment.Right,
-        _ => null,
-    };
 
     /// <summary>Of a primary constructor that is what initializes its class: the methods do not run.</summary>
     private static IEnumerable<SyntaxNode> CodeOf(IMethodSymbol method) => method.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax()).SelectMany(declaration => declaration.DescendantNodes(node =>

@@ -111,7 +111,7 @@ internal sealed class ContractDiff
         {
             _subject = _newer.Lines.FirstOrDefault(line => line.Title == now.Name)?.Name ?? "";
             ContractLine? was = _older.Find(LineKind.Tuples, now.Name);
-            if (was?.Tuples.Zip(now.Tuples, FindMoved).FirstOrDefault(name => name is not null) is { } moved)
+            if (was?.Tuples.Zip(now.Tuples, (older, newer) => older.SequenceEqual(newer) ? null : FindMoved(older, newer)).FirstOrDefault(name => name is not null) is { } moved)
             {
                 Note(Incompatible, $"element {moved} of a tuple in {now.Name} changes its place");
             }
@@ -121,7 +121,8 @@ internal sealed class ContractDiff
             }
         }
 
-        static string? FindMoved(string[] older, string[] newer) => older.Where((name, place) => Array.IndexOf(newer, name) is >= 0 and int other && other != place).FirstOrDefault();
+        static string? FindMoved(string[] older, string[] newer) =>
+            older.Where((name, place) => Array.FindIndex(newer, one => one.Equals(name, StringComparison.OrdinalIgnoreCase)) is >= 0 and int other && other != place).FirstOrDefault();
     }
 
     /// <summary>A trial does not ask for the active version, so a new one makes no change of it harmless.</summary>
@@ -288,8 +289,8 @@ internal sealed class ContractDiff
         {
             CompareParts(older, newer, Enter, depth, isTagged: form == "union");
 
-            // Without a record under its new name a type is written in the order of the names. Only members of one type can change places unnoticed.
-            if (was != now && Heirs(older).GroupBy(pair => pair.Now.Type).FirstOrDefault(alike => alike.Count() > 1) is { } unsure)
+            // Without a record under its new name a type is written in the order of the names. Only members of one type can change places unnoticed, and types of the user's may be alike under any names.
+            if (was != now && Heirs(older).GroupBy(pair => pair.Now.Type.Contains('{') ? "" : pair.Now.Type).FirstOrDefault(alike => alike.Count() > 1) is { } unsure)
             {
                 Note(Incompatible, $"{string.Join(" and ", unsure.Select(pair => $"{Enter(pair.Now.Name)} gets what was {pair.Was.Name}"))}, by the order of their names{RenameThere}");
             }
@@ -304,7 +305,7 @@ internal sealed class ContractDiff
 
         IEnumerable<(ContractPart Was, ContractPart Now)> Heirs(IEnumerable<ContractPart> before) =>
             from gone in before
-            where _isOlderRecord && !newer.Any(part => part.Name == gone.Name || (part.Id == gone.Id && older.Any(old => old.Name == part.Name)))
+            where _isOlderRecord && !newer.Any(part => part.Id == gone.Id && (part.Name == gone.Name || older.Any(old => old.Name == part.Name)))
             join heir in newer on gone.Id equals heir.Id
             select (gone, heir);
     }

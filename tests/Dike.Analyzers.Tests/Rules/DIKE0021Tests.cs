@@ -43,8 +43,20 @@ public sealed class DIKE0021Tests
         Assert.Equal([id], (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Distinct());
     }
 
+    [Fact]
+    public async Task TypeAndMembersOfTypesThatAreAlikeAreRenamed_IsABreak()
+    {
+        using UserProject project = await UserProject.ShippedAsync("record Net(int V); record Tax(int V); record Order(Net Amount, Tax Duty); [StateMachine] partial class M { Order? one; }");
+
+        await project.EditAsync("Order(Net Amount, Tax Duty)", "Order(Net Subtotal, Tax Levy)");
+        await project.EditAsync("Order", "Invoice");
+
+        await project.AssertSaysAsync("DIKE0021", "member {Invoice}.Levy gets what was Amount");
+    }
+
     [Theory]
     [InlineData("Cash, Cheque", "DIKE0021")]
+    [InlineData("Cash, Cheque, Card", "DIKE0021")]
     [InlineData("Cash, Cheque = 2", "DIKE0022")]
     [InlineData("Cash, Card", "DIKE0022")]
     [InlineData("Cash, Coins = 0", "DIKE0022")]
@@ -71,7 +83,7 @@ public sealed class DIKE0021Tests
     {
         using UserProject project = await UserProject.ShippedAsync($"[StateMachine] public partial class M {(place == "snapshot" ? ": ISnapshotState<(int A, int B)>" : "")} {{ {members} }}");
 
-        await project.EditAsync("int A, int B", "int B, int A");
+        await project.EditAsync("int A, int B", "int B, int a");
 
         await project.AssertSaysAsync("DIKE0021", $"element A of a tuple in {place} changes its place");
     }

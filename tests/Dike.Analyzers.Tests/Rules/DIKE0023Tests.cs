@@ -30,6 +30,7 @@ public sealed class DIKE0023Tests
     [InlineData("Size = 5", "Size = 6", "Put Wrap")]
     [InlineData("Unused() => 1", "Unused() => 2", "")]
     [InlineData("{ get; private set; }", "{ get; set; }", "")]
+    [InlineData("[Command] public void Spend", "[Command(\"Spend\")] public void Pay", "")]
     [InlineData("Id = id;", "this.Id = id;", "")]
     public async Task Edit_OfATypeThatTheMachineWrites_CountsForWhoGetsThere(string before, string after, string commands)
     {

@@ -15,8 +15,6 @@ public sealed class DIKE0071Tests
     [InlineData("class T { public DateTime A; «public DateTime Z;» public T() { var now = DateTime.UtcNow; A = now; «Z = now;» } }", "new T() → DateTime.UtcNow")]
     [InlineData("class T { public Guid A = Guid.NewGuid(); «public Guid Z; public T() => Z = A;» }", "new T() → T.A → Guid.NewGuid")]
     [InlineData("class T : B<int> { public T() : base(1) { } } public class B<V> { public int A; «public Guid Z = Ids.Next();» protected B(int a) => A = a; }", "Ids.Next")]
-    [InlineData("record T(int A«, DateTime? Z = null») { «public DateTime? Z { get; init; } = Z ?? DateTime.UtcNow;» }", "DateTime.UtcNow")]
-    [InlineData("class T { public T(int a«, Guid? z = null») { A = a; «z ??= Ids.Next(); Z = z;» } public int A { get; } «public Guid? Z { get; }» }", "Ids.Next")]
     public async Task AppendedMember_IsMadeByChance_IsAnErrorThatRecordingDoesNotEnd(string type, string path)
     {
         using UserProject project = await AppendAsync(type);
@@ -32,6 +30,7 @@ public sealed class DIKE0071Tests
     [InlineData("class T { public Guid A; «public int Z;» public T() { A = Guid.NewGuid(); «Z = 1;» } }")]
     [InlineData("class T { public T(Guid? a«, int[]? z = null») { A = a ?? Guid.NewGuid(); «Z = z ?? [];» } public Guid? A { get; } «public int[] Z { get; }» }")]
     [InlineData("class T { public T(int a«, int z = 1») { (A, B«, Z») = (a, Guid.NewGuid()«, z»); } public int A { get; } public Guid B; «public int Z { get; }» }")]
+    [InlineData("class T { public Guid A; «public TimeSpan Z = TimeSpan.FromSeconds(1);» public T() : this(Guid.NewGuid()) { } T(Guid a) => A = a; }")]
     public async Task OnlyAnOlderMember_IsMadeByChance_IsQuiet(string type)
     {
         using UserProject project = await AppendAsync(type);

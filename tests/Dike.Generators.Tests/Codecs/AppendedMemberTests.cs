@@ -18,13 +18,20 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z«, int a = 3, int b = 4») { " + Guard + " «(B, A) = (b, a);» } " + Settable + " «public int A, B;» }", "A: 3, B: 4")]
     [InlineData("record T(int Z«, int A = 3») : B(«A») { " + Check + " } public abstract record B(«int A»);", "A: 3")]
     [InlineData("class T : B { public T(int z«, int a = 3») : base(«a: a») { " + Guard + " } " + Settable + " } public class B { public B(«int b = 0, int a = 0») { «A = a;» } «public int A;» }", "A: 3")]
-    [InlineData("class T(int z«, int[]? a = null, int b = 0») { public int Z = z; «public int[] A = a ?? [7]; public int B = b > 0 ? b : 9;» }", "A: [7], B: 9")]
-    [InlineData("class T { public T(int z«, int a = 3») { Z = z; «a++; A = a;» } " + Settable + " «public int A;» }", "A: 4")]
-    [InlineData("class T { public T(int z«, int a = 3») { Z = z; «if (a > 5) A = a;» } " + Settable + " «public int A;» }", "A: 0")]
-    [InlineData("class T { public T(int z«, int a = 3») { Z = z; «if (a < 5) return; A = a;» } " + Settable + " «public int A;» }", "A: 0")]
     [InlineData("class T { public T(int z«, int a = 3, int b = 4») { Z = z; «(A, B) = (b, a);» } " + Settable + " «public int A, B;» }", "A: 4, B: 3")]
-    [InlineData("class T(int z«, int a = 3») : B(«5, a») { public int Z = z; } public class B(«int a, int b») { «public int A = a + (0 * b);» }", "A: 5")]
-    public void Import_ParameterWasAppended_TheConstructorRefusesNothingAndTheMemberIsAsInAReplay(string types, string pattern) => AssertAppended(types, pattern);
+    [InlineData("class T { public T(int z«, int[]? a = null») { " + Guard + " «A = a ?? [];» } " + Settable + " «public int[] A;» }", "A: []")]
+    [InlineData("class T { public T(int z«, int? a = null») { " + Guard + " «A = a ?? 2;» } " + Settable + " «public int? A;» }", "A: 2")]
+    [InlineData("class T { public T(int z«, int? a = 0») { " + Guard + " «A = a ?? 2;» } " + Settable + " «public int A;» }", "A: 0")]
+    [InlineData("class T { public T(int z«, string? a = null») { " + Guard + " «A = a?.Trim();» } " + Settable + " «public string? A;» }", "A: null")]
+    [InlineData("class T { public T(int z«, int a = 3») { " + Guard + " «A = a > 0 ? a : throw new FormatException();» } " + Settable + " «public int A;» }", "A: 3")]
+    [InlineData("class T { public T(int z) { " + Guard + " «A = 3;» } " + Settable + " «public int A;» }", "A: 3")]
+    [InlineData("class T { public T(int z) { Z = z + new[] { z }.Length - 1; } " + Settable + " «public int Length;» }", "Length: 0")]
+    [InlineData("class T(int z) : B { public int Z = z; } public class B { public B() { «A = 3;» } «public int A;» }", "A: 3")]
+    [InlineData("class T(int z«, int a = 3») : B(«5, a») { public int Z = z; } public class B(«int a, int b») { «public int A = a, C = b;» }", "A: 5, C: 3")]
+    [InlineData("record T(int Z«, List<int>? A = null») : B(Z) { «public List<int> A { get; init; } = A ?? [];» } public abstract record B(int Z) { " + Check + " }", "A: []")]
+    [InlineData("class T { public T() { } public T(int z«, int a = 3») { Z = z; «A = a;» } " + Settable + " «public int A = 3;» }", "A: 3")]
+    [InlineData("class T { public T(int z) => Z = z; «public T(string a) => A = a.Length;» " + Settable + " «public int A;» }", "A: 0")]
+    public void Import_MemberThatAConstructorFillsWasAppended_IsAsInAReplayAndNothingIsRefused(string types, string pattern) => AssertAppended(types, pattern);
 
     [Theory]
     [InlineData("bool A { get; init; } = true;", "true")]
@@ -46,18 +53,23 @@ public sealed class AppendedMemberTests
     public void Import_MemberWithAPlainInitializerWasAppended_HasThatValue(string member, string pattern) => AssertAppended($"record T(int Z) {{ {Check} «public {member}» }}", "A: " + pattern);
 
     [Theory]
-    [InlineData("class T { public T(int z) { Z = z; «A = 3;» } " + Settable + " «public int A;» }")]
-    [InlineData("class T(int z) : B { public int Z = z; } public class B { public B() { «A = 3;» } «public int A;» }")]
-    [InlineData("class T { public T(int z«, string? a = null») { " + Guard + " «A = a?.Trim();» } " + Settable + " «public string? A;» }")]
     [InlineData("class T(int z«, int? a = null») { public int Z = z; «public int? A = a ?? 2 * z;» }")]
-    [InlineData("class T(int z«, int? a = null») { public int Z = 9 / z; «public int? A = a ?? 2;» }")]
-    [InlineData("class T(int Z«, int? a = null») { " + Check + " «public int? A = a ?? 2;» }")]
     [InlineData("class T { public T(int z«, int? a = null») { Z = z; «A = a ?? Z;» } " + Settable + " «public int? A;» }")]
-    [InlineData("class T { public T(int z«, int? a = null») { Z = z; «A = a ?? 2;» } public int Z { get; set => field = 9 / value; } «public int? A;» }")]
     [InlineData("class T(int z) { public int Z = z; «public int A = z;» }")]
     [InlineData("class T(int z) { public int Z = z; «public List<int> A = [1];» }")]
     [InlineData("class T(int z) { public int Z = z; «public string A = null!;» }")]
     [InlineData("class T(int z) { public int Z = z; «public DayOfWeek A = Mine.Monday;» } public static class Mine { public const DayOfWeek Monday = DayOfWeek.Friday; }")]
+    [InlineData("class T { public T(int z«, int a = 0») { " + Guard + " «A = a > 0 ? a : 9;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T(int z«, int a = 0») { " + Guard + " «if (a == 0) a = z; A = a;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T(int z«, int a = 3») { " + Guard + " «if (a > 5) A = a;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T(int z«, int a = 3») { " + Guard + " «if (a < 5) return; A = a;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T(int z) { " + Guard + " «A.Add(z);» } " + Settable + " «public List<int> A = [];» }")]
+    [InlineData("class T { public T(int z) { " + Guard + " «A += 2;» } " + Settable + " «public int A = 1;» }")]
+    [InlineData("class T { public T(int z«, int a = 3») { " + Guard + " «A = a;» } " + Settable + " «public int A { get; set => field = value + 1; }» }")]
+    [InlineData("class T { public T(int z«, DateTime? a = null») { " + Guard + " «A = a ?? DateTime.UtcNow;» } " + Settable + " «public DateTime? A;» }")]
+    [InlineData("class T { public T() { } public T(int z«, int a = 3») { Z = z; «A = a;» } " + Settable + " «public int A { get; set; }» }")]
+    [InlineData("record T(int Z«, int A = 3») { public T(long z) : this((int)z«, 0») { } public int Z { get; set; } = Z; }")]
+    [InlineData("class T { public T(int z, T? up = null) { Z = z; «A = up is null ? 1 : 2;» } " + Settable + " «public int A;» }")]
     public void Contract_MemberThatAReaderCannotMakeUp_HasNoValueInOldData(string types) =>
         Assert.Matches(@"\nM member \{T\}\.A \| 2 \| [^=\n]+\n", Builds(types, "").Next.Contract.Text);
 
@@ -66,12 +78,31 @@ public sealed class AppendedMemberTests
     [InlineData("long A = 3;", "long A = 3L;")]
     [InlineData("string A = \"\";", "string A = String.Empty;")]
     [InlineData("DayOfWeek A = DayOfWeek.Sunday;", "DayOfWeek A = default;")]
+    [InlineData("decimal A = 1;", "decimal A = 1m;")]
+    [InlineData("double A = 1;", "double A = 1.0;")]
+    [InlineData("int[] A = [];", "int[] A = Array.Empty<int>();")]
+    [InlineData("IReadOnlyList<int> A = [];", "IReadOnlyList<int> A = new List<int>();")]
+    [InlineData("System.Collections.Immutable.ImmutableArray<int> A = [];", "System.Collections.Immutable.ImmutableArray<int> A = System.Collections.Immutable.ImmutableArray<int>.Empty;")]
+    [InlineData("(int, int)? A;", "(int, int)? A = null;")]
     [InlineData("List<int> A = [];", "List<int> A = new();")]
     public void Contract_AnotherSpellingOfTheInitializer_IsTheSame(string one, string other)
     {
         Assert.Equal(TextOf(one), TextOf(other));
 
         static string TextOf(string member) => Builds($"class T(int z) {{ public int Z = z; «public {member}» }}", "").Next.Contract.Text;
+    }
+
+    [Fact]
+    public void Import_MemberWasSetToTheDefaultThatItsConstructorReplaces_KeepsIt()
+    {
+        MachineProbe next = Builds("record T(int Z«, string? A = null») { «public string? A { get; set; } = A ?? \"none\";» " + Settable + " = Z; }", "A: null").Next;
+        object machine = next.Create();
+        object held = machine.GetType().GetField("Held")!.GetValue(machine)!;
+        held.GetType().GetProperty("A")!.SetValue(held, null);
+
+        object restored = next.Import(next.Export(machine));
+
+        Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
     }
 
     /// <summary>The object has become one that its constructor would refuse.</summary>
@@ -83,7 +114,7 @@ public sealed class AppendedMemberTests
         (object restored, object replayed) = (next.Import(bytes), next.Create());
 
         Assert.All([restored, replayed], machine => Assert.Equal(true, machine.GetType().GetMethod("Holds")!.Invoke(machine, null)));
-        Assert.Equal(next.Export(replayed), next.Export(restored));
+        Assert.All([restored, replayed], machine => Assert.Equal(bytes, next.Export(machine)));
     }
 
     private static (MachineProbe Old, MachineProbe Next) Builds(string types, string pattern)

@@ -93,19 +93,6 @@ public sealed class GetOnlyMemberTests
     }
 
     [Fact]
-    public void Import_DataFromBeforeAParameterWasAppended_KeepsWhatTheConstructorMakesOfItsDefault()
-    {
-        const string Machine = "[StateMachine] public partial class M { public T Held = new(1); public bool Holds() => true; }";
-        MachineProbe old = MachineProbe.Of(Consumer.Of("public class T(int z) { public int Z { get; } = z; } " + Machine).Load(), "M");
-        string after = "public class T(int z, List<int>? a = null, int b = 0) { public int Z { get; } = z; public List<int> A { get; } = a ?? [7]; public int B { get; } = b > 0 ? b : 9; } "
-            + Machine.Replace("true", "Held is { A: [7], B: 9 }", StringComparison.Ordinal);
-
-        object restored = MachineProbe.Of(Consumer.Recorded(old.Contract.Text, after).Load(), "M").Import(old.Export(old.Create()));
-
-        Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
-    }
-
-    [Fact]
     public void Import_DataFromBeforeAMemberWasAppended_IsNotGivenToTheConstructorEither()
     {
         const string Before = """

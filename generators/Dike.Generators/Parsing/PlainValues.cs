@@ -1,0 +1,78 @@
+using System.Globalization;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Generators.Parsing;
+
+/// <summary>The values for one type that are known by their looks, as source text: a literal, a name of an enum, an empty collection. Spellings that editors turn into each other come out alike.</summary>
+internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
+{
+    public const string Default = "default";
+    public const string Null = "null";
+
+    private const string Empty = "[]";
+    private const char UnknownMark = '?';
+
+    private readonly ITypeSymbol _bare = DefaultValues.WithoutNullable(type);
+
+    /// <summary>Whether nothing can be changed inside a value.</summary>
+    public bool IsOfScalar => Form is TypeForm.Scalar or TypeForm.Enum;
+
+    private TypeForm Form => types.Classify(_bare).Form;
+
+    private bool CanBeNull => type.IsReferenceType || !ReferenceEquals(_bare, type);
+
+    private bool HasConstants => Form == TypeForm.Enum || (Form == TypeForm.Scalar && _bare.SpecialType != SpecialType.None);
+
+    /// <summary>Stands for whatever a piece of code makes: equal for the same piece alone.</summary>
+    public static string Unknown(SyntaxNode? code) => FormattableString.Invariant($"{UnknownMark}{code?.SyntaxTree.FilePath}:{code?.SpanStart}");
+
+    public static bool IsUnknown(string value) => value[0] == UnknownMark;
+
+    /// <summary>Null and zero are the default only once they are stored: on their way there a <c>??</c> tells them apart.</summary>
+    public string Final(string value) => value == Null ? CanBeNull ? Default : Unknown(null) : !CanBeNull && HasConstants && value == Constant(_bare.SpecialType == SpecialType.System_Boolean ? false : 0) ? Default : value;
+
+    /// <summary>The default of a parameter that has one.</summary>
+    public string Of(IParameterSymbol parameter) => parameter.ExplicitDefaultValue is { } constant ? HasConstants ? Constant(constant) : Unknown(null)
+        : parameter.Type.IsReferenceType || !ReferenceEquals(DefaultValues.WithoutNullable(parameter.Type), parameter.Type) ? Null
+        : SymbolEqualityComparer.Default.Equals(parameter.Type, type) ? Default : Unknown(null);
+
+    /// <summary>Null if it is none of those.</summary>
+    public string? Of(ExpressionSyntax value) => value switch
+    {
+        _ when value.IsKind(SyntaxKind.NullLiteralExpression) => Null,
+        _ when value.IsKind(SyntaxKind.DefaultLiteralExpression) => CanBeNull ? Null : Default,
+        LiteralExpressionSyntax { Token.Value: { } constant } when HasConstants => Constant(constant),
+        PrefixUnaryExpressionSyntax { OperatorToken.ValueText: "-", Operand: LiteralExpressionSyntax { Token.Value: { } number and not (0 or char) } } when HasConstants && Form == TypeForm.Scalar => "-" + Constant(number),
+        MemberAccessExpressionSyntax access when Form == TypeForm.Enum && access.Expression.GetLastToken().ValueText == _bare.Name
+            && _bare.GetMembers(access.Name.Identifier.ValueText).FirstOrDefault() is IFieldSymbol { ConstantValue: { } constant } => Constant(constant),
+        MemberAccessExpressionSyntax { Name.Identifier.ValueText: nameof(string.Empty) } access when HasConstants && access.Expression.GetLastToken().ValueText is "string" or nameof(String) => Constant(""),
+        _ => IsEmptyCollection(value) ? Empty : null,
+    };
+
+    private bool IsEmptyCollection(ExpressionSyntax value) => value switch
+    {
+        CollectionExpressionSyntax { Elements.Count: 0 } =>
+            Form is not (TypeForm.Object or TypeForm.Packable or TypeForm.Union or TypeForm.Scalar or TypeForm.RawMemory or TypeForm.SetInterface or TypeForm.DictionaryInterface),
+        BaseObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null } made => CollectionForms.IsRefilled(Form)
+            || (Form is TypeForm.ReadOnlyList or TypeForm.ListInterface && made is ObjectCreationExpressionSyntax { Type: GenericNameSyntax { Identifier.ValueText: "List" } }),
+        MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access => Form is TypeForm.ImmutableArray or TypeForm.ImmutableList
+            && access.Expression.DescendantNodesAndSelf().Any(node => node is GenericNameSyntax named && named.Identifier.ValueText == _bare.Name),
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access } =>
+            Form is TypeForm.Array or TypeForm.RawArray or TypeForm.ReadOnlyList && access.Expression.GetLastToken().ValueText == nameof(Array),
+        _ => false,
+    };
+
+    private string Constant(object value) => DefaultValues.Of(
+        (_bare.SpecialType, value) switch
+        {
+            (_, string or bool or char) => value,
+            (SpecialType.System_Double, _) => Convert.ToDouble(value, CultureInfo.InvariantCulture),
+            (SpecialType.System_Single, _) => Convert.ToSingle(value, CultureInfo.InvariantCulture),
+            (SpecialType.System_Decimal, not (float or double)) => Convert.ToDecimal(value, CultureInfo.InvariantCulture),
+            _ => value,
+        },
+        type);
+}
