@@ -18,7 +18,7 @@ internal sealed record CapturedValue(IOperation Use, string Copy)
     {
         bool isLazy = use.Type?.Name == "IEnumerable";
         if (use is not (IFieldReferenceOperation or IPropertyReferenceOperation { Arguments.IsEmpty: true } or ILocalReferenceOperation or IParameterReferenceOperation) || use.Assignment() is not null
-            || (use is IPropertyReferenceOperation { Property: var computed } && !computed.IsOfFramework() && !computed.IsStored() && MayBeSkipped(use)))
+            || (use is IPropertyReferenceOperation { Property: var computed } && !computed.IsOfFramework() && !computed.IsStored() && GuardsOf(use).Any()))
         {
             return null;
         }
@@ -62,19 +62,21 @@ internal sealed record CapturedValue(IOperation Use, string Copy)
         _ => value,
     };
 
-    /// <summary>A variable counts as well if the statement has a way around it, unless it is evidently given an object: the test may be of something else, as behind a <c>TryGetValue</c>.</summary>
+    /// <summary>So may a variable behind a test that could be about it, as the result of a <c>TryGetValue</c> is.</summary>
     private static bool MayBeNull(IOperation use) => use.Symbol() is IFieldSymbol { NullableAnnotation: NullableAnnotation.Annotated } or IPropertySymbol { NullableAnnotation: NullableAnnotation.Annotated }
         || use.SemanticModel!.GetTypeInfo(use.Syntax).Nullability.FlowState == NullableFlowState.MaybeNull
         || StatementOf(use).Descendants().Any(test => test.Symbol().IsSame(use.Symbol()) && test.User() is IIsPatternOperation or IBinaryOperation or IConditionalAccessOperation or ISwitchExpressionOperation)
-        || (use is ILocalReferenceOperation or IParameterReferenceOperation && MayBeSkipped(use) && !IsGivenAnObject(use));
+        || (use is ILocalReferenceOperation or IParameterReferenceOperation
+            && GuardsOf(use).SelectMany(guard => guard.DescendantsAndSelf()).Any(part => part is IInvocationOperation or ILocalReferenceOperation && part.Type?.SpecialType == SpecialType.System_Boolean));
 
-    private static bool IsGivenAnObject(IOperation variable) => variable is IParameterReferenceOperation parameter ? parameter.Parameter.NullableAnnotation == NullableAnnotation.NotAnnotated
-        : variable.Symbol()!.DeclaringSyntaxReferences[0].GetSyntax() is VariableDeclaratorSyntax { Initializer.Value: var value }
-            && variable.SemanticModel!.GetTypeInfo(value).Nullability.FlowState == NullableFlowState.NotNull;
-
-    /// <summary>Whether anything in the statement decides what of it runs. A local before it is always evaluated.</summary>
-    private static bool MayBeSkipped(IOperation use) => StatementOf(use).Descendants().Any(part => part is IConditionalOperation or ISwitchExpressionOperation or ISwitchOperation or ICoalesceOperation
-        or IConditionalAccessOperation or ILoopOperation or ITryOperation or IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalAnd or BinaryOperatorKind.ConditionalOr });
+    /// <summary>What decides within the statement whether the use is evaluated. A local before that statement always is.</summary>
+    private static IEnumerable<IOperation> GuardsOf(IOperation use) =>
+        from branch in StatementOf(use).Descendants()
+        where branch is IConditionalOperation or ISwitchExpressionOperation or ISwitchOperation or ICoalesceOperation or ILoopOperation or ITryOperation
+            or IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalAnd or BinaryOperatorKind.ConditionalOr }
+        let test = branch is ITryOperation ? branch : branch.ChildOperations.First()
+        where branch.Contains(use) ? test == branch || !test.Contains(use) : branch.Syntax.Span.End <= use.Syntax.SpanStart && branch.Descendants().Any(exit => exit is IReturnOperation { IsImplicit: false })
+        select test;
 
     private static IOperation StatementOf(IOperation use) =>
         (use.Ancestors().LastOrDefault(outer => outer is IAnonymousFunctionOperation) ?? use).Ancestors().FirstOrDefault(outer => outer.Syntax is StatementSyntax) ?? use.Root();

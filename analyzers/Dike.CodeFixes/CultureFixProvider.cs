@@ -57,10 +57,11 @@ public sealed class CultureFixProvider() : EditingFixProvider("Use the ordinal o
     {
         SyntaxNode access = (use.Syntax as InvocationExpressionSyntax)?.Expression ?? use.Syntax;
         string name = use.Symbol()?.Name ?? "";
-        if (use is IInvocationOperation { Instance: { } left and not IConditionalAccessInstanceOperation, Syntax: InvocationExpressionSyntax call } && name == "CompareTo" && use.Given("String") is not null)
+        if (use is IInvocationOperation { Instance: not null, Syntax: InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Expression: var left } } call }
+            && name == "CompareTo" && use.Given("String") is not null)
         {
             edits.Wrap(call.Expression, "string.CompareOrdinal(", "");
-            edits.Replace(Microsoft.CodeAnalysis.Text.TextSpan.FromBounds(left.Syntax.Span.End, call.ArgumentList.OpenParenToken.Span.End), ", ");
+            edits.Replace(Microsoft.CodeAnalysis.Text.TextSpan.FromBounds(left.Span.End, call.ArgumentList.OpenParenToken.Span.End), ", ");
             return true;
         }
 

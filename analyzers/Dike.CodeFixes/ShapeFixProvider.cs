@@ -82,7 +82,7 @@ public sealed class ShapeFixProvider : CodeFixProvider
             _ => [],
         };
         return member.Parent!.ChildNodes().OfType<MemberDeclarationSyntax>().Where(other => other != member && other.Modifiers.Any(SyntaxKind.StaticKeyword))
-            .Any(other => other.DescendantNodes().Any(node => node is IdentifierNameSyntax name && names.Contains(name.Identifier.ValueText)));
+            .Any(other => other.DescendantNodes().Any(node => node is IdentifierNameSyntax name && names.Contains(name.Identifier.ValueText) && (name.Parent as MemberAccessExpressionSyntax)?.Name != name));
     }
 
     private static bool Waits(MethodDeclarationSyntax method) =>

@@ -71,13 +71,16 @@ internal static class RowConditions
 
     private static bool HoldsTime(ITypeSymbol? type, HashSet<ITypeSymbol> seen) => type is not null && (type.Is("System.DateTime") || type.Is("System.DateTimeOffset") || type.Parts().Any(part => HoldsTime(part, seen))
         || (!type.IsOfFramework() && seen.Add(type.OriginalDefinition)
-            && type.Levels().SelectMany(level => level.GetMembers()).Any(member => member is IPropertySymbol { IsStatic: false } property && property.IsStored() && HoldsTime(property.Type, seen))));
+            && type.Levels().SelectMany(level => level.GetMembers()).Any(member => member is IPropertySymbol { IsStatic: false, SetMethod.DeclaredAccessibility: Accessibility.Public } property
+                && !property.GetAttributes().Any(attribute => attribute.AttributeClass?.Name is "JsonIgnoreAttribute" or "JsonConverterAttribute") && HoldsTime(property.Type, seen))));
 
-    /// <summary>A copy by way of JSON: each time is written with what it takes to read it.</summary>
+    /// <summary>A copy by way of JSON, or the machine's own export: each time is written with what it takes to read it.</summary>
     private static bool IsOwnText(IOperation? text, BodyCollector body) =>
-        text is not null && body.Aliases.Variables.OnlyValueOf(text).Symbol() is { ContainingType.Name: "JsonSerializer" };
+        (body.Member.Name == "Import" && body.Engine.Types.IsPartOfMachine(body.Member.ContainingType))
+        || (text is not null && body.Aliases.Variables.OnlyValueOf(text).Symbol() is { ContainingType.Name: "JsonSerializer" });
 
-    private static bool IsGivenComparerNext(IOperation use) => use.User() is IInvocationOperation { TargetMethod.Name: "WithComparer" or "WithComparers" };
+    private static bool IsGivenComparerNext(IOperation use) => use.User() is IInvocationOperation { TargetMethod.Name: "WithComparer" or "WithComparers" }
+        || (use.Symbol()?.Name == "CreateBuilder" && use.Root().Descendants().Any(other => other.Symbol()?.Name == "KeyComparer" && other.IsOverwritten()));
 
     private static bool TakesText(IMethodSymbol method) => method.Parameters.IsEmpty || method.Parameters[0].Type is { SpecialType: SpecialType.System_String } or { IsRefLikeType: true };
 

@@ -123,7 +123,8 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
     private Alias[] KeptOf(IParameterSymbol parameter, IMethodSymbol method)
     {
         Variables inner = new AliasFinder(engine, method, Depth - 1).Variables;
-        return AliasFinder.Few(engine.BodyOf(method).SelectMany(body => inner.UsesOf(parameter, body)).SelectMany(inner.KeptBy));
+        IOperation[] uses = [.. engine.BodyOf(method).SelectMany(body => inner.UsesOf(parameter, body))];
+        return uses.Any(use => use.Assignment() is not null) ? [] : AliasFinder.Few(uses.SelectMany(inner.KeptBy));
     }
 
     /// <summary>A member of an extension block that is called as a static method gets its receiver first.</summary>

@@ -37,9 +37,11 @@ internal static class Captures
                     Fault.ChangedCapture, Verdict.Warning, "copy it into a local that stays as it is", [new Step(captured.Key, captured.First().Syntax), new Step(null, later.Syntax)]));
             }
 
-            foreach (IOperation use in captured.Where(use => !Mutability.IsPlain(use.Type) && !Mutability.IsOnlyAskedWhatStays(use) && !IsCopyAskedWhatStays(use, body.Aliases)).Take(1))
+            IOperation[] uses = [.. captured.Where(use => !Mutability.IsPlain(use.Type) && !Mutability.IsOnlyAskedWhatStays(use))];
+            IOperation? deep = Array.Find(uses, use => !AsksOfItemsWhatStays(use, body.Aliases));
+            if ((deep ?? uses.FirstOrDefault()) is { } first)
             {
-                AddEscape(use, body);
+                AddEscape(first, body, areItemsAsked: deep is not null);
             }
         }
     }
@@ -49,24 +51,26 @@ internal static class Captures
         ? use.Parent is not IMemberReferenceOperation { Member: var member } || !member.IsStored() || Mutability.SeesChanges(use.Parent)
         : (IsCaptured(use, function) || parameters?.Any(one => one.IsSame(use.Symbol())) == true) && !Mutability.IsOnlyAskedWhatStays(use));
 
-    /// <summary>A list of the handler's own with items of the state, of which only the number is read, or members of the items that are set for good.</summary>
-    private static bool IsCopyAskedWhatStays(IOperation list, AliasFinder aliases)
+    /// <summary>Whether only the number of its items is read, or members of them that are set for good. That is harmless of a list that is not the state's own.</summary>
+    private static bool AsksOfItemsWhatStays(IOperation list, AliasFinder aliases)
     {
         return list.User() switch
         {
             IPropertyReferenceOperation { Property: { Name: "Count" } size } => size.IsOfFramework(),
+            IPropertyReferenceOperation { Property.IsIndexer: true } or IArrayElementReferenceOperation => Mutability.IsOnlyAskedWhatStays(list.User()!),
             IForEachLoopOperation { LoopControlVariable: IVariableDeclaratorOperation item } => Stays(item.Symbol),
             IInvocationOperation { TargetMethod: { Name: "Select" or "Any" or "All" or "Count" or "Sum" } query } call => query.IsOfFramework()
                 && call.Arguments.Skip(1).All(argument => argument.Value is IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda } && lambda.Symbol.Parameters.All(Stays)),
             _ => false,
-        }
-            && aliases.Of(list).All(alias => alias is { IsView: false, Holders.IsEmpty: false } && alias.Holders.Last().Member is null);
+        };
 
         bool Stays(ISymbol item) => aliases.Variables.UsesOf(item, list).All(use => use is IVariableDeclaratorOperation || Mutability.IsOnlyAskedWhatStays(use));
     }
 
     private static bool IsCaptured(IOperation use, IOperation function) => use.Kind is OperationKind.LocalReference or OperationKind.ParameterReference && !function.Declares(use.Symbol()!);
 
-    private static void AddEscape(IOperation use, BodyCollector body) => body.Summary.Effects.AddRange(
-        body.Aliases.Of(use).Where(alias => !Removals.IsTakenOut(alias, use, body.Engine)).Select(alias => new Effect(EffectKind.Capture, alias, new Step(use.Symbol(), use.Syntax), use)));
+    private static void AddEscape(IOperation use, BodyCollector body, bool areItemsAsked = true) => body.Summary.Effects.AddRange(
+        from alias in body.Aliases.Of(use)
+        where (areItemsAsked || alias.IsView || alias.Holders.LastOrDefault() is not { Member: null }) && !Removals.IsTakenOut(alias, use, body.Engine)
+        select new Effect(EffectKind.Capture, alias, new Step(use.Symbol(), use.Syntax), use));
 }

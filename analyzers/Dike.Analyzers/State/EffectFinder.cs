@@ -27,7 +27,8 @@ internal sealed class EffectFinder(BodyCollector body)
                 AddAssignment(operation);
                 break;
             case OperationKind.SimpleAssignment or OperationKind.CoalesceAssignment when operation is IAssignmentOperation { Target: IMemberReferenceOperation or IArrayElementReferenceOperation } assignment:
-                AddSharing(assignment.Value, body.Aliases.Of(assignment.Value), () => IsMemberOfState(assignment.Target.Symbol()) || IsState(body.Aliases.Owners(assignment.Target)));
+                AddSharing(assignment.Value, body.Aliases.Of(assignment.Value), () => IsState(body.Aliases.Owners(assignment.Target))
+                    || (assignment.Value.Symbol() is { IsStatic: true } and not IMethodSymbol && IsMemberOfState(assignment.Target.Symbol())));
                 break;
             case OperationKind.FieldInitializer or OperationKind.PropertyInitializer when operation is ISymbolInitializerOperation initializer:
                 AddSharing(initializer.Value, body.Aliases.Of(initializer.Value), () => IsMemberOfState(body.Member));
@@ -81,13 +82,17 @@ internal sealed class EffectFinder(BodyCollector body)
     {
         const string Advice = "give the state a copy, or all keys of a process change one object";
         if (stored.FirstOrDefault(alias => alias is { Root.IsStatic: true, IsView: false } && Mutability.CanChangeBesideArrays(alias.Hops.LastOrDefault()?.Type ?? TypeOf(alias.Root))) is { Root: { } shared }
-            && isKeptInState() && !body.Summary.Findings.Exists(said => said.Advice == Advice && said.Steps[0].Member.IsSame(shared)))
+            && isKeptInState() && !IsAskedFor(shared, value) && !body.Summary.Findings.Exists(said => said.Advice == Advice && said.Steps[0].Member.IsSame(shared)))
         {
             body.Add(Fault.Static, Verdict.Warning, Advice, new Step(shared, value.Syntax));
         }
 
         static ITypeSymbol? TypeOf(ISymbol member) => (member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type;
     }
+
+    /// <summary>A local that is compared with it holds it as a sign that nothing was found.</summary>
+    private bool IsAskedFor(ISymbol shared, IOperation value) =>
+        value is ILocalReferenceOperation && body.Engine.Bodies.UsesOf(shared, value).Any(use => use.User() is IBinaryOperation or IInvocationOperation { TargetMethod.Name: nameof(ReferenceEquals) });
 
     private bool IsMemberOfState(ISymbol? member) => member is { IsStatic: false } and (IFieldSymbol or IPropertySymbol) && !member.IsTransient() && body.Engine.States.Contains(member.ContainingType);
 

@@ -77,7 +77,7 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
 
     /// <summary>Asked only of calls that can give a reply delegate back: nothing else depends on it.</summary>
     private bool IsTakenOut(Alias given, int ordinal, IOperation? call) => call?.Type is { Name: "Reply" } or { TypeKind: TypeKind.Delegate }
-        && CallAliases.ValueOf(call, ordinal) is { } value && Removals.IsTakenOut(given, value.Unconverted(), engine);
+        && CallAliases.ValueOf(call, ordinal) is { } value && Removals.IsEvidentlyTakenOut(given, value.Unconverted(), engine);
 
     /// <summary>A transient index is not state, but the orders that it leads to are.</summary>
     private bool IsTransient(Alias alias) => alias.Hops.Aggregate(false, (isBehind, hop) => hop.Member?.IsTransient() == true || (isBehind && !engine.States.Contains(hop.Type)));

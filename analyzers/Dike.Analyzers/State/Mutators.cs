@@ -20,7 +20,7 @@ internal static class Mutators
     public static IEnumerable<IOperation> ChangedBy(IInvocationOperation call)
     {
         IMethodSymbol method = call.TargetMethod;
-        if ((Stores(method) || TakesOut(method) || IsOneOf(method, Others) || IsOfBits(method) || IsOfHasher(method)) && call.Subject() is { } subject)
+        if ((Stores(method) || TakesOut(method) || IsOneOf(method, Others) || IsOfBits(method) || (IsOfHasher(method) && !call.Ancestors().Any(outer => outer is ILockOperation))) && call.Subject() is { } subject)
         {
             yield return subject;
         }

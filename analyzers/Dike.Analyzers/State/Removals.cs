@@ -11,27 +11,42 @@ internal static class Removals
     /// <param name="alias">What the value was when it was read.</param>
     /// <param name="use">A use of the value, in a reply delegate or a return.</param>
     /// <param name="engine">For the bodies of helpers that do the removing.</param>
-    public static bool IsTakenOut(Alias alias, IOperation use, DeterminismEngine engine) =>
-        !alias.IsView && alias.Hops.Any(hop => hop.Member is { } member && (
-            from pair in UsesAround(member, use, engine)
-            where pair.Use.User() is IInvocationOperation call
-                ? Mutators.TakesOut(call.TargetMethod) && hop != alias.Hops.Last()
-                : pair.Use.IsOverwritten() && !IsNew(pair.Use.Receiver(), engine) && WasReadBefore(member, pair.InBody.Assignment() ?? pair.InBody, engine)
-            select pair.InBody).Any(removal => GoesWith(removal, use) && !IsReadOnlyBehind(removal, member, use, engine)));
+    public static bool IsTakenOut(Alias alias, IOperation use, DeterminismEngine engine) => Of(alias, use, engine).Any();
+
+    /// <summary>The same for an argument, where a wrong answer hides all that a helper does in its reply: only a local that was there before, and a removal in the same body or by a helper that is given it.</summary>
+    public static bool IsEvidentlyTakenOut(Alias alias, IOperation argument, DeterminismEngine engine) => argument is ILocalReferenceOperation { Local: var local } && Of(alias, argument, engine).Any(removal =>
+        local.Locations[0].SourceSpan.Start < removal.Syntax.SpanStart && (removal.Kind != OperationKind.Invocation || removal.Descendants().Any(given => given.Symbol().IsSame(local))));
+
+    private static IEnumerable<IOperation> Of(Alias alias, IOperation use, DeterminismEngine engine) =>
+        from hop in alias.IsView ? [] : alias.Hops
+        where hop.Member is not null
+        from pair in UsesAround(hop.Member!, use, engine)
+        where pair.Use.User() is IInvocationOperation call
+            ? Mutators.TakesOut(call.TargetMethod) && hop != alias.Hops.Last()
+            : pair.Use.IsOverwritten() && !IsNew(pair.Use.Receiver(), engine) && WasReadBefore(hop.Member!, pair.InBody.Assignment() ?? pair.InBody, engine)
+        where GoesWith(pair.InBody, use) && !IsLookedUpBehind(pair.InBody, hop.Member!, use, engine) && !IsPutInBehind(pair.InBody, hop.Member!, use, engine)
+        select pair.InBody;
 
     /// <summary>To give a copy its members replaces nothing in the original.</summary>
     private static bool IsNew(IOperation? owner, DeterminismEngine engine) => owner is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver }
         || (owner is ILocalReferenceOperation local && engine.Bodies.UsesOf(local.Local, local).FirstOrDefault() is IVariableDeclaratorOperation { Initializer.Value: var value } && value.Unconverted() is IObjectCreationOperation);
 
     /// <summary>What is looked up behind a purge has survived it.</summary>
-    private static bool IsReadOnlyBehind(IOperation removal, ISymbol member, IOperation use, DeterminismEngine engine)
+    private static bool IsLookedUpBehind(IOperation removal, ISymbol member, IOperation use, DeterminismEngine engine)
     {
-        IOperation call = removal.Kind == OperationKind.Invocation ? removal : removal.User()!;
-        int start = use.Symbol() is ILocalSymbol or IParameterSymbol ? use.Symbol()!.Locations[0].SourceSpan.Start : use.Syntax.SpanStart;
-        return call is { Kind: OperationKind.Invocation, Parent.Kind: OperationKind.ExpressionStatement } && call.Syntax.Span.End <= start
-            && UsesAround(member, use, engine).Select(pair => pair.InBody).Where(other => !call.Contains(other)).ToList() is { Count: > 0 } others
-            && others.TrueForAll(other => other.Syntax.SpanStart >= call.Syntax.Span.End);
+        IOperation[] uses = use is ILocalReferenceOperation local ? [.. engine.Bodies.UsesOf(local.Local, local)] : [use];
+        IOperation? origin = uses.FirstOrDefault() is { Parent: IDeclarationExpressionOperation output } ? output.User() : uses.FirstOrDefault();
+        return origin is not null && removal.Syntax.Span.End <= origin.Syntax.SpanStart && uses.Skip(1).All(other => other.Assignment() is null)
+            && UsesAround(member, use, engine).Any(pair => origin.Contains(pair.InBody));
     }
+
+    /// <summary>What takes the place of the old value, or is put back, is state.</summary>
+    private static bool IsPutInBehind(IOperation removal, ISymbol member, IOperation use, DeterminismEngine engine) => use is ILocalReferenceOperation or IParameterReferenceOperation && (
+        from given in engine.Bodies.UsesOf(use.Symbol()!, use)
+        let store = given.User()
+        let place = store is ISimpleAssignmentOperation assignment ? assignment.Target : store is IInvocationOperation call && Mutators.Stores(call.TargetMethod) ? call.Subject() : null
+        where place.Name().IsSame(member) && (store!.Contains(removal) || ControlOrder.MayFollow(removal, store!, use.Symbol()))
+        select store).Any(store => ControlOrder.MayFollow(store, use, use.Symbol()));
 
     /// <summary>The uses of a member in the body, and in the methods of the same object that it calls.</summary>
     private static IEnumerable<(IOperation Use, IOperation InBody)> UsesAround(ISymbol member, IOperation within, DeterminismEngine engine) =>

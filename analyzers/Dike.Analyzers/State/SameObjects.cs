@@ -12,6 +12,9 @@ namespace Dike.Analyzers.State;
 /// </summary>
 internal static class SameObjects
 {
+    /// <summary>Through how many records, one inside the other, a part is looked for that goes by identity.</summary>
+    private const int RecordDepth = 3;
+
     private static readonly HashSet<string> Searching = ["Contains", "ContainsKey", "ContainsValue", "TryGetValue", "GetValueOrDefault", "TryAdd", "IndexOf", "IndexOfValue", "LastIndexOf", "Remove"];
     private static readonly HashSet<string> Matching =
         ["Except", "Intersect", "Union", "SequenceEqual", "ExceptWith", "IntersectWith", "UnionWith", "SymmetricExceptWith", "Overlaps", "SetEquals", "IsSubsetOf", "IsSupersetOf"];
@@ -100,10 +103,10 @@ internal static class SameObjects
     private static bool IsImmutableArray(ITypeSymbol? type) => type.Is("System.Collections.Immutable.ImmutableArray`1");
 
     /// <summary>An immutable array is equal to itself alone, and so is a record that holds one, or an object without an <c>Equals</c>.</summary>
-    private static bool IsEqualByParts(ITypeSymbol? type, int depth = DeterminismEngine.ValueDepth) => IsImmutableArray(type)
+    private static bool IsEqualByParts(ITypeSymbol? type, int depth = RecordDepth) => IsImmutableArray(type)
         || (type is { IsRecord: true } && depth > 0 && type.Methods(nameof(Equals)).All(method => method.IsImplicitlyDeclared || method.IsOfFramework())
             && type.Levels().SelectMany(level => level.GetMembers()).Any(member => member is IFieldSymbol { IsStatic: false } field && !field.Type.IsSame(type) && IsEqualByIdentity(field.Type, depth - 1)));
 
-    private static bool IsEqualByIdentity(ITypeSymbol? type, int depth = DeterminismEngine.ValueDepth) => IsEqualByParts(type, depth)
+    private static bool IsEqualByIdentity(ITypeSymbol? type, int depth = RecordDepth) => IsEqualByParts(type, depth)
         || (type is { TypeKind: TypeKind.Class, IsAbstract: false } && !type.AllInterfaces.Any(role => role.Is("System.IEquatable`1")) && !type.Methods(nameof(Equals)).Any(method => method.IsOverride));
 }

@@ -33,10 +33,9 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
                 continue;
             }
 
-            if (change is ISimpleAssignmentOperation { Parent: IExpressionStatementOperation { Parent: IBlockOperation block } } replacing && replacing.Target == other
-                && block.Contains(use) && change.Syntax.Span.End <= use.Syntax.SpanStart)
+            if (change is ISimpleAssignmentOperation { Parent: IExpressionStatementOperation { Parent: IBlockOperation block } } replacing && block.Contains(use) && change.Syntax.Span.End <= use.Syntax.SpanStart)
             {
-                found = [];
+                found = replacing.Target == other ? [] : replacing.Target.Receiver() == other && replacing.Target.Symbol() is { } member && member.IsStored() ? Without(found, member) : found;
             }
 
             found = found.Concat(Reaching(use, other, change));
@@ -71,7 +70,11 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
         _ => [],
     };
 
-    private static IEnumerable<Alias> InState(IEnumerable<Alias> kept, IEnumerable<Alias> keepers) => kept.Where(alias => alias is { Root: null, IsItself: true } && keepers.Any(keeper => keeper.IsItself));
+    private static IEnumerable<Alias> InState(IEnumerable<Alias> kept, IEnumerable<Alias> keepers) =>
+        kept.Where(alias => alias is { Root: null, IsItself: true } && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true) && keepers.Any(keeper => keeper.IsItself));
+
+    /// <summary>A new object no longer holds what it had in a member that is assigned.</summary>
+    private static IEnumerable<Alias> Without(IEnumerable<Alias> all, ISymbol member) => all.Where(alias => alias.Holders.LastOrDefault()?.Member?.Name != member.Name);
 
     private static IArgumentOperation? ArgumentOf(IOperation value) => (value.Parent is IConversionOperation ? value.Parent.Parent : value.Parent) as IArgumentOperation;
 
@@ -101,10 +104,13 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
     {
         ISimpleAssignmentOperation { Target: IMemberReferenceOperation or IArrayElementReferenceOperation } assignment => assignment,
         IInvocationOperation call when ArgumentOf(variable) is { Parameter.RefKind: RefKind.None } argument =>
-            (call.TargetMethod.IsOfFramework() ? Mutators.Stores(call.TargetMethod) && argument.Value != call.Subject() : call.Instance is not null) ? call : null,
+            (call.TargetMethod.IsOfFramework() ? Mutators.Stores(call.TargetMethod) && argument.Value != call.Subject() : call.Instance is not null && !MayRefuse(call)) ? call : null,
         IForEachLoopOperation loop when loop.Collection.Unconverted() == variable => loop,
         _ => null,
     };
+
+    /// <summary>On the way on which it has, the value is still the caller's.</summary>
+    private static bool MayRefuse(IInvocationOperation helper) => helper is { Type.SpecialType: SpecialType.System_Boolean, Parent: not IExpressionStatementOperation };
 
     /// <summary>What one other occurrence of a variable makes of it at a use. Lazy, because a later assignment may make it void. A new order becomes state by being added to it.</summary>
     private IEnumerable<Alias> Reaching(IOperation use, IOperation other, IOperation? change)
@@ -116,6 +122,7 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
 
         IEnumerable<Alias> given = change is null || other.Assignment() is not null ? GivenTo(other)
             : change == FillingOf(other) ? PutInBy(change)
+            : use.Function() is IAnonymousFunctionOperation lambda && other.Function() is null && !ControlOrder.MayFollow(change, use) && !ControlOrder.MayFollow(lambda, change) ? []
             : KeptBy(other);
         foreach (Alias alias in given)
         {

@@ -32,5 +32,8 @@ public sealed class DIKE0030Tests
     [InlineData("""[Command] public string A(DateTime d) => d.ToString(@"HH\z 'zulu' ""zone"" Z", CultureInfo.InvariantCulture);""")]
     [InlineData("record Hook(string At, Hook? Next) { public DateTime Due => default; } [Command] public string A(string json) => JsonSerializer.Deserialize<Hook>(json)!.At;")]
     [InlineData("[Command] public DateTime A(DateTime at) => JsonSerializer.Deserialize<DateTime>(JsonSerializer.SerializeToElement(at));")]
+    [InlineData("class Hook { [System.Text.Json.Serialization.JsonIgnore] public DateTime At { get; set; } public int N { get; set; } } [Command] public int A(string json) => JsonSerializer.Deserialize<Hook>(json)!.N;")]
+    [InlineData("} [StateMachine] public partial class Own : ISnapshotState<byte[]> { DateTimeOffset at; public byte[] Export() => BitConverter.GetBytes(at.Ticks); "
+        + "public void Import(byte[] json) => at = JsonSerializer.Deserialize<DateTimeOffset>(json);")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

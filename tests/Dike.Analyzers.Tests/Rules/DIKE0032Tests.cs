@@ -95,6 +95,7 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public void A(List<decimal> prices, List<char> letters) { prices.ForEach(new StringWriter(CultureInfo.InvariantCulture).Write); letters.ForEach(new StringWriter().Write); }""")]
     [InlineData("""[Command] public void A(decimal price) => new System.CodeDom.Compiler.IndentedTextWriter(new StringWriter()).Write(price);""")]
     [InlineData("""[Command] public void A(char[] letters, int from, int many) { var text = new StringWriter(); text.Write(letters, from, many); text.Write(letters); text.Write(numbers.Count); text.Write(true); }""")]
+    [InlineData("[Command] public int A() { var all = ImmutableSortedSet.CreateBuilder<string>(); all.KeyComparer = StringComparer.Ordinal; return all.Count; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]
@@ -134,5 +135,8 @@ public sealed class DIKE0032Tests
         "[Command] public bool A(string s) { int order = string.Compare(name, s); return order is -1; }",
         "[Command] public bool A(string s) { int order = Math.Sign(string.Compare(name, s, StringComparison.Ordinal)); return order is -1; }")]
     [InlineData("[Command] public bool A(double d) => new char[9].AsSpan().TryWrite($\"{d}\", out _);", null)]
+    [InlineData(
+        "[Command] public int A(string s) => (name + s).CompareTo(s);",
+        "[Command] public int A(string s) => string.CompareOrdinal((name + s), s);")]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CultureFixProvider>(members, expected);
 }

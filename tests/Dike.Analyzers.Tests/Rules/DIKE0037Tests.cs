@@ -45,5 +45,7 @@ public sealed class DIKE0037Tests
     [InlineData("record Plan(string[] Names); static readonly List<Plan> All = [new([])]; readonly List<Plan> plans = []; [Command] public void A() => plans.AddRange(All);")]
     [InlineData("static readonly List<int> First = [1]; [Command] public void A() => numbers.AddRange(First);")]
     [InlineData("[Command] public byte[] A(byte[] data) { using var sha = SHA256.Create(); return sha.ComputeHash(SHA256.HashData(data)); }")]
+    [InlineData("static readonly List<string> None = []; [Query] public Order A(bool any) => new() { Notes = any ? current.Notes : None };")]
+    [InlineData("static readonly Order Usual = new(); [Command] public void A(string s) { Order o = orders.GetValueOrDefault(s) ?? Usual; if (o == Usual) o = new(); orders[s] = o; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

@@ -87,5 +87,7 @@ public sealed class DIKE0052Tests
     [InlineData("[Query] public int A() { List<Order>? some = count > 0 ? [] : null; some?.Add(current.Copy()); some![0].Amount++; return 0; }")]
     [InlineData("sealed class Ticket { public int N; public int Next => ++N; } sealed class Desk { public int M; public Ticket Fresh => new(); } readonly Desk desk = new(); [Query] public bool A() => desk is { Fresh.Next: > 0 };")]
     [InlineData("void Each(Action<Order> act) => open.ConvertAll(o => o.Copy()).ForEach(act); [Query] public int A() { Each(o => o.Amount++); return 0; }")]
+    [InlineData("[Transient] readonly List<Order> sums = []; void Put(Order o) => sums.Add(o); [Query] public int A() { var sum = new Order(); Put(sum); return sum.Amount += count; }")]
+    [InlineData("[Query] public bool A() { var copy = new Order { Notes = current.Notes }; copy.Notes = [.. copy.Notes]; return copy.Notes.Remove(name); }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

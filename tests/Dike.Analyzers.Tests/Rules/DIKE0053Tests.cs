@@ -24,6 +24,13 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply A() { Order gone = open[0]; open.RemoveAt(0); return gone.Amount > 0 ? Mailed(gone) : [|Mailed(current)|]; } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
     [InlineData("[Command] public Reply A() { var all = open.ToList(); return Reply.Done.Then(reply => { foreach (Order o in [|all|]) Console.WriteLine(o.Amount); }); }")]
     [InlineData("[Command] public Reply<int> A() { var all = open; return Reply.From(reply => [|all|].Count); }")]
+    [InlineData("[Command] public Reply<int> A(Order o) { open.RemoveAll(other => other.Id == o.Id); open.Add(o); return Reply.From(reply => [|o|].Amount); }")]
+    [InlineData("[Command] public Reply<int> A(Order o) { Order old = current; current = o; return Reply.From(reply => [|o|].Amount + old.Amount); }")]
+    [InlineData("[Command] public Reply<int> A(string id) { if (!orders.Remove(id) || !orders.TryGetValue(name, out Order? o)) return 0; return Reply.From(reply => [|o|].Amount); }")]
+    [InlineData("[Command] public Reply A() { Order o = open[1]; open.Remove(o); open.Insert(0, o); return [|Mailed(o)|]; } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
+    [InlineData("[Command] public Reply A() { Order o = open[1]; Purge(); return [|Mailed(o)|]; } void Purge() => open.RemoveAt(0); static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
+    [InlineData("[Command] public Reply A() { Order old = current; current = new(); return [|Mailed(current)|]; } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
+    [InlineData("[Command] public Reply<int> A(Order o) { Reply<int> said = Reply.From(reply => [|o|].Amount); open.Add(o); return said; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0053", members);
 
     [Theory]
@@ -50,6 +57,12 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply<int> A(List<Order> all) { foreach (Order o in all) stock[o.Id] = o.Amount; return Reply.From(reply => all[0].Amount); }")]
     [InlineData("[Command] public Reply<int> A() { var gone = open.ToList(); open.Clear(); Order o = gone[0]; count = open.Count; return Reply.From(reply => o.Amount); }")]
     [InlineData("[Command] public Reply<int> A() { Order o = First; open.RemoveAt(0); count = open.Count; return Reply.From(reply => o.Amount); } Order First => open[0];")]
+    [InlineData("[Command] public Reply<int> A(List<Order> all) { open.AddRange(all); return Reply.From(reply => all.Count + all[0].Id.Length); }")]
+    [InlineData("[Command] public Reply<int> A(Order o) { if (orders.ContainsKey(o.Id)) return Reply.From(reply => o.Amount); Track(o); return 0; } void Track(Order o) => orders[o.Id] = o;")]
+    [InlineData("[Command] public Reply<int> A(Order o) => Track(o) ? 0 : Reply.From(reply => o.Amount); bool Track(Order o) => orders.TryAdd(o.Id, o);")]
+    [InlineData("[Command] public Reply<int> A(Order o) { Track(o); return Reply.From(reply => o.Amount); } void Track(Order o) { o = o.Copy(); open.Add(o); }")]
+    [InlineData("[Command] public Reply<int> A() { Order o = open[0]; open.Remove(o); if (o.Amount > 0) { open.Add(o); return 0; } return Reply.From(reply => o.Amount); }")]
+    [InlineData("[Command] public Reply A() { Order o = open[0]; Drop(o); return Mailed(o); } void Drop(Order o) => open.Remove(o); static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]
@@ -67,5 +80,9 @@ public sealed class DIKE0053Tests
     [InlineData(
         "[Command] public Reply<int> A(bool b) { Order o = current; return b ? Reply.From(reply => o.Amount) : 0; }",
         "[Command] public Reply<int> A(bool b) { Order o = current; var oAmountNow = o.Amount; return b ? Reply.From(reply => oAmountNow) : 0; }")]
+    [InlineData(
+        "[Command] public Reply<int> A(string id) { if (!orders.TryGetValue(id, out var o)) return 0; return Reply.From(reply => o.Amount > 0 ? 1 : 2); }",
+        "[Command] public Reply<int> A(string id) { if (!orders.TryGetValue(id, out var o)) return 0; var oAmountNow = o.Amount; return Reply.From(reply => oAmountNow > 0 ? 1 : 2); }")]
+    [InlineData("[Command] public Reply A(string id) { var o = orders.GetValueOrDefault(id)!; return Reply.Done.Then(reply => { if (!id.StartsWith('a')) return; Console.WriteLine(o.Amount); }); }", null)]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CaptureFixProvider>(members, expected);
 }
