@@ -69,42 +69,45 @@ public interface IAll
         "All state Value57 | 58 | set<Int32>\n" +
         "All state Value58 | 59 | set<String>\n" +
         "All state Value59 | 60 | map<String, Int32>\n" +
-        "All state Value60 | 61 | list<Int32>\n" +
-        "All state Value61 | 62 | tuple<Int32, String>\n" +
-        "All state Value62 | 63 | tuple<Int32, String>\n" +
-        "All state Value63 | 64 | tuple<Byte, tuple<Byte, Byte>>\n" +
-        "All state Value64 | 65 | tuple<Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte>\n" +
-        "All state Value65 | 66 | tuple<Int32>\n" +
-        "All state Value66 | 67 | list<nullable<tuple<String, list<Int32>>>>\n" +
-        "All state Value67 | 68 | map<Guid, set<tuple<Int32, String>>>\n" +
-        "All state Value68 | 69 | map<DateOnly, nullable<Decimal>>\n" +
-        "All state Value69 | 70 | ordered<String, Int32>\n" +
-        "All state Value70 | 71 | map<Int16, Boolean>\n" +
-        "All state Value71 | 72 | {Shapes.Person}\n" +
-        "All state Value72 | 73 | {Shapes.Person}\n" +
-        "All state Value73 | 74 | {Shapes.Wife}\n" +
-        "All state Value74 | 75 | {Shapes.Point}\n" +
-        "All state Value75 | 76 | nullable<{Shapes.Point}>\n" +
-        "All state Value76 | 77 | {Shapes.Padded}\n" +
-        "All state Value77 | 78 | {Shapes.Settable}\n" +
-        "All state Value78 | 79 | {Shapes.ReadOnly}\n" +
-        "All state Value79 | 80 | {Shapes.Closed}\n" +
-        "All state Value80 | 81 | {Shapes.Cents}\n" +
-        "All state Value81 | 82 | {Shapes.Holder}\n" +
-        "All state Value82 | 83 | list<{Shapes.Cell}>\n" +
-        "All state Value83 | 84 | {Shapes.Derived}\n" +
-        "All state Value84 | 85 | {Shapes.Tree}\n" +
-        "All state Value85 | 86 | {Shapes.Forest}\n" +
-        "All state Value86 | 87 | {Shapes.Box<Shapes.Box<int>>}\n" +
-        "All state Value87 | 88 | {Shapes.Box<Shapes.Outer.Person>}\n" +
-        "All state Value88 | 89 | {Shapes.@class}\n" +
-        "All state Value89 | 90 | {Shapes.Figure}\n" +
-        "All state Value90 | 91 | {Shapes.Figure}\n" +
-        "All state Value91 | 92 | list<{Shapes.IRound}>\n" +
-        "All state Value92 | 93 | map<Int32, {Shapes.Figure}>\n" +
-        "All state Value93 | 94 | set<{Shapes.Circle}>\n" +
-        "All state Value94 | 95 | list<list<{Shapes.Point}>>\n" +
-        "All state Value95 | 96 | map<{Shapes.Point}, {Shapes.Person}>\n" +
+        "All state Value60 | 61 | list<Byte>\n" +
+        "All state Value61 | 62 | stack<Byte>\n" +
+        "All state Value62 | 63 | list<{Shapes.Cell}>\n" +
+        "All state Value63 | 64 | list<Int32>\n" +
+        "All state Value64 | 65 | tuple<Int32, String>\n" +
+        "All state Value65 | 66 | tuple<Int32, String>\n" +
+        "All state Value66 | 67 | tuple<Byte, tuple<Byte, Byte>>\n" +
+        "All state Value67 | 68 | tuple<Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte>\n" +
+        "All state Value68 | 69 | tuple<Int32>\n" +
+        "All state Value69 | 70 | list<nullable<tuple<String, list<Int32>>>>\n" +
+        "All state Value70 | 71 | map<Guid, set<tuple<Int32, String>>>\n" +
+        "All state Value71 | 72 | map<DateOnly, nullable<Decimal>>\n" +
+        "All state Value72 | 73 | ordered<String, Int32>\n" +
+        "All state Value73 | 74 | map<Int16, Boolean>\n" +
+        "All state Value74 | 75 | {Shapes.Person}\n" +
+        "All state Value75 | 76 | {Shapes.Person}\n" +
+        "All state Value76 | 77 | {Shapes.Wife}\n" +
+        "All state Value77 | 78 | {Shapes.Point}\n" +
+        "All state Value78 | 79 | nullable<{Shapes.Point}>\n" +
+        "All state Value79 | 80 | {Shapes.Padded}\n" +
+        "All state Value80 | 81 | {Shapes.Settable}\n" +
+        "All state Value81 | 82 | {Shapes.ReadOnly}\n" +
+        "All state Value82 | 83 | {Shapes.Closed}\n" +
+        "All state Value83 | 84 | {Shapes.Cents}\n" +
+        "All state Value84 | 85 | {Shapes.Holder}\n" +
+        "All state Value85 | 86 | list<{Shapes.Cell}>\n" +
+        "All state Value86 | 87 | {Shapes.Derived}\n" +
+        "All state Value87 | 88 | {Shapes.Tree}\n" +
+        "All state Value88 | 89 | {Shapes.Forest}\n" +
+        "All state Value89 | 90 | {Shapes.Box<Shapes.Box<int>>}\n" +
+        "All state Value90 | 91 | {Shapes.Box<Shapes.Outer.Person>}\n" +
+        "All state Value91 | 92 | {Shapes.@class}\n" +
+        "All state Value92 | 93 | {Shapes.Figure}\n" +
+        "All state Value93 | 94 | {Shapes.Figure}\n" +
+        "All state Value94 | 95 | list<{Shapes.IRound}>\n" +
+        "All state Value95 | 96 | map<Int32, {Shapes.Figure}>\n" +
+        "All state Value96 | 97 | set<{Shapes.Circle}>\n" +
+        "All state Value97 | 98 | list<list<{Shapes.Point}>>\n" +
+        "All state Value98 | 99 | map<{Shapes.Point}, {Shapes.Person}>\n" +
         "All type {Shapes.@class} | class\n" +
         "All member {Shapes.@class}.event | 1 | Int32\n" +
         "All member {Shapes.@class}.int | 2 | String\n" +
@@ -169,7 +172,7 @@ public interface IAll
         "All member {Shapes.Wife}.Spouse | 4 | {Shapes.Person}\n";
 
     /// <summary>The SHA-256 of <see cref="Contract"/>, in hexadecimal.</summary>
-    const string ContractHash = "5c4dbe348871e2474bc194e32fb6265dbdb67a65ce9acc1e352073e10cd296b6";
+    const string ContractHash = "55b379e2e3f3e043563172d664cb405630a9a91889259120cefd46333143a8f3";
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>All</c>.</summary>
@@ -325,42 +328,45 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.ExportFrozenSetOfInt32(ref writer, machine.Value57, DikeState.Initial.Value57);
         global::AllCodec.ExportFrozenSetOfString(ref writer, machine.Value58, DikeState.Initial.Value58);
         global::AllCodec.ExportFrozenDictionaryOfStringAndInt32(ref writer, machine.Value59, DikeState.Initial.Value59);
-        global::AllCodec.WriteIReadOnlyListOfInt32(ref writer, machine.Value60);
-        global::AllCodec.WriteKeyValuePairOfInt32AndString(ref writer, machine.Value61);
-        global::AllCodec.WriteTupleOfInt32AndString(ref writer, machine.Value62);
-        global::AllCodec.WriteTupleOfByteAndTupleOfByteAndByte(ref writer, machine.Value63);
-        global::AllCodec.WriteTupleOfByteAndByteAndByteAndByteAndByteAndByteAndByteAndByteAndByte(ref writer, machine.Value64);
-        global::AllCodec.WriteTupleOfInt32(ref writer, machine.Value65);
-        global::AllCodec.WriteListOfNullableOfTupleOfStringAndArrayOfInt32(ref writer, machine.Value66);
-        global::AllCodec.ExportDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref writer, machine.Value67, DikeState.Initial.Value67);
-        global::AllCodec.ExportDictionaryOfDateOnlyAndNullableOfDecimal(ref writer, machine.Value68, DikeState.Initial.Value68);
-        global::AllCodec.ExportOrderedDictionaryOfStringAndInt32(ref writer, machine.Value69, DikeState.Initial.Value69);
-        global::AllCodec.ExportSortedListOfInt16AndBoolean(ref writer, machine.Value70, DikeState.Initial.Value70);
-        global::AllCodec.WritePerson_2(ref writer, machine.Value71);
-        global::AllCodec.WritePerson_2(ref writer, machine.Value72);
-        global::AllCodec.WriteWife(ref writer, machine.Value73);
-        global::AllCodec.WritePoint(ref writer, machine.Value74);
-        global::AllCodec.WriteNullableOfPoint(ref writer, machine.Value75);
-        global::AllCodec.WritePadded(ref writer, machine.Value76);
-        global::AllCodec.WriteSettable(ref writer, machine.Value77);
-        global::AllCodec.WriteReadOnly(ref writer, machine.Value78);
-        global::AllCodec.WriteClosed(ref writer, machine.Value79);
-        global::AllCodec.WriteCents(ref writer, machine.Value80);
-        global::AllCodec.WriteHolder(ref writer, machine.Value81);
-        global::AllCodec.WriteImmutableListOfCell(ref writer, machine.Value82);
-        global::AllCodec.WriteDerived(ref writer, machine.Value83);
-        global::AllCodec.WriteTree(ref writer, machine.Value84, 0);
-        global::AllCodec.WriteForest(ref writer, machine.Value85, 0);
-        global::AllCodec.WriteBoxOfBoxOfInt32(ref writer, machine.Value86);
-        global::AllCodec.WriteBoxOfPerson(ref writer, machine.Value87);
-        global::AllCodec.Writeclass(ref writer, machine.Value88);
-        global::AllCodec.WriteFigure(ref writer, machine.Value89);
-        global::AllCodec.WriteFigure(ref writer, machine.Value90);
-        global::AllCodec.WriteListOfIRound(ref writer, machine.Value91);
-        global::AllCodec.ExportDictionaryOfInt32AndFigure(ref writer, machine.Value92, DikeState.Initial.Value92);
-        global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value93, DikeState.Initial.Value93);
-        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value94);
-        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value95, DikeState.Initial.Value95);
+        global::AllCodec.WriteImmutableQueueOfByte(ref writer, machine.Value60);
+        global::AllCodec.WriteImmutableStackOfByte(ref writer, machine.Value61);
+        global::AllCodec.WriteImmutableQueueOfCell(ref writer, machine.Value62);
+        global::AllCodec.WriteIReadOnlyListOfInt32(ref writer, machine.Value63);
+        global::AllCodec.WriteKeyValuePairOfInt32AndString(ref writer, machine.Value64);
+        global::AllCodec.WriteTupleOfInt32AndString(ref writer, machine.Value65);
+        global::AllCodec.WriteTupleOfByteAndTupleOfByteAndByte(ref writer, machine.Value66);
+        global::AllCodec.WriteTupleOfByteAndByteAndByteAndByteAndByteAndByteAndByteAndByteAndByte(ref writer, machine.Value67);
+        global::AllCodec.WriteTupleOfInt32(ref writer, machine.Value68);
+        global::AllCodec.WriteListOfNullableOfTupleOfStringAndArrayOfInt32(ref writer, machine.Value69);
+        global::AllCodec.ExportDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref writer, machine.Value70, DikeState.Initial.Value70);
+        global::AllCodec.ExportDictionaryOfDateOnlyAndNullableOfDecimal(ref writer, machine.Value71, DikeState.Initial.Value71);
+        global::AllCodec.ExportOrderedDictionaryOfStringAndInt32(ref writer, machine.Value72, DikeState.Initial.Value72);
+        global::AllCodec.ExportSortedListOfInt16AndBoolean(ref writer, machine.Value73, DikeState.Initial.Value73);
+        global::AllCodec.WritePerson_2(ref writer, machine.Value74);
+        global::AllCodec.WritePerson_2(ref writer, machine.Value75);
+        global::AllCodec.WriteWife(ref writer, machine.Value76);
+        global::AllCodec.WritePoint(ref writer, machine.Value77);
+        global::AllCodec.WriteNullableOfPoint(ref writer, machine.Value78);
+        global::AllCodec.WritePadded(ref writer, machine.Value79);
+        global::AllCodec.WriteSettable(ref writer, machine.Value80);
+        global::AllCodec.WriteReadOnly(ref writer, machine.Value81);
+        global::AllCodec.WriteClosed(ref writer, machine.Value82);
+        global::AllCodec.WriteCents(ref writer, machine.Value83);
+        global::AllCodec.WriteHolder(ref writer, machine.Value84);
+        global::AllCodec.WriteImmutableListOfCell(ref writer, machine.Value85);
+        global::AllCodec.WriteDerived(ref writer, machine.Value86);
+        global::AllCodec.WriteTree(ref writer, machine.Value87, 0);
+        global::AllCodec.WriteForest(ref writer, machine.Value88, 0);
+        global::AllCodec.WriteBoxOfBoxOfInt32(ref writer, machine.Value89);
+        global::AllCodec.WriteBoxOfPerson(ref writer, machine.Value90);
+        global::AllCodec.Writeclass(ref writer, machine.Value91);
+        global::AllCodec.WriteFigure(ref writer, machine.Value92);
+        global::AllCodec.WriteFigure(ref writer, machine.Value93);
+        global::AllCodec.WriteListOfIRound(ref writer, machine.Value94);
+        global::AllCodec.ExportDictionaryOfInt32AndFigure(ref writer, machine.Value95, DikeState.Initial.Value95);
+        global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value96, DikeState.Initial.Value96);
+        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value97);
+        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value98, DikeState.Initial.Value98);
     }
 
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
@@ -433,42 +439,45 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value57 = global::AllCodec.RestoreFrozenSetOfInt32(ref reader, machine.Value57);
         machine.Value58 = global::AllCodec.RestoreFrozenSetOfString(ref reader, machine.Value58);
         machine.Value59 = global::AllCodec.RestoreFrozenDictionaryOfStringAndInt32(ref reader, machine.Value59);
-        machine.Value60 = global::AllCodec.ReadIReadOnlyListOfInt32(ref reader);
-        machine.Value61 = global::AllCodec.ReadKeyValuePairOfInt32AndString(ref reader);
-        machine.Value62 = global::AllCodec.ReadTupleOfInt32AndString(ref reader);
-        machine.Value63 = global::AllCodec.ReadTupleOfByteAndTupleOfByteAndByte(ref reader);
-        machine.Value64 = global::AllCodec.ReadTupleOfByteAndByteAndByteAndByteAndByteAndByteAndByteAndByteAndByte(ref reader);
-        machine.Value65 = global::AllCodec.ReadTupleOfInt32(ref reader);
-        machine.Value66 = global::AllCodec.RestoreListOfNullableOfTupleOfStringAndArrayOfInt32(ref reader, machine.Value66);
-        machine.Value67 = global::AllCodec.RestoreDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref reader, machine.Value67);
-        machine.Value68 = global::AllCodec.RestoreDictionaryOfDateOnlyAndNullableOfDecimal(ref reader, machine.Value68);
-        machine.Value69 = global::AllCodec.RestoreOrderedDictionaryOfStringAndInt32(ref reader, machine.Value69);
-        machine.Value70 = global::AllCodec.RestoreSortedListOfInt16AndBoolean(ref reader, machine.Value70);
-        machine.Value71 = global::AllCodec.ReadPerson_2(ref reader);
-        machine.Value72 = global::AllCodec.ReadPerson_2(ref reader);
-        machine.Value73 = global::AllCodec.ReadWife(ref reader);
-        machine.Value74 = global::AllCodec.ReadPoint(ref reader);
-        machine.Value75 = global::AllCodec.ReadNullableOfPoint(ref reader);
-        machine.Value76 = global::AllCodec.ReadPadded(ref reader);
-        machine.Value77 = global::AllCodec.ReadSettable(ref reader);
-        machine.Value78 = global::AllCodec.ReadReadOnly(ref reader);
-        machine.Value79 = global::AllCodec.ReadClosed(ref reader);
-        machine.Value80 = global::AllCodec.ReadCents(ref reader);
-        machine.Value81 = global::AllCodec.ReadHolder(ref reader);
-        machine.Value82 = global::AllCodec.ReadImmutableListOfCell(ref reader);
-        machine.Value83 = global::AllCodec.ReadDerived(ref reader);
-        machine.Value84 = global::AllCodec.ReadTree(ref reader, 0);
-        machine.Value85 = global::AllCodec.ReadForest(ref reader, 0);
-        machine.Value86 = global::AllCodec.ReadBoxOfBoxOfInt32(ref reader);
-        machine.Value87 = global::AllCodec.ReadBoxOfPerson(ref reader);
-        machine.Value88 = global::AllCodec.Readclass(ref reader);
-        machine.Value89 = global::AllCodec.ReadFigure(ref reader);
-        machine.Value90 = global::AllCodec.ReadFigure(ref reader);
-        machine.Value91 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value91);
-        machine.Value92 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value92);
-        machine.Value93 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value93);
-        machine.Value94 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
-        machine.Value95 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value95);
+        machine.Value60 = global::AllCodec.ReadImmutableQueueOfByte(ref reader);
+        machine.Value61 = global::AllCodec.ReadImmutableStackOfByte(ref reader);
+        machine.Value62 = global::AllCodec.ReadImmutableQueueOfCell(ref reader);
+        machine.Value63 = global::AllCodec.ReadIReadOnlyListOfInt32(ref reader);
+        machine.Value64 = global::AllCodec.ReadKeyValuePairOfInt32AndString(ref reader);
+        machine.Value65 = global::AllCodec.ReadTupleOfInt32AndString(ref reader);
+        machine.Value66 = global::AllCodec.ReadTupleOfByteAndTupleOfByteAndByte(ref reader);
+        machine.Value67 = global::AllCodec.ReadTupleOfByteAndByteAndByteAndByteAndByteAndByteAndByteAndByteAndByte(ref reader);
+        machine.Value68 = global::AllCodec.ReadTupleOfInt32(ref reader);
+        machine.Value69 = global::AllCodec.RestoreListOfNullableOfTupleOfStringAndArrayOfInt32(ref reader, machine.Value69);
+        machine.Value70 = global::AllCodec.RestoreDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref reader, machine.Value70);
+        machine.Value71 = global::AllCodec.RestoreDictionaryOfDateOnlyAndNullableOfDecimal(ref reader, machine.Value71);
+        machine.Value72 = global::AllCodec.RestoreOrderedDictionaryOfStringAndInt32(ref reader, machine.Value72);
+        machine.Value73 = global::AllCodec.RestoreSortedListOfInt16AndBoolean(ref reader, machine.Value73);
+        machine.Value74 = global::AllCodec.ReadPerson_2(ref reader);
+        machine.Value75 = global::AllCodec.ReadPerson_2(ref reader);
+        machine.Value76 = global::AllCodec.ReadWife(ref reader);
+        machine.Value77 = global::AllCodec.ReadPoint(ref reader);
+        machine.Value78 = global::AllCodec.ReadNullableOfPoint(ref reader);
+        machine.Value79 = global::AllCodec.ReadPadded(ref reader);
+        machine.Value80 = global::AllCodec.ReadSettable(ref reader);
+        machine.Value81 = global::AllCodec.ReadReadOnly(ref reader);
+        machine.Value82 = global::AllCodec.ReadClosed(ref reader);
+        machine.Value83 = global::AllCodec.ReadCents(ref reader);
+        machine.Value84 = global::AllCodec.ReadHolder(ref reader);
+        machine.Value85 = global::AllCodec.ReadImmutableListOfCell(ref reader);
+        machine.Value86 = global::AllCodec.ReadDerived(ref reader);
+        machine.Value87 = global::AllCodec.ReadTree(ref reader, 0);
+        machine.Value88 = global::AllCodec.ReadForest(ref reader, 0);
+        machine.Value89 = global::AllCodec.ReadBoxOfBoxOfInt32(ref reader);
+        machine.Value90 = global::AllCodec.ReadBoxOfPerson(ref reader);
+        machine.Value91 = global::AllCodec.Readclass(ref reader);
+        machine.Value92 = global::AllCodec.ReadFigure(ref reader);
+        machine.Value93 = global::AllCodec.ReadFigure(ref reader);
+        machine.Value94 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value94);
+        machine.Value95 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value95);
+        machine.Value96 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value96);
+        machine.Value97 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
+        machine.Value98 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value98);
         machine.OnRestored();
     }
 
@@ -514,46 +523,48 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.VisitDictionaryOfInt32AndListOfString(shared, machine.Value49);
         shared.Enter("Value50");
         global::AllCodec.VisitSortedDictionaryOfInt32AndBoolean(shared, machine.Value50);
-        shared.Enter("Value60");
-        global::AllCodec.VisitIReadOnlyListOfInt32(shared, machine.Value60);
-        shared.Enter("Value66");
-        global::AllCodec.VisitListOfNullableOfTupleOfStringAndArrayOfInt32(shared, machine.Value66);
-        shared.Enter("Value67");
-        global::AllCodec.VisitDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(shared, machine.Value67);
-        shared.Enter("Value68");
-        global::AllCodec.VisitDictionaryOfDateOnlyAndNullableOfDecimal(shared, machine.Value68);
+        shared.Enter("Value62");
+        global::AllCodec.VisitImmutableQueueOfCell(shared, machine.Value62);
+        shared.Enter("Value63");
+        global::AllCodec.VisitIReadOnlyListOfInt32(shared, machine.Value63);
         shared.Enter("Value69");
-        global::AllCodec.VisitOrderedDictionaryOfStringAndInt32(shared, machine.Value69);
+        global::AllCodec.VisitListOfNullableOfTupleOfStringAndArrayOfInt32(shared, machine.Value69);
         shared.Enter("Value70");
-        global::AllCodec.VisitSortedListOfInt16AndBoolean(shared, machine.Value70);
-        shared.Enter("Value77");
-        global::AllCodec.VisitSettable(shared, machine.Value77);
-        shared.Enter("Value79");
-        global::AllCodec.VisitClosed(shared, machine.Value79);
-        shared.Enter("Value81");
-        global::AllCodec.VisitHolder(shared, machine.Value81);
+        global::AllCodec.VisitDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(shared, machine.Value70);
+        shared.Enter("Value71");
+        global::AllCodec.VisitDictionaryOfDateOnlyAndNullableOfDecimal(shared, machine.Value71);
+        shared.Enter("Value72");
+        global::AllCodec.VisitOrderedDictionaryOfStringAndInt32(shared, machine.Value72);
+        shared.Enter("Value73");
+        global::AllCodec.VisitSortedListOfInt16AndBoolean(shared, machine.Value73);
+        shared.Enter("Value80");
+        global::AllCodec.VisitSettable(shared, machine.Value80);
         shared.Enter("Value82");
-        global::AllCodec.VisitImmutableListOfCell(shared, machine.Value82);
-        shared.Enter("Value83");
-        global::AllCodec.VisitDerived(shared, machine.Value83);
+        global::AllCodec.VisitClosed(shared, machine.Value82);
+        shared.Enter("Value84");
+        global::AllCodec.VisitHolder(shared, machine.Value84);
         shared.Enter("Value85");
-        global::AllCodec.VisitForest(shared, machine.Value85);
+        global::AllCodec.VisitImmutableListOfCell(shared, machine.Value85);
+        shared.Enter("Value86");
+        global::AllCodec.VisitDerived(shared, machine.Value86);
         shared.Enter("Value88");
-        global::AllCodec.Visitclass(shared, machine.Value88);
-        shared.Enter("Value89");
-        global::AllCodec.VisitFigure(shared, machine.Value89);
-        shared.Enter("Value90");
-        global::AllCodec.VisitFigure(shared, machine.Value90);
+        global::AllCodec.VisitForest(shared, machine.Value88);
         shared.Enter("Value91");
-        global::AllCodec.VisitListOfIRound(shared, machine.Value91);
+        global::AllCodec.Visitclass(shared, machine.Value91);
         shared.Enter("Value92");
-        global::AllCodec.VisitDictionaryOfInt32AndFigure(shared, machine.Value92);
+        global::AllCodec.VisitFigure(shared, machine.Value92);
         shared.Enter("Value93");
-        global::AllCodec.VisitHashSetOfCircle(shared, machine.Value93);
+        global::AllCodec.VisitFigure(shared, machine.Value93);
         shared.Enter("Value94");
-        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value94);
+        global::AllCodec.VisitListOfIRound(shared, machine.Value94);
         shared.Enter("Value95");
-        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value95);
+        global::AllCodec.VisitDictionaryOfInt32AndFigure(shared, machine.Value95);
+        shared.Enter("Value96");
+        global::AllCodec.VisitHashSetOfCircle(shared, machine.Value96);
+        shared.Enter("Value97");
+        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value97);
+        shared.Enter("Value98");
+        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value98);
     }
 
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
@@ -613,49 +624,49 @@ partial class All : global::Dike.IStateMachine<global::All>
                 machine.Value50 = new global::System.Collections.Generic.SortedDictionary<int, bool>(machine.Value50, machine.Value50.Comparer);
             }
 
-            if (machine.Value66 is not null && (global::System.Object.ReferenceEquals(machine.Value66, DikeState.Initial.Value66)))
-            {
-                machine.Value66 = new global::System.Collections.Generic.List<global::System.ValueTuple<string, int[]>?>(machine.Value66);
-            }
-
-            if (machine.Value67 is not null && (global::System.Object.ReferenceEquals(machine.Value67, DikeState.Initial.Value67)))
-            {
-                machine.Value67 = new global::System.Collections.Generic.Dictionary<global::System.Guid, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>>>(machine.Value67, machine.Value67.Comparer);
-            }
-
-            if (machine.Value68 is not null && (global::System.Object.ReferenceEquals(machine.Value68, DikeState.Initial.Value68)))
-            {
-                machine.Value68 = new global::System.Collections.Generic.Dictionary<global::System.DateOnly, decimal?>(machine.Value68, machine.Value68.Comparer);
-            }
-
             if (machine.Value69 is not null && (global::System.Object.ReferenceEquals(machine.Value69, DikeState.Initial.Value69)))
             {
-                machine.Value69 = new global::System.Collections.Generic.OrderedDictionary<string, int>(machine.Value69, machine.Value69.Comparer);
+                machine.Value69 = new global::System.Collections.Generic.List<global::System.ValueTuple<string, int[]>?>(machine.Value69);
             }
 
             if (machine.Value70 is not null && (global::System.Object.ReferenceEquals(machine.Value70, DikeState.Initial.Value70)))
             {
-                machine.Value70 = new global::System.Collections.Generic.SortedList<short, bool>(machine.Value70, machine.Value70.Comparer);
+                machine.Value70 = new global::System.Collections.Generic.Dictionary<global::System.Guid, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>>>(machine.Value70, machine.Value70.Comparer);
             }
 
-            if (machine.Value91 is not null && (global::System.Object.ReferenceEquals(machine.Value91, DikeState.Initial.Value91)))
+            if (machine.Value71 is not null && (global::System.Object.ReferenceEquals(machine.Value71, DikeState.Initial.Value71)))
             {
-                machine.Value91 = new global::System.Collections.Generic.List<global::Shapes.IRound>(machine.Value91);
+                machine.Value71 = new global::System.Collections.Generic.Dictionary<global::System.DateOnly, decimal?>(machine.Value71, machine.Value71.Comparer);
             }
 
-            if (machine.Value92 is not null && (global::System.Object.ReferenceEquals(machine.Value92, DikeState.Initial.Value92)))
+            if (machine.Value72 is not null && (global::System.Object.ReferenceEquals(machine.Value72, DikeState.Initial.Value72)))
             {
-                machine.Value92 = new global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure>(machine.Value92, machine.Value92.Comparer);
+                machine.Value72 = new global::System.Collections.Generic.OrderedDictionary<string, int>(machine.Value72, machine.Value72.Comparer);
             }
 
-            if (machine.Value93 is not null && (global::System.Object.ReferenceEquals(machine.Value93, DikeState.Initial.Value93)))
+            if (machine.Value73 is not null && (global::System.Object.ReferenceEquals(machine.Value73, DikeState.Initial.Value73)))
             {
-                machine.Value93 = new global::System.Collections.Generic.HashSet<global::Shapes.Circle>(machine.Value93, machine.Value93.Comparer);
+                machine.Value73 = new global::System.Collections.Generic.SortedList<short, bool>(machine.Value73, machine.Value73.Comparer);
+            }
+
+            if (machine.Value94 is not null && (global::System.Object.ReferenceEquals(machine.Value94, DikeState.Initial.Value94)))
+            {
+                machine.Value94 = new global::System.Collections.Generic.List<global::Shapes.IRound>(machine.Value94);
             }
 
             if (machine.Value95 is not null && (global::System.Object.ReferenceEquals(machine.Value95, DikeState.Initial.Value95)))
             {
-                machine.Value95 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value95, machine.Value95.Comparer);
+                machine.Value95 = new global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure>(machine.Value95, machine.Value95.Comparer);
+            }
+
+            if (machine.Value96 is not null && (global::System.Object.ReferenceEquals(machine.Value96, DikeState.Initial.Value96)))
+            {
+                machine.Value96 = new global::System.Collections.Generic.HashSet<global::Shapes.Circle>(machine.Value96, machine.Value96.Comparer);
+            }
+
+            if (machine.Value98 is not null && (global::System.Object.ReferenceEquals(machine.Value98, DikeState.Initial.Value98)))
+            {
+                machine.Value98 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value98, machine.Value98.Comparer);
             }
         }
     }
@@ -670,7 +681,7 @@ file static class AllContract
         (global::Dike.StateScope)0,
         1,
         1,
-        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:double[]; Value40:string[]; Value41:int[][]; Value42:System.Collections.Generic.List<int>; Value43:System.Collections.Generic.List<string>; Value44:System.Collections.Generic.Queue<short>; Value45:System.Collections.Generic.Stack<short>; Value46:System.Collections.Generic.HashSet<int>; Value47:System.Collections.Generic.SortedSet<string>; Value48:System.Collections.Generic.Dictionary<string, int>; Value49:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value50:System.Collections.Generic.SortedDictionary<int, bool>; Value51:System.Collections.Immutable.ImmutableArray<int>; Value52:System.Collections.Immutable.ImmutableList<string>; Value53:System.Collections.Immutable.ImmutableHashSet<string>; Value54:System.Collections.Immutable.ImmutableSortedSet<int>; Value55:System.Collections.Immutable.ImmutableDictionary<string, int>; Value56:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value57:System.Collections.Frozen.FrozenSet<int>; Value58:System.Collections.Frozen.FrozenSet<string>; Value59:System.Collections.Frozen.FrozenDictionary<string, int>; Value60:System.Collections.Generic.IReadOnlyList<int>; Value61:System.Collections.Generic.KeyValuePair<int, string>; Value62:System.ValueTuple<int, string>; Value63:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value64:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value65:System.ValueTuple<int>; Value66:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value67:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value68:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value69:System.Collections.Generic.OrderedDictionary<string, int>; Value70:System.Collections.Generic.SortedList<short, bool>; Value71:Shapes.Person; Value72:Shapes.Person; Value73:Shapes.Wife; Value74:Shapes.Point; Value75:Shapes.Point?; Value76:Shapes.Padded; Value77:Shapes.Settable; Value78:Shapes.ReadOnly; Value79:Shapes.Closed; Value80:Shapes.Cents; Value81:Shapes.Holder; Value82:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value83:Shapes.Derived; Value84:Shapes.Tree; Value85:Shapes.Forest; Value86:Shapes.Box<Shapes.Box<int>>; Value87:Shapes.Box<Shapes.Outer.Person>; Value88:Shapes.@class; Value89:Shapes.Figure; Value90:Shapes.Figure; Value91:System.Collections.Generic.List<Shapes.IRound>; Value92:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value93:System.Collections.Generic.HashSet<Shapes.Circle>; Value94:System.Collections.Generic.List<Shapes.Point>[]; Value95:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>",
+        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:double[]; Value40:string[]; Value41:int[][]; Value42:System.Collections.Generic.List<int>; Value43:System.Collections.Generic.List<string>; Value44:System.Collections.Generic.Queue<short>; Value45:System.Collections.Generic.Stack<short>; Value46:System.Collections.Generic.HashSet<int>; Value47:System.Collections.Generic.SortedSet<string>; Value48:System.Collections.Generic.Dictionary<string, int>; Value49:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value50:System.Collections.Generic.SortedDictionary<int, bool>; Value51:System.Collections.Immutable.ImmutableArray<int>; Value52:System.Collections.Immutable.ImmutableList<string>; Value53:System.Collections.Immutable.ImmutableHashSet<string>; Value54:System.Collections.Immutable.ImmutableSortedSet<int>; Value55:System.Collections.Immutable.ImmutableDictionary<string, int>; Value56:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value57:System.Collections.Frozen.FrozenSet<int>; Value58:System.Collections.Frozen.FrozenSet<string>; Value59:System.Collections.Frozen.FrozenDictionary<string, int>; Value60:System.Collections.Immutable.ImmutableQueue<byte>; Value61:System.Collections.Immutable.ImmutableStack<byte>; Value62:System.Collections.Immutable.ImmutableQueue<Shapes.Cell>; Value63:System.Collections.Generic.IReadOnlyList<int>; Value64:System.Collections.Generic.KeyValuePair<int, string>; Value65:System.ValueTuple<int, string>; Value66:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value67:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value68:System.ValueTuple<int>; Value69:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value70:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value71:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value72:System.Collections.Generic.OrderedDictionary<string, int>; Value73:System.Collections.Generic.SortedList<short, bool>; Value74:Shapes.Person; Value75:Shapes.Person; Value76:Shapes.Wife; Value77:Shapes.Point; Value78:Shapes.Point?; Value79:Shapes.Padded; Value80:Shapes.Settable; Value81:Shapes.ReadOnly; Value82:Shapes.Closed; Value83:Shapes.Cents; Value84:Shapes.Holder; Value85:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value86:Shapes.Derived; Value87:Shapes.Tree; Value88:Shapes.Forest; Value89:Shapes.Box<Shapes.Box<int>>; Value90:Shapes.Box<Shapes.Outer.Person>; Value91:Shapes.@class; Value92:Shapes.Figure; Value93:Shapes.Figure; Value94:System.Collections.Generic.List<Shapes.IRound>; Value95:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value96:System.Collections.Generic.HashSet<Shapes.Circle>; Value97:System.Collections.Generic.List<Shapes.Point>[]; Value98:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>",
         global::IAll.ContractHash,
         global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>())
     {
@@ -2840,6 +2851,83 @@ file static class AllCodec
         return items.ToImmutable();
     }
 
+    internal static void WriteImmutableQueueOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Immutable.ImmutableQueue<byte> value)
+    {
+        if (value is null)
+        {
+            WriteNumber(ref writer, -1);
+            return;
+        }
+
+        byte[] items = global::System.Linq.Enumerable.ToArray(value);
+        WriteNumber(ref writer, items.Length);
+        foreach (byte item in items)
+        {
+            WriteByte(ref writer, item);
+        }
+    }
+
+    internal static global::System.Collections.Immutable.ImmutableQueue<byte> ReadImmutableQueueOfByte(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        if (!TryReadLength(ref reader, 1, out int length))
+        {
+            return null;
+        }
+
+        var items = new global::System.Collections.Generic.List<byte>(length);
+        for (int index = 0; index < length; index++)
+        {
+            items.Add(ReadByte(ref reader));
+        }
+
+        return global::System.Collections.Immutable.ImmutableQueue.CreateRange(items);
+    }
+
+    internal static void WriteImmutableQueueOfCell(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Immutable.ImmutableQueue<global::Shapes.Cell> value)
+    {
+        if (value is null)
+        {
+            WriteNumber(ref writer, -1);
+            return;
+        }
+
+        global::Shapes.Cell[] items = global::System.Linq.Enumerable.ToArray(value);
+        WriteNumber(ref writer, items.Length);
+        foreach (global::Shapes.Cell item in items)
+        {
+            WriteCell(ref writer, item);
+        }
+    }
+
+    internal static global::System.Collections.Immutable.ImmutableQueue<global::Shapes.Cell> ReadImmutableQueueOfCell(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        if (!TryReadLength(ref reader, 1, out int length))
+        {
+            return null;
+        }
+
+        var items = new global::System.Collections.Generic.List<global::Shapes.Cell>(length);
+        for (int index = 0; index < length; index++)
+        {
+            items.Add(ReadCell(ref reader));
+        }
+
+        return global::System.Collections.Immutable.ImmutableQueue.CreateRange(items);
+    }
+
+    internal static void VisitImmutableQueueOfCell(global::Dike.SharedObjects shared, global::System.Collections.Immutable.ImmutableQueue<global::Shapes.Cell> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        foreach (var item in value)
+        {
+            VisitCell(shared, item);
+        }
+    }
+
     internal static void WriteEntriesOfImmutableSortedDictionaryOfInt32AndString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Immutable.ImmutableSortedDictionary<int, string> value)
     {
         if (value is null)
@@ -2981,6 +3069,38 @@ file static class AllCodec
     internal static global::System.Collections.Immutable.ImmutableSortedSet<int> ReadImmutableSortedSetOfInt32(ref global::MemoryPack.MemoryPackReader reader)
     {
         return RestoreImmutableSortedSetOfInt32(ref reader, null);
+    }
+
+    internal static void WriteImmutableStackOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Immutable.ImmutableStack<byte> value)
+    {
+        if (value is null)
+        {
+            WriteNumber(ref writer, -1);
+            return;
+        }
+
+        byte[] items = global::System.Linq.Enumerable.ToArray(value);
+        WriteNumber(ref writer, items.Length);
+        for (int index = items.Length - 1; index >= 0; index--)
+        {
+            WriteByte(ref writer, items[index]);
+        }
+    }
+
+    internal static global::System.Collections.Immutable.ImmutableStack<byte> ReadImmutableStackOfByte(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        if (!TryReadLength(ref reader, 1, out int length))
+        {
+            return null;
+        }
+
+        var items = new global::System.Collections.Generic.List<byte>(length);
+        for (int index = 0; index < length; index++)
+        {
+            items.Add(ReadByte(ref reader));
+        }
+
+        return global::System.Collections.Immutable.ImmutableStack.CreateRange(items);
     }
 
     internal static void WriteInt128(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Int128 value)

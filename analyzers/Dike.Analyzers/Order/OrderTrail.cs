@@ -171,7 +171,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
 
     private ShownOrder? OfCall(IInvocationOperation call, IParameterSymbol parameter, ITypeSymbol? type) => call.TargetMethod.Name switch
     {
-        _ when call.TargetMethod is { IsStatic: true, ContainingType.Name: "Enumerable" or "ImmutableArray" or "ImmutableList" or "ImmutableArrayExtensions" } => IsLookedUp(call, parameter) ? null : OfQuery(call),
+        _ when call.TargetMethod is { IsStatic: true, ContainingType.Name: "Enumerable" or "ImmutableArray" or "ImmutableList" or "ImmutableQueue" or "ImmutableStack" or "ImmutableArrayExtensions" } =>
+            IsLookedUp(call, parameter) ? null : OfQuery(call),
         "AsSpan" => Follow(call, call.Type),
         "Join" or "Concat" or "AppendJoin" or "Serialize" or "SerializeToUtf8Bytes" or "IndexOf" => Kept(call),
         "AddRange" or "InsertRange" => SequenceTypes.KeepsOrderOfArrival(call.TargetMethod.ContainingType) ? OfAppended(call) : null,

@@ -105,7 +105,7 @@ internal sealed class StateGraph
         || (shape.Form == TypeForm.Object && (shape.Type.IsValueType || shape.Type.Levels().Any(level => level.BaseType is not null && level.GetMembers(nameof(Equals)).Any(member => member.IsOverride))));
 
     private bool IsEqualByChance(TypeShape shape) =>
-        shape.Form is TypeForm.ImmutableArray or TypeForm.ImmutableList or TypeForm.FrozenSet or TypeForm.FrozenDictionary || CollectionForms.IsImmutableKeyed(shape.Form)
+        shape.Form is TypeForm.FrozenSet or TypeForm.FrozenDictionary || CollectionForms.IsImmutableSequence(shape.Form) || CollectionForms.IsImmutableKeyed(shape.Form)
         || (shape.Form == TypeForm.Object && !IsEqualByParts(shape) && SharingRules.Of(shape, _machine.Types) == Sharing.Free);
 
     private Traits Know(ITypeSymbol type)

@@ -62,12 +62,12 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
             case TypeForm.List when ScalarTypes.IsRaw(emitter.Part(codec, 0).Scalar):
                 write.Line($"WriteRaw<{element}>(ref writer, value.Count, global::System.Runtime.InteropServices.CollectionsMarshal.AsSpan(value));");
                 break;
-            case TypeForm.Stack:
+            case TypeForm.Stack or TypeForm.ImmutableStack:
                 // Enumeration starts at the top; the bottom goes first, so that a reader can push.
-                write.Line($"{element}[] items = value.ToArray();").Line(emitter.WriteNumber(codec, "items.Length"));
+                write.Line($"{element}[] items = {(codec.Form == TypeForm.Stack ? "value.ToArray()" : "global::System.Linq.Enumerable.ToArray(value)")};").Line(emitter.WriteNumber(codec, "items.Length"));
                 write.Open("for (int index = items.Length - 1; index >= 0; index--)").Line(emitter.WritePart(codec, 0, "items[index]")).Close();
                 break;
-            case TypeForm.ReadOnlyList or TypeForm.ListInterface:
+            case TypeForm.ReadOnlyList or TypeForm.ListInterface or TypeForm.ImmutableQueue:
                 write.Line($"{element}[] items = global::System.Linq.Enumerable.ToArray(value);").Line(emitter.WriteNumber(codec, "items.Length"));
                 write.Open($"foreach ({element} item in items)").Line(emitter.WritePart(codec, 0, "item")).Close();
                 break;

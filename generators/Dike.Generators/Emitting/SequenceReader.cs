@@ -22,6 +22,9 @@ internal sealed class SequenceReader(CodecModel codec, CodecEmitter emitter) : I
             case TypeForm.ImmutableList:
                 EmitLoop(read, $"global::System.Collections.Immutable.ImmutableList.CreateBuilder<{element}>()", "Add", "items.ToImmutable()");
                 break;
+            case TypeForm.ImmutableQueue or TypeForm.ImmutableStack:
+                EmitLoop(read, $"new global::System.Collections.Generic.List<{element}>(length)", "Add", $"global::System.Collections.Immutable.{codec.Form}.CreateRange(items)");
+                break;
             case TypeForm.ListInterface:
                 EmitLoop(read, $"new global::System.Collections.Generic.List<{element}>(length)", "Add", "items");
                 break;

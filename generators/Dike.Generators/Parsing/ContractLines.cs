@@ -84,7 +84,7 @@ internal sealed class ContractLines
             TypeForm.Scalar => codec.Scalar,
             TypeForm.Nullable => WithParts("nullable"),
             TypeForm.Tuple or TypeForm.KeyValuePair => WithParts("tuple"),
-            TypeForm.Stack => WithParts("stack"),
+            TypeForm.Stack or TypeForm.ImmutableStack => WithParts("stack"),
             TypeForm.RawMemory => WithParts("memory"),
             TypeForm.OrderedDictionary => WithParts("ordered"),
             _ when FormOf(codec) is not null => NameOf(codec),

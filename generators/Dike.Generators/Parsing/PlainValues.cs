@@ -58,7 +58,7 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
             Form is not (TypeForm.Object or TypeForm.Packable or TypeForm.Union or TypeForm.Scalar or TypeForm.RawMemory or TypeForm.SetInterface or TypeForm.DictionaryInterface),
         BaseObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null } made => CollectionForms.IsRefilled(Form)
             || (Form is TypeForm.ReadOnlyList or TypeForm.ListInterface && made is ObjectCreationExpressionSyntax { Type: GenericNameSyntax { Identifier.ValueText: "List" } }),
-        MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access => Form is TypeForm.ImmutableArray or TypeForm.ImmutableList
+        MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access => CollectionForms.IsImmutableSequence(Form)
             && access.Expression.DescendantNodesAndSelf().Any(node => node is GenericNameSyntax named && named.Identifier.ValueText == _bare.Name),
         InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access } =>
             Form is TypeForm.Array or TypeForm.RawArray or TypeForm.ReadOnlyList && access.Expression.GetLastToken().ValueText == nameof(Array),

@@ -47,7 +47,8 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
     private UndoKind OfLevel(TypeShape shape) => shape.Form switch
     {
         TypeForm.Scalar => shape.Scalar == "DateTime" ? UndoKind.Export : UndoKind.Fields,
-        TypeForm.Enum or TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair or TypeForm.ImmutableArray or TypeForm.ImmutableList => UndoKind.Fields,
+        TypeForm.Enum or TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair => UndoKind.Fields,
+        _ when CollectionForms.IsImmutableSequence(shape.Form) => UndoKind.Fields,
         TypeForm.Object => OfObject((INamedTypeSymbol)shape.Type, shape.Object!),
         TypeForm.Packable or TypeForm.Union => UndoKind.Export,
         _ => UndoKind.Replay,

@@ -23,6 +23,8 @@ internal static class CollectionForms
     public static bool IsSorted(TypeForm form) =>
         form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.ImmutableSortedSet or TypeForm.ImmutableSortedDictionary;
 
+    public static bool IsImmutableSequence(TypeForm form) => form is TypeForm.ImmutableArray or TypeForm.ImmutableList or TypeForm.ImmutableQueue or TypeForm.ImmutableStack;
+
     /// <summary>Whether it is made by a builder.</summary>
     public static bool IsImmutableKeyed(TypeForm form) => form is TypeForm.ImmutableHashSet or TypeForm.ImmutableSortedSet
         or TypeForm.ImmutableDictionary or TypeForm.ImmutableSortedDictionary;

@@ -11,7 +11,7 @@ internal static class Substitutes
         "ConcurrentBag" => "a List: commands run one at a time",
         "PriorityQueue" => "a SortedDictionary whose key is the priority and a running number",
         "LinkedList" => "a List or a Queue, or a SortedDictionary whose key is a running number",
-        "Collection" or "ObservableCollection" or "ArrayList" or "ImmutableQueue" or "ImmutableStack" => "a List<T> or an ImmutableList<T>",
+        "Collection" or "ObservableCollection" or "ArrayList" => "a List<T> or an ImmutableList<T>",
         "ReadOnlyCollection" or "ArraySegment" => "an ImmutableArray",
         "ReadOnlyDictionary" or "Hashtable" => "a Dictionary<TKey, TValue> or an ImmutableDictionary<TKey, TValue>",
         "BitArray" => "an array of bool or of numbers",

@@ -25,6 +25,8 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         ["System.Collections.Generic.KeyValuePair`2"] = TypeForm.KeyValuePair,
         ["System.Collections.Immutable.ImmutableArray`1"] = TypeForm.ImmutableArray,
         ["System.Collections.Immutable.ImmutableList`1"] = TypeForm.ImmutableList,
+        ["System.Collections.Immutable.ImmutableQueue`1"] = TypeForm.ImmutableQueue,
+        ["System.Collections.Immutable.ImmutableStack`1"] = TypeForm.ImmutableStack,
         ["System.Collections.Immutable.ImmutableHashSet`1"] = TypeForm.ImmutableHashSet,
         ["System.Collections.Immutable.ImmutableSortedSet`1"] = TypeForm.ImmutableSortedSet,
         ["System.Collections.Immutable.ImmutableDictionary`2"] = TypeForm.ImmutableDictionary,

@@ -22,6 +22,8 @@ internal enum TypeForm
     Stack,
     ImmutableArray,
     ImmutableList,
+    ImmutableQueue,
+    ImmutableStack,
 
     /// <summary>A read-only or lazy interface; read back as an array.</summary>
     ReadOnlyList,

@@ -59,6 +59,8 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public int A() { List<int> all = [.. stock.Values]; if (all.Count >= count) all.Sort(); return [|all[0]|]; }")]
     [InlineData("[Command] public string A() => [|tags.Head|]; } static class More { extension<T>(IEnumerable<T> all) { public T Head => all.First(); }")]
     [InlineData("[Command] public int A() => orders.Values.GroupBy(o => o.Amount).SelectMany(g => g).GroupBy(o => o.Notes.Count).Sum(g => [|g.First()|].Amount);")]
+    [InlineData("ImmutableQueue<string> line = []; [Command] public void A() => line = [|ImmutableQueue.CreateRange(tags)|];")]
+    [InlineData("ImmutableStack<string> pile = []; [Command] public void A() => pile = [|ImmutableStack.CreateRange(tags)|];")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
 
     [Theory]
