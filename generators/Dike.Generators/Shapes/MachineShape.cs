@@ -183,13 +183,16 @@ internal sealed class MachineShape
     /// <summary>Analyzers see what the generator has made for the machine, which does not take its own name.</summary>
     private static bool IsGenerated(ISymbol symbol) => SymbolNames.FindAttribute(symbol, KnownNames.GeneratedCode)?.ConstructorArguments.FirstOrDefault().Value is KnownNames.Generator;
 
+    /// <summary>The fault is the primary constructor, whatever the type of its parameter.</summary>
+    private static bool IsCapturedParameter(IFieldSymbol field) => field is { IsImplicitlyDeclared: true, AssociatedSymbol: null } && field.Name.EndsWith(">P", StringComparison.Ordinal);
+
     private static ImmutableArray<StateMember> FindState(INamedTypeSymbol machine, TypeClassifier types)
     {
         // The order is stable, so a member of the machine's own class comes before one of the same name in a base class.
         StateMember[] members =
         [
             .. MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>()
-                .Where(field => !field.IsStatic && !field.IsConst && !IsTransient(field))
+                .Where(field => !field.IsStatic && !field.IsConst && !IsTransient(field) && !IsCapturedParameter(field))
                 .Select(field => new StateMember(
                     (field.AssociatedSymbol ?? field).Name,
                     field,
