@@ -34,7 +34,7 @@ internal static class CommandProofs
         // An import runs all of these.
         IEnumerable<IMethodSymbol> restoring = machine.Type.GetMembers().OfType<IMethodSymbol>()
             .Where(method => method is { MethodKind: MethodKind.Constructor, Parameters.IsEmpty: true } || KnownTypes.IsOnRestored(method))
-            .Concat(state.Shapes.Select(shape => shape.Object?.Constructor).OfType<IMethodSymbol>().Where(setUp.HasBody));
+            .Concat(state.Shapes.Select(ConstructorOf).OfType<IMethodSymbol>().Where(setUp.HasBody));
         Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport))
             : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque))
             : state.RanksWhatCanChange ? Say(new Flaw(null, Flaws.Ranking))
@@ -63,7 +63,7 @@ internal static class CommandProofs
             || state.Below(stored.Select(parameter => parameter.Type)).Any(shape => shape.Object is not null && !bodies.HasBody(shape.Type) && shape.Arguments.Any(state.IsUnique))
             || (state.WatchesAny && made.Any(shape => shape.Form is TypeForm.Packable or TypeForm.Union || (shape.Object is { } members
                 && (bodies.HasBody(shape.Type) ? !UndoKinds.IsAllSeen((INamedTypeSymbol)shape.Type, members) : shape.Arguments.Any(state.HoldsWatched)))));
-        return isUnseen ? Say(new Flaw(null, Flaws.Arguments)) : FindInAny(made.Select(shape => shape.Object?.Constructor).OfType<IMethodSymbol>().Where(bodies.HasBody), bodies, setUp);
+        return isUnseen ? Say(new Flaw(null, Flaws.Arguments)) : FindInAny(made.Select(ConstructorOf).OfType<IMethodSymbol>().Where(bodies.HasBody), bodies, setUp);
     }
 
     private static Finding? FindInAny(IEnumerable<IMethodSymbol> roots, BodyProofs bodies, BodyProofs setUp) =>
@@ -142,4 +142,6 @@ internal static class CommandProofs
     };
 
     private sealed record Walked(Visit Visit, BodyProof Proof);
+
+    private static IMethodSymbol? ConstructorOf(TypeShape shape) => shape.Object is { IsNeverConstructed: false } members ? members.Constructor : null;
 }

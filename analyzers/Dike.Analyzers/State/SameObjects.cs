@@ -80,7 +80,8 @@ internal static class SameObjects
     {
         INamedTypeSymbol owner = body.Member.ContainingType;
         if (ones.Length > 0 && rest.Length > 0 && ones.All(one => rest.All(other => AreApart(one, other)))
-            && !Mutability.CanChange(type) && (body.Engine.Types.IsPartOfMachine(owner) || body.Engine.States.Contains(owner)))
+            && !(ones.Concat(rest).Any(place => place.Root is not null) ? Mutability.CanChangeBesideArrays(type) : Mutability.CanChange(type))
+            && (body.Engine.Types.IsPartOfMachine(owner) || body.Engine.States.Contains(owner)))
         {
             body.Add(Fault.SameObject, Verdict.Warning, "compare their contents, or an id", new Step(null, test.Syntax, $"{NameOf(ones[0])} and {NameOf(rest[0])}"));
         }
@@ -105,7 +106,8 @@ internal static class SameObjects
     /// <summary>An immutable array is equal to itself alone, and so is a record that holds one, or an object without an <c>Equals</c>.</summary>
     private static bool IsEqualByParts(ITypeSymbol? type, int depth = RecordDepth) => IsImmutableArray(type)
         || (type is { IsRecord: true } && depth > 0 && type.Methods(nameof(Equals)).All(method => method.IsImplicitlyDeclared || method.IsOfFramework())
-            && type.Levels().SelectMany(level => level.GetMembers()).Any(member => member is IFieldSymbol { IsStatic: false } field && !field.Type.IsSame(type) && IsEqualByIdentity(field.Type, depth - 1)));
+            && type.Levels().SelectMany(level => level.GetMembers()).Any(member => member is IFieldSymbol { IsStatic: false } field
+                && !field.Type.IsSame(type) && (field.Type is IArrayTypeSymbol || IsEqualByIdentity(field.Type, depth - 1))));
 
     private static bool IsEqualByIdentity(ITypeSymbol? type, int depth = RecordDepth) => IsEqualByParts(type, depth)
         || (type is { TypeKind: TypeKind.Class, IsAbstract: false } && !type.AllInterfaces.Any(role => role.Is("System.IEquatable`1")) && !type.Methods(nameof(Equals)).Any(method => method.IsOverride));

@@ -42,10 +42,14 @@ internal static class AppendedParts
         }
     }
 
+    /// <summary>The test whether a value is written as its <see cref="WrittenPart.Absent"/> is.</summary>
+    public static string HasBytesOf(WrittenPart part) =>
+        $"global::Dike.AppendedValue.IsAsAbsent<{part.Codec.Type}>({part.Value}, {part.Absent}, (ref {Writer} writer, {part.Codec.Type} part) => {part.Write("part").TrimEnd(';')})";
+
     private static string IsUsed(WrittenPart part) => part.Codec switch
     {
         { IsReference: true } or { Form: TypeForm.Nullable } when part.Absent == "default" => $"{part.Value} is not null",
         { Form: TypeForm.Enum } or { Scalar: "Boolean" or "Int32" or "Int64" or "String" or "Guid" or "TimeSpan" } => $"{part.Value} != {part.Absent}",
-        _ => $"!global::Dike.AppendedValue.IsAsAbsent<{part.Codec.Type}>({part.Value}, {part.Absent}, (ref {Writer} writer, {part.Codec.Type} part) => {part.Write("part").TrimEnd(';')})",
+        _ => "!" + HasBytesOf(part),
     };
 }

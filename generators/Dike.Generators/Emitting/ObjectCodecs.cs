@@ -93,12 +93,18 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         EmitMembers(codec, [.. codec.Parts.Select(part => MemberOf(codec, part, "value"))], write, read);
         if (codec.SkipsConstructorOfDefault)
         {
-            read.Open($"if ({AreDefault(codec, codec, LocalsOf(codec))})").Line("return default;").Close().Line();
+            IEnumerable<string> tests = LocalsOf(codec).Select((local, index) => HasPrivatePart(emitter.Part(codec, index))
+                ? AppendedParts.HasBytesOf(new WrittenPart(emitter.Part(codec, index), local, "default", value => emitter.WritePart(codec, index, value)))
+                : IsDefault(codec, emitter.Part(codec, index), local));
+            read.Open($"if ({string.Join(" && ", tests)})").Line("return default;").Close().Line();
         }
 
         EmitConstruction(codec, read);
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
     }
+
+    private bool HasPrivatePart(CodecModel codec) =>
+        codec is { IsReference: false, Form: TypeForm.Object or TypeForm.Tuple or TypeForm.KeyValuePair } && codec.Parts.Any(part => part.IsPrivate || HasPrivatePart(emitter.Find(part.Codec)));
 
     private string AreDefault(CodecModel reader, CodecModel owner, IEnumerable<string> values) =>
         string.Join(" && ", values.Select((value, index) => IsDefault(reader, emitter.Part(owner, index), value)));

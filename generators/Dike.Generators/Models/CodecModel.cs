@@ -22,6 +22,9 @@ internal sealed record CodecPart(string Codec, string Member, decimal Id, string
     /// <summary>Stands for the expression where that is the member of a newly made object.</summary>
     public const string Initial = "initial";
 
+    /// <summary>Whether it is a member that only its own codec can read.</summary>
+    public bool IsPrivate { get; init; }
+
     /// <summary>Null unless it is a member whose field is assigned behind constructor and initializer.</summary>
     public FieldModel? Field { get; init; }
 

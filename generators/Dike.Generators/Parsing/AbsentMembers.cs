@@ -12,7 +12,7 @@ namespace Dike.Generators.Parsing;
 /// </summary>
 internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
 {
-    /// <summary>The value depends on what a caller says, whose code has changed then.</summary>
+    /// <summary>The value depends on a parameter of the member's name, which only code that is as new as the member can give.</summary>
     private const string OfCaller = "caller";
 
     /// <summary>Constructors that call each other without end do not compile, but can be typed.</summary>
@@ -39,8 +39,11 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
             : member.IsRequired || (made == PlainValues.Default && TypeNames.ExcludesNull(member.Type)) ? null : made;
     }
 
-    private static bool Copies(IMethodSymbol constructor) => constructor.Parameters.Length == 1 && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType)
-        && constructor.Parameters[0].NullableAnnotation != NullableAnnotation.Annotated;
+    /// <summary>A hidden one beside others, by which commands make their objects: it is empty, as mappers for databases want one, or is where those end.</summary>
+    private static bool IsAuxiliary(IMethodSymbol constructor) => constructor.DeclaredAccessibility is Accessibility.Private or Accessibility.Protected
+        && DeclarationOf(constructor) is ConstructorDeclarationSyntax { Initializer: null } code
+        && constructor.ContainingType.InstanceConstructors.Any(other => !other.IsImplicitlyDeclared && !SymbolEqualityComparer.Default.Equals(other, constructor)
+            && (code is { ParameterList.Parameters.Count: 0, Body.Statements.Count: 0 } || DeclarationOf(other) is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.ValueText: "this" }));
 
     private static SyntaxNode? DeclarationOf(IMethodSymbol constructor) => (constructor.PartialImplementationPart ?? constructor).DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax();
 
@@ -50,23 +53,33 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
         string[] all =
         [
             .. from constructor in shape.Constructor.ContainingType.InstanceConstructors
-               where !Copies(constructor)
-               let isOld = shape.IsNeverConstructed || SymbolEqualityComparer.Default.Equals(constructor, shape.Constructor)
-               let made = MadeBy(constructor, parameter => parameter.HasExplicitDefaultValue ? values.Of(parameter) : isOld ? PlainValues.Unknown(DeclarationOf(constructor)) : OfCaller, MostCalls)
+               let isReader = !shape.IsNeverConstructed && SymbolEqualityComparer.Default.Equals(constructor, shape.Constructor)
+               where isReader || !(Copies(constructor) || IsAuxiliary(constructor))
+               let made = MadeBy(constructor, parameter => parameter.HasExplicitDefaultValue ? values.Of(parameter)
+                   : !isReader && string.Equals(parameter.Name, member.Name.TrimStart('_'), StringComparison.OrdinalIgnoreCase) ? OfCaller
+                   : PlainValues.Unknown(DeclarationOf(constructor)), MostCalls)
                where made != OfCaller
                select values.Final(made),
         ];
         return all.Distinct().Count() == 1 ? all[0] : null;
     }
 
+    /// <summary>Whether it takes another object, and gives the member nothing but what that has.</summary>
+    private bool Copies(IMethodSymbol constructor) => constructor.Parameters.Length == 1 && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType)
+        && ChangesIn(constructor).All(change => !values.IsOfScalar || (ParameterUses.AlwaysGivenTo(change) as MemberAccessExpressionSyntax)?.Name.Identifier.ValueText == member.Name);
+
+    private SyntaxNode[] ChangesIn(IMethodSymbol constructor) =>
+        DeclarationOf(constructor) is ConstructorDeclarationSyntax code ? [.. code.DescendantNodes().OfType<IdentifierNameSyntax>().Select(name => ChangeAt(name, constructor)).OfType<SyntaxNode>()] : [];
+
     private string MadeBy(IMethodSymbol constructor, Func<IParameterSymbol, string> given, int calls)
     {
         SyntaxNode? declaration = DeclarationOf(constructor);
         var code = declaration as ConstructorDeclarationSyntax;
-        SyntaxNode[] changes = code is null ? [] : [.. code.DescendantNodes().OfType<IdentifierNameSyntax>().Select(name => ChangeAt(name, constructor)).OfType<SyntaxNode>()];
+        SyntaxNode[] changes = ChangesIn(constructor);
         if (changes.Length > 0)
         {
-            return changes.Length == 1 && !member.RunsCode && !code!.DescendantNodes().Any(node => node is ReturnStatementSyntax) && ParameterUses.AlwaysGivenTo(changes[0]) is { } value
+            return changes.Length == 1 && changes[0].GetLastToken().ValueText == member.Name && !member.RunsCode
+                && !code!.DescendantNodes().Any(node => node is ReturnStatementSyntax) && ParameterUses.AlwaysGivenTo(changes[0]) is { } value
                 ? Evaluate(value, constructor, given)
                 : PlainValues.Unknown(changes[0]);
         }
@@ -96,17 +109,25 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
                 : parameter.HasExplicitDefaultValue ? values.Of(parameter) : PlainValues.Unknown(declaration);
     }
 
-    /// <summary>The member itself where a name stands for it and may change it, as any use of an object may; otherwise null.</summary>
+    /// <summary>Where a name stands for the member, or for a property that leads to it, and may change it, as most uses of an object may; otherwise null.</summary>
     private SyntaxNode? ChangeAt(IdentifierNameSyntax name, IMethodSymbol constructor)
     {
-        SyntaxNode? place = name.Identifier.ValueText != member.Name ? null : name.Parent switch
+        string word = name.Identifier.ValueText;
+        SyntaxNode? place = name.Parent switch
         {
             MemberAccessExpressionSyntax access when access.Name == name => access.Expression is InstanceExpressionSyntax ? access : null,
             MemberBindingExpressionSyntax or NameColonSyntax or NameEqualsSyntax or AssignmentExpressionSyntax { Parent: InitializerExpressionSyntax } => null,
-            _ => SyntaxFacts.IsInTypeOnlyContext(name) || constructor.Parameters.Any(parameter => parameter.Name == member.Name) ? null : name,
+            _ => SyntaxFacts.IsInTypeOnlyContext(name) || constructor.Parameters.Any(parameter => parameter.Name == word) ? null : name,
         };
-        return place is not null && (ParameterUses.IsChanged(place) || (!values.IsOfScalar && member.Name != member.Type.Name)) ? place : null;
+        return place is not null
+            && (ParameterUses.IsChanged(place) || (!values.IsOfScalar && word != member.Type.Name && place.Parent is not MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Count" or "Length" }))
+            && (word == member.Name || MachineLevels.Of(constructor.ContainingType).SelectMany(level => level.GetMembers(word)).OfType<IPropertySymbol>().Any(LeadsToMember)) ? place : null;
     }
+
+    private bool LeadsToMember(IPropertySymbol property) => property.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax()).OfType<PropertyDeclarationSyntax>()
+        .SelectMany(declared => declared.ChildNodes()).Where(part => part is AccessorListSyntax or ArrowExpressionClauseSyntax).SelectMany(part => part.DescendantNodes())
+        .Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name
+            && (!values.IsOfScalar || ParameterUses.IsChanged(name.Parent is MemberAccessExpressionSyntax { Expression: InstanceExpressionSyntax } access ? access : name)));
 
     /// <param name="value">An expression.</param>
     /// <param name="scope">The constructor whose parameters it can name.</param>
@@ -121,6 +142,7 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
             ConditionalExpressionSyntax { WhenTrue: ThrowExpressionSyntax } check => Of(check.WhenFalse),
             BinaryExpressionSyntax { OperatorToken.ValueText: "??" } fallback => Of(fallback.Left) is not PlainValues.Null and var first ? first : Of(fallback.Right),
             ConditionalAccessExpressionSyntax access when Of(access.Expression) == PlainValues.Null => PlainValues.Null,
+            CollectionExpressionSyntax { Elements.Count: 1 } copy when copy.Elements[0] is SpreadElementSyntax all && Of(all.Expression) == PlainValues.Empty => PlainValues.Empty,
             _ => values.Of(value)
                 ?? (value.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>().Any(name => ParameterOf(name) is { } parameter && given(parameter) == OfCaller) ? OfCaller : PlainValues.Unknown(value)),
         };

@@ -11,8 +11,8 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
 {
     public const string Default = "default";
     public const string Null = "null";
+    public const string Empty = "[]";
 
-    private const string Empty = "[]";
     private const char UnknownMark = '?';
 
     private readonly ITypeSymbol _bare = DefaultValues.WithoutNullable(type);
@@ -44,6 +44,8 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
     {
         _ when value.IsKind(SyntaxKind.NullLiteralExpression) => Null,
         _ when value.IsKind(SyntaxKind.DefaultLiteralExpression) => CanBeNull ? Null : Default,
+        DefaultExpressionSyntax when !CanBeNull && HasConstants => Default,
+        MemberAccessExpressionSyntax access when !CanBeNull && access.ToString() is "Guid.Empty" or "TimeSpan.Zero" && access.Expression.ToString() == type.Name => Default,
         LiteralExpressionSyntax { Token.Value: { } constant } when HasConstants => Constant(constant),
         PrefixUnaryExpressionSyntax { OperatorToken.ValueText: "-", Operand: LiteralExpressionSyntax { Token.Value: { } number and not (0 or char) } } when HasConstants && Form == TypeForm.Scalar => "-" + Constant(number),
         MemberAccessExpressionSyntax access when Form == TypeForm.Enum && access.Expression.GetLastToken().ValueText == _bare.Name
@@ -58,7 +60,7 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
             Form is not (TypeForm.Object or TypeForm.Packable or TypeForm.Union or TypeForm.Scalar or TypeForm.RawMemory or TypeForm.SetInterface or TypeForm.DictionaryInterface),
         BaseObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null } made => CollectionForms.IsRefilled(Form)
             || (Form is TypeForm.ReadOnlyList or TypeForm.ListInterface && made is ObjectCreationExpressionSyntax { Type: GenericNameSyntax { Identifier.ValueText: "List" } }),
-        MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access => CollectionForms.IsImmutableSequence(Form)
+        MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access => (CollectionForms.IsImmutableSequence(Form) || Form == TypeForm.ImmutableHashSet)
             && access.Expression.DescendantNodesAndSelf().Any(node => node is GenericNameSyntax named && named.Identifier.ValueText == _bare.Name),
         InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access } =>
             Form is TypeForm.Array or TypeForm.RawArray or TypeForm.ReadOnlyList && access.Expression.GetLastToken().ValueText == nameof(Array),

@@ -34,6 +34,11 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return TypeShape.Unsupported(type, "it is an inline array, of which only the first element is a member; use an array or an ImmutableArray");
         }
 
+        if (HasNoSize(type, TypeClassifier.MaxTypeDepth))
+        {
+            return TypeShape.Unsupported(type, "it is a struct that contains itself");
+        }
+
         var members = new List<ObjectMember>();
         if (FindMembers(type, members) is { } problem)
         {
@@ -51,7 +56,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return TypeShape.Unsupported(type, "it has no readable members");
         }
 
-        if (members.Find(member => !member.IsReadable) is { } closed && ClosedTypes.FindObstacle(type) is { } obstacle)
+        if (members.Find(member => !member.IsReadable) is { } closed && ClosedTypes.FindObstacle(type, members) is { } obstacle)
         {
             return TypeShape.Unsupported(type, $"its member {closed.Name} cannot be read from outside, and {obstacle}");
         }
@@ -59,8 +64,8 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         if (FindConstruction(type, members) is not { } shape)
         {
             const string Lack = "it has no accessible constructor from which all members can be set, by parameters of their names or by setters";
-            return members.Count == 0 || members.Exists(member => member.Field is null) ? TypeShape.Unsupported(type, Lack)
-                : ClosedTypes.FindObstacle(type) is { } reason ? TypeShape.Unsupported(type, $"{Lack}, and {reason}")
+            return ClosedTypes.FindObstacle(type, members) is { } reason ? TypeShape.Unsupported(type, $"{Lack}, and {reason}")
+                : !ClosedTypes.CanDoWithoutConstructor(type, members) ? TypeShape.Unsupported(type, Lack)
                 : TypeShape.OfObject(type, new ObjectShape(type.InstanceConstructors[0], [.. members], [], [], []) { IsNeverConstructed = true });
         }
 
@@ -68,6 +73,11 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             ? TypeShape.Unsupported(type, $"its member {required.Name} is required, but is not written, so a reader has no value for it; remove 'required'")
             : TypeShape.OfObject(type, WithoutOwnCode(shape));
     }
+
+    /// <summary>That does not compile, but can be typed.</summary>
+    private static bool HasNoSize(ITypeSymbol type, int depth) => type is INamedTypeSymbol { TypeKind: TypeKind.Struct } value && (depth == 0 || (value.DeclaringSyntaxReferences.IsEmpty || value.IsTupleType
+        ? value.Name is "Nullable" or "ValueTuple" or "KeyValuePair" && value.TypeArguments.Any(part => HasNoSize(part, depth - 1))
+        : value.GetMembers().Any(member => member is IFieldSymbol { IsStatic: false } field && HasNoSize(field.Type, depth - 1))));
 
     private static ISymbol? FindRequiredWithoutValue(INamedTypeSymbol type, ObjectShape shape) =>
         MachineLevels.Of(type).SelectMany(level => level.GetMembers()).FirstOrDefault(member =>

@@ -106,6 +106,11 @@ public sealed class DIKE0012Tests
     [InlineData("class T { P? a; class P { public int N; } }", "not accessible")]
     [InlineData("class T : IProgress { int IProgress.A { get; } } public interface IProgress { int A { get; } }", "cannot be read from outside")]
     [InlineData("class T(int a) { public int Up() => ++a; }", "what it keeps in a")]
+    [InlineData("class T { readonly List<P> a = []; } public class P { public int N; [Transient] public int Cached; }", "nothing would rebuild P.Cached")]
+    [InlineData("class T { int? _hash; public string Code = \"\"; public override int GetHashCode() => _hash ??= Code.GetHashCode(); }", "_hash seems to keep a hash code")]
+    [InlineData("class T { readonly List<int> a = []; public IReadOnlyList<int> A { get; } public T() => A = a.AsReadOnly(); }", "A is a view")]
+    [InlineData("record T { readonly int[] next; T(params int[] all) => next = all; public static readonly T Open = new(1); }", "equal to none of its static ones")]
+    [InlineData("class T { internal T(long a) => A = (int)a; public int A { get; } public static class Known { public static readonly List<T> All = []; } }", "equal to none of its static ones")]
     public async Task ClosedType_IsMoreThanItsFields_IsRefused(string types, string words)
     {
         using var project = new UserProject($"public {types} [StateMachine] public partial class M {{ public T? Held; }}");
@@ -120,5 +125,23 @@ public sealed class DIKE0012Tests
             "public class T(int n) { readonly HashSet<string> a = new(n, StringComparer.OrdinalIgnoreCase); } [StateMachine] public partial class M { T? held; [Command] public void A() => held = new(1); }");
 
         Assert.Contains(await project.DiagnosticsAsync(), diagnostic => diagnostic.Id == "DIKE0017");
+    }
+
+    [Theory]
+    [InlineData(SeenAs.Source)]
+    [InlineData(SeenAs.Assembly)]
+    [InlineData(SeenAs.ReferenceAssembly)]
+    public async Task ClosedType_HasABaseClassInAnotherProjectAndNoConstructor_IsRefused(SeenAs seenAs) => Assert.Contains(
+        await SharedProject.DiagnosticsAsync("public abstract class Shared { [Transient] readonly List<int> events = []; }", seenAs, "Own? held; public class Own : Shared { int n; Own() { } }"),
+        diagnostic => diagnostic.Id == "DIKE0012");
+
+    [Theory]
+    [InlineData("E")]
+    [InlineData("(int, E?)")]
+    public async Task Struct_ContainsItself_IsRefusedAndCrashesNothing(string type)
+    {
+        using var project = new UserProject($"public struct E {{ public {type} Next; }} [StateMachine] public partial class M {{ [Command] public void A(E e) {{ }} }}");
+
+        Assert.Equal(["CS0523", "DIKE0012"], (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Order());
     }
 }

@@ -48,4 +48,9 @@ public sealed class DIKE0037Tests
     [InlineData("static readonly List<string> None = []; [Query] public Order A(bool any) => new() { Notes = any ? current.Notes : None };")]
     [InlineData("static readonly Order Usual = new(); [Command] public void A(string s) { Order o = orders.GetValueOrDefault(s) ?? Usual; if (o == Usual) o = new(); orders[s] = o; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    [Fact]
+    public async Task SharedHasher_UnderALock_IsNotReported() => Assert.DoesNotContain(
+        await AnalyzerRun.DiagnosticsAsync(Shop.Source("static readonly SHA256 Sha = SHA256.Create(); [Command] public byte[] A(byte[] data) { lock (Sha) return Sha.ComputeHash(data); }")),
+        diagnostic => diagnostic.Id == "DIKE0037");
 }

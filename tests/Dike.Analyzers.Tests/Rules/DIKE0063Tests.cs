@@ -37,6 +37,7 @@ public sealed class DIKE0063Tests
     [InlineData("readonly HashSet<Lease> held = []; [Query] public int A() => [|leases.Except(held)|].Count() + ([|held.Overlaps(leases)|] ? 1 : 0);")]
     [InlineData("record Rules(ImmutableArray<int> All); record Set(Rules Of); Set draft = new(new([])), live = new(new([])); [Command] public bool A() => [|draft == live|];")]
     [InlineData("record Pair(Lease A); Pair? top; readonly List<Pair> pairs = []; [Command] public bool A() => [|pairs.Remove(top!)|];")]
+    [InlineData("record Stage(int[] Next); static readonly Stage Open = new([1]); Stage stage = Open; [Command] public bool A() => [|stage == Open|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]
@@ -58,5 +59,6 @@ public sealed class DIKE0063Tests
     [InlineData("readonly Queue<Lease> line = []; [Command] public bool A() => line.TryDequeue(out Lease? next) && line.Contains(next);")]
     [InlineData("[Command] public int A(Lease[] given) => leases.Except(given).Count() + leases.Except(leases.Take(1)).Count() + items.Except([first]).Count();")]
     [InlineData("sealed record Rules(ImmutableArray<int> All) { public bool Equals(Rules? other) => All.SequenceEqual(other!.All); public override int GetHashCode() => 0; } Rules? a, b; [Command] public bool A() => a == b;")]
+    [InlineData("record Stage(int[] Next); Stage? now, next; [Command] public bool A() => now == next;")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
 }

@@ -102,7 +102,7 @@ public sealed class DIKE0070Tests
     [InlineData("public int Z = 1;", "int A;", "int A = 5;")]
     [InlineData("public int Z = 1; public Owner() { A = 1; }", "A = 1", "A = 2")]
     [InlineData("public int Z; public Owner() { A = 1; Z = 1; }", "A = 1", "A = 2")]
-    [InlineData("public int Z; public Owner() { } public Owner(int n) { Z = n; }", "Z = n", "Z = -n")]
+    [InlineData("public int Z; public Owner() { } public Owner(int z) { Z = z; }", "Z = z", "Z = -z")]
     [InlineData("public int Z; public Owner() => Set(1); void Set(int n) => Z = n; void Set(long n) => Z = 2; void Set(byte n) => Z = 3;",
         "void Set(long n) => Z = 2; void Set(byte n) => Z = 3;", "void Set(byte n) => Z = 3; void Set(long n) => Z = 2;")]
     public async Task Change_LeavesTheValue_IsQuiet(string member, string before, string after)

@@ -31,6 +31,9 @@ public sealed class AppendedMemberTests
     [InlineData("record T(int Z«, List<int>? A = null») : B(Z) { «public List<int> A { get; init; } = A ?? [];» } public abstract record B(int Z) { " + Check + " }", "A: []")]
     [InlineData("class T { public T() { } public T(int z«, int a = 3») { Z = z; «A = a;» } " + Settable + " «public int A = 3;» }", "A: 3")]
     [InlineData("class T { public T(int z) => Z = z; «public T(string a) => A = a.Length;» " + Settable + " «public int A;» }", "A: 0")]
+    [InlineData("class T { private T() { } public T(int z«, int a = 3») { Z = z; «A = a;» } " + Settable + " «public int A { get; }» }", "A: 3")]
+    [InlineData("class T { public T(int z«, int[]? a = null») { Z = z; «A = [.. a ?? []]; if (A.Length > 5) throw new FormatException();» } " + Settable + " «public int[] A;» }", "A: []")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A;» } " + Settable + " «public int A = 3;» }", "A: 3")]
     public void Import_MemberThatAConstructorFillsWasAppended_IsAsInAReplayAndNothingIsRefused(string types, string pattern) => AssertAppended(types, pattern);
 
     [Theory]
@@ -70,6 +73,9 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T() { } public T(int z«, int a = 3») { Z = z; «A = a;» } " + Settable + " «public int A { get; set; }» }")]
     [InlineData("record T(int Z«, int A = 3») { public T(long z) : this((int)z«, 0») { } public int Z { get; set; } = Z; }")]
     [InlineData("class T { public T(int z, T? up = null) { Z = z; «A = up is null ? 1 : 2;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T() { } public T(int z) { Z = z; «A = z;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T last) { Z = last.Z; «A = last.A + 1;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T(int z) { Z = z; «Limit = 10;» } " + Settable + " «public int A; public int Limit { get => A; set => A = value + 1; }» }")]
     public void Contract_MemberThatAReaderCannotMakeUp_HasNoValueInOldData(string types) =>
         Assert.Matches(@"\nM member \{T\}\.A \| 2 \| [^=\n]+\n", Builds(types, "").Next.Contract.Text);
 
@@ -85,6 +91,9 @@ public sealed class AppendedMemberTests
     [InlineData("System.Collections.Immutable.ImmutableArray<int> A = [];", "System.Collections.Immutable.ImmutableArray<int> A = System.Collections.Immutable.ImmutableArray<int>.Empty;")]
     [InlineData("(int, int)? A;", "(int, int)? A = null;")]
     [InlineData("List<int> A = [];", "List<int> A = new();")]
+    [InlineData("Guid A;", "Guid A = Guid.Empty;")]
+    [InlineData("int A;", "int A = default(int);")]
+    [InlineData("System.Collections.Immutable.ImmutableHashSet<int> A = [];", "System.Collections.Immutable.ImmutableHashSet<int> A = System.Collections.Immutable.ImmutableHashSet<int>.Empty;")]
     public void Contract_AnotherSpellingOfTheInitializer_IsTheSame(string one, string other)
     {
         Assert.Equal(TextOf(one), TextOf(other));

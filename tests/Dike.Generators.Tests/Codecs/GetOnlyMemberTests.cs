@@ -173,6 +173,12 @@ public sealed class GetOnlyMemberTests
     [InlineData(
         "struct T(int n) { public int N { get; } = 9 / n; public P A { get; init; } } struct P { private int _x; public int Up() => ++_x; public int X => _x; }",
         "new(3)", "P p = default; p.Up(); t = t with { A = p };", "t is { N: 3, A.X: 1 }")]
+    [InlineData(
+        "readonly struct T(int n, P a) { public int N { get; } = n > 0 ? n : throw new FormatException(); public P A { get; } = a; } readonly struct P(string x) { readonly string _x = x; public string X => _x; }",
+        "default", "", "t is { N: 0, A.X: null }")]
+    [InlineData(
+        "readonly struct T(int n, P a) { public int N { get; } = n; public P A { get; } = a; } readonly struct P(string x) { readonly string _x = x; public string X => _x; }",
+        "new(0, new(\"a\"))", "", "t.A.X == \"a\"")]
     public void Import_MemberThatCannotBeReadFromOutside_IsRestored(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
     [Theory]
@@ -182,6 +188,9 @@ public sealed class GetOnlyMemberTests
         "new([1], 2) { B = \"b\" }", "", "t is { A: [1, 2], B: \"b\" }")]
     [InlineData("class T(string name) { private readonly Dictionary<string, int> _a = new() { [name] = 1 }; public int Of(string key) => _a[key]; }", "new(\"a\")", "", "t.Of(\"a\") == 1")]
     [InlineData("record T { private T(int a) => A = a; public static readonly T One = new(1); public int A { get; } }", "T.One", "", "t == T.One")]
+    [InlineData(
+        "class T { private T(int a) => A = a; public static readonly T One = new(1); public int A { get; } public override bool Equals(object? o) => (o as T)?.A == A; public override int GetHashCode() => A; }",
+        "T.One", "", "t.Equals(T.One)")]
     public void Import_NoConstructorTakesTheMembers_NoneIsRun(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
     [Fact]

@@ -41,6 +41,17 @@ public sealed class OtherProjectTests
             later: "public class T(string id, int n) { public string Id => id; public int N => n; }"),
         "M"));
 
+    [Fact]
+    public void Import_DataFromBeforeAParameterWasAppended_KeepsWhatTheConstructorMakesOfItsDefault()
+    {
+        const string Library = "public class T(int z, int a = 0) { public int Z { get; } = z; public int A { get; } = a > 0 ? a : 9; }";
+        MachineProbe old = MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf("new(1)", "true"), "public class T(int z) { public int Z { get; } = z; }"), "M");
+
+        object restored = MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf("new(1)", "t.A == 9"), Library, contracts: old.Contract.Text), "M").Import(old.Export(old.Create()));
+
+        Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
+    }
+
     private static string MachineOf(string value, string holds) => $"[StateMachine] public partial class M {{ public T t = {value}; public bool Holds() => {holds}; }}";
 
     private static void AssertRestored(MachineProbe probe)

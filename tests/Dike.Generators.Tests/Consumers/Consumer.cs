@@ -122,11 +122,11 @@ internal sealed class Consumer
     }
 
     /// <summary>As <see cref="Load()"/>, for a project that is built against the reference assembly of a library and runs with that library, or with a later version of it.</summary>
-    public static Assembly LoadWithLibrary(string source, string library, string? later = null)
+    public static Assembly LoadWithLibrary(string source, string library, string? later = null, string contracts = "")
     {
         EmitOptions surface = new(metadataOnly: true, includePrivateMembers: false);
         using MemoryStream reference = Emit(Compile(library).WithAssemblyName("Library"), surface);
-        Consumer project = Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)));
+        Consumer project = Run(Driver().AddAdditionalTexts([new ContractFile(contracts)]), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)));
         return Load(Compile(later ?? library).WithAssemblyName("Library"), project._output);
     }
 

@@ -34,6 +34,16 @@ public sealed class ContractCommandTests : IDisposable
         Assert.Equal(line + "\n", _cli.Output);
     }
 
+    /// <summary>Between two builds nobody can tell it from a reuse, and nodes must not refuse each other for it.</summary>
+    [Fact]
+    public async Task Diff_NameOfAnEnumIsAnother_IsCompatible()
+    {
+        const string Old = "M machine | key | 1 | 1\nM state kind | 1 | {Kind}\nM type {Kind} | enum Int32\nM member {Kind}.Cash | 0 | value\n";
+
+        Assert.Equal(0, await _cli.RunAsync("contract", "diff", Write("old.txt", Old), Write("new.txt", Old.Replace("Cash", "Coins", StringComparison.Ordinal))));
+        Assert.Contains("the names of {Kind} have changed", _cli.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Diff_Json_IsOneDocument()
     {
