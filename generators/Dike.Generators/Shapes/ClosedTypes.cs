@@ -28,7 +28,7 @@ internal static class ClosedTypes
     private static bool IsHashCode(ObjectMember member, INamedTypeSymbol type) => !member.IsReadable && member.Name.ToUpperInvariant().Contains("HASH")
         && ((member.Type as INamedTypeSymbol)?.TypeArguments.FirstOrDefault() ?? member.Type).SpecialType == SpecialType.System_Int32 && Overrides(type, nameof(GetHashCode));
 
-    private static bool IsView(ObjectMember member, INamedTypeSymbol type, List<ObjectMember> members) => member.Type.TypeKind == TypeKind.Interface && (
+    private static bool IsView(ObjectMember member, INamedTypeSymbol type, List<ObjectMember> members) => member.Type is { TypeKind: TypeKind.Interface } or { Name: "Memory" or "ReadOnlyMemory" } && (
         from level in MachineLevels.Of(type)
         from part in level.DeclaringSyntaxReferences
         from assignment in part.GetSyntax().DescendantNodes(node => node is not MethodDeclarationSyntax).OfType<AssignmentExpressionSyntax>()

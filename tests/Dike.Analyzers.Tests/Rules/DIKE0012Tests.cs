@@ -109,6 +109,7 @@ public sealed class DIKE0012Tests
     [InlineData("class T { readonly List<P> a = []; } public class P { public int N; [Transient] public int Cached; }", "nothing would rebuild P.Cached")]
     [InlineData("class T { int? _hash; public string Code = \"\"; public override int GetHashCode() => _hash ??= Code.GetHashCode(); }", "_hash seems to keep a hash code")]
     [InlineData("class T { readonly List<int> a = []; public IReadOnlyList<int> A { get; } public T() => A = a.AsReadOnly(); }", "A is a view")]
+    [InlineData("class T { readonly byte[] all = [0]; Memory<byte> free; public T() => free = all; }", "free is a view")]
     [InlineData("record T { readonly int[] next; T(params int[] all) => next = all; public static readonly T Open = new(1); }", "equal to none of its static ones")]
     [InlineData("class T { internal T(long a) => A = (int)a; public int A { get; } public static class Known { public static readonly List<T> All = []; } }", "equal to none of its static ones")]
     public async Task ClosedType_IsMoreThanItsFields_IsRefused(string types, string words)
