@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using System.Composition;
 using Dike.Analyzers;
+using Dike.Analyzers.Contracts;
+using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
 using Dike.Compatibility;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeActions;
 using Microsoft.CodeAnalysis.CodeFixes;
@@ -40,15 +43,27 @@ public sealed class ContractFixProvider : CodeFixProvider
         var shipped = new ContractSet((await shippedFile.GetTextAsync(cancellation).ConfigureAwait(false)).ToString());
         SourceText before = await unshippedFile.GetTextAsync(cancellation).ConfigureAwait(false);
         var unshipped = new ContractSet(before.ToString());
-        var present = new ContractSet([.. diagnostics.Select(diagnostic => diagnostic.Properties[ContractAnalyzer.LinesProperty]!).Distinct()]);
+        var present = new ContractSet([.. diagnostics.Select(diagnostic => diagnostic.Properties[MachineContract.LinesProperty]!).Distinct()]);
+        Compilation compilation = (await project.GetCompilationAsync(cancellation).ConfigureAwait(false))!;
 
         // Comments stay, and so does what cannot be read: it is somebody's to correct.
         IEnumerable<string> kept = before.Lines.Select(line => line.ToString().Trim()).Where(line => line.Length > 0 && (line[0] == '#' || ContractLine.Parse(line) is null));
         IEnumerable<ContractSheet> sheets = unshipped.Sheets.Where(sheet => present.Find(sheet.Machine) is null)
-            .Concat(present.Sheets.Select(sheet => Unshipped(shipped.Find(sheet.Machine), sheet)))
+            .Concat(WithBodies(present, compilation, cancellation).Select(sheet => Unshipped(shipped.Find(sheet.Machine), sheet)))
             .OrderBy(sheet => sheet.Machine, StringComparer.Ordinal);
         string text = string.Concat(kept.Select(line => line + "\n")) + string.Concat(sheets);
         return unshippedFile.Project.Solution.WithAdditionalDocumentText(unshippedFile.Id, SourceText.From(text, before.Encoding));
+    }
+
+    private static IEnumerable<ContractSheet> WithBodies(ContractSet present, Compilation compilation, CancellationToken cancellation)
+    {
+        KnownTypes types = KnownTypes.TryCreate(compilation)!;
+        DeterminismEngine engine = new DeterminismEngine(compilation, types).With(cancellation);
+        return from type in types.MachinesIn(compilation.Assembly.GlobalNamespace)
+               let attribute = types.MachineAttribute(type)!
+               let sheet = present.Find(SymbolNames.WireNameOf(type, attribute))
+               where sheet is not null
+               select new BodyHashes(MachineShape.Of(type, attribute, compilation), engine).AddTo(sheet);
     }
 
     private static ContractSheet Unshipped(ContractSheet? shipped, ContractSheet present)

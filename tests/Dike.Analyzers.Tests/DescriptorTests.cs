@@ -9,7 +9,7 @@ namespace Dike.Analyzers.Tests;
 public sealed class DescriptorTests
 {
     private static readonly DiagnosticDescriptor[] Descriptors =
-        [.. new DiagnosticAnalyzer[] { new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new ProofHintAnalyzer() }.SelectMany(analyzer => analyzer.SupportedDiagnostics)];
+        [.. new DiagnosticAnalyzer[] { new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer() }.SelectMany(analyzer => analyzer.SupportedDiagnostics).Distinct()];
 
     public static TheoryData<string> Rules { get; } = [.. Descriptors.Select(descriptor => descriptor.Id)];
 

@@ -13,7 +13,7 @@ namespace Dike.Analyzers.Tests;
 /// <summary>What an editor needs: answers for one open file, fixes that keep its layout, and no cost where there is nothing to check.</summary>
 public sealed class EditorTests
 {
-    private static readonly ImmutableArray<DiagnosticAnalyzer> Analyzers = [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new ProofHintAnalyzer()];
+    private static readonly ImmutableArray<DiagnosticAnalyzer> Analyzers = [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer()];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

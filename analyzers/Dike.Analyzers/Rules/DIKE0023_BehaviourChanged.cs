@@ -14,6 +14,6 @@ internal static class DIKE0023_BehaviourChanged
         RuleCategory.Contract,
         DiagnosticSeverity.Info,
         isEnabledByDefault: true,
-        description: "The body of a command, or of a member of the machine that it uses, differs from the recorded one. Replicas with the old and the new build, or a replay of the log, may then reach different states.",
+        description: "The body of a command, or of code of the project that it runs, differs from the recorded one. Replicas with the old and the new build, or a replay of the log, may then reach different states.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 }

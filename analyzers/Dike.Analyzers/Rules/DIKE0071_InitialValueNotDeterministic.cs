@@ -1,4 +1,5 @@
 using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Contracts;
 using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -50,9 +51,92 @@ public sealed class DIKE0023Tests
 
         await project.EditAsync(before, after);
 
-        Assert.Equal(
-            commands.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(command => ("DIKE0023", $"the body of command {command} ")),
-            (await project.DiagnosticsAsync()).Select(diagnostic => (diagnostic.Id, Regex.Match(diagnostic.GetMessage(null), @"the body of command \w+ ").Value)).Order());
+        Assert.Equal(commands, await ChangedCommandsAsync(project));
+    }
+
+    [Theory]
+    [InlineData("n * Percent", "n * Percent + 1", "Pay")]
+    [InlineData("Base = 2", "Base = 3", "Pay")]
+    [InlineData("int floor = 1", "int floor = 2", "Pay")]
+    [InlineData("[5, 6]", "[5, 7]", "Look")]
+    [InlineData("=> Steps[0]", "=> Steps[1]", "Look")]
+    [InlineData("n > 9", "n > 8", "Check")]
+    [InlineData("Limit = 100", "Limit = 101", "Check")]
+    [InlineData("a.Cents + b.Cents", "a.Cents - b.Cents", "Sum")]
+    [InlineData("Priority = 5", "Priority = 6", "Open")]
+    [InlineData("Start() => 4", "Start() => 5", "Pay")]
+    [InlineData("Seed() => 11", "Seed() => 12", "Check Look Mail Open Pay Sum")]
+    [InlineData("Gold = 2", "Gold = 3", "Look")]
+    [InlineData("n > DateTime.UtcNow.Day", "n > DateTime.UtcNow.Month", "")]
+    [InlineData("Console.WriteLine(n)", "Console.WriteLine(-n)", "")]
+    [InlineData("Unused() => 1", "Unused() => 2", "")]
+    [InlineData("n * Percent", "n /* in hundredths */ *Percent", "")]
+    public async Task Edit_OfOtherCodeOfTheProject_CountsForWhoRunsIt(string before, string after, string commands)
+    {
+        using UserProject project = await UserProject.ShippedAsync("""
+            static class Fees
+            {
+                const int Base = 2, Percent = Base + 1;
+                static readonly int[] Steps = [5, 6];
+                public static int First => Steps[0];
+                public static int Of(int n, int floor = 1) => Math.Max(floor, n * Percent);
+                public static int Start() => 4;
+                public static int Seed() => 11;
+                public static int Unused() => 1;
+                public static Order Urgent(this int id) => new(id) { Priority = 5 };
+            }
+            enum Tier { Gold = 2 }
+            interface IRule { bool Holds(int n); }
+            sealed class Large : IRule { readonly int Limit = 100; public bool Holds(int n) => n > 9 && n < Limit; }
+            sealed class OfHost : IRule { public bool Holds(int n) => n > DateTime.UtcNow.Day; }
+            static class Mailer { public static void Send(int n) => Console.WriteLine(n); }
+            public record Order(int Id) { public int Priority { get; init; } }
+            public readonly record struct Money(long Cents) { public static Money operator +(Money a, Money b) => new(a.Cents + b.Cents); }
+            [StateMachine] partial class M
+            {
+                static readonly IRule Rule = new Large();
+                int paid = Fees.Start(), seed; Money total; Order? order;
+                public M() => seed = Fees.Seed();
+                [Command] public void Pay(int n) => paid += Fees.Of(n);
+                [Command] public int Look() => Fees.First + (int)Tier.Gold;
+                [Command] public bool Check(int n) => Rule.Holds(n);
+                [Command] public void Sum(Money more) => total += more;
+                [Command] public void Open(int id) => order = id.Urgent();
+                [Command] public Reply<int> Mail(int n) => Reply.With(n).Then(_ => Mailer.Send(n));
+            }
+            """);
+
+        await project.EditAsync(before, after);
+
+        Assert.Equal(commands, await ChangedCommandsAsync(project));
+    }
+
+    [Theory]
+    [InlineData("record Order(int Id)", "record Order(int Id, int Rank = 0)")]
+    [InlineData("int count;", "int count, first = Fees.Start();")]
+    [InlineData("Open(int id)", "Open(int id, int rank = 0)")]
+    public async Task WhatIsOnlyAppended_ChangesNoCommand(string before, string after)
+    {
+        using UserProject project = await UserProject.ShippedAsync("""
+            static class Fees { public static int Start() => 4; }
+            public record Order(int Id);
+            [StateMachine] partial class M { Order? order; int count; [Command] public int Open(int id) { order = new Order(id); return ++count; } }
+            """);
+
+        await project.EditAsync(before, after);
+
+        Assert.Equal("DIKE0022", Assert.Single(await project.DiagnosticsAsync()).Id);
+    }
+
+    [Fact]
+    public async Task ChangedHelper_IsRecordedByTheFix()
+    {
+        using UserProject project = await UserProject.ShippedAsync("static class Fees { public static int Of(int n) => n; } [StateMachine] partial class M { [Command] public int Pay(int n) => Fees.Of(n); }");
+        await project.EditAsync("=> n;", "=> -n;");
+
+        Assert.True(await project.FixAllAsync(new ContractFixProvider()));
+
+        Assert.Empty(await project.DiagnosticsAsync());
     }
 
     [Theory]
@@ -71,4 +155,8 @@ public sealed class DIKE0023Tests
 
         Assert.Equal("DIKE0023", Assert.Single(await project.DiagnosticsAsync()).Id);
     }
+
+    private static async Task<string> ChangedCommandsAsync(UserProject project) => string.Join(
+        ' ',
+        (await project.DiagnosticsAsync()).Select(said => said.Id == "DIKE0023" ? Regex.Match(said.GetMessage(null), @"the body of command (\w+) ").Groups[1].Value : said.ToString()).Order());
 }

@@ -35,7 +35,7 @@ public sealed class DIKE0064Tests
 
     /// <summary>One rule above that, and every build would try all proofs.</summary>
     [Fact]
-    public void Analyzer_HasNothingButInfos() => Assert.All(new ProofHintAnalyzer().SupportedDiagnostics, rule => Assert.Equal(DiagnosticSeverity.Info, rule.DefaultSeverity));
+    public void Analyzer_HasNothingButInfos() => Assert.All(new HintAnalyzer().SupportedDiagnostics, rule => Assert.Equal(DiagnosticSeverity.Info, rule.DefaultSeverity));
 
     [Theory]
     [InlineData("[Command]", "[Command(Proven = true)]")]

@@ -40,7 +40,7 @@ internal static class AnalyzerRun
             (exception, analyzer, _) => failures.Enqueue($"{analyzer}: {exception}"),
             concurrentAnalysis: true,
             logAnalyzerExecutionTime: false);
-        CompilationWithAnalyzers run = compilation.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ProofHintAnalyzer()], options);
+        CompilationWithAnalyzers run = compilation.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new HintAnalyzer()], options);
         ImmutableArray<Diagnostic> diagnostics = await run.GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
         Assert.Empty(failures);
         Assert.DoesNotContain(diagnostics, diagnostic => diagnostic.Id == "AD0001");

@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Dike.Analyzers;
+namespace Dike.Analyzers.Contracts;
 
 /// <summary>An initializer or a statement of a constructor, with all code of the project that it names, and so on. Constants count by their values, wherever they are declared.</summary>
 internal sealed class CodeTrace

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Contracts;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
 using Microsoft.CodeAnalysis;
@@ -7,16 +8,17 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Dike.Analyzers;
 
 /// <summary>
-/// Tries the proofs that nobody has asked for. It is an analyzer of its own because the compiler does not run one that has nothing but infos: editors show the hint, and builds do not pay for it.
+/// Tries the proofs that nobody has asked for, and finds the handlers whose code is not the recorded one. It is an analyzer of its own because the compiler does not run one that has nothing but infos:
+/// editors show the hints, and builds do not pay for them.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-public sealed class ProofHintAnalyzer : DiagnosticAnalyzer
+public sealed class HintAnalyzer : DiagnosticAnalyzer
 {
     /// <summary>Defined by <c>Dike.targets</c> where marks count.</summary>
     private const string MarksCount = "DIKE_PROOFS";
 
     /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [DIKE0064_CouldBeProven.Descriptor];
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [DIKE0022_ContractExtended.Descriptor, DIKE0023_BehaviourChanged.Descriptor, DIKE0064_CouldBeProven.Descriptor];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -28,9 +30,20 @@ public sealed class ProofHintAnalyzer : DiagnosticAnalyzer
 
     private static void OnCompilationStart(CompilationStartAnalysisContext context)
     {
-        if (context.Compilation.Defines(MarksCount) && KnownTypes.IfMachinesIn(context.Compilation) is { } types)
+        if (KnownTypes.IfMachinesIn(context.Compilation) is not { } types)
         {
-            var engine = new DeterminismEngine(context.Compilation, types);
+            return;
+        }
+
+        var engine = new DeterminismEngine(context.Compilation, types);
+        if (new ContractRecord(context.Compilation, types, context.Options, context.CancellationToken) is { Files.Length: > 0 } record)
+        {
+            context.RegisterSymbolAction(
+                type => record.Hold((INamedTypeSymbol)type.Symbol, type.CancellationToken)?.ChangesOfBodies(engine.With(type.CancellationToken)).ToList().ForEach(type.ReportDiagnostic), SymbolKind.NamedType);
+        }
+
+        if (context.Compilation.Defines(MarksCount))
+        {
             ILookup<SyntaxTree, INamedTypeSymbol> machines = types.MachinesIn(context.Compilation.Assembly.GlobalNamespace).ByFile();
             context.RegisterSemanticModelAction(file => machines[file.SemanticModel.SyntaxTree]
                 .SelectMany(machine => DIKE0064_CouldBeProven.Check(machine, file.SemanticModel.SyntaxTree, engine.With(file.CancellationToken))).ToList().ForEach(file.ReportDiagnostic));

@@ -4,7 +4,7 @@ using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
-namespace Dike.Analyzers;
+namespace Dike.Analyzers.Contracts;
 
 /// <summary>The names of the elements of tuples, for the contract files. Codecs know none, so two of one type could change places without a trace in any other line.</summary>
 internal static class TupleNames

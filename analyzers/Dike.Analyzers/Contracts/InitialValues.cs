@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
-namespace Dike.Analyzers;
+namespace Dike.Analyzers.Contracts;
 
 /// <summary>
 /// What a new object has in its appended members, for the contract files. That stands for the member in all data that lack it, so it must never change. It is spelled as a value where

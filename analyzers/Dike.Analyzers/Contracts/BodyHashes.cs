@@ -1,15 +1,18 @@
 using System.Text;
+using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
+using Dike.Compatibility;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Dike.Analyzers;
+namespace Dike.Analyzers.Contracts;
 
 /// <summary>
 /// A hash of what a handler says: its tokens, those of the constructors, which make what it starts from, and those of the members that these name, and so on. Members are those of the machine,
 /// and of the project's types that it writes. By names alone, so a local that is called like a member brings that member in; that costs a hint too many at worst.
+/// What else it runs in the project, <see cref="ReachedCode"/> adds.
 /// </summary>
 internal sealed class BodyHashes
 {
@@ -21,44 +24,59 @@ internal sealed class BodyHashes
     /// <summary>With the name of a type behind it, the name of that type's constructors; alone, of those of all types, which a <c>new(…)</c> may mean.</summary>
     private const string New = "new ";
 
+    private readonly MachineShape _machine;
+    private readonly DeterminismEngine _engine;
+    private readonly ReachedCode _reached;
     private readonly ILookup<string, SyntaxNode> _bodies;
     private readonly ILookup<string, SyntaxNode> _ofTypes;
     private readonly Dictionary<SyntaxNode, (string Text, HashSet<string> Names)> _read = [];
 
-    public BodyHashes(MachineShape machine)
+    public BodyHashes(MachineShape machine, DeterminismEngine engine)
     {
+        INamedTypeSymbol[] written =
+        [
+            .. TypePart.AllOf(machine).Where(part => part.IsCompared).Concat(TypePart.OfArguments(machine)).Select(part => part.Shape.Type.OriginalDefinition).OfType<INamedTypeSymbol>()
+                .Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default),
+        ];
+        (_machine, _engine, _reached) = (machine, engine, new ReachedCode(machine.Type, written, engine));
         _bodies = BodiesOf(MachineLevels.Of(machine.Type)).ToLookup(body => body.Name, body => body.Code, StringComparer.Ordinal);
-        _ofTypes = TypePart.AllOf(machine).Where(part => part.IsCompared).Concat(TypePart.OfArguments(machine)).Select(part => part.Shape.Type.OriginalDefinition).OfType<INamedTypeSymbol>()
-            .Where(type => type.TypeKind != TypeKind.Enum).Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default)
-            .SelectMany(type => CodeOf(type, machine.Type.ContainingAssembly)).Distinct().ToLookup(body => OfType + body.Name, body => body.Code, StringComparer.Ordinal);
+        _ofTypes = written.Where(type => type.TypeKind != TypeKind.Enum).SelectMany(type => CodeOf(type, machine.Type.ContainingAssembly)).Distinct()
+            .ToLookup(body => OfType + body.Name, body => body.Code, StringComparer.Ordinal);
     }
 
-    public string Of(IMethodSymbol handler, CancellationToken cancellationToken)
+    public ContractSheet AddTo(ContractSheet sheet) => new(
+        sheet.Machine,
+        sheet.Lines.Concat(_machine.Handlers.Select(handler => sheet.Find(LineKind.Command, handler.WireName)?.WithBody(Of(handler.Method))).OfType<ContractLine>()));
+
+    public static string HashOf(IEnumerable<string> texts) => WireNames.HexHashOf(string.Join("\n", texts.Select(WithoutReturns))).Substring(0, Digits);
+
+    public static bool IsBody(SyntaxNode part, string member) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax
+        || (member == WellKnownMemberNames.InstanceConstructorName && part is ConstructorInitializerSyntax or ParameterListSyntax or BaseListSyntax);
+
+    private string Of(IMethodSymbol handler)
     {
-        var bodies = new List<string>();
+        (List<string> texts, HashSet<SyntaxNode> named) = ([], []);
         var seen = new HashSet<string>(StringComparer.Ordinal) { handler.Name, WellKnownMemberNames.InstanceConstructorName, WellKnownMemberNames.StaticConstructorName };
         for (var open = new Stack<string>(seen); open.Count > 0;)
         {
-            cancellationToken.ThrowIfCancellationRequested();
+            _engine.Cancellation.ThrowIfCancellationRequested();
             string name = open.Pop();
             foreach (SyntaxNode body in _bodies[name].Concat(_ofTypes[name]))
             {
-                (string text, HashSet<string> names) = _read.TryGetValue(body, out (string, HashSet<string>) known) ? known : _read[body] = Read(body);
-                bodies.Add(name == handler.Name ? text : name + text);
-                foreach (string next in names.Where(seen.Add))
+                named.Add(body);
+                texts.Add(name == handler.Name ? Known(body).Text : name + Known(body).Text);
+                foreach (string next in Known(body).Names.Where(seen.Add))
                 {
                     open.Push(next);
                 }
             }
         }
 
-        return HashOf(bodies.Select(WithoutReturns).OrderBy(body => body, StringComparer.Ordinal));
+        texts.AddRange(_reached.From(handler, seen).Where(part => !part.Code.AncestorsAndSelf().Any(named.Contains)).Select(part => part.Name + Known(part.Code).Text));
+        return HashOf(texts.Select(WithoutReturns).OrderBy(text => text, StringComparer.Ordinal));
     }
 
-    public static string HashOf(IEnumerable<string> texts) => WireNames.HexHashOf(string.Join("\n", texts.Select(WithoutReturns))).Substring(0, Digits);
-
-    public static bool IsBody(SyntaxNode part, string member) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax
-        || (member == WellKnownMemberNames.InstanceConstructorName && part is ConstructorInitializerSyntax or ParameterListSyntax or BaseListSyntax);
+    private (string Text, HashSet<string> Names) Known(SyntaxNode body) => _read.TryGetValue(body, out (string, HashSet<string>) known) ? known : _read[body] = Read(body);
 
     private static IEnumerable<(string Name, SyntaxNode Code)> BodiesOf(IEnumerable<INamedTypeSymbol> levels) =>
         from member in levels.SelectMany(level => level.GetMembers())

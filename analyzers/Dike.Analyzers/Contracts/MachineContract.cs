@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.Rules;
+using Dike.Compatibility;
+using Dike.Generators.Models;
+using Dike.Generators.Parsing;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Contracts;
+
+/// <summary>The contract of one machine, made just as the generator does, beside the recorded one.</summary>
+internal sealed class MachineContract
+{
+    /// <summary>The property of a diagnostic that holds <see cref="Present"/>, for the fix.</summary>
+    public const string LinesProperty = "Lines";
+
+    private readonly ContractSheet? _recorded;
+    private readonly IReadOnlyList<ContractChange> _changes;
+
+    public MachineContract(MachineShape machine, ContractSet files, Compilation compilation, CancellationToken cancellation)
+    {
+        ContractSheet bare = LinesOf(RecordedIds.Apply(MachineParser.Parse(machine, compilation, cancellation), files), compilation);
+        (Machine, Values) = (machine, new InitialValues(machine, compilation, cancellation));
+        Present = new ContractSheet(machine.WireName, bare.Lines.Select(Values.AddTo).Concat(TupleNames.Of(machine, bare)));
+        _recorded = files.Find(machine.WireName);
+        _changes = ContractDiff.Of(_recorded, Present, isOlderRecord: true);
+    }
+
+    public MachineShape Machine { get; }
+
+    public InitialValues Values { get; }
+
+    /// <summary>Without the hashes of bodies, which take most of the time.</summary>
+    public ContractSheet Present { get; }
+
+    /// <summary>Whoever records a harmless change must not record a break along with it, so beside one nothing else is said.</summary>
+    private bool IsBroken => _changes.Any(change => change.Verdict == ChangeVerdict.Incompatible);
+
+    public IEnumerable<Diagnostic> ChangesOfData() => Say(
+        IsBroken ? _changes.Where(change => change.Verdict == ChangeVerdict.Incompatible)
+        : _changes.Count == 0 && FindLack() is { } lack ? [new ContractChange(ChangeVerdict.Compatible, lack, "")]
+        : _changes);
+
+    public IEnumerable<Diagnostic> ChangesOfBodies(DeterminismEngine engine) =>
+        IsBroken || _recorded?.Head is null ? [] : Say(ContractDiff.Of(_recorded, new BodyHashes(Machine, engine).AddTo(Present), isOlderRecord: true).Except(_changes));
+
+    /// <summary>Here a type also has the code that other generators have given it, which ours has not seen. That would change the trial import, so its line is taken from what was generated.</summary>
+    private static ContractSheet LinesOf(MachineModel model, Compilation compilation)
+    {
+        ContractSheet own = ContractLines.Of(model);
+        INamedTypeSymbol? client = compilation.Assembly.GetTypeByMetadataName(model.Interface.Replace("global::", "").Replace("@", ""));
+        return client?.GetMembers("Contract").FirstOrDefault() is IFieldSymbol { ConstantValue: string text } && new ContractSet(text).Find(own.Machine) is { } generated
+            ? new ContractSheet(own.Machine, own.Lines.Where(line => line.Kind != LineKind.Trial).Concat(generated.Lines.Where(line => line.Kind == LineKind.Trial)))
+            : own;
+    }
+
+    private IEnumerable<Diagnostic> Say(IEnumerable<ContractChange> changes)
+    {
+        var properties = new Lazy<ImmutableDictionary<string, string?>>(() => ImmutableDictionary<string, string?>.Empty.Add(LinesProperty, Present.ToString()));
+        return changes.Select(change => Diagnostic.Create(RuleOf(change), LocationOf(change), properties.Value, Machine.WireName, change.Text));
+    }
+
+    /// <summary>What only contract files hold is missing in one that was made of an assembly.</summary>
+    private string? FindLack() =>
+        _recorded!.Methods.Any(line => line.Body is null) ? "the handlers have bodies, whose hashes the file lacks"
+        : Present.Lines.Any(line => line.IsMember && line.Member.InitialValue is not null && _recorded.Find(line.Kind, line.Name)?.Member.InitialValue is null) ? "appended members have initial values, which the file lacks"
+        : Present.Lines.Any(line => line.Kind == LineKind.Tuples && _recorded.Find(line.Kind, line.Name) is null) ? "the elements of tuples have names, which the file lacks"
+        : null;
+
+    private DiagnosticDescriptor RuleOf(ContractChange change) => change.Verdict switch
+    {
+        ChangeVerdict.Incompatible => DIKE0021_ContractBroken.Descriptor,
+        ChangeVerdict.Behaviour when change.IsOfInitialValue => DIKE0070_InitialValueMayChange.Descriptor,
+        ChangeVerdict.Behaviour => change.Subject.Length == 0 ? DIKE0029_TrialImportChanged.Descriptor : DIKE0023_BehaviourChanged.Descriptor,
+        ChangeVerdict.Compatible or ChangeVerdict.Addition => _recorded?.Head is null ? DIKE0020_ContractNotRecorded.Descriptor : DIKE0022_ContractExtended.Descriptor,
+    };
+
+    private Location LocationOf(ContractChange change)
+    {
+        IFieldSymbol? field = Machine.State.FirstOrDefault(member => member.Name == change.Subject)?.Field;
+        ISymbol? subject = Machine.Handlers.FirstOrDefault(handler => handler.WireName == change.Subject)?.Method ?? field?.AssociatedSymbol ?? field;
+        return subject is null ? MachineLocation.Of(Machine) : MachineLocation.Of(Machine, subject);
+    }
+}
