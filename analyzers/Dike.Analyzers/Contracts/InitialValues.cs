@@ -1,6 +1,5 @@
 using Dike.Analyzers.Rules;
 using Dike.Compatibility;
-using Dike.Generators.Models;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -15,17 +14,13 @@ namespace Dike.Analyzers.Contracts;
 /// </summary>
 internal sealed class InitialValues(MachineShape machine, Compilation compilation, CancellationToken cancellationToken)
 {
-    private const string Default = "default";
-    private const string Empty = "empty";
-    private static readonly string[] Zeros = ["0", "0f", "0d", "0m", "false", @"'\0'"];
-
     private readonly Lazy<ILookup<string, TypePart>> _types = new(() => TypePart.AllOf(machine).ToLookup(part => ContractLines.NameOf(part.Shape.Type), StringComparer.Ordinal));
     private readonly Dictionary<SyntaxTree, SemanticModel> _models = [];
 
     /// <summary>The line as it is, unless it is about such a member in this project: an editor sees the source of another one, and a build does not.</summary>
     public ContractLine AddTo(ContractLine line)
     {
-        if (!line.IsMember || line.Member.Absent != CodecPart.Initial)
+        if (!line.IsMember || line.Member.Absent != ContractPart.Initial)
         {
             return line;
         }
@@ -69,7 +64,7 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
     private string Of(INamedTypeSymbol owner, ISymbol member)
     {
         Making making = MakingOf(owner, member);
-        return (making.IsOfConstructor ? null : making.Initializer is null ? Default : ValueOf((EqualsValueClauseSyntax)making.Initializer.Code))
+        return (making.IsOfConstructor ? null : making.Initializer is null ? ContractPart.Default : ValueOf((EqualsValueClauseSyntax)making.Initializer.Code))
             ?? ContractLine.HashMark + BodyHashes.HashOf(making.Steps.Select(step => step.Text).Prepend(making.Initializer?.Text ?? ""));
     }
 
@@ -114,8 +109,7 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
     {
         IOperation? value = (ModelOf(initializer.SyntaxTree).GetOperation(initializer, cancellationToken) as ISymbolInitializerOperation)?.Value;
         ITypeSymbol? declared = value?.Type;
-        ITypeSymbol? lifted = declared is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable ? nullable.TypeArguments[0] : null;
-        ITypeSymbol? type = lifted ?? declared;
+        ITypeSymbol? type = declared is null ? null : DefaultValues.WithoutNullable(declared);
         while (value is IConversionOperation { ConstantValue.HasValue: false, OperatorMethod: null } conversion)
         {
             value = conversion.Operand;
@@ -124,12 +118,12 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
         return value switch
         {
             IDefaultValueOperation or IObjectCreationOperation { Type.IsValueType: true, Constructor.IsImplicitlyDeclared: true, Initializer: null }
-                when SymbolEqualityComparer.Default.Equals(value.Type, declared) => Default,
-            { ConstantValue: { HasValue: true, Value: null } } => Default,
+                when SymbolEqualityComparer.Default.Equals(value.Type, declared) => ContractPart.Default,
+            { ConstantValue: { HasValue: true, Value: null } } => ContractPart.Default,
             { ConstantValue.Value: { } constant } when SymbolEqualityComparer.Default.Equals(value.Type, type) =>
-                DefaultValues.Literal(constant) is var text && lifted is null && Zeros.Contains(text) ? Default : text,
+                DefaultValues.Literal(constant) is var text && ReferenceEquals(type, declared) && ContractPart.IsZero(text) ? ContractPart.Default : text,
             IFieldReferenceOperation { Field: { Name: nameof(string.Empty), ContainingType.SpecialType: SpecialType.System_String } } => "\"\"",
-            _ => IsEmpty(value, type) ? Empty : null,
+            _ => IsEmpty(value, type) ? ContractPart.Empty : null,
         };
     }
 

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Generators.Models;
 using Dike.Generators.Shapes;
 using static Dike.Generators.Emitting.GeneratedNames;
@@ -177,7 +178,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     private string IfAbsent(CodecModel codec, int index) =>
         AbsentOf(codec, codec.Parts[index]) is { } absent ? $"count <= {Number(index)} ? ({emitter.Part(codec, index).Type})({absent}) : " : "";
 
-    private static string? AbsentOf(CodecModel codec, CodecPart part) => !part.IsAppended ? null : part.Absent == CodecPart.Initial ? MemberOf(codec, part, $"new {codec.Type}()") : part.Absent;
+    private static string? AbsentOf(CodecModel codec, CodecPart part) => !part.IsAppended ? null : part.Absent == ContractPart.Initial ? MemberOf(codec, part, $"new {codec.Type}()") : part.Absent;
 
     private static bool IsFilledLater(CodecPart part) => part.Field is { Comparer: not ComparerSource.Default };
 

@@ -15,13 +15,10 @@ internal sealed record FieldModel(string Name, string Type, string Owner, Generi
 /// <param name="Codec">The name of the codec.</param>
 /// <param name="Member">The member's name, or the tag of a class of a union; empty for elements, keys and values.</param>
 /// <param name="Id">A member's id, or the tag, or the value that a name of an enum stands for.</param>
-/// <param name="Absent">The expression for a member that data lacks; null if nothing can stand for it.</param>
+/// <param name="Absent">The expression for a member that data lacks, or <see cref="Compatibility.ContractPart.Initial"/>; null if nothing can stand for it.</param>
 /// <param name="IsAppended">Whether the contract file says that data may lack it.</param>
 internal sealed record CodecPart(string Codec, string Member, decimal Id, string? Absent = null, bool IsAppended = false)
 {
-    /// <summary>Stands for the expression where that is the member of a newly made object.</summary>
-    public const string Initial = "initial";
-
     /// <summary>Whether it is a member that only its own codec can read.</summary>
     public bool IsPrivate { get; init; }
 

@@ -1,8 +1,9 @@
-using Dike.Generators.Models;
+using Dike.Compatibility;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using static Dike.Generators.Parsing.ConstructorCalls;
 
 namespace Dike.Generators.Parsing;
 
@@ -10,7 +11,7 @@ namespace Dike.Generators.Parsing;
 /// What stands for a member of a class in data from before it was appended. That must be what the member gets when the commands of those data run again, or replicas would differ by their snapshots:
 /// so it is what every constructor leaves in it when it is called as it was before. By the looks of the code, for no body is bound; methods that a constructor calls are not looked into.
 /// </summary>
-internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
+internal sealed class AbsentMembers(ObjectMember member, PlainValues values, ConstructorCalls calls)
 {
     /// <summary>The value depends on a parameter of the member's name, which only code that is as new as the member can give.</summary>
     private const string OfCaller = "caller";
@@ -19,7 +20,7 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
     private const int MostCalls = 8;
 
     /// <summary>As source text. Null where that is not known without making the object, or would be a null that its type excludes: such a member cannot be appended.</summary>
-    public static string? ValueOf(ObjectShape shape, int index, TypeClassifier types)
+    public static string? ValueOf(ObjectShape shape, int index, TypeClassifier types, ConstructorCalls calls)
     {
         ObjectMember member = shape.Members[index];
         IParameterSymbol? parameter = shape.ConstructorMembers.IndexOf(index) is >= 0 and int ordinal ? shape.Constructor.Parameters[ordinal] : null;
@@ -29,11 +30,11 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
         }
 
         var values = new PlainValues(member.Type, types);
-        string? made = member.Field is not null ? new AbsentMembers(member, values).Common(shape)
+        string? made = member.Field is not null ? new AbsentMembers(member, values, calls).Common(shape, parameter)
             : parameter is not null ? DefaultValues.Of(parameter)
             : member.Initializer is null ? PlainValues.Default : PlainValues.Unknown(member.Initializer);
         return made is null ? null
-            : shape.IsMadeOfNothing ? CodecPart.Initial
+            : shape.IsMadeOfNothing ? ContractPart.Initial
             : PlainValues.IsUnknown(made) ? null
             : parameter is not null ? made == values.Final(values.Of(parameter)) ? DefaultValues.Of(parameter) : made
             : member.IsRequired || (made == PlainValues.Default && TypeNames.ExcludesNull(member.Type)) ? null : made;
@@ -45,33 +46,59 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
         && constructor.ContainingType.InstanceConstructors.Any(other => !other.IsImplicitlyDeclared && !SymbolEqualityComparer.Default.Equals(other, constructor)
             && (code is { ParameterList.Parameters.Count: 0, Body.Statements.Count: 0 } || DeclarationOf(other) is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.ValueText: "this" }));
 
-    private static SyntaxNode? DeclarationOf(IMethodSymbol constructor) => (constructor.PartialImplementationPart ?? constructor).DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax();
+    /// <summary>Stands for what a piece of code makes of these parameters: equal only where it is given the same.</summary>
+    private static string Unknown(SyntaxNode code, IEnumerable<IParameterSymbol> parameters, Func<IParameterSymbol, string> given) =>
+        $"{PlainValues.Unknown(code)}({string.Join(", ", parameters.Select(given))})";
 
-    /// <summary>Null if the constructors differ. Old commands cannot have given anything for it to the one that takes the members.</summary>
-    private string? Common(ObjectShape shape)
+    /// <summary>Null if the constructors differ. Only the member's own parameter is known to be new: old commands may give any other one, also if it has a default.</summary>
+    private string? Common(ObjectShape shape, IParameterSymbol? own)
     {
         string[] all =
         [
             .. from constructor in shape.Constructor.ContainingType.InstanceConstructors
                let isReader = !shape.IsNeverConstructed && SymbolEqualityComparer.Default.Equals(constructor, shape.Constructor)
                where isReader || !(Copies(constructor) || IsAuxiliary(constructor))
-               let made = MadeBy(constructor, parameter => parameter.HasExplicitDefaultValue ? values.Of(parameter)
-                   : !isReader && string.Equals(parameter.Name, member.Name.TrimStart('_'), StringComparison.OrdinalIgnoreCase) ? OfCaller
-                   : PlainValues.Unknown(DeclarationOf(constructor)), MostCalls)
+               let made = MadeBy(constructor, parameter => !IsOwn(parameter, isReader) ? PlainValues.Unknown(DeclarationOf(constructor)) : parameter.HasExplicitDefaultValue ? values.Of(parameter) : OfCaller, MostCalls)
                where made != OfCaller
                select values.Final(made),
         ];
         return all.Distinct().Count() == 1 ? all[0] : null;
+
+        bool IsOwn(IParameterSymbol parameter, bool isOfReader) =>
+            isOfReader ? SymbolEqualityComparer.Default.Equals(parameter, own) : string.Equals(parameter.Name, member.Name.TrimStart('_'), StringComparison.OrdinalIgnoreCase);
     }
 
     /// <summary>Whether it takes another object, and gives the member nothing but what that has.</summary>
-    private bool Copies(IMethodSymbol constructor) => constructor.Parameters.Length == 1 && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType)
-        && ChangesIn(constructor).All(change => !values.IsOfScalar || (ParameterUses.AlwaysGivenTo(change) as MemberAccessExpressionSyntax)?.Name.Identifier.ValueText == member.Name);
+    private bool Copies(IMethodSymbol constructor) => TakesItsLike(constructor) && (constructor.IsImplicitlyDeclared
+        || (ChangesIn(constructor) is { Length: > 0 } changes
+            ? changes.All(change => IsCopy(ParameterUses.AlwaysGivenTo(change) ?? FilledWith(change)))
+            : !IsDeclaredBeside(constructor) && calls.Next(constructor) is { } next && Copies(next)));
+
+    private bool IsDeclaredBeside(IMethodSymbol constructor) => SymbolEqualityComparer.Default.Equals(constructor.ContainingType, member.Symbol.ContainingType);
+
+    private static bool TakesItsLike(IMethodSymbol constructor) => constructor.Parameters.Length == 1 && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType);
+
+    private static ExpressionSyntax? FilledWith(SyntaxNode collection) =>
+        (collection.Parent as MemberAccessExpressionSyntax)?.Parent is InvocationExpressionSyntax { ArgumentList.Arguments.Count: 1 } call ? call.ArgumentList.Arguments[0].Expression : null;
+
+    private bool IsCopy(ExpressionSyntax? value) => value switch
+    {
+        MemberAccessExpressionSyntax { Expression: IdentifierNameSyntax } access => access.Name.Identifier.ValueText == member.Name,
+        _ when values.IsOfScalar => false,
+        CollectionExpressionSyntax { Elements.Count: 1 } copy => IsCopy((copy.Elements[0] as SpreadElementSyntax)?.Expression),
+        BaseObjectCreationExpressionSyntax { Initializer: null, ArgumentList.Arguments: { Count: > 0 } given } => IsCopy(given[0].Expression),
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax call } =>
+            call.Name.Identifier.ValueText is var name && (name is "Clone" or "Copy" or "Select" || name.StartsWith("To", StringComparison.Ordinal)) && IsCopy(call.Expression),
+        ConditionalAccessExpressionSyntax access => IsCopy(access.Expression),
+        CastExpressionSyntax cast => IsCopy(cast.Expression),
+        WithExpressionSyntax { Initializer.Expressions.Count: 0 } copy => IsCopy(copy.Expression),
+        _ => false,
+    };
 
     private SyntaxNode[] ChangesIn(IMethodSymbol constructor) =>
         DeclarationOf(constructor) is ConstructorDeclarationSyntax code ? [.. code.DescendantNodes().OfType<IdentifierNameSyntax>().Select(name => ChangeAt(name, constructor)).OfType<SyntaxNode>()] : [];
 
-    private string MadeBy(IMethodSymbol constructor, Func<IParameterSymbol, string> given, int calls)
+    private string MadeBy(IMethodSymbol constructor, Func<IParameterSymbol, string> given, int depth)
     {
         SyntaxNode? declaration = DeclarationOf(constructor);
         var code = declaration as ConstructorDeclarationSyntax;
@@ -81,27 +108,20 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
             return changes.Length == 1 && changes[0].GetLastToken().ValueText == member.Name && !member.RunsCode
                 && !code!.DescendantNodes().Any(node => node is ReturnStatementSyntax) && ParameterUses.AlwaysGivenTo(changes[0]) is { } value
                 ? Evaluate(value, constructor, given)
-                : PlainValues.Unknown(changes[0]);
+                : Unknown(changes[0], constructor.Parameters, given);
         }
 
-        bool callsOwn = code?.Initializer?.ThisOrBaseKeyword.ValueText == "this";
-        if (!callsOwn && SymbolEqualityComparer.Default.Equals(constructor.ContainingType, member.Symbol.ContainingType))
+        if (code?.Initializer?.ThisOrBaseKeyword.ValueText != "this" && IsDeclaredBeside(constructor))
         {
-            return constructor.Parameters.FirstOrDefault(parameter => parameter.Locations.SequenceEqual(member.Symbol.Locations)) is { } positional ? given(positional)
+            // The copy constructor of a record runs no initializer.
+            return constructor.ContainingType.IsRecord && TakesItsLike(constructor) ? PlainValues.Default
+                : constructor.Parameters.FirstOrDefault(parameter => parameter.Locations.SequenceEqual(member.Symbol.Locations)) is { } positional ? given(positional)
                 : member.Initializer is EqualsValueClauseSyntax initializer ? Evaluate(initializer.Value, code is null ? constructor : null, given)
                 : PlainValues.Default;
         }
 
-        SeparatedSyntaxList<ArgumentSyntax> arguments =
-            (code?.Initializer?.ArgumentList ?? ((declaration as TypeDeclarationSyntax)?.BaseList?.Types.FirstOrDefault() as PrimaryConstructorBaseTypeSyntax)?.ArgumentList)?.Arguments ?? default;
-        string[] all =
-        [
-            .. from called in (callsOwn ? constructor.ContainingType : constructor.ContainingType.BaseType)?.InstanceConstructors ?? []
-               where calls > 0 && !Copies(called) && !SymbolEqualityComparer.Default.Equals(called, constructor)
-                   && arguments.Count <= called.Parameters.Length && called.Parameters.Skip(arguments.Count).All(parameter => parameter.IsOptional || parameter.IsParams)
-               select MadeBy(called, Passed, calls - 1),
-        ];
-        return all.Distinct().Count() == 1 ? all[0] : PlainValues.Unknown(declaration);
+        SeparatedSyntaxList<ArgumentSyntax> arguments = ArgumentsOf(constructor)?.Arguments ?? default;
+        return depth > 0 && calls.Next(constructor) is { } called ? MadeBy(called, Passed, depth - 1) : Unknown(declaration ?? member.Symbol.DeclaringSyntaxReferences[0].GetSyntax(), constructor.Parameters, given);
 
         string Passed(IParameterSymbol parameter) =>
             arguments.Where((argument, place) => argument.NameColon is { } named ? named.Name.Identifier.ValueText == parameter.Name : place == parameter.Ordinal).FirstOrDefault() is { } passed
@@ -120,14 +140,24 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
             _ => SyntaxFacts.IsInTypeOnlyContext(name) || constructor.Parameters.Any(parameter => parameter.Name == word) ? null : name,
         };
         return place is not null
-            && (ParameterUses.IsChanged(place) || (!values.IsOfScalar && word != member.Type.Name && place.Parent is not MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Count" or "Length" }))
+            && (ParameterUses.IsChanged(place) || (!values.IsOfScalar && !LeavesAsItIs(place.Parent as MemberAccessExpressionSyntax, word)))
             && (word == member.Name || MachineLevels.Of(constructor.ContainingType).SelectMany(level => level.GetMembers(word)).OfType<IPropertySymbol>().Any(LeadsToMember)) ? place : null;
     }
+
+    /// <summary>Its size is read, or the word is the name of its type.</summary>
+    private bool LeavesAsItIs(MemberAccessExpressionSyntax? access, string word) => access?.Name.Identifier.ValueText is { } part
+        && (part is "Count" or "Length" ? !ParameterUses.IsChanged(access) : word == member.Type.Name && member.Type.GetMembers(part).FirstOrDefault()?.IsStatic == true);
 
     private bool LeadsToMember(IPropertySymbol property) => property.DeclaringSyntaxReferences.Select(reference => reference.GetSyntax()).OfType<PropertyDeclarationSyntax>()
         .SelectMany(declared => declared.ChildNodes()).Where(part => part is AccessorListSyntax or ArrowExpressionClauseSyntax).SelectMany(part => part.DescendantNodes())
         .Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name
             && (!values.IsOfScalar || ParameterUses.IsChanged(name.Parent is MemberAccessExpressionSyntax { Expression: InstanceExpressionSyntax } access ? access : name)));
+
+    /// <summary>Whether a value may depend on what the statements in front of it have done with any parameter: it names the object, or a variable.</summary>
+    private static bool IsOfStatements(ExpressionSyntax value, IMethodSymbol constructor) => value.FirstAncestorOrSelf<ConstructorDeclarationSyntax>() is { } code && value.DescendantNodesAndSelf().Any(node =>
+        node is InstanceExpressionSyntax || (node is IdentifierNameSyntax { Identifier.ValueText: var word } name && !SyntaxFacts.IsInTypeOnlyContext(name) && !ParameterUses.IsBehindDot(name)
+            && (PackableParts.MembersOf(constructor.ContainingType).Any(part => !part.IsStatic && part.Name == word)
+                || code.DescendantTokens().Any(token => token.ValueText == word && token.Parent is VariableDeclaratorSyntax or SingleVariableDesignationSyntax or LocalFunctionStatementSyntax))));
 
     /// <param name="value">An expression.</param>
     /// <param name="scope">The constructor whose parameters it can name.</param>
@@ -143,9 +173,10 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values)
             BinaryExpressionSyntax { OperatorToken.ValueText: "??" } fallback => Of(fallback.Left) is not PlainValues.Null and var first ? first : Of(fallback.Right),
             ConditionalAccessExpressionSyntax access when Of(access.Expression) == PlainValues.Null => PlainValues.Null,
             CollectionExpressionSyntax { Elements.Count: 1 } copy when copy.Elements[0] is SpreadElementSyntax all && Of(all.Expression) == PlainValues.Empty => PlainValues.Empty,
-            _ => values.Of(value)
-                ?? (value.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>().Any(name => ParameterOf(name) is { } parameter && given(parameter) == OfCaller) ? OfCaller : PlainValues.Unknown(value)),
+            _ => values.Of(value) ?? (Named().Any(parameter => given(parameter) == OfCaller) ? OfCaller : Unknown(value, scope is not null && IsOfStatements(value, scope) ? scope.Parameters : Named(), given)),
         };
+
+        IEnumerable<IParameterSymbol> Named() => value.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>().Select(ParameterOf).OfType<IParameterSymbol>();
 
         string Of(ExpressionSyntax part) => Evaluate(part, scope, given);
 

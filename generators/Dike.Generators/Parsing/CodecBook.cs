@@ -16,6 +16,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly Dictionary<ITypeSymbol, Entry> _bySymbol = new(SymbolEqualityComparer.Default);
+    private readonly ConstructorCalls _calls = new(compilation);
     private readonly HashSet<Entry> _deferred = [];
     private readonly HashSet<Entry> _searched = [];
 
@@ -136,7 +137,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 
     private CodecPart PartOf(Entry entry, int index, string codec) => entry.Shape switch
     {
-        { Object: { } members } shape => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? AbsentMembers.ValueOf(members, index, types) : null)
+        { Object: { } members } shape => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? AbsentMembers.ValueOf(members, index, types, _calls) : null)
         {
             IsPrivate = !members.Members[index].IsReadable,
             Field = entry.SkipsConstructor ? ToModel(members.Members[index], ComparerSource.Default)

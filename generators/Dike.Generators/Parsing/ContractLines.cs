@@ -40,7 +40,7 @@ internal sealed class ContractLines
 
         foreach (StateMemberModel member in _machine.State)
         {
-            yield return ContractLine.OfMember(name, "", new ContractPart(member.Name.TrimStart('@'), member.Id, Spell(member.Codec), member.IsAppended ? CodecPart.Initial : null));
+            yield return ContractLine.OfMember(name, "", new ContractPart(member.Name.TrimStart('@'), member.Id, Spell(member.Codec), member.IsAppended ? ContractPart.Initial : null));
         }
 
         if (_machine.Snapshot is { } snapshot)

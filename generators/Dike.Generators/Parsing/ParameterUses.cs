@@ -57,7 +57,7 @@ internal static class ParameterUses
         _ => value,
     };
 
-    private static bool IsBehindDot(IdentifierNameSyntax name) => name.Parent is MemberAccessExpressionSyntax access && access.Name == name;
+    public static bool IsBehindDot(IdentifierNameSyntax name) => name.Parent is MemberAccessExpressionSyntax access && access.Name == name;
 
     private static bool IsTarget(SyntaxNode place) => place.Parent is ArgumentSyntax { Parent: TupleExpressionSyntax all } ? IsTarget(all)
         : place.Parent is AssignmentExpressionSyntax assignment && assignment.IsKind(SyntaxKind.SimpleAssignmentExpression) && assignment.Left == place;

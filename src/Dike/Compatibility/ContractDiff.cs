@@ -219,7 +219,8 @@ internal sealed class ContractDiff
             return;
         }
 
-        if (was.Absent != now.Absent)
+        bool isOfNewObject = was.Absent is not null && now.Absent is not null && (was.Absent == ContractPart.Initial || now.Absent == ContractPart.Initial);
+        if (!isOfNewObject && (was.Value != now.Value || was.Absent is null != now.Absent is null))
         {
             Note(Incompatible, $"the default of {what} changes from {was.Absent ?? "none"} to {now.Absent ?? "none"}");
         }
@@ -232,7 +233,7 @@ internal sealed class ContractDiff
             Note(Compatible, $"{what} is renamed from {was.Name}");
         }
 
-        if (was.InitialValue is { } before && now.InitialValue is { } after && before != after)
+        if (isOfNewObject && was.Value is { } before && now.Value is { } after && before != after)
         {
             _changes.Add(before.FirstOrDefault() == ContractLine.HashMark || after.FirstOrDefault() == ContractLine.HashMark
                 ? new(Behaviour, $"the code that makes the initial value of {what} has changed", _subject) { IsOfInitialValue = true }

@@ -7,14 +7,31 @@ namespace Dike.Compatibility;
 /// <param name="Absent">For one that was appended, what it is where the bytes end before it; otherwise null.</param>
 internal sealed record ContractPart(string Name, decimal Id, string Type, string? Absent)
 {
+    /// <summary>For <see cref="Absent"/>: what a new object has.</summary>
+    public const string Initial = "initial";
+
+    public const string Default = "default";
+    public const string Empty = "empty";
+
     private static readonly char[] Equal = ['='];
+    private static readonly string[] Zeros = ["0", "0f", "0d", "0m", "false", @"'\0'"];
 
     /// <summary>Where a new object says what an absent member is: that value, or a hash of the code that makes it. Only contract files have it.</summary>
     public string? InitialValue { get; init; }
 
+    /// <summary>What stands for it where it is absent, spelled alike whether an initializer, a parameter or a new object gives it. Null where that is not known.</summary>
+    public string? Value => (Absent == Initial ? InitialValue : Absent) switch
+    {
+        "[]" => Empty,
+        { } zero when IsZero(zero) && !Type.StartsWith("nullable<", StringComparison.Ordinal) => Default,
+        var other => other?.Replace(";", @"\u003b"),
+    };
+
     public string BareType => Type.TrimEnd('?');
 
     public bool TakesNull => Type != BareType;
+
+    public static bool IsZero(string literal) => Zeros.Contains(literal);
 
     public static ContractPart Of(string name, decimal id, string text)
     {

@@ -48,6 +48,39 @@ public sealed class DIKE0070Tests
     }
 
     [Theory]
+    [InlineData("string? Z;", "string? Z;", "DIKE0022")]
+    [InlineData("int Z = 5;", "int Z = 5;", "DIKE0022")]
+    [InlineData("int? Z = 0;", "int? Z = 0;", "DIKE0022")]
+    [InlineData("Level Z = Level.High;", "Level Z = Level.High;", "DIKE0022")]
+    [InlineData("string Z = \"a|b; c\";", "string Z = \"a|b; c\";", "DIKE0022")]
+    [InlineData("List<int> Z = [];", "List<int> Z = [];", "DIKE0022")]
+    [InlineData("int Z = 5;", "int Z = 6;", "DIKE0021")]
+    [InlineData("int? Z = 0;", "int? Z;", "DIKE0021")]
+    [InlineData("int Z = Defaults.Size;", "int Z = 20;", "DIKE0022 DIKE0070")]
+    public async Task Reader_TakesAnotherConstructor_OnlyTheValueCounts(string before, string after, string expected)
+    {
+        using UserProject project = await UserProject.ShippedAsync(OfClass);
+        await project.EditAsync(Place, "public " + before);
+        await project.FixAllAsync(new ContractFixProvider());
+
+        await project.EditAsync(before, after + " public Owner(int a) => A = a; public int Zz;");
+
+        Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Order()));
+    }
+
+    [Fact]
+    public async Task Parameter_BecomesAProperty_ItsZeroIsTheDefault()
+    {
+        using UserProject project = await UserProject.ShippedAsync("public record T(int A); [StateMachine] partial class M { public T? Held; }");
+        await project.EditAsync("(int A);", "(int A, bool Z = false);");
+        await project.FixAllAsync(new ContractFixProvider());
+
+        await project.EditAsync(", bool Z = false);", ") { public bool Z { get; init; } }");
+
+        Assert.Empty(await project.DiagnosticsAsync());
+    }
+
+    [Theory]
     [InlineData("public TimeSpan Z = TimeSpan.FromSeconds(5);", "FromSeconds", "FromMinutes")]
     [InlineData("public TimeSpan Z = TimeSpan.FromSeconds(Defaults.Ten);", "Ten = 10", "Ten = 11")]
     [InlineData("public int Z = 20;", "Z = 20", "Z = Defaults.Size")]

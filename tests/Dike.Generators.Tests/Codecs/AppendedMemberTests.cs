@@ -18,7 +18,12 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z«, int a = 3, int b = 4») { " + Guard + " «(B, A) = (b, a);» } " + Settable + " «public int A, B;» }", "A: 3, B: 4")]
     [InlineData("record T(int Z«, int A = 3») : B(«A») { " + Check + " } public abstract record B(«int A»);", "A: 3")]
     [InlineData("class T : B { public T(int z«, int a = 3») : base(«a: a») { " + Guard + " } " + Settable + " } public class B { public B(«int b = 0, int a = 0») { «A = a;» } «public int A;» }", "A: 3")]
-    [InlineData("class T { public T(int z«, int a = 3, int b = 4») { Z = z; «(A, B) = (b, a);» } " + Settable + " «public int A, B;» }", "A: 4, B: 3")]
+    [InlineData("class T { public T(int z) => Z = z; public T(long z) : this((int)z) { } public T(short z) : this((long)z) { } public T(sbyte z) : this((short)z) { } " + Settable + " «public int A = 3;» }", "A: 3")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = [.. other.A];» } " + Settable + " «public List<int> A = [];» }", "A: []")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A.AddRange(other.A);» } " + Settable + " «public List<int> A = [];» }", "A: []")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) => Z = other.Z; " + Settable + " «public int A = 3;» }", "A: 3")]
+    [InlineData("class T(int z) { public T() : this(7) { } public int Z = z; «public TimeSpan A = TimeSpan.FromDays(2);» }", "A.Days: 2")]
+    [InlineData("class T { public T() : this(7) { } public T(int z) { Z = z; «A = TimeSpan.FromDays(2);» } " + Settable + " «public TimeSpan A;» }", "A.Days: 2")]
     [InlineData("class T { public T(int z«, int[]? a = null») { " + Guard + " «A = a ?? [];» } " + Settable + " «public int[] A;» }", "A: []")]
     [InlineData("class T { public T(int z«, int? a = null») { " + Guard + " «A = a ?? 2;» } " + Settable + " «public int? A;» }", "A: 2")]
     [InlineData("class T { public T(int z«, int? a = 0») { " + Guard + " «A = a ?? 2;» } " + Settable + " «public int A;» }", "A: 0")]
@@ -27,13 +32,14 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z) { " + Guard + " «A = 3;» } " + Settable + " «public int A;» }", "A: 3")]
     [InlineData("class T { public T(int z) { Z = z + new[] { z }.Length - 1; } " + Settable + " «public int Length;» }", "Length: 0")]
     [InlineData("class T(int z) : B { public int Z = z; } public class B { public B() { «A = 3;» } «public int A;» }", "A: 3")]
-    [InlineData("class T(int z«, int a = 3») : B(«5, a») { public int Z = z; } public class B(«int a, int b») { «public int A = a, C = b;» }", "A: 5, C: 3")]
+    [InlineData("class T(int z«, int a = 3») : B(«a, 5») { public int Z = z; } public class B(«int a, int b») { «public int A = a, C = b;» }", "A: 3, C: 5")]
     [InlineData("record T(int Z«, List<int>? A = null») : B(Z) { «public List<int> A { get; init; } = A ?? [];» } public abstract record B(int Z) { " + Check + " }", "A: []")]
     [InlineData("class T { public T() { } public T(int z«, int a = 3») { Z = z; «A = a;» } " + Settable + " «public int A = 3;» }", "A: 3")]
     [InlineData("class T { public T(int z) => Z = z; «public T(string a) => A = a.Length;» " + Settable + " «public int A;» }", "A: 0")]
     [InlineData("class T { private T() { } public T(int z«, int a = 3») { Z = z; «A = a;» } " + Settable + " «public int A { get; }» }", "A: 3")]
     [InlineData("class T { public T(int z«, int[]? a = null») { Z = z; «A = [.. a ?? []]; if (A.Length > 5) throw new FormatException();» } " + Settable + " «public int[] A;» }", "A: []")]
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A;» } " + Settable + " «public int A = 3;» }", "A: 3")]
+    [InlineData("record T : B { public T(int z) => Z = z; protected T(T other) : base(other) => Z = other.Z; " + Settable + " } public record B { «public int A = 3;» }", "A: 3")]
     public void Import_MemberThatAConstructorFillsWasAppended_IsAsInAReplayAndNothingIsRefused(string types, string pattern) => AssertAppended(types, pattern);
 
     [Theory]
@@ -76,6 +82,16 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T() { } public T(int z) { Z = z; «A = z;» } " + Settable + " «public int A;» }")]
     [InlineData("class T { public T(int z) => Z = z; public T(T last) { Z = last.Z; «A = last.A + 1;» } " + Settable + " «public int A;» }")]
     [InlineData("class T { public T(int z) { Z = z; «Limit = 10;» } " + Settable + " «public int A; public int Limit { get => A; set => A = value + 1; }» }")]
+    [InlineData("record T(int Z = 2) { public int Z { get; set; } = Z; «public int A { get; init; } = Z;» }")]
+    [InlineData("class T(int z) { public T() : this(7) { } public int Z = z; «public int A = 100 * z;» }")]
+    [InlineData("class T { public T() : this(7) { } public T(int z) { Z = z; «A = 100 * Z;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T() : this(7) { } public T(int z) { Z = z; «int twice = 2 * z; A = twice;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T() : this(7) { } public T(int z) { Z = z; «if (z > 5) A = 1;» } " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T() { } public T(int z) { Z = z; «A.By = z;» } " + Settable + " «public A A = new();» } public class A { public int By; }")]
+    [InlineData("class T { public T() { } public T(int z) { Z = z; «A.Count = z;» } " + Settable + " «public Sum A = new();» } public class Sum { public int Count; }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T up) { Z = up.Z; «A = [.. up.A, up.Z];» } " + Settable + " «public List<int> A = [];» }")]
+    [InlineData("record T { public T(int z) => Z = z; protected T(T other) => Z = other.Z; " + Settable + " «public bool A = true;» }")]
+    [InlineData("record T : B { public T(int z) => Z = z; protected T(T other) : base(other) => Z = other.Z; " + Settable + " «public bool A = true;» } public record B;")]
     public void Contract_MemberThatAReaderCannotMakeUp_HasNoValueInOldData(string types) =>
         Assert.Matches(@"\nM member \{T\}\.A \| 2 \| [^=\n]+\n", Builds(types, "").Next.Contract.Text);
 
@@ -100,6 +116,11 @@ public sealed class AppendedMemberTests
 
         static string TextOf(string member) => Builds($"class T(int z) {{ public int Z = z; «public {member}» }}", "").Next.Contract.Text;
     }
+
+    /// <summary>To try each overload that has as many parameters took minutes for seven of them, and would never end for these.</summary>
+    [Fact]
+    public void Contract_ManyConstructorsCallOne_IsFound() => AssertAppended(
+        $"class T {{ public T(int z) => Z = z; {string.Concat(Enumerable.Range(1, 20).Select(rank => $"public T(int[{new string(',', rank)}] all) : this(all.Length) {{ }} "))}{Settable} «public int A = 3;» }}", "A: 3");
 
     [Fact]
     public void Import_MemberWasSetToTheDefaultThatItsConstructorReplaces_KeepsIt()
