@@ -24,6 +24,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     [
         .. ((Fault[])Enum.GetValues(typeof(Fault))).Select(HandlerRules.Of),
         DIKE0008_FaultySetting.Descriptor, DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor, DIKE0018_UnreplicatedState.Descriptor, DIKE0061_NotProven.Descriptor,
+        DIKE0065_ViewIsStored.Descriptor, DIKE0066_HashCodeIsStored.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -40,7 +41,8 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         {
             var engine = new DeterminismEngine(context.Compilation, types);
             ILookup<SyntaxTree, INamedTypeSymbol> machines = context.Compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine).ByFile();
-            context.RegisterSemanticModelAction(file => OnFile(file, machines[file.SemanticModel.SyntaxTree], engine));
+            var data = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() => engine.States.Written.ByFile());
+            context.RegisterSemanticModelAction(file => OnFile(file, machines[file.SemanticModel.SyntaxTree], data.Value[file.SemanticModel.SyntaxTree], engine));
 
             // An action of its own, which runs also if the other one fails.
             context.RegisterSemanticModelAction(file => machines[file.SemanticModel.SyntaxTree].Where(types.IsMachine)
@@ -54,7 +56,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     }
 
     /// <summary>By file, because in a build the compiler has bound all bodies by then. Actions at the start and end of types would cost a tenth of a compile by themselves.</summary>
-    private static void OnFile(SemanticModelAnalysisContext context, IEnumerable<INamedTypeSymbol> machines, DeterminismEngine engine)
+    private static void OnFile(SemanticModelAnalysisContext context, IEnumerable<INamedTypeSymbol> machines, IEnumerable<INamedTypeSymbol> data, DeterminismEngine engine)
     {
         if (context.IsGeneratedCode)
         {
@@ -63,7 +65,9 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
 
         engine.Bodies.Keep(context.SemanticModel);
         SyntaxTree file = context.SemanticModel.SyntaxTree;
-        foreach (Diagnostic fault in machines.SelectMany(machine => Check(machine, file, engine.With(context.CancellationToken), context.Options.AnalyzerConfigOptionsProvider)))
+        engine = engine.With(context.CancellationToken);
+        IEnumerable<Diagnostic> ofData = data.SelectMany(type => DIKE0065_ViewIsStored.Check(type, engine).Concat(DIKE0066_HashCodeIsStored.Check(type, engine))).Where(fault => fault.Location.SourceTree == file).Distinct();
+        foreach (Diagnostic fault in machines.SelectMany(machine => Check(machine, file, engine, context.Options.AnalyzerConfigOptionsProvider)).Concat(ofData))
         {
             context.ReportDiagnostic(fault);
         }

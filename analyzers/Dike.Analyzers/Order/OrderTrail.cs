@@ -19,7 +19,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     private static readonly HashSet<string> StillUnordered =
     [
         "Where", "Select", "SelectMany", "Cast", "OfType", "Distinct", "DistinctBy", "Concat", "Union", "UnionBy", "Except", "ExceptBy", "Intersect", "IntersectBy", "Append", "Prepend",
-        "DefaultIfEmpty", "AsEnumerable", "Reverse", "GroupBy", "CountBy", "Join", "GroupJoin", "ToList", "ToArray", "ToImmutableArray", "ToImmutableList", "CreateRange", "ToHashSet", "ToDictionary", "ToLookup",
+        "DefaultIfEmpty", "AsEnumerable", "Reverse", "GroupBy", "CountBy", "Join", "GroupJoin", "ToList", "ToArray", "ToImmutableArray", "ToImmutableList", "Create", "CreateRange", "ToHashSet", "ToDictionary", "ToLookup",
     ];
 
     private static readonly HashSet<string> ByPosition =

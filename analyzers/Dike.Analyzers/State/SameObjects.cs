@@ -89,14 +89,14 @@ internal static class SameObjects
 
     /// <summary>Two static objects are the same in every process. One of the state that was taken from a static member is not, once it has been restored.</summary>
     private static bool AreApart(Alias one, Alias other) => IsPlace(one) && IsPlace(other) && (one.Root is null || other.Root is null)
-        && MembersOf(one).Zip(MembersOf(other), (first, second) => first.IsSame(second)).Contains(false);
+        && (MembersOf(one).Zip(MembersOf(other), (first, second) => first.IsSame(second)).Contains(false) || (one.Root ?? other.Root) is not null);
 
     /// <summary>A restore has its own way with what is transient.</summary>
     private static bool IsPlace(Alias alias) => alias is { Root: null or { IsStatic: true }, IsItself: true } && !MembersOf(alias).Any(member => member.IsTransient());
 
     private static IEnumerable<ISymbol> MembersOf(Alias alias) => alias.Hops.Select(hop => hop.Member).Prepend(alias.Root).OfType<ISymbol>();
 
-    private static string NameOf(Alias alias) => string.Join(".", MembersOf(alias).Select(member => member.Name));
+    private static string NameOf(Alias alias) => string.Join(".", MembersOf(alias).Select(member => member.Name).DefaultIfEmpty("this"));
 
     /// <summary>Such a collection finds its keys by their order.</summary>
     private static bool IsSorted(IOperation? collection) => collection?.Unconverted().Type is { } type && type.IsOfFramework() && type.Name.Contains("Sorted");

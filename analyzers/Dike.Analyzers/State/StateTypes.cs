@@ -8,12 +8,16 @@ namespace Dike.Analyzers.State;
 internal sealed class StateTypes(Compilation compilation, KnownTypes types)
 {
     private readonly Lazy<HashSet<ITypeSymbol>> _all = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), compilation));
+    private readonly Lazy<HashSet<ITypeSymbol>> _exported = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace).Select(SnapshotShape.ExportedBy), compilation));
     private readonly Lazy<HashSet<ITypeSymbol>> _arguments = new(() => Behind(
         from part in compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine)
         from handler in part.GetMembers().OfType<IMethodSymbol>().Where(types.IsHandler)
         from parameter in handler.Parameters
         select parameter.Type,
         compilation));
+
+    /// <summary>Those of exported states and of arguments.</summary>
+    public IEnumerable<INamedTypeSymbol> Written => _exported.Value.Union<ITypeSymbol>(_arguments.Value, SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
 
     /// <summary>Whether callers can send objects of the type, with any values in them.</summary>
     public bool IsInArguments(ITypeSymbol type) => type.IsOf(compilation) && _arguments.Value.Contains(type.OriginalDefinition);
@@ -22,6 +26,9 @@ internal sealed class StateTypes(Compilation compilation, KnownTypes types)
     public bool IsData(ITypeSymbol type) => Contains(type) || IsInArguments(type);
 
     public bool Contains(ITypeSymbol type) => type.IsOf(compilation) && _all.Value.Contains(type.OriginalDefinition);
+
+    /// <summary>Whether its fields are written into snapshots: those of a machine that exports itself are not.</summary>
+    public bool IsExported(ITypeSymbol type) => _exported.Value.Contains(type.OriginalDefinition);
 
     public static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Compilation compilation)
     {

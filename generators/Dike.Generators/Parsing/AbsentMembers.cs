@@ -41,10 +41,10 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
     }
 
     /// <summary>A hidden one beside others, by which commands make their objects: it is empty, as mappers for databases want one, or is where those end.</summary>
-    private static bool IsAuxiliary(IMethodSymbol constructor) => constructor.DeclaredAccessibility is Accessibility.Private or Accessibility.Protected
+    private bool IsAuxiliary(IMethodSymbol constructor) => constructor.DeclaredAccessibility is Accessibility.Private or Accessibility.Protected
         && DeclarationOf(constructor) is ConstructorDeclarationSyntax { Initializer: null } code
         && constructor.ContainingType.InstanceConstructors.Any(other => !other.IsImplicitlyDeclared && !SymbolEqualityComparer.Default.Equals(other, constructor)
-            && (code is { ParameterList.Parameters.Count: 0, Body.Statements.Count: 0 } || DeclarationOf(other) is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.ValueText: "this" }));
+            && (code is { ParameterList.Parameters.Count: 0, Body.Statements.Count: 0 } || SymbolEqualityComparer.Default.Equals(calls.Next(other), constructor)));
 
     /// <summary>Stands for what a piece of code makes of these parameters: equal only where it is given the same.</summary>
     private static string Unknown(SyntaxNode code, IEnumerable<IParameterSymbol> parameters, Func<IParameterSymbol, string> given) =>

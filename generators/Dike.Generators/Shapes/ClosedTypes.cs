@@ -1,5 +1,4 @@
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Shapes;
 
@@ -7,10 +6,8 @@ namespace Dike.Generators.Shapes;
 internal static class ClosedTypes
 {
     /// <summary>Why not, as the second half of a sentence; null if nothing stands in the way.</summary>
-    public static string? FindObstacle(INamedTypeSymbol type, List<ObjectMember> members) =>
+    public static string? FindObstacle(INamedTypeSymbol type) =>
         FindLeftOut(type, new(SymbolEqualityComparer.Default)) is { } left ? $"nothing would rebuild {left.ContainingType.Name}.{left.Name}, which is not written"
-        : members.Find(member => IsHashCode(member, type)) is { } hash ? $"{hash.Name} seems to keep a hash code, which is another in each process; compute it each time"
-        : members.Find(member => IsView(member, type, members)) is { } view ? $"{view.Name} is a view that a restore would cut off from its collection; compute it in a getter"
         : IsKnownByIdentity(type) ? "a reader would make objects that are equal to none of its static ones; use an enum, or compare by a name"
         : null;
 
@@ -23,18 +20,6 @@ internal static class ClosedTypes
 
     private static bool Overrides(INamedTypeSymbol type, string method) =>
         MachineLevels.Of(type).Any(level => level.GetMembers(method).Any(member => member is { IsOverride: true, IsImplicitlyDeclared: false }));
-
-    /// <summary>By its name, for a model is kept while only the bodies of methods are edited.</summary>
-    private static bool IsHashCode(ObjectMember member, INamedTypeSymbol type) => !member.IsReadable && member.Name.ToUpperInvariant().Contains("HASH")
-        && ((member.Type as INamedTypeSymbol)?.TypeArguments.FirstOrDefault() ?? member.Type).SpecialType == SpecialType.System_Int32 && Overrides(type, nameof(GetHashCode));
-
-    private static bool IsView(ObjectMember member, INamedTypeSymbol type, List<ObjectMember> members) => member.Type is { TypeKind: TypeKind.Interface } or { Name: "Memory" or "ReadOnlyMemory" } && (
-        from level in MachineLevels.Of(type)
-        from part in level.DeclaringSyntaxReferences
-        from assignment in part.GetSyntax().DescendantNodes(node => node is not MethodDeclarationSyntax).OfType<AssignmentExpressionSyntax>()
-        where assignment.Left.GetLastToken().ValueText == member.Name && assignment.Right is not CollectionExpressionSyntax
-        from name in assignment.Right.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>()
-        select name.Identifier.ValueText).Any(name => name != member.Name && members.Exists(other => other.Name == name && other.HasIdentity));
 
     private static ISymbol? FindLeftOut(ITypeSymbol type, HashSet<ITypeSymbol> seen)
     {
@@ -49,15 +34,17 @@ internal static class ClosedTypes
             ?? members.OfType<IFieldSymbol>().Select(field => field.Type).Concat(named.TypeArguments).Select(part => FindLeftOut(part, seen)).FirstOrDefault(found => found is not null);
     }
 
-    /// <summary>A class whose objects are a fixed few, as the names of an enum are, and are told apart by <c>==</c>. A record goes by identity as far as it holds a collection.</summary>
+    /// <summary>A class whose objects are a fixed few, as the names of an enum are, and are told apart by <c>==</c>; a single one is an <c>Empty</c> or a <c>Zero</c>. A record goes by identity as far as it holds a collection.</summary>
     private static bool IsKnownByIdentity(INamedTypeSymbol type) => type.IsReferenceType
         && type.InstanceConstructors.All(constructor => constructor.DeclaredAccessibility != Accessibility.Public || (type.IsRecord && constructor is { IsImplicitlyDeclared: true, Parameters.Length: 1 }))
-        && type.GetTypeMembers().Append(type).SelectMany(FieldsOf).Any(field => field.IsStatic && Holds(field.Type, type))
+        && type.GetTypeMembers().Append(type).SelectMany(FieldsOf).Where(field => field.IsStatic && Holds(field.Type, type)).Sum(field => IsCollection(field.Type) && !IsSame(field.Type, type) ? 2 : 1) > 1
         && (type.IsRecord
             ? type.GetMembers(nameof(Equals)).All(equals => equals.IsImplicitlyDeclared) && FieldsOf(type).Any(field => !field.IsStatic && IsCollection(field.Type))
             : !Overrides(type, nameof(Equals)));
 
-    private static bool Holds(ITypeSymbol whole, ITypeSymbol part) => SymbolEqualityComparer.Default.Equals(whole, part)
+    private static bool IsSame(ITypeSymbol one, ITypeSymbol other) => SymbolEqualityComparer.Default.Equals(one, other);
+
+    private static bool Holds(ITypeSymbol whole, ITypeSymbol part) => IsSame(whole, part)
         || (whole is IArrayTypeSymbol array ? Holds(array.ElementType, part) : IsCollection(whole) && ((INamedTypeSymbol)whole).TypeArguments.Any(argument => Holds(argument, part)));
 
     private static bool IsCollection(ITypeSymbol type) =>

@@ -56,7 +56,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return TypeShape.Unsupported(type, "it has no readable members");
         }
 
-        if (members.Find(member => !member.IsReadable) is { } closed && ClosedTypes.FindObstacle(type, members) is { } obstacle)
+        if (members.Find(member => !member.IsReadable) is { } closed && ClosedTypes.FindObstacle(type) is { } obstacle)
         {
             return TypeShape.Unsupported(type, $"its member {closed.Name} cannot be read from outside, and {obstacle}");
         }
@@ -64,7 +64,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         if (FindConstruction(type, members) is not { } shape)
         {
             const string Lack = "it has no accessible constructor from which all members can be set, by parameters of their names or by setters";
-            return ClosedTypes.FindObstacle(type, members) is { } reason ? TypeShape.Unsupported(type, $"{Lack}, and {reason}")
+            return ClosedTypes.FindObstacle(type) is { } reason ? TypeShape.Unsupported(type, $"{Lack}, and {reason}")
                 : !ClosedTypes.CanDoWithoutConstructor(type, members) ? TypeShape.Unsupported(type, Lack)
                 : TypeShape.OfObject(type, new ObjectShape(type.InstanceConstructors[0], [.. members], [], [], []) { IsNeverConstructed = true });
         }

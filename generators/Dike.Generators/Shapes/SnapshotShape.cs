@@ -20,6 +20,9 @@ internal sealed record SnapshotShape(ITypeSymbol Type, string? Problem)
     public static IEnumerable<IMethodSymbol> MethodsOf(INamedTypeSymbol machine) =>
         InterfacesOf(machine).SelectMany(implemented => implemented.GetMembers()).Select(machine.FindImplementationForInterfaceMember).OfType<IMethodSymbol>();
 
+    /// <summary>The type whose members are the machine's exported state: that of its snapshot, or its own.</summary>
+    public static ITypeSymbol ExportedBy(INamedTypeSymbol machine) => InterfacesOf(machine).FirstOrDefault()?.TypeArguments[0] ?? machine;
+
     private static IEnumerable<INamedTypeSymbol> InterfacesOf(INamedTypeSymbol machine) =>
         machine.AllInterfaces.Where(candidate => SymbolNames.Is(candidate, KnownNames.SnapshotStateOfT)).Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default);
 }

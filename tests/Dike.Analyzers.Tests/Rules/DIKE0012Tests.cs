@@ -102,15 +102,12 @@ public sealed class DIKE0012Tests
     [Theory]
     [InlineData("class T { readonly List<int> a = []; [Transient] public IList<int> View; public T() => View = a.AsReadOnly(); }", "its member a cannot be read from outside, and nothing would rebuild T.View")]
     [InlineData("class T { T(P[] a) => A = a; public P[] A { get; } } public class P { public int N; [field: Transient] public event Action? Changed; }", "or by setters, and nothing would rebuild P.Changed")]
-    [InlineData("class T { T(int a) => A = a; public int A { get; } public static T One { get; } = new(1); }", "equal to none of its static ones")]
+    [InlineData("class T { T(int a) => A = a; public int A { get; } public static T One { get; } = new(1); public static T Two { get; } = new(2); }", "equal to none of its static ones")]
     [InlineData("class T { P? a; class P { public int N; } }", "not accessible")]
     [InlineData("class T : IProgress { int IProgress.A { get; } } public interface IProgress { int A { get; } }", "cannot be read from outside")]
     [InlineData("class T(int a) { public int Up() => ++a; }", "what it keeps in a")]
     [InlineData("class T { readonly List<P> a = []; } public class P { public int N; [Transient] public int Cached; }", "nothing would rebuild P.Cached")]
-    [InlineData("class T { int? _hash; public string Code = \"\"; public override int GetHashCode() => _hash ??= Code.GetHashCode(); }", "_hash seems to keep a hash code")]
-    [InlineData("class T { readonly List<int> a = []; public IReadOnlyList<int> A { get; } public T() => A = a.AsReadOnly(); }", "A is a view")]
-    [InlineData("class T { readonly byte[] all = [0]; Memory<byte> free; public T() => free = all; }", "free is a view")]
-    [InlineData("record T { readonly int[] next; T(params int[] all) => next = all; public static readonly T Open = new(1); }", "equal to none of its static ones")]
+    [InlineData("record T { readonly int[] next; T(params int[] all) => next = all; public static readonly T Open = new(1), Shut = new(); }", "equal to none of its static ones")]
     [InlineData("class T { internal T(long a) => A = (int)a; public int A { get; } public static class Known { public static readonly List<T> All = []; } }", "equal to none of its static ones")]
     public async Task ClosedType_IsMoreThanItsFields_IsRefused(string types, string words)
     {
@@ -118,6 +115,11 @@ public sealed class DIKE0012Tests
 
         await project.AssertSaysAsync("DIKE0012", words);
     }
+
+    [Theory]
+    [InlineData("class T { T(int a) => A = a; public int A { get; } public static T Zero { get; } = new(0); public static T Of(int a) => new(a); }")]
+    [InlineData("record T { readonly ImmutableList<int> all; T(ImmutableList<int> all) => this.all = all; public static readonly T Empty = new([]); public T Add(int n) => new(all.Add(n)); }")]
+    public Task ClosedType_HasOneStaticObject_IsNoEnum(string types) => Verify.SourceAsync($"public {types} [StateMachine] public partial class M {{ public T? Held; }}");
 
     [Fact]
     public async Task ClosedType_IsNeverConstructedAndHasAComparer_IsReportedWhereItIsGiven()

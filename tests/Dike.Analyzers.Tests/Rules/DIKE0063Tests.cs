@@ -38,6 +38,7 @@ public sealed class DIKE0063Tests
     [InlineData("record Rules(ImmutableArray<int> All); record Set(Rules Of); Set draft = new(new([])), live = new(new([])); [Command] public bool A() => [|draft == live|];")]
     [InlineData("record Pair(Lease A); Pair? top; readonly List<Pair> pairs = []; [Command] public bool A() => [|pairs.Remove(top!)|];")]
     [InlineData("record Stage(int[] Next); static readonly Stage Open = new([1]); Stage stage = Open; [Command] public bool A() => [|stage == Open|];")]
+    [InlineData("sealed class Stage { public int N { get; init; } public static readonly Stage Open = new(); public bool IsOpen => this == Open; } Stage stage = Stage.Open; [Command] public bool A() => [|stage.IsOpen|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]

@@ -92,6 +92,7 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z) => Z = z; public T(T up) { Z = up.Z; «A = [.. up.A, up.Z];» } " + Settable + " «public List<int> A = [];» }")]
     [InlineData("record T { public T(int z) => Z = z; protected T(T other) => Z = other.Z; " + Settable + " «public bool A = true;» }")]
     [InlineData("record T : B { public T(int z) => Z = z; protected T(T other) : base(other) => Z = other.Z; " + Settable + " «public bool A = true;» } public record B;")]
+    [InlineData("class T { public T() : this(1) { } public T(int z) { Z = z; «A = 3;» } T(long z) => Z = (int)z; public static T Guest() => new(0L); " + Settable + " «public int A;» }")]
     public void Contract_MemberThatAReaderCannotMakeUp_HasNoValueInOldData(string types) =>
         Assert.Matches(@"\nM member \{T\}\.A \| 2 \| [^=\n]+\n", Builds(types, "").Next.Contract.Text);
 

@@ -1,0 +1,109 @@
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Rules;
+
+/// <summary>A member of the state is written by its items, so a view in it becomes a copy. All replicas agree on that, but it is not what the code says.</summary>
+internal static class DIKE0065_ViewIsStored
+{
+    public const string Id = "DIKE0065";
+
+    /// <summary>Through how many locals a view is followed to a member.</summary>
+    private const int MostLocals = 2;
+
+    public static readonly DiagnosticDescriptor Descriptor = new(
+        Id,
+        "View of a collection of the state is stored in the state",
+        "'{0}' gets a view of '{1}', and becomes a copy behind the command that stores it; compute the view in a getter, or store a copy",
+        RuleCategory.State,
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        description: "A view is written as its items and read back as an array of its own, which no longer shows what happens to the collection.",
+        helpLinkUri: RuleCategory.HelpLink(Id));
+
+    /// <summary>In the code of a machine, or of a type of a state.</summary>
+    public static IEnumerable<Diagnostic> Check(INamedTypeSymbol type, DeterminismEngine engine)
+    {
+        if (!engine.States.IsExported(type) || !StateTypes.Behind([type], engine.Compilation).SelectMany(part => part.GetMembers()).Any(member => member is IFieldSymbol field && MayBeView(field.Type) && IsWritten(field)))
+        {
+            return [];
+        }
+
+        IOperation[] code = [.. type.GetMembers().Where(member => member is not INamedTypeSymbol).SelectMany(member => engine.BodyOf(member)).Distinct().SelectMany(body => body.Descendants())];
+        return from view in code
+               let shown = ShownBy(view)
+               where shown is not null
+               let holder = HolderOf(view, engine, MostLocals)
+               where holder is not null && engine.States.IsExported(holder.ContainingType)
+               let source = MemberBehind(shown, code)
+               where source is not null && engine.States.IsExported(source.ContainingType) && !source.IsSame(holder) && !IsReplacedBehind(view, source, engine)
+                   && (view.Type?.Name == "Memory" || MayChange(source, code))
+               select Diagnostic.Create(Descriptor, view.Syntax.GetLocation(), holder.Name, source.Name);
+    }
+
+    private static bool MayBeView(ITypeSymbol type) => type.Name is "IReadOnlyList" or "Memory" or "ReadOnlyMemory";
+
+    private static bool IsWritten(ISymbol? member) => member is { IsStatic: false } && member.IsStored() && !member.IsTransient();
+
+    /// <summary>The collection of which an operation makes a view; null if it makes none.</summary>
+    private static IOperation? ShownBy(IOperation view) => view switch
+    {
+        IInvocationOperation { TargetMethod: { Name: "AsReadOnly" or "AsMemory" } method } when method.IsOfFramework() => view.Subject(),
+        IObjectCreationOperation { Type: { Name: "ReadOnlyCollection" or "Memory" or "ReadOnlyMemory" } made } when made.IsOfFramework() => view.Subject(),
+        IConversionOperation { Operand.Type: IArrayTypeSymbol, Type.Name: "Memory" or "ReadOnlyMemory" } conversion => conversion.Operand,
+        _ => null,
+    };
+
+    /// <summary>The written member that gets a value, or a new object that is made with it.</summary>
+    private static ISymbol? HolderOf(IOperation value, DeterminismEngine engine, int locals) => value.Parent switch
+    {
+        IConversionOperation or IConditionalOperation or ICoalesceOperation => HolderOf(value.Parent, engine, locals),
+        IArgumentOperation { Parent: IObjectCreationOperation { Type: { } made } creation } when engine.States.IsExported(made) && MayBeView(value.Type!) => HolderOf(creation, engine, locals),
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation { Symbol: var local } } when locals > 0 =>
+            engine.Bodies.UsesOf(local, value).OfType<ILocalReferenceOperation>().Select(use => HolderOf(use, engine, locals - 1)).FirstOrDefault(found => found is not null),
+        _ => MemberThatGets(value),
+    };
+
+    private static ISymbol? MemberThatGets(IOperation value)
+    {
+        ISymbol? member = value.Parent switch
+        {
+            IFieldInitializerOperation initializer => initializer.InitializedFields[0],
+            IPropertyInitializerOperation initializer => initializer.InitializedProperties[0],
+            _ => TargetOf(value).Symbol(),
+        };
+        return IsWritten(member) ? member!.OriginalDefinition : null;
+    }
+
+    private static IOperation? TargetOf(IOperation value) => value.Parent switch
+    {
+        IConversionOperation conversion => TargetOf(conversion),
+        IAssignmentOperation assignment when assignment.Value == value => assignment.Target,
+        ITupleOperation tuple => (TargetOf(tuple) as ITupleOperation)?.Elements[tuple.Elements.IndexOf(value)],
+        _ => null,
+    };
+
+    /// <summary>The written member that a value is, or that also gets the variable which it is.</summary>
+    private static ISymbol? MemberBehind(IOperation value, IOperation[] code) => value.Unconverted() switch
+    {
+        ISimpleAssignmentOperation assignment => MemberBehind(assignment.Target, code),
+        ILocalReferenceOperation or IParameterReferenceOperation =>
+            code.Where(use => use.Symbol().IsSame(value.Unconverted().Symbol())).Select(MemberThatGets).FirstOrDefault(found => found is not null),
+        var other => IsWritten(other.Symbol()) ? other.Symbol()!.OriginalDefinition : null,
+    };
+
+    /// <summary>The view is all that is left of the old collection.</summary>
+    private static bool IsReplacedBehind(IOperation view, ISymbol source, DeterminismEngine engine) =>
+        ShownBy(view)!.Unconverted() is IMemberReferenceOperation && engine.Bodies.UsesOf(source, view).Any(use => use.Assignment()?.Syntax.Span.End > view.Syntax.Span.End);
+
+    /// <summary>Of a collection that stays as it is, a copy is as good as a view.</summary>
+    private static bool MayChange(ISymbol source, IOperation[] code) => source.DeclaredAccessibility != Accessibility.Private || code.Any(use =>
+        source.IsSame(use.Symbol()?.OriginalDefinition) && use.User() switch
+        {
+            IInvocationOperation call => !call.TargetMethod.IsOfFramework() || Mutators.ChangedBy(call).Any(changed => changed.Unconverted() == use),
+            IPropertyReferenceOperation or IArrayElementReferenceOperation => use.User()!.Assignment() is not null,
+            _ => false,
+        });
+}

@@ -1,0 +1,80 @@
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Rules;
+
+/// <summary>Only dictionaries call <c>GetHashCode</c>, and only readers and callers some constructors, so the rules for handlers do not get there.</summary>
+internal static class DIKE0066_HashCodeIsStored
+{
+    public const string Id = "DIKE0066";
+
+    public static readonly DiagnosticDescriptor Descriptor = new(
+        Id,
+        "Hash code is kept in a member that is written",
+        "'{0}' is written with its object, and {1}; compute the hash code each time",
+        RuleCategory.State,
+        DiagnosticSeverity.Error,
+        isEnabledByDefault: true,
+        description: "A hash code that travels with its object is wrong in the next process, and one that is kept when it is first asked for changes the state at a time of its own on each replica.",
+        helpLinkUri: RuleCategory.HelpLink(Id));
+
+    /// <summary>For a type of a state or of arguments.</summary>
+    public static IEnumerable<Diagnostic> Check(INamedTypeSymbol type, DeterminismEngine engine)
+    {
+        if (type.GetMembers(nameof(GetHashCode)).FirstOrDefault(member => member is { IsOverride: true, IsImplicitlyDeclared: false }) is not { } hashing)
+        {
+            yield break;
+        }
+
+        IOperation[] uses = [.. From(hashing, engine).Visits.SelectMany(pair => pair.Node.Summary.MemberUses).Where(use => IsWrittenNumber(use.Symbol(), type))];
+        foreach (ISymbol member in uses.Select(use => use.Symbol()!.OriginalDefinition).Distinct(SymbolEqualityComparer.Default))
+        {
+            if (ValuesOf(member, type, engine).FirstOrDefault(given => IsOfProcess(given.Value, given.Body, engine)).Value is { } seeded)
+            {
+                yield return Diagnostic.Create(Descriptor, seeded.Syntax.GetLocation(), member.Name, "gets a hash code, which is another in each process");
+            }
+            else if (engine.States.IsExported(type) && Array.Find(uses, use => use.Assignment() is not null && member.IsSame(use.Symbol()!.OriginalDefinition)) is { } late)
+            {
+                yield return Diagnostic.Create(Descriptor, late.Syntax.GetLocation(), member.Name, "changes when GetHashCode is called, which replicas do at different times");
+            }
+        }
+    }
+
+    private static Exploration From(ISymbol member, DeterminismEngine engine) => new(engine, Callee.Of(member), CheckOptions.Defaults, link => !link.IsJudged);
+
+    private static bool IsWrittenNumber(ISymbol? member, INamedTypeSymbol type) =>
+        member is { IsStatic: false } && member.IsStored() && !member.IsTransient() && type.Levels().Any(level => level.OriginalDefinition.IsSame(member.ContainingType.OriginalDefinition))
+        && !IsIgnored(member) && ((member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type) is { IsValueType: true } value
+        && (value.Parts().FirstOrDefault() ?? value).SpecialType is >= SpecialType.System_Int32 and <= SpecialType.System_UInt64;
+
+    /// <summary>MemoryPack writes a private member only if it is told to.</summary>
+    private static bool IsIgnored(ISymbol member) => Has(member.ContainingType, "MemoryPackableAttribute")
+        && (member.DeclaredAccessibility == Accessibility.Public ? Has(member, "MemoryPackIgnoreAttribute") : !Has(member, "MemoryPackIncludeAttribute"));
+
+    private static bool Has(ISymbol symbol, string attribute) => symbol.GetAttributes().Any(one => one.AttributeClass?.Name == attribute);
+
+    /// <summary>What the code of the type gives the member, and where.</summary>
+    private static IEnumerable<(IOperation Value, ISymbol Body)> ValuesOf(ISymbol member, INamedTypeSymbol type, DeterminismEngine engine) =>
+        from body in type.Levels().SelectMany(level => level.OriginalDefinition.GetMembers())
+        where body is not INamedTypeSymbol && body.IsOf(engine.Compilation)
+        from step in engine.BodyOf(body).SelectMany(code => code.DescendantsAndSelf())
+        let value = step is ISymbolInitializerOperation initializer && body.IsSame(member) ? initializer.Value
+            : member.IsSame(step.Symbol()?.OriginalDefinition) ? (step.Assignment() as IAssignmentOperation)?.Value
+            : null
+        where value is not null
+        select (value, body);
+
+    private static bool IsOfProcess(IOperation value, ISymbol body, DeterminismEngine engine)
+    {
+        IOperation[] sources =
+        [
+            value,
+            .. from local in value.DescendantsAndSelf().OfType<ILocalReferenceOperation>()
+               from use in engine.Bodies.UsesOf(local.Local, local)
+               select use.Assignment() ?? use,
+        ];
+        return From(body, engine).Findings.Any(finding => finding is { Fault: Fault.Identity, Site: { } site } && Array.Exists(sources, source => source.Syntax.Contains(site)));
+    }
+}
