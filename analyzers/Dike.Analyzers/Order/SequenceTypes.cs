@@ -9,7 +9,7 @@ namespace Dike.Analyzers.Order;
 internal static class SequenceTypes
 {
     /// <summary>The interfaces of hashed and sorted collections: the order in which something comes into them is lost.</summary>
-    public static bool PromisesNoOrder(ITypeSymbol type) => type.Name is "IDictionary" or "IReadOnlyDictionary" or "ISet" or "IReadOnlySet" or "ILookup";
+    public static bool PromisesNoOrder(ITypeSymbol type) => type.Name is "IDictionary" or "IReadOnlyDictionary" or "ISet" or "IReadOnlySet" or "ILookup" or "ReadOnlyDictionary" or "ReadOnlySet";
 
     /// <summary>What the order of a collection with a row depends on: <see cref="Condition.ByHistory"/>, <see cref="Condition.ByProcess"/>, or null for neither.</summary>
     public static Condition? OrderOf(ITypeSymbol type, Condition row) => row switch

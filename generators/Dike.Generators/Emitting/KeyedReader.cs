@@ -88,7 +88,7 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
             TypeForm.FrozenSet => $"return {Frozen}.FrozenSet.ToFrozenSet(items, items.Comparer);",
             TypeForm.FrozenDictionary => $"return {Frozen}.FrozenDictionary.ToFrozenDictionary(items, items.Comparer);",
             _ when CollectionForms.IsImmutableKeyed(codec.Form) => "return items.ToImmutable();",
-            _ => "return items;",
+            _ => codec.Conversion.Length == 0 ? "return items;" : $"return {codec.Conversion}(items);",
         });
     }
 

@@ -26,7 +26,7 @@ internal sealed class SequenceReader(CodecModel codec, CodecEmitter emitter) : I
                 EmitLoop(read, $"new global::System.Collections.Generic.List<{element}>(length)", "Add", $"global::System.Collections.Immutable.{codec.Form}.CreateRange(items)");
                 break;
             case TypeForm.ListInterface:
-                EmitLoop(read, $"new global::System.Collections.Generic.List<{element}>(length)", "Add", "items");
+                EmitLoop(read, $"new global::System.Collections.Generic.List<{element}>(length)", "Add", codec.Conversion.Length == 0 ? "items" : $"{codec.Conversion}(items)");
                 break;
             default:
                 read.Line($"{codec.Type} items = existing ?? new {codec.Type}(length);").Line("items.Clear();");

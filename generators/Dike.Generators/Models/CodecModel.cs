@@ -83,6 +83,9 @@ internal sealed record CodecModel(
 {
     public Sharing Sharing { get; init; }
 
+    /// <summary>See <see cref="CollectionForms.ConversionTo"/>.</summary>
+    public string Conversion { get; init; } = "";
+
     /// <summary>Whether a value can change, or holds what can.</summary>
     public bool CanChange { get; init; }
 

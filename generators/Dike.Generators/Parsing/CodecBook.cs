@@ -116,6 +116,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             new(shape.Form == TypeForm.Enum ? NamesOf(shape.Type) : []))
         {
             Sharing = SharingRules.Of(shape, types),
+            Conversion = CollectionForms.ConversionTo(shape.Type.Name),
             CanChange = canChange,
             SkipsConstructor = entry.SkipsConstructor,
             SkipsConstructorOfDefault = members is not null && SkippedConstructors.ForDefault(members, types),

@@ -29,5 +29,14 @@ internal static class CollectionForms
     public static bool IsImmutableKeyed(TypeForm form) => form is TypeForm.ImmutableHashSet or TypeForm.ImmutableSortedSet
         or TypeForm.ImmutableDictionary or TypeForm.ImmutableSortedDictionary;
 
+    /// <summary>The method that makes a type of the list, set or dictionary that was read; empty where that is one already.</summary>
+    public static string ConversionTo(string type) => type switch
+    {
+        "IImmutableSet" => "global::System.Collections.Immutable.ImmutableHashSet.CreateRange",
+        "IImmutableDictionary" => "global::System.Collections.Immutable.ImmutableDictionary.CreateRange",
+        "ReadOnlyCollection" or "ReadOnlySet" or "ReadOnlyDictionary" => "global::System.Collections.Generic.CollectionExtensions.AsReadOnly",
+        _ => "",
+    };
+
     private static bool IsHashed(TypeForm form) => form is TypeForm.HashSet or TypeForm.Dictionary or TypeForm.OrderedDictionary;
 }

@@ -12,10 +12,13 @@ internal static class Substitutes
         "PriorityQueue" => "a SortedDictionary whose key is the priority and a running number",
         "LinkedList" => "a List or a Queue, or a SortedDictionary whose key is a running number",
         "Collection" or "ObservableCollection" or "ArrayList" => "a List<T> or an ImmutableList<T>",
-        "ReadOnlyCollection" or "ArraySegment" => "an ImmutableArray",
-        "ReadOnlyDictionary" or "Hashtable" => "a Dictionary<TKey, TValue> or an ImmutableDictionary<TKey, TValue>",
+        "ArraySegment" => "an ImmutableArray",
+        "Hashtable" => "a Dictionary<TKey, TValue> or an ImmutableDictionary<TKey, TValue>",
         "BitArray" => "an array of bool or of numbers",
         "StringBuilder" => "a string, or a List of them",
+        "Tuple" => "a tuple in parentheses, or a record",
+        "IPAddress" or "IPEndPoint" or "JsonElement" or "JsonNode" or "JsonObject" or "JsonDocument" or "XElement" or "XDocument" => "its text",
+        "TimeZoneInfo" or "CultureInfo" => "its id or name",
         _ => null,
     };
 }

@@ -42,6 +42,14 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         ["System.Collections.Generic.IReadOnlySet`1"] = TypeForm.SetInterface,
         ["System.Collections.Generic.IDictionary`2"] = TypeForm.DictionaryInterface,
         ["System.Collections.Generic.IReadOnlyDictionary`2"] = TypeForm.DictionaryInterface,
+        ["System.Collections.Immutable.IImmutableList`1"] = TypeForm.ImmutableList,
+        ["System.Collections.Immutable.IImmutableQueue`1"] = TypeForm.ImmutableQueue,
+        ["System.Collections.Immutable.IImmutableStack`1"] = TypeForm.ImmutableStack,
+        ["System.Collections.Immutable.IImmutableSet`1"] = TypeForm.SetInterface,
+        ["System.Collections.Immutable.IImmutableDictionary`2"] = TypeForm.DictionaryInterface,
+        ["System.Collections.ObjectModel.ReadOnlyCollection`1"] = TypeForm.ListInterface,
+        ["System.Collections.ObjectModel.ReadOnlySet`1"] = TypeForm.SetInterface,
+        ["System.Collections.ObjectModel.ReadOnlyDictionary`2"] = TypeForm.DictionaryInterface,
         ["System.Memory`1"] = TypeForm.RawMemory,
         ["System.ReadOnlyMemory`1"] = TypeForm.RawMemory,
     };
@@ -95,7 +103,9 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         string? problem = shape.Problem;
         if (problem is null && inState && IsUnknownInState(shape))
         {
-            problem = "as part of the state a collection must be named by its class, because comparer and order are unknown behind the interface";
+            problem = type.TypeKind == TypeKind.Interface
+                ? "as part of the state a collection must be named by its class, because comparer and order are unknown behind the interface"
+                : "as part of the state a view would be cut off from its collection; keep that, or an immutable one, and make the view in a getter";
         }
 
         if (problem is null && inState && shape.Object is not null && HiddenFields.EventsOf((INamedTypeSymbol)type).FirstOrDefault(one => !HiddenFields.IsTransient(one)) is { } subscribed)
@@ -117,7 +127,7 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
 
     private static bool IsUnknownInState(TypeShape shape) =>
         shape.Form is TypeForm.ListInterface or TypeForm.SetInterface or TypeForm.DictionaryInterface
-        || (shape.Form == TypeForm.ReadOnlyList && shape.Type.Name != "IReadOnlyList");
+        || (shape is { Type.TypeKind: TypeKind.Interface, Form: not (TypeForm.Union or TypeForm.Packable) } && shape.Type.Name != "IReadOnlyList");
 
     private TypeShape ClassifyOnce(ITypeSymbol type) => type switch
     {

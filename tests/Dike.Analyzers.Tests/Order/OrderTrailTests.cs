@@ -61,6 +61,8 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public int A() => orders.Values.GroupBy(o => o.Amount).SelectMany(g => g).GroupBy(o => o.Notes.Count).Sum(g => [|g.First()|].Amount);")]
     [InlineData("ImmutableQueue<string> line = []; [Command] public void A() => line = [|ImmutableQueue.CreateRange(tags)|];")]
     [InlineData("ImmutableStack<string> pile = []; [Command] public void A() => pile = [|ImmutableStack.CreateRange(tags)|];")]
+    [InlineData("[Command] public string A(IImmutableSet<string> given) => [|given.First()|];")]
+    [InlineData("[Command] public string A(IImmutableDictionary<string, int> given) => [|given.Keys.First()|];")]
     [InlineData("ImmutableQueue<string> line = []; [Command] public void A() => line = [|ImmutableQueue.Create(tags.ToArray())|];")]
     [InlineData("ImmutableArray<string> line = []; [Command] public void A() => line = [|ImmutableArray.Create<string>([.. tags])|];")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);

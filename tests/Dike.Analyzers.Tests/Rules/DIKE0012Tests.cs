@@ -43,6 +43,8 @@ public sealed class DIKE0012Tests
     public Task Data_IsQuiet(string members) => Verify.MachineAsync(members);
 
     [Theory]
+    [InlineData("System.Net.IPAddress", "; use its text")]
+    [InlineData("Tuple<int, int>", "; use a tuple in parentheses, or a record")]
     [InlineData("System.Collections.Concurrent.ConcurrentDictionary<int, int>", "; use a Dictionary: commands run one at a time")]
     [InlineData("List<PriorityQueue<int, int>>", "; use a SortedDictionary whose key is the priority and a running number")]
     [InlineData("Lazy<int>", "")]
@@ -51,6 +53,16 @@ public sealed class DIKE0012Tests
         IEnumerable<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"public {type}? Held;"));
 
         Assert.EndsWith("hides its content" + advice, Assert.Single(said).GetMessage(null), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("System.Collections.ObjectModel.ReadOnlyCollection<int>", "make the view in a getter")]
+    [InlineData("IImmutableList<int>", "unknown behind the interface")]
+    public async Task Message_OfACollectionThatIsNoState_SaysWhy(string type, string end)
+    {
+        IEnumerable<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"public {type}? Held; [Query] public {type} Echo({type} given) => given;"));
+
+        Assert.EndsWith(end, Assert.Single(said).GetMessage(null), StringComparison.Ordinal);
     }
 
     [Fact]
