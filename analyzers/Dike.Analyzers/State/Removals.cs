@@ -24,8 +24,43 @@ internal static class Removals
         where pair.Use.User() is IInvocationOperation call
             ? Mutators.TakesOut(call.TargetMethod) && hop != alias.Hops.Last()
             : pair.Use.IsOverwritten() && !IsNew(pair.Use.Receiver(), engine) && WasReadBefore(hop.Member!, pair.InBody.Assignment() ?? pair.InBody, engine)
-        where GoesWith(pair.InBody, use) && !IsLookedUpBehind(pair.InBody, hop.Member!, use, engine) && !IsPutInBehind(pair.InBody, hop.Member!, use, engine)
+        where GoesWith(pair.InBody, use) && !IsOfAnother(pair.InBody, use, engine) && !IsLookedUpBehind(pair.InBody, hop.Member!, use, engine) && !IsPutInBehind(pair.InBody, hop.Member!, use, engine)
         select pair.InBody;
+
+    /// <summary>The caller names two items, as the source and the target of a merger: one set of parameters has found the value, and another one says what is removed.</summary>
+    private static bool IsOfAnother(IOperation removal, IOperation use, DeterminismEngine engine) =>
+        use is ILocalReferenceOperation { Local: var local } && (removal as IInvocationOperation ?? removal.User()) is IInvocationOperation call
+        && SourcesOf([use], engine) is { } found && SourcesOf(call.Arguments, engine) is { } named && !named.Contains(local)
+        && found.Any(IsOfCaller) && named.Any(IsOfCaller) && !found.Where(IsOfCaller).Any(named.Contains);
+
+    private static bool IsOfCaller(ISymbol variable) => variable is IParameterSymbol { ContainingSymbol: IMethodSymbol { MethodKind: not MethodKind.AnonymousFunction } };
+
+    /// <summary>The variables from which values come. Null if one of them gets its own in more than one place, or by a loop.</summary>
+    private static HashSet<ISymbol>? SourcesOf(IEnumerable<IOperation> values, DeterminismEngine engine)
+    {
+        var found = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
+        for (var open = new Stack<IOperation>(values); open.Count > 0;)
+        {
+            foreach (IOperation variable in open.Pop().DescendantsAndSelf().Where(part => part is ILocalReferenceOperation or IParameterReferenceOperation && found.Add(part.Symbol()!)))
+            {
+                IOperation[] uses = [.. engine.Bodies.UsesOf(variable.Symbol()!, variable)];
+                IOperation? origin = variable is IParameterReferenceOperation ? variable : uses.FirstOrDefault() switch
+                {
+                    IVariableDeclaratorOperation declared => declared.Initializer,
+                    { Parent: IDeclarationExpressionOperation output } => output.User() as IInvocationOperation,
+                    var pattern => pattern?.Ancestors().FirstOrDefault(outer => outer is not IPatternOperation) as IIsPatternOperation,
+                };
+                if (origin is null || Array.Exists(uses, other => other.Assignment() is not null))
+                {
+                    return null;
+                }
+
+                open.Push(origin);
+            }
+        }
+
+        return found;
+    }
 
     /// <summary>To give a copy its members replaces nothing in the original.</summary>
     private static bool IsNew(IOperation? owner, DeterminismEngine engine) => owner is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver }
