@@ -24,7 +24,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     [
         .. ((Fault[])Enum.GetValues(typeof(Fault))).Select(HandlerRules.Of),
         DIKE0008_FaultySetting.Descriptor, DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor, DIKE0018_UnreplicatedState.Descriptor, DIKE0061_NotProven.Descriptor,
-        DIKE0065_ViewIsStored.Descriptor, DIKE0066_HashCodeIsStored.Descriptor,
+        DIKE0065_ViewIsStored.Descriptor, DIKE0066_HashCodeIsStored.Descriptor, DIKE0067_ExportLosesOrder.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -88,7 +88,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
 
         // What an abstract class leaves to its heirs may stand in their export, so each machine answers for all that it is made of.
         var uses = new MemberUses(engine, machine);
-        return ofRoots.Concat(DIKE0015_StateLeftOut.Check(machine, uses).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation))
+        return ofRoots.Concat(DIKE0015_StateLeftOut.Check(machine, uses).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
             .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));
     }
 
