@@ -31,6 +31,11 @@ public sealed class ContractFixProvider : CodeFixProvider
     /// <inheritdoc/>
     public override Task RegisterCodeFixesAsync(CodeFixContext context)
     {
+        if (!Consent.MayRecord(context.Document.Project))
+        {
+            return Task.CompletedTask;
+        }
+
         string title = context.Diagnostics[0].Id == DIKE0021_ContractBroken.Id ? "Record the break, and give up what earlier builds wrote" : "Record the contract";
         context.RegisterCodeFix(CodeAction.Create(title, cancellation => RecordAsync(context.Document.Project, context.Diagnostics, cancellation), title), context.Diagnostics);
         return Task.CompletedTask;
@@ -38,6 +43,11 @@ public sealed class ContractFixProvider : CodeFixProvider
 
     private static async Task<Solution> RecordAsync(Project project, IEnumerable<Diagnostic> diagnostics, CancellationToken cancellation)
     {
+        if (!Consent.MayRecord(project))
+        {
+            return project.Solution;
+        }
+
         TextDocument shippedFile = FileOf(project, ContractSet.ShippedFile);
         TextDocument unshippedFile = FileOf(shippedFile.Project, ContractSet.UnshippedFile);
         var shipped = new ContractSet((await shippedFile.GetTextAsync(cancellation).ConfigureAwait(false)).ToString());

@@ -19,6 +19,9 @@ public abstract class EditingFixProvider : CodeFixProvider
     /// <summary>Whether it edits the end of the path, perhaps in a helper in another file, rather than the handler's line.</summary>
     private protected abstract bool EditsCause { get; }
 
+    /// <summary>See <see cref="Consent"/>.</summary>
+    private protected virtual bool NeedsConsent => false;
+
     /// <inheritdoc/>
     public sealed override FixAllProvider GetFixAllProvider() => new OncePerProject(FixAsync);
 
@@ -42,6 +45,11 @@ public abstract class EditingFixProvider : CodeFixProvider
     private async Task<Solution> FixAsync(Project project, IEnumerable<Diagnostic> diagnostics, CancellationToken cancellation)
     {
         Solution solution = project.Solution;
+        if (NeedsConsent && !Consent.IsChosenByHand(project))
+        {
+            return solution;
+        }
+
         IEnumerable<Location> places = diagnostics.Select(diagnostic => EditsCause ? diagnostic.AdditionalLocations.Prepend(diagnostic.Location).Last() : diagnostic.Location);
         foreach (IGrouping<Document?, Location> file in places.Distinct().OrderBy(place => place.SourceSpan).GroupBy(place => SourcePlace.DocumentOf(place, project)))
         {

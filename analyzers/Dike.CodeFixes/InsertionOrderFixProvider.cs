@@ -20,6 +20,8 @@ public sealed class InsertionOrderFixProvider() : EditingFixProvider("Keep the o
 
     private protected override bool EditsCause => true;
 
+    private protected override bool NeedsConsent => true;
+
     private protected override bool TryEdit(SyntaxNode node, SourceEdits edits)
     {
         if (edits.Model.GetOperation(node) is not IFieldReferenceOperation { Field: { DeclaredAccessibility: Accessibility.Private, IsStatic: false, DeclaringSyntaxReferences.Length: 1 } field }

@@ -21,7 +21,7 @@ public sealed class ShapeFixProvider : CodeFixProvider
         [DIKE0011_AsyncHandler.Id, DIKE0012_TypeNotSerializable.Id, DIKE0013_HandlerSignature.Id, DIKE0014_MachineClass.Id, DIKE0016_StaticState.Id];
 
     /// <inheritdoc/>
-    public override FixAllProvider GetFixAllProvider() => WellKnownFixAllProviders.BatchFixer;
+    public override FixAllProvider GetFixAllProvider() => FixAllProvider.Create(FixAllAsync);
 
     /// <inheritdoc/>
     public override async Task RegisterCodeFixesAsync(CodeFixContext context)
@@ -29,22 +29,41 @@ public sealed class ShapeFixProvider : CodeFixProvider
         SyntaxNode root = (await context.Document.GetSyntaxRootAsync(context.CancellationToken).ConfigureAwait(false))!;
         foreach (Diagnostic diagnostic in context.Diagnostics)
         {
-            if (Enum.TryParse(diagnostic.Properties.GetValueOrDefault(ShapeFix.Property), out ShapeEdit edit)
-                && root.FindNode(diagnostic.Location.SourceSpan).FirstAncestorOrSelf<MemberDeclarationSyntax>() is { } declaration
-                && Mend(edit, declaration, SyntaxGenerator.GetGenerator(context.Document)) is var (title, mended))
+            if (EditOf(diagnostic, root, context.Document) is var (edit, declaration) && Mend(edit, declaration, SyntaxGenerator.GetGenerator(context.Document)) is var (title, mended))
             {
-                context.RegisterCodeFix(
-                    CodeAction.Create(title, _ => Task.FromResult(context.Document.WithSyntaxRoot(root.ReplaceNode(declaration, mended))), $"{diagnostic.Id}.{edit}"), diagnostic);
+                context.RegisterCodeFix(CodeAction.Create(title, _ => Task.FromResult(context.Document.WithSyntaxRoot(root.ReplaceNode(declaration, mended))), KeyOf(diagnostic)), diagnostic);
             }
         }
     }
+
+    private static string KeyOf(Diagnostic diagnostic) => $"{diagnostic.Id}.{diagnostic.Properties.GetValueOrDefault(ShapeFix.Property)}";
+
+    /// <summary>A person gets all edits of the kind that they chose. <c>dotnet format</c> passes the key of its first diagnostic, which may have no fix, and means all.</summary>
+    private static async Task<Document?> FixAllAsync(FixAllContext context, Document document, ImmutableArray<Diagnostic> diagnostics)
+    {
+        SyntaxNode root = (await document.GetSyntaxRootAsync(context.CancellationToken).ConfigureAwait(false))!;
+        ILookup<MemberDeclarationSyntax, ShapeEdit> edits = diagnostics.Where(diagnostic => !Consent.IsChosenByHand(document.Project) || KeyOf(diagnostic) == context.CodeActionEquivalenceKey)
+            .Select(diagnostic => EditOf(diagnostic, root, document)).OfType<(ShapeEdit Edit, MemberDeclarationSyntax Declaration)>().Distinct().ToLookup(one => one.Declaration, one => one.Edit);
+        SyntaxGenerator generator = SyntaxGenerator.GetGenerator(document);
+        return document.WithSyntaxRoot(root.ReplaceNodes(
+            edits.Select(all => all.Key),
+            (written, inside) => edits[written].Aggregate(inside, (declaration, edit) => Mend(edit, declaration, generator)?.Mended as MemberDeclarationSyntax ?? declaration)));
+    }
+
+    private static (ShapeEdit Edit, MemberDeclarationSyntax Declaration)? EditOf(Diagnostic diagnostic, SyntaxNode root, Document document) =>
+        Enum.TryParse(diagnostic.Properties.GetValueOrDefault(ShapeFix.Property), out ShapeEdit edit)
+        && root.FindNode(diagnostic.Location.SourceSpan).FirstAncestorOrSelf<MemberDeclarationSyntax>() is { } declaration
+        && (edit != ShapeEdit.MarkTransient || Consent.IsChosenByHand(document.Project))
+        && (edit != ShapeEdit.RemoveStatic || !IsNamedByStatics(declaration))
+            ? (edit, declaration)
+            : null;
 
     private static (string Title, SyntaxNode Mended)? Mend(ShapeEdit edit, MemberDeclarationSyntax declaration, SyntaxGenerator generator) => (edit, declaration) switch
     {
         (ShapeEdit.MakeSynchronous, MethodDeclarationSyntax method) when method.Modifiers.Any(SyntaxKind.AsyncKeyword) && !Waits(method) =>
             ("Make it synchronous", Without(SyntaxKind.AsyncKeyword, method.WithReturnType(ValueOf(method.ReturnType).WithTriviaFrom(method.ReturnType)))),
         (ShapeEdit.MarkTransient, _) => ("Leave it out of the state", generator.AddAttributes(declaration, generator.Attribute("Dike.Transient").WithAdditionalAnnotations(Simplifier.Annotation))),
-        (ShapeEdit.RemoveStatic, _) when !IsNamedByStatics(declaration) => ("Remove 'static'", Without(SyntaxKind.StaticKeyword, declaration)),
+        (ShapeEdit.RemoveStatic, _) => ("Remove 'static'", Without(SyntaxKind.StaticKeyword, declaration)),
         (ShapeEdit.RemoveAbstract, _) => ("Remove 'abstract'", Without(SyntaxKind.AbstractKeyword, declaration)),
         (ShapeEdit.MakePublic, _) => ("Make it public", generator.WithAccessibility(declaration, Accessibility.Public)),
         (ShapeEdit.PassByValue, MethodDeclarationSyntax method) when method.ParameterList.Parameters.SkipWhile(parameter => parameter.Default is null).All(parameter => parameter.Default is not null) =>

@@ -209,6 +209,26 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
+    public async Task RecordContracts_RecordsAllButABreak_AndDotnetFormatRecordsNothing()
+    {
+        const string Source = "namespace Bank; [Dike.StateMachine] internal sealed partial class Account { private long _sum; [Dike.Command] public void Add(long n) => _sum += n; }";
+        string project = feed.MakeProject("Bank", "Dike", "");
+        (string file, string record) = (Path.Combine(project, "Account.cs"), Path.Combine(project, "DikeContracts.Unshipped.txt"));
+        await File.WriteAllTextAsync(file, Source, TestContext.Current.CancellationToken);
+        await feed.DotnetAsync(project, 0, "build", "-t:RecordContracts");
+        string recorded = await File.ReadAllTextAsync(record, TestContext.Current.CancellationToken);
+        Assert.Matches(@"Account command Add \| \w{8} \| \(n: Int64\) \| void \| \w{8}\n", recorded);
+
+        await File.WriteAllTextAsync(file, Source.Replace("long n", "int n", StringComparison.Ordinal), TestContext.Current.CancellationToken);
+        await feed.DotnetAsync(project, 0, "format", "analyzers", "--no-restore", "--diagnostics", "DIKE0021");
+        Assert.Contains("error DIKE0021", await feed.DotnetAsync(project, 1, "build", "-t:RecordContracts", "--no-restore"), StringComparison.Ordinal);
+        Assert.Equal(recorded, await File.ReadAllTextAsync(record, TestContext.Current.CancellationToken));
+
+        await feed.DotnetAsync(project, 0, "build", "-t:RecordContracts", "--no-restore", "-p:RecordBreaks=true");
+        Assert.Contains("(n: Int32)", await File.ReadAllTextAsync(record, TestContext.Current.CancellationToken), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task PrivateState_InAnotherProject_IsSuspectedAndFoundAsTheWarningSays()
     {
         string types = feed.MakeProject("Types", "Dike", "");

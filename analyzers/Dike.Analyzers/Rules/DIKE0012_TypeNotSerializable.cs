@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.Order;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
@@ -25,7 +27,8 @@ internal static class DIKE0012_TypeNotSerializable
         {
             ISymbol declared = member.Field.AssociatedSymbol ?? member.Field;
             string where = FaultPath.Of(member.Name, member.Field.Type, inState: true, machine.Types);
-            yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, member.Problem!, ShapeFix.Of(ShapeEdit.MarkTransient, machine, declared));
+            ShapeEdit edit = HoldsData(member.Field.Type) ? ShapeEdit.None : ShapeEdit.MarkTransient;
+            yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, member.Problem!, ShapeFix.Of(edit, machine, declared));
         }
 
         foreach (SnapshotShape snapshot in machine.Snapshots.Where(snapshot => snapshot.Problem is not null))
@@ -52,6 +55,9 @@ internal static class DIKE0012_TypeNotSerializable
             }
         }
     }
+
+    /// <summary>To leave such a member out of the state would silence the error and lose what is in it.</summary>
+    private static bool HoldsData(ITypeSymbol type) => SequenceTypes.IsCollection(type) || (type.IsOfFramework() && Substitutes.For(type.Name) is not null);
 
     private static Diagnostic OfParameter(HandlerShape handler, MachineShape machine)
     {

@@ -6,6 +6,7 @@ using Microsoft.CodeAnalysis.CodeActions;
 using Microsoft.CodeAnalysis.CodeFixes;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Host.Mef;
 using Microsoft.CodeAnalysis.Text;
 
 namespace Dike.Analyzers.Tests.Verification;
@@ -18,12 +19,16 @@ internal sealed class UserProject : IDisposable
 
     private static readonly AnalyzerFileReference Generator = new(typeof(Generators.DikeGenerator).Assembly.Location, new LoadedAlready());
 
-    private readonly AdhocWorkspace _workspace = new();
+    private readonly AdhocWorkspace _workspace;
     private Project _project;
 
-    public UserProject(string source, CSharpParseOptions? options = null) => _project = _workspace.AddProject("Machines", LanguageNames.CSharp)
-        .WithParseOptions(options ?? AnalyzerRun.Parse).WithCompilationOptions(AnalyzerRun.Compile().Options).WithMetadataReferences(References.All)
-        .AddAnalyzerReference(Generator).AddDocument("Machines.cs", Verify.WithUsings(source)).Project;
+    public UserProject(string source, CSharpParseOptions? options = null, string host = WorkspaceKind.Host)
+    {
+        _workspace = new(MefHostServices.DefaultHost, host);
+        _project = _workspace.AddProject("Machines", LanguageNames.CSharp)
+            .WithParseOptions(options ?? AnalyzerRun.Parse).WithCompilationOptions(AnalyzerRun.Compile().Options).WithMetadataReferences(References.All)
+            .AddAnalyzerReference(Generator).AddDocument("Machines.cs", Verify.WithUsings(source)).Project;
+    }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
