@@ -76,11 +76,12 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     private static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, SyntaxTree file, DeterminismEngine engine, AnalyzerConfigOptionsProvider settings)
     {
         KnownTypes types = engine.Types;
-        var isUndoCostly = new Lazy<bool>(() =>
-            types.MachineAttribute(machine) is { } attribute && MachineShape.Of(machine, attribute, engine.Compilation) is { Problem: MachineProblem.None } shape && UndoKinds.Of(shape, engine.Compilation) != UndoKind.Fields);
+        var shape = new Lazy<MachineShape?>(() => types.MachineAttribute(machine) is { } attribute ? MachineShape.Of(machine, attribute, engine.Compilation) : null);
+        var isUndoCostly = new Lazy<bool>(() => shape.Value is { Problem: MachineProblem.None } sound && UndoKinds.Of(sound, engine.Compilation) != UndoKind.Fields);
         var options = new CheckOptions(settings.GetOptions(file));
         ISymbol[] roots = [.. machine.GetMembers().Where(types.IsRoot).Select(root => root.Definition()).Where(root => root.Locations[0].SourceTree == file)];
-        IEnumerable<Diagnostic> ofRoots = roots.SelectMany(root => Check(root, new RootCheck(engine, root, options), isUndoCostly)).Concat(roots.Length > 0 ? DIKE0008_FaultySetting.Check(machine, file, options) : []);
+        IEnumerable<Diagnostic> ofRoots = roots.SelectMany(root => Check(root, new RootCheck(engine, root, options), isUndoCostly).Where(_ => !IsRefused(root, shape)))
+            .Concat(roots.Length > 0 ? DIKE0008_FaultySetting.Check(machine, file, options) : []);
         if (types.MachineAttribute(machine)?.ApplicationSyntaxReference?.SyntaxTree is not { } marked)
         {
             return ofRoots;
@@ -91,6 +92,10 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         return ofRoots.Concat(DIKE0015_StateLeftOut.Check(machine, uses).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
             .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));
     }
+
+    /// <summary>A member that cannot be state has its one diagnostic for that, whatever its initializer does.</summary>
+    private static bool IsRefused(ISymbol root, Lazy<MachineShape?> shape) =>
+        root is not IMethodSymbol && shape.Value?.State.Any(member => member.Problem is not null && root.IsSame(member.Field.AssociatedSymbol ?? member.Field)) == true;
 
     private static IEnumerable<Diagnostic> Check(ISymbol root, RootCheck check, Lazy<bool> isUndoCostly)
     {

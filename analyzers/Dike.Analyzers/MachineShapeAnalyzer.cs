@@ -4,9 +4,7 @@ using Dike.Analyzers.Rules;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
-using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers;
 
@@ -23,7 +21,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
-        DIKE0028_PackableLosesContent.Descriptor,
+        DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -33,6 +31,11 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(start =>
         {
+            if (KnownTypes.TryCreate(start.Compilation) is { } known && DIKE0068_HandlerWithoutMachine.Find(start.Compilation, known) is { Length: > 0 } stray)
+            {
+                start.RegisterSemanticModelAction(file => stray.Where(one => one.Locations[0].SourceTree == file.SemanticModel.SyntaxTree).Select(DIKE0068_HandlerWithoutMachine.Create).ToList().ForEach(file.ReportDiagnostic));
+            }
+
             if (KnownTypes.IfMachinesIn(start.Compilation) is { } types)
             {
                 var names = new Lazy<MachineNames>(() => new(types, start.Compilation));
@@ -50,9 +53,9 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
     private static void OnFile(SemanticModelAnalysisContext context, ILookup<SyntaxTree, INamedTypeSymbol> states, Lazy<IReadOnlyList<StateParts>> machines)
     {
         (SemanticModel model, CancellationToken cancellation) = (context.SemanticModel, context.CancellationToken);
-        foreach (SyntaxNode node in states.Contains(model.SyntaxTree) ? model.SyntaxTree.GetRoot(cancellation).DescendantNodes().OfType<BaseObjectCreationExpressionSyntax>() : [])
+        foreach (SyntaxNode node in states.Contains(model.SyntaxTree) ? model.SyntaxTree.GetRoot(cancellation).DescendantNodes().Where(DIKE0017_NestedComparer.MayMake) : [])
         {
-            if (model.GetOperation(node, cancellation) is IObjectCreationOperation creation
+            if (model.GetOperation(node, cancellation) is { } creation
                 && DIKE0017_NestedComparer.Check(creation, model.GetEnclosingSymbol(node.SpanStart, cancellation)?.ContainingType, machines) is { } fault)
             {
                 context.ReportDiagnostic(fault);

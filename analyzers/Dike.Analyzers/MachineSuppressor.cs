@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
@@ -11,6 +13,7 @@ namespace Dike.Analyzers;
 public sealed class MachineSuppressor : DiagnosticSuppressor
 {
     private const string ConfigureAwait = "CA2007";
+    private const string NullCheck = "CA1062";
 
     /// <inheritdoc/>
     public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions { get; } =
@@ -19,6 +22,7 @@ public sealed class MachineSuppressor : DiagnosticSuppressor
         new("DIKES002", "CA1024", "A handler cannot be a property."),
         new("DIKES003", "CA1030", "A handler cannot be an event."),
         new("DIKES004", ConfigureAwait, "A reply delegate runs without a synchronization context."),
+        new("DIKES005", NullCheck, "A node refuses null for a parameter that is not nullable, and always gives a context."),
     ];
 
     /// <inheritdoc/>
@@ -35,10 +39,16 @@ public sealed class MachineSuppressor : DiagnosticSuppressor
             SyntaxNode node = model.SyntaxTree.GetRoot(context.CancellationToken).FindNode(diagnostic.Location.SourceSpan);
             ISymbol? member = node is MethodDeclarationSyntax ? model.GetDeclaredSymbol(node, context.CancellationToken) : model.GetEnclosingSymbol(node.SpanStart, context.CancellationToken);
             if (member is IMethodSymbol method && types.IsPartOfMachine(method.ContainingType)
-                && (diagnostic.Id == ConfigureAwait ? DocumentationIds.Scopes(method).OfType<IMethodSymbol>().Any(types.IsReplyCode) : types.IsRoot(method)))
+                && (diagnostic.Id == ConfigureAwait ? DocumentationIds.Scopes(method).OfType<IMethodSymbol>().Any(types.IsReplyCode)
+                    : diagnostic.Id == NullCheck ? types.IsHandler(method) && IsNeverNull(node, model, context.CancellationToken)
+                    : types.IsRoot(method)))
             {
                 context.ReportSuppression(Suppression.Create(SupportedSuppressions.First(one => one.SuppressedDiagnosticId == diagnostic.Id), diagnostic));
             }
         }
     }
+
+    private static bool IsNeverNull(SyntaxNode use, SemanticModel model, CancellationToken cancellation) =>
+        model.GetSymbolInfo((use as ArgumentSyntax)?.Expression ?? use, cancellation).Symbol is IParameterSymbol parameter
+        && (parameter.NullableAnnotation == NullableAnnotation.NotAnnotated || parameter.Type.Is(KnownNames.CommandContext));
 }

@@ -86,7 +86,7 @@ public sealed class CleanCodeTests
 
     [Theory]
     [InlineData("public static class Program { public static void Main() { System.Console.WriteLine(System.DateTime.Now + System.Guid.NewGuid().ToString()); } }")]
-    [InlineData("public class Worker { private readonly System.Random random = new(); [Dike.Command] public void Odd() => random.Next(); }")]
+    [InlineData("public class Worker { private readonly System.Random random = new(); public void Odd() => random.Next(); }")]
     [InlineData("public class Mailer { public void Send(Dike.ReplyContext reply) => System.IO.File.Delete(\"a\"); }")]
     public async Task CodeWithoutMachine_IsQuiet(string source) => Assert.Empty(await AnalyzerRun.DiagnosticsAsync(source));
 

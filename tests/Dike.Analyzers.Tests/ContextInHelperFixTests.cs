@@ -182,7 +182,7 @@ public sealed class ContextInHelperFixTests
         var test = new RuleTest<DIKE0003Fix>(source, replacement is null ? source : Machine($"Make({argument})", replacement));
         test.SolutionTransforms.Add((solution, machines) => solution.AddProject("Tests", "Tests", LanguageNames.CSharp)
             .WithCompilationOptions(AnalyzerRun.Compile().Options).WithMetadataReferences(References.All).AddProjectReference(new ProjectReference(machines))
-            .AddDocument("Test.cs", Verify.WithUsings($"class Test {{ [Command] Guid Run({parameter}) => Auction.Make({argument}); }}")).Project.Solution);
+            .AddDocument("Test.cs", Verify.WithUsings($"#pragma warning disable DIKE0068\nclass Test {{ [Command] Guid Run({parameter}) => Auction.Make({argument}); }}")).Project.Solution);
         await test.RunAsync(TestContext.Current.CancellationToken);
     }
 }

@@ -15,6 +15,8 @@ public sealed class MachineSuppressorTests
     [InlineData("CA1024", "int n; [Query] public int GetCount() { return n; }", "public int GetOther() { return n; }")]
     [InlineData("CA1030", "[Command] public void RaiseBid() { }", "public void RaiseOther() { }")]
     [InlineData("CA2007", "[Command] public Reply A() => Reply.Done.Then(async reply => await Task.Delay(1));", "public async Task B() => await Task.Delay(1);")]
+    [InlineData("CA1062", "[Command] public int A(string name) => name.Length;", "[Command] public int B(string? name) => name!.Length;")]
+    [InlineData("CA1062", "[Command] public string A(CommandContext context) => context.Key;", "public string B(CommandContext context) => context.Key;")]
     public async Task Advice_IsSuppressedOnHandlersOfMachinesAlone(string id, string handler, string helper)
     {
         CSharpCompilation compilation = AnalyzerRun.Compile(Verify.InMachine(handler + helper) + $"public class Plain {{ {handler} }}");

@@ -42,7 +42,7 @@ public sealed class LocalFeed : IAsyncLifetime
                 <TargetFramework>net10.0</TargetFramework><Nullable>enable</Nullable><ImplicitUsings>enable</ImplicitUsings>
                 <AnalysisLevel>latest-all</AnalysisLevel><TreatWarningsAsErrors>true</TreatWarningsAsErrors>
               </PropertyGroup>
-              <ItemGroup><PackageReference Include="{package}" Version="*-*" /><PackageReference Include="MemoryPack.Generator" Version="1.22.0" /></ItemGroup>
+              <ItemGroup><PackageReference Include="{package}" Version="*-*" /></ItemGroup>
               {more}
             </Project>
             """);

@@ -6,6 +6,8 @@ namespace Dike.Packages.Tests;
 /// <summary>The packages as a user gets them.</summary>
 public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
 {
+    private const string MemoryPackGenerator = """<ItemGroup><PackageReference Include="MemoryPack.Generator" Version="1.22.0" /></ItemGroup>""";
+
     private static readonly string[] Build = ["build", "-o", "out"];
 
     [Fact]
@@ -48,7 +50,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task Node_OneReference_RunsAndHasTheSameBytesInAnotherProcessCultureAndOrder()
     {
-        string project = feed.MakeProject("Host", "Dike.Node", "<PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>", "Shelf.cs", "Program.cs");
+        string project = feed.MakeProject("Host", "Dike.Node", "<PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>" + MemoryPackGenerator, "Shelf.cs", "Program.cs");
         await feed.DotnetAsync(project, 0, Build);
 
         string one = await feed.DotnetAsync(project, 0, "out/Host.dll", "tr-TR", "Ii", "zä", "Za", "ı");
@@ -61,12 +63,27 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task Dike_OneReference_BringsGeneratorAnalyzersAndContractFiles()
     {
-        string project = feed.MakeProject("Machines", "Dike", "", "Shelf.cs");
+        string project = feed.MakeProject("Machines", "Dike", MemoryPackGenerator, "Shelf.cs");
         await File.WriteAllTextAsync(Path.Combine(project, "DikeContracts.Shipped.txt"), "Shelf machine | partition | 1 | 1", TestContext.Current.CancellationToken);
 
         string said = await feed.DotnetAsync(project, 1, Build);
 
         Assert.Contains("error DIKE0021", said, StringComparison.Ordinal);
+        Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task PackableType_WithoutItsGenerator_HasOneErrorThatNamesThePackage()
+    {
+        string project = feed.MakeProject("Post", "Dike", "");
+        await File.WriteAllTextAsync(
+            Path.Combine(project, "Box.cs"),
+            "namespace Post; [MemoryPack.MemoryPackable] public sealed partial record Letter(int Id); [Dike.StateMachine] internal sealed partial class Box { [Dike.Command] public int Put(Letter one) => one.Id; }",
+            TestContext.Current.CancellationToken);
+
+        string said = await feed.DotnetAsync(project, 1, Build);
+
+        Assert.Matches("error DIKE0012: .* lacks the package MemoryPack.Generator", said);
         Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
     }
 
@@ -85,7 +102,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
             Steady machine | key | 1 | 1
             Varying machine | key | 1 | 1
             """;
-        string project = feed.MakeProject("Depot", "Dike", "");
+        string project = feed.MakeProject("Depot", "Dike", MemoryPackGenerator);
         await File.WriteAllTextAsync(Path.Combine(project, "Bins.cs"), Source, TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(Path.Combine(project, "DikeContracts.Shipped.txt"), Shipped, TestContext.Current.CancellationToken);
 
@@ -159,7 +176,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task Helpers_InAnotherProject_AreKnownByTheirFacts()
     {
-        string rules = feed.MakeProject("Rules", "Dike", "<PropertyGroup><DikeFacts>true</DikeFacts></PropertyGroup>");
+        string rules = feed.MakeProject("Rules", "Dike", "");
         string auction = feed.MakeProject("Auction", "Dike", """<ItemGroup><ProjectReference Include="../Rules/Rules.csproj" /></ItemGroup>""");
         await File.WriteAllTextAsync(
             Path.Combine(rules, "Stamps.cs"), "namespace Rules;\n/// <summary/>\npublic static class Stamps {\n/// <summary/>\npublic static int Now => System.Environment.TickCount; }", TestContext.Current.CancellationToken);
@@ -173,10 +190,11 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
-    public async Task Helpers_InAPackage_AreKnownByFactsThatNobodyAskedFor()
+    public async Task Helpers_InALargePackage_AreKnownByFactsThatNobodyAskedFor()
     {
         string stamps = feed.MakeProject("Stamps", "Dike", "");
-        await File.WriteAllTextAsync(Path.Combine(stamps, "Clock.cs"), "namespace Stamps; public static class Clock { public static int Now => System.Environment.TickCount; }", TestContext.Current.CancellationToken);
+        string many = string.Concat(Enumerable.Range(0, 200).Select(number => $"public static int Add{number}(int n) => n;"));
+        await File.WriteAllTextAsync(Path.Combine(stamps, "Clock.cs"), $"namespace Stamps; public static class Clock {{ public static int Now => System.Environment.TickCount; {many} }}", TestContext.Current.CancellationToken);
         await feed.DotnetAsync(stamps, 0, "build", "-c", "Release");
         await feed.DotnetAsync(stamps, 0, "pack", "-o", "packed", "-p:NoWarn=NU5104");
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(stamps, "packed", "Stamps.1.0.0.nupkg"), Path.Combine(stamps, "packed"), TestContext.Current.CancellationToken);

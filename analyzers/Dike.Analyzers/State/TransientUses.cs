@@ -23,6 +23,8 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
         return isLost && AddsUpHistory([.. commands[member]]) ? (DiagnosticSeverity.Error, "commands add to it and read it" + Rebuild)
             : isLost && commands[member].Any(IsFilledByKey) && eachCommand.Any(one => one[member].Any(IsLookedUp) && !one[member].Any(MayKeepUp))
                 ? (DiagnosticSeverity.Warning, "a command looks up what only others put into it" + Rebuild)
+            : isLost && commands[member].Any(IsStoredInto) && eachCommand.Any(one => one[member].Any(IsTakenFrom) && !one[member].Any(use => IsStoredInto(use) || use.Assignment() is not null))
+                ? (DiagnosticSeverity.Warning, "a command takes out what only others put into it" + Rebuild)
             : isRead && replies is not null && replies[member].Any(IsSet)
                 ? (DiagnosticSeverity.Warning, "commands read what a reply delegate assigns to it, which runs on one replica alone; send a command from the delegate")
             : isRead && queries is not null && queries[member].Except(commands[member]).Any(IsCounted) && !queries[member].Any(use => use.IsOverwritten())
@@ -48,6 +50,14 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
     /// <summary>Who takes out of a cache, or hands it on, does not rely on what is in it.</summary>
     private static bool MayKeepUp(IOperation use) => IsFilledByKey(use) || use.Assignment() is not null
         || (use.User() is IInvocationOperation call && (!call.TargetMethod.IsOfFramework() || Mutators.TakesOut(call.TargetMethod)));
+
+    /// <summary>Code of the project that gets the collection may fill it.</summary>
+    private static bool IsStoredInto(IOperation use) => use.User() is IInvocationOperation call && (!call.TargetMethod.IsOfFramework() || Mutators.Stores(call.TargetMethod));
+
+    /// <summary>An item of a queue or stack is work that waits, unless a choice or a fallback makes a new one where there is none, as with a pool.</summary>
+    private static bool IsTakenFrom(IOperation use) =>
+        use.Parent is IInvocationOperation { TargetMethod: { Name: "Dequeue" or "TryDequeue" or "Pop" or "TryPop" or "TryTake" or "RemoveFirst" or "RemoveLast" } method } call && method.IsOfFramework()
+        && call.Ancestors().FirstOrDefault(outer => outer is IConditionalOperation)?.Descendants().Any(made => made is IObjectCreationOperation && use.Type.Parts().Any(made.Type.IsSame)) != true;
 
     private static bool IsLookedUp(IOperation use) =>
         use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } || use.User().Symbol()?.Name is "TryGetValue" or "ContainsKey" or "GetValueOrDefault";

@@ -10,6 +10,9 @@ internal static class PackableShapes
     /// <summary>The greatest of the ways to generate (<c>GenerateType</c>) in which a type gets methods of its own; behind it come <c>Collection</c> and <c>NoGenerate</c>.</summary>
     private const int LastWithMethods = 2;
 
+    /// <summary>Defined by <c>Dike.targets</c>.</summary>
+    private const string WithoutGenerator = "DIKE_WITHOUT_MEMORYPACK_GENERATOR";
+
     /// <summary>The shape of a type that is marked; null for others.</summary>
     public static TypeShape? Find(INamedTypeSymbol type)
     {
@@ -24,8 +27,14 @@ internal static class PackableShapes
         }
 
         bool hasMethods = attribute.ConstructorArguments.All(argument => argument.Type?.Name != "GenerateType" || argument.Value is <= LastWithMethods);
-        return hasMethods ? TypeShape.Of(type, TypeForm.Packable) : TypeShape.Unsupported(type, "MemoryPack makes no methods for a type that is marked so");
+        return !hasMethods ? TypeShape.Unsupported(type, "MemoryPack makes no methods for a type that is marked so")
+            : LacksGenerator(type) ? TypeShape.Unsupported(type, "it is [MemoryPackable], and its project lacks the package MemoryPack.Generator; add that, or remove the attribute, which Dike does not need")
+            : TypeShape.Of(type, TypeForm.Packable);
     }
+
+    /// <summary>Of a compiled type all is there that will be.</summary>
+    private static bool LacksGenerator(INamedTypeSymbol type) => !type.AllInterfaces.Any(role => role.Name == "IMemoryPackable")
+        && type.DeclaringSyntaxReferences.FirstOrDefault()?.SyntaxTree.Options.PreprocessorSymbolNames.Contains(WithoutGenerator) != false;
 
     /// <summary>The order of tags, not that of the attributes: the source's order decides nothing.</summary>
     private static TypeShape? FindUnion(INamedTypeSymbol type)

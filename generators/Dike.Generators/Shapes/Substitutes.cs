@@ -16,6 +16,7 @@ internal static class Substitutes
         "Hashtable" => "a Dictionary<TKey, TValue> or an ImmutableDictionary<TKey, TValue>",
         "BitArray" => "an array of bool or of numbers",
         "StringBuilder" => "a string, or a List of them",
+        "Random" => "context.Random in the command",
         "Tuple" => "a tuple in parentheses, or a record",
         "IPAddress" or "IPEndPoint" or "JsonElement" or "JsonNode" or "JsonObject" or "JsonDocument" or "XElement" or "XDocument" => "its text",
         "TimeZoneInfo" or "CultureInfo" => "its id or name",

@@ -129,14 +129,14 @@ public sealed class LibraryTests
 
     [Theory]
     [InlineData("DEBUG", "[StateMachine] partial class M;", false)]
-    [InlineData(FactsGenerator.WithMachines, "", false)]
-    [InlineData(FactsGenerator.WithMachines, "[StateMachine] partial class M;", true)]
+    [InlineData(FactsGenerator.Unasked, "", true)]
+    [InlineData(FactsGenerator.Unasked, "[StateMachine] partial class M;", true)]
     public void Facts_AreWrittenOnlyWhereTheBuildAsks(string symbol, string machine, bool areWritten) =>
         Assert.Equal(areWritten, WithFacts(Library(Helpers + machine), symbol).Assembly.GetAttributes().Any());
 
     [Theory]
-    [InlineData(FactsGenerator.WithMachines, 0, true)]
-    [InlineData(FactsGenerator.WithMachines, 1, false)]
+    [InlineData(FactsGenerator.Unasked, 0, true)]
+    [InlineData(FactsGenerator.Unasked, 1, false)]
     [InlineData(FactsGenerator.Always, 1, true)]
     public void Facts_OfALargeLibraryThatHasNotAsked_AreThoseOfItsMachinesAndTheirData(string symbol, int tooMany, bool hasHelpers)
     {
@@ -152,6 +152,14 @@ public sealed class LibraryTests
         ILookup<string, string> facts = Facts.Of(WithFacts(library, symbol).Assembly);
 
         Assert.Equal([hasHelpers, true, true, true], ((string[])["M:Rules.F0", "M:Kept.G", "M:Sent.G", "M:Base.G"]).Select(facts.Contains));
+    }
+
+    [Fact]
+    public void Facts_OfALargeLibraryWithoutMachines_AreNotWrittenUnasked()
+    {
+        CSharpCompilation library = Library($"public static class Rules {{ {string.Concat(Enumerable.Range(0, FactsGenerator.MostUnasked + 1).Select(number => $"public static int F{number}() => 1;"))} }}");
+
+        Assert.Equal(library.SyntaxTrees.Length, WithFacts(library, FactsGenerator.Unasked).SyntaxTrees.Count());
     }
 
     private static CSharpCompilation Library(string source) => AnalyzerRun.Compile(Verify.WithUsings(source)).WithAssemblyName("Library");

@@ -66,6 +66,14 @@ public sealed class DIKE0012Tests
     }
 
     [Fact]
+    public async Task PackableType_CompiledWithoutItsGenerator_NamesThePackage()
+    {
+        IEnumerable<Diagnostic> said = await SharedProject.DiagnosticsAsync("[MemoryPack.MemoryPackable] public partial record Shared(int N);", SeenAs.ReferenceAssembly);
+
+        Assert.Contains("lacks the package MemoryPack.Generator", Assert.Single(said).GetMessage(null), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Message_NamesTheOffendingMember()
     {
         Diagnostic diagnostic = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Verify.InMachine("""

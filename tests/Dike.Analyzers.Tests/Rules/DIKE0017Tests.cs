@@ -17,6 +17,9 @@ public sealed class DIKE0017Tests
     [InlineData("private Hall hall = new(1); public sealed record Hall(int Id) { public HashSet<string> Names { get; private set; } = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|}; }")]
     [InlineData("private SortedSet<int> top = {|DIKE0017:new(Comparer<int>.Create((a, b) => b - a))|};")]
     [InlineData("class Down : IComparer<int> { public int Compare(int a, int b) => b - a; } private SortedSet<int> Top { get; set; } public Auction() => Top = {|DIKE0017:new(new Down())|};")]
+    [InlineData("[Command] public void A(string[] names) => rooms[1] = {|DIKE0017:names.ToHashSet(StringComparer.OrdinalIgnoreCase)|};")]
+    [InlineData("readonly List<Dictionary<string, int>> all = []; [Command] public void A(string[] names) => all.Add({|DIKE0017:names.ToDictionary(name => name, _ => 0, StringComparer.OrdinalIgnoreCase)|});")]
+    [InlineData("readonly List<ImmutableHashSet<string>> all = []; [Command] public void A() => all.Add({|DIKE0017:ImmutableHashSet.Create<string>(StringComparer.OrdinalIgnoreCase)|});")]
     public Task StoredWithAnotherComparer_IsReported(string members) => Verify.MachineAsync(State + members);
 
     [Theory]
@@ -29,5 +32,7 @@ public sealed class DIKE0017Tests
     [InlineData("private readonly SortedSet<int> top = new(Comparer<int>.Create((a, b) => b - a)); [Transient] private SortedSet<int> hot = new(Comparer<int>.Create((a, b) => b - a));")]
     [InlineData("record Down : IComparer<int> { public int Compare(int a, int b) => b - a; } private SortedSet<int> top = new(new Down());")]
     [InlineData("class Down : IComparer<int> { public int Compare(int a, int b) => b - a; } private static readonly Down Order = new(); private SortedSet<int> top = new(Order);")]
+    [InlineData("[Command] public int A(string[] names) { rooms[1] = names.ToHashSet(); rooms[2] = names.ToHashSet(StringComparer.Ordinal); return names.ToHashSet(StringComparer.OrdinalIgnoreCase).Count; }")]
+    [InlineData("ImmutableHashSet<string> top = ImmutableHashSet.Create<string>(StringComparer.OrdinalIgnoreCase); [Command] public void A(string[] names) => top = names.ToImmutableHashSet(top.KeyComparer);")]
     public Task KnownComparerOrNotStored_IsQuiet(string members) => Verify.MachineAsync(State + members);
 }

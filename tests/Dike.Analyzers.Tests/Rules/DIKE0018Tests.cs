@@ -23,6 +23,18 @@ public sealed class DIKE0018Tests
         DiagnosticSeverity.Warning);
 
     [Theory]
+    [InlineData("Queue<int>", "line.Enqueue(n)", "line.Dequeue()")]
+    [InlineData("Stack<int>", "line.Push(n)", "line.TryPop(out int n) ? n : 0")]
+    public Task Queue_BetweenCommands_IsFlagged(string type, string store, string take) => Shop.FlagsAsync(
+        "DIKE0018", $"[Transient] private readonly {type} [|line|] = []; [Command] public void A(int n) => {store}; [Command] public void B() => count = {take};", DiagnosticSeverity.Warning);
+
+    [Theory]
+    [InlineData("[Command] public void A() { spare.Push(new()); while (spare.TryPop(out List<int>? one)) count += one.Count; }")]
+    [InlineData("[Command] public void A() => spare.Push([]); [Command] public void B() => count = (spare.TryPop(out List<int>? one) ? one : new List<int>()).Count;")]
+    [InlineData("[Command] public void A() => spare.Push([]); [Command] public void B() => count = spare.Pop().Count; void OnRestored() => spare.Push([]);")]
+    public Task Stack_ThatIsScratchOrAPoolOrRebuilt_IsQuiet(string members) => Shop.IsQuietAsync("[Transient] private readonly Stack<List<int>> spare = []; " + members);
+
+    [Theory]
     [InlineData("[Transient] private bool [|isSent|]; [Command] public Reply A() { count += isSent ? 1 : 2; return Reply.Done.Then(reply => { isSent = true; }); } void OnRestored() => isSent = false;")]
     [InlineData("[Transient] private int [|sent|]; [Command] public Reply A(int n) => Reply.Done.Then(reply => Note(n)); void Note(int n) => sent = n; [Command] public bool B(int n) => sent == n;")]
     [InlineData("[Transient] private Action? [|stamp|]; [Command] public Reply A() => Reply.Done.Then(reply => { stamp = Console.WriteLine; }); [Command] public void B() => stamp?.Invoke();")]

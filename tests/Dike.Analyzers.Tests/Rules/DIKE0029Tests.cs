@@ -77,7 +77,9 @@ public sealed class DIKE0029Tests
     [InlineData("struct S { public int A, B; }", "imported", Packed)]
     [InlineData("struct S { [System.Runtime.InteropServices.StructLayout(System.Runtime.InteropServices.LayoutKind.Sequential, Size = 16)] public struct T { public int A; } public T Inner; }", "imported", Packed)]
     [InlineData("class S(int n) { public virtual int N { get; internal set; } = n; }", "compared")]
-    [InlineData("class S(T t) { public T T { get; } = t; } [MemoryPack.MemoryPackable] public partial class T { public int N { get; private set; } }", null)]
+    [InlineData("class S(T t) { public T T { get; } = t; } [MemoryPack.MemoryPackable] public partial class T : MemoryPack.IMemoryPackable<T> { public int N { get; private set; } "
+        + "public static void RegisterFormatter() { } public static void Deserialize(ref MemoryPack.MemoryPackReader reader, scoped ref T? value) { } "
+        + "public static void Serialize<TOut>(ref MemoryPack.MemoryPackWriter<TOut> writer, scoped ref T? value) where TOut : IBufferWriter<byte> { } }", null)]
     [InlineData("sealed class S { public int N { get; set; } [Transient] public int Seen; }", null, "public class Own { public S? S { get; set => field = value ?? throw new ArgumentException(); } }")]
     [InlineData("class B { " + Checked + " }", "imported", "[MemoryPack.MemoryPackable] public partial class Own : B;")]
     [InlineData("class B { public B(int n) { N = n / 2; } public int N { get; set; } }", null, "[MemoryPack.MemoryPackable] public partial class Own() : B(1);")]

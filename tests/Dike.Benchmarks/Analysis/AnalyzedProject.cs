@@ -19,6 +19,13 @@ internal static class AnalyzedProject
         .Replace("{ long now", """{ if (n < 0) return Reply.Reject("negative", $"{n} is below 0"); if (!IsInStock(item)) return Reply.Reject("sold-out"); long now""", StringComparison.Ordinal)
         .Replace("private long sum;", "private long sum; private bool IsInStock(Item item) => items.TryGetValue(item.Name, out var known) && known.Count >= item.Count;", StringComparison.Ordinal);
 
+    public static string WithoutMachines(string file) =>
+        file.Replace("[StateMachine]", "", StringComparison.Ordinal).Replace("[Command]", "", StringComparison.Ordinal).Replace("internal", "public", StringComparison.Ordinal);
+
+    /// <summary>180 public methods, and the record that they take.</summary>
+    public static IEnumerable<string> Helpers() =>
+        Enumerable.Range(0, 9).Select(handler => WithoutMachines(Rules(0, handler, isLast: false))).Append("namespace Shop0; public sealed record Item(string Name, int Count);");
+
     private static string Machine(int machine) => $$"""
         {{Usings}}
         namespace Shop{{machine}};

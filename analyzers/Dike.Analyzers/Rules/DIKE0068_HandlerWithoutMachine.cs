@@ -1,0 +1,36 @@
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Analyzers.Rules;
+
+/// <summary>Without the attribute on its class nothing is generated and nothing is checked, and all that its author sees is a client that does not exist.</summary>
+internal static class DIKE0068_HandlerWithoutMachine
+{
+    public const string Id = "DIKE0068";
+
+    public static readonly DiagnosticDescriptor Descriptor = new(
+        Id,
+        "Handler in a class that is no state machine",
+        "'{0}' is marked as a handler, but '{1}' is no state machine, so nothing is generated or checked; add [StateMachine], or make it the abstract base of one",
+        RuleCategory.Shape,
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        description: "[Command] and [Query] count in a class with [StateMachine], and in the abstract classes that one derives from.",
+        helpLinkUri: RuleCategory.HelpLink(Id));
+
+    /// <summary>The first handler of each such type. Projects without machines are searched too, so only what has the looks of one is bound.</summary>
+    public static IMethodSymbol[] Find(Compilation compilation, KnownTypes types) =>
+    [
+        .. from type in compilation.Assembly.GlobalNamespace.AllTypes()
+           where !type.IsAbstract && type.DeclaringSyntaxReferences.Any(part => SeemsToHaveHandlers(part.GetSyntax())) && !type.Levels().OfType<INamedTypeSymbol>().Any(types.IsPartOfMachine)
+           from handler in type.GetMembers().OfType<IMethodSymbol>().Where(types.IsHandler).Take(1)
+           where !types.MachinesIn(compilation.Assembly.GlobalNamespace).Any(machine => Implementations.IsBelow(machine, type))
+           select handler,
+    ];
+
+    public static Diagnostic Create(IMethodSymbol handler) => Diagnostic.Create(Descriptor, handler.Locations[0], handler.Name, handler.ContainingType.Name);
+
+    private static bool SeemsToHaveHandlers(SyntaxNode type) => type is TypeDeclarationSyntax declared && declared.Members.SelectMany(member => member.AttributeLists).SelectMany(list => list.Attributes)
+        .Any(attribute => attribute.Name.GetLastToken().ValueText is "Command" or "Query" or "CommandAttribute" or "QueryAttribute");
+}
