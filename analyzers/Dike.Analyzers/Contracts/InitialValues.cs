@@ -48,6 +48,11 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
         return (part, part.Shape.Object!.Constructor, [.. steps, .. others.Select(ObjectMember.InitializerOf).OfType<SyntaxNode>()]);
     }
 
+    /// <summary>Whether an appended member is taken for zero or null because its class is in another project, whose initializers a build cannot see.</summary>
+    public bool IsGuessed(ContractLine line) => line is { Kind: LineKind.Member, Member.Absent: ContractPart.Default }
+        && _types.Value[line.Owner].First().Shape.Object is { } shape
+        && shape.Members.Where((member, index) => member.Name == line.Member.Name && !shape.ConstructorMembers.Contains(index)).Any(member => member.Field is null);
+
     private (ITypeSymbol Owner, ISymbol Member) Find(ContractLine line)
     {
         string name = line.Member.Name;

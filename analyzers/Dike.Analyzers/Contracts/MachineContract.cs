@@ -40,7 +40,7 @@ internal sealed class MachineContract
     public IEnumerable<Diagnostic> ChangesOfData() => Say(
         IsBroken ? _changes.Where(change => change.Verdict == ChangeVerdict.Incompatible)
         : _changes.Count == 0 && FindLack() is { } lack ? [new ContractChange(ChangeVerdict.Compatible, lack, "")]
-        : _changes);
+        : _changes.Concat(Guesses()));
 
     public IEnumerable<Diagnostic> ChangesOfBodies(DeterminismEngine engine) =>
         IsBroken || _recorded?.Head is null ? [] : Say(ContractDiff.Of(_recorded, new BodyHashes(Machine, engine).AddTo(Present), isOlderRecord: true).Except(_changes));
@@ -60,6 +60,12 @@ internal sealed class MachineContract
         var properties = new Lazy<ImmutableDictionary<string, string?>>(() => ImmutableDictionary<string, string?>.Empty.Add(LinesProperty, Present.ToString()));
         return changes.Select(change => Diagnostic.Create(RuleOf(change), LocationOf(change), properties.Value, Machine.WireName, change.Text));
     }
+
+    /// <summary>Said once, until the member is recorded.</summary>
+    private IEnumerable<ContractChange> Guesses() =>
+        from line in Present.Lines
+        where Values.IsGuessed(line) && _recorded?.Find(line.Kind, line.Name) is null
+        select new ContractChange(ChangeVerdict.Behaviour, $"member {line.Name} of another project is appended with zero or null for its initial value, as its initializer cannot be seen", "") { IsOfInitialValue = true };
 
     /// <summary>What only contract files hold is missing in one that was made of an assembly.</summary>
     private string? FindLack() =>

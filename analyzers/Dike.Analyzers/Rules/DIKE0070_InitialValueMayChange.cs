@@ -10,7 +10,7 @@ internal static class DIKE0070_InitialValueMayChange
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Initial value of an appended member may have changed",
-        "In '{0}' {1}; stored data that lack the member get whatever it makes now: make sure that the value is the same; then record it",
+        "In '{0}' {1}; stored data that lack the member get that value: make sure that it is the one they are to have; then record it",
         RuleCategory.Contract,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

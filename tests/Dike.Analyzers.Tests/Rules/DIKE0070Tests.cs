@@ -68,6 +68,23 @@ public sealed class DIKE0070Tests
         Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Order()));
     }
 
+    [Theory]
+    [InlineData("record T(int A);", "record T(int A) { public int Z { get; init; } = 5; }", "DIKE0022 DIKE0070")]
+    [InlineData("record T(int A);", "record T(int A, string? Z = null);", "DIKE0022")]
+    [InlineData("class T { public int A; }", "class T { public int A, Z = 5; }", "DIKE0022")]
+    public async Task Member_IsAppendedInAnotherProject_AGuessIsSaidUntilItIsRecorded(string before, string after, string expected)
+    {
+        using var project = new UserProject("[StateMachine] partial class M { public T? Held; }");
+        project.Reference(SharedProject.ReferenceTo("public " + before, SeenAs.ReferenceAssembly));
+        await project.FixAllAsync(new ContractFixProvider());
+
+        project.Reference(SharedProject.ReferenceTo("public " + after, SeenAs.ReferenceAssembly));
+
+        Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Order()));
+        await project.FixAllAsync(new ContractFixProvider());
+        Assert.Empty(await project.DiagnosticsAsync());
+    }
+
     [Fact]
     public async Task Parameter_BecomesAProperty_ItsZeroIsTheDefault()
     {

@@ -34,7 +34,7 @@ internal static class SharedProject
         return (string)((IFieldSymbol)generated.GetTypeByMetadataName("IM")!.GetMembers("Contract")[0]).ConstantValue!;
     }
 
-    private static MetadataReference ReferenceTo(string types, SeenAs seenAs)
+    public static MetadataReference ReferenceTo(string types, SeenAs seenAs)
     {
         CSharpCompilation shared = AnalyzerRun.Compile(Verify.WithUsings(types)).WithAssemblyName("Library");
         using var image = new MemoryStream();

@@ -43,6 +43,9 @@ internal sealed class UserProject : IDisposable
         return project;
     }
 
+    /// <summary>Gives it another build of a library that it uses.</summary>
+    public void Reference(MetadataReference library) => _project = _project.WithMetadataReferences([.. References.All, library]);
+
     public async Task<string> SourceAsync() => (await _project.Documents.Single().GetTextAsync(Token)).ToString();
 
     public async Task EditAsync(string before, string after)
