@@ -55,25 +55,32 @@ internal sealed class BodyHashes
 
     private string Of(IMethodSymbol handler)
     {
-        (List<string> texts, HashSet<SyntaxNode> named) = ([], []);
-        var seen = new HashSet<string>(StringComparer.Ordinal) { handler.Name, WellKnownMemberNames.InstanceConstructorName, WellKnownMemberNames.StaticConstructorName };
-        for (var open = new Stack<string>(seen); open.Count > 0;)
+        (List<string> texts, HashSet<SyntaxNode> named, HashSet<string> seen) = ([], [], new(StringComparer.Ordinal));
+        Follow([handler.Name, WellKnownMemberNames.InstanceConstructorName, WellKnownMemberNames.StaticConstructorName]);
+        (string Name, SyntaxNode Code)[] reached = [.. _reached.From(handler, seen)];
+
+        // Other classes can name the members of the written types, but not those of the machine.
+        Follow(reached.SelectMany(part => Known(part.Code).Names).Where(name => name.StartsWith(OfType, StringComparison.Ordinal)));
+        texts.AddRange(reached.Where(part => !part.Code.AncestorsAndSelf().Any(named.Contains)).Select(part => part.Name + Known(part.Code).Text));
+        return HashOf(texts.Select(WithoutReturns).OrderBy(text => text, StringComparer.Ordinal));
+
+        void Follow(IEnumerable<string> names)
         {
-            _engine.Cancellation.ThrowIfCancellationRequested();
-            string name = open.Pop();
-            foreach (SyntaxNode body in _bodies[name].Concat(_ofTypes[name]))
+            for (var open = new Stack<string>(names.Where(seen.Add)); open.Count > 0;)
             {
-                named.Add(body);
-                texts.Add(name == handler.Name ? Known(body).Text : name + Known(body).Text);
-                foreach (string next in Known(body).Names.Where(seen.Add))
+                _engine.Cancellation.ThrowIfCancellationRequested();
+                string name = open.Pop();
+                foreach (SyntaxNode body in _bodies[name].Concat(_ofTypes[name]))
                 {
-                    open.Push(next);
+                    named.Add(body);
+                    texts.Add(name == handler.Name ? Known(body).Text : name + Known(body).Text);
+                    foreach (string next in Known(body).Names.Where(seen.Add))
+                    {
+                        open.Push(next);
+                    }
                 }
             }
         }
-
-        texts.AddRange(_reached.From(handler, seen).Where(part => !part.Code.AncestorsAndSelf().Any(named.Contains)).Select(part => part.Name + Known(part.Code).Text));
-        return HashOf(texts.Select(WithoutReturns).OrderBy(text => text, StringComparer.Ordinal));
     }
 
     private (string Text, HashSet<string> Names) Known(SyntaxNode body) => _read.TryGetValue(body, out (string, HashSet<string>) known) ? known : _read[body] = Read(body);

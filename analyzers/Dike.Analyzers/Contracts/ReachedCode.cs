@@ -45,7 +45,7 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
         ISymbol? asked = (member as IMethodSymbol)?.AssociatedSymbol is IPropertySymbol property ? property.PartialDefinitionPart : (member as IMethodSymbol)?.PartialDefinitionPart;
         IEnumerable<SyntaxNode> attributes = asked?.DeclaringSyntaxReferences.SelectMany(reference => reference.GetSyntax().ChildNodes().OfType<AttributeListSyntax>()) ?? [];
         return declarations.SelectMany(declaration => declaration is ArrowExpressionClauseSyntax ? [declaration] : declaration.ChildNodes())
-            .SelectMany(part => BodyHashes.IsBody(part, member.Name) ? [part] : (part as ParameterListSyntax)?.Parameters.Select(parameter => parameter.Default).OfType<SyntaxNode>() ?? [])
+            .Where(part => BodyHashes.IsBody(part, member.Name) || (part is ParameterListSyntax && !member.IsImplicitlyDeclared))
             .Concat(attributes).Where(part => !part.SyntaxTree.FilePath.EndsWith(".g.cs", StringComparison.OrdinalIgnoreCase));
     }
 

@@ -34,7 +34,7 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
         bool mayHaveItems = operation.Kind is OperationKind.Invocation
             || (operation.Kind is OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.LocalReference or OperationKind.ParameterReference or OperationKind.ArrayElementReference
                 && !Mutability.IsPlain(operation.Type));
-        if (!mayHaveItems || operation.Type is not { } declared || IsOnlyLookedUp(operation))
+        if (!mayHaveItems || operation.Type is not { } declared || IsOnlyLookedUp(operation) || IsFollowedFromItsOrigin(operation))
         {
             return [];
         }
@@ -48,6 +48,14 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
 
         return aliases.Calls.Depth > 0 && MakerOf(operation)?.Definition() is { } helper && helper.IsOf(engine.Compilation) && engine.Catalogue.Find(helper) is null ? OfResult(operation, helper) : [];
     }
+
+    /// <summary>Behind an immutable interface may be a sorted collection, unless a caller has sent it.</summary>
+    private bool IsFollowedFromItsOrigin(IOperation value) => value.Type is { TypeKind: TypeKind.Interface, Name: "IImmutableSet" or "IImmutableDictionary" } && value.Symbol() switch
+    {
+        IParameterSymbol parameter => !engine.Types.IsHandler(parameter.ContainingSymbol),
+        IMethodSymbol method => !method.IsOfFramework() || value.Receiver() is not { } changed || IsFollowedFromItsOrigin(changed),
+        var other => other is ILocalSymbol or { IsStatic: true },
+    };
 
     /// <summary>Most uses of a collection, which spares them the trail.</summary>
     private static bool IsOnlyLookedUp(IOperation value) =>

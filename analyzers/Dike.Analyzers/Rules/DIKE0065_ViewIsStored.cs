@@ -16,7 +16,7 @@ internal static class DIKE0065_ViewIsStored
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "View of a collection of the state is stored in the state",
-        "'{0}' gets a view of '{1}', and becomes a copy behind the command that stores it; compute the view in a getter, or store a copy",
+        "'{0}' gets a view of '{1}', which a snapshot cannot hold as such; compute the view in a getter, or store a copy",
         RuleCategory.State,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
@@ -34,12 +34,12 @@ internal static class DIKE0065_ViewIsStored
         IOperation[] code = [.. type.GetMembers().Where(member => member is not INamedTypeSymbol).SelectMany(member => engine.BodyOf(member)).Distinct().SelectMany(body => body.Descendants())];
         return from view in code
                let shown = ShownBy(view)
-               where shown is not null
+               where shown?.Unconverted().Type is { } collection && Mutability.IsChangedInPlace(collection)
                let holder = HolderOf(view, engine, MostLocals)
                where holder is not null && engine.States.IsExported(holder.ContainingType)
-               let source = MemberBehind(shown, code)
+               let source = MemberBehind(shown!, code)
                where source is not null && engine.States.IsExported(source.ContainingType) && !source.IsSame(holder) && !IsReplacedBehind(view, source, engine)
-                   && (view.Type?.Name == "Memory" || MayChange(source, code))
+                   && (view is { Type.Name: "Memory" } or IConversionOperation { Operand.Type.Name: "List" } || MayChange(source, code))
                select Diagnostic.Create(Descriptor, view.Syntax.GetLocation(), holder.Name, source.Name);
     }
 
@@ -53,6 +53,7 @@ internal static class DIKE0065_ViewIsStored
         IInvocationOperation { TargetMethod: { Name: "AsReadOnly" or "AsMemory" } method } when method.IsOfFramework() => view.Subject(),
         IObjectCreationOperation { Type: { Name: "ReadOnlyCollection" or "Memory" or "ReadOnlyMemory" } made } when made.IsOfFramework() => view.Subject(),
         IConversionOperation { Operand.Type: IArrayTypeSymbol, Type.Name: "Memory" or "ReadOnlyMemory" } conversion => conversion.Operand,
+        IConversionOperation { Operand.Type: IArrayTypeSymbol or { Name: "List" }, Type.Name: "IReadOnlyList", Parent: not IArgumentOperation } conversion => conversion.Operand,
         _ => null,
     };
 
@@ -91,14 +92,16 @@ internal static class DIKE0065_ViewIsStored
         ISimpleAssignmentOperation assignment => MemberBehind(assignment.Target, code),
         ILocalReferenceOperation or IParameterReferenceOperation =>
             code.Where(use => use.Symbol().IsSame(value.Unconverted().Symbol())).Select(MemberThatGets).FirstOrDefault(found => found is not null),
-        var other => IsWritten(other.Symbol()) ? other.Symbol()!.OriginalDefinition : null,
+        var other => IsWritten(other.Symbol()) && IsOfThis(other) ? other.Symbol()!.OriginalDefinition : null,
     };
+
+    private static bool IsOfThis(IOperation? place) => place is not null && (place.IsThis() || IsOfThis(place.Receiver()));
 
     /// <summary>The view is all that is left of the old collection.</summary>
     private static bool IsReplacedBehind(IOperation view, ISymbol source, DeterminismEngine engine) =>
         ShownBy(view)!.Unconverted() is IMemberReferenceOperation && engine.Bodies.UsesOf(source, view).Any(use => use.Assignment()?.Syntax.Span.End > view.Syntax.Span.End);
 
-    /// <summary>Of a collection that stays as it is, a copy is as good as a view.</summary>
+    /// <summary>Of a collection that stays as it is, a copy is as good as a view; but a list itself is refused in two places.</summary>
     private static bool MayChange(ISymbol source, IOperation[] code) => source.DeclaredAccessibility != Accessibility.Private || code.Any(use =>
         source.IsSame(use.Symbol()?.OriginalDefinition) && use.User() switch
         {

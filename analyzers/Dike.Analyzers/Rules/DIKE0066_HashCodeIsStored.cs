@@ -10,6 +10,9 @@ internal static class DIKE0066_HashCodeIsStored
 {
     public const string Id = "DIKE0066";
 
+    /// <summary>Through how many constructors and factories a value is followed back.</summary>
+    private const int MostCalls = 2;
+
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Hash code is kept in a member that is written",
@@ -28,7 +31,11 @@ internal static class DIKE0066_HashCodeIsStored
             yield break;
         }
 
-        IOperation[] uses = [.. From(hashing, engine).Visits.SelectMany(pair => pair.Node.Summary.MemberUses).Where(use => IsWrittenNumber(use.Symbol(), type))];
+        IOperation[] uses =
+        [
+            .. new Exploration(engine, Callee.Of(hashing), CheckOptions.Defaults, link => link.Edge.Call.Receiver().IsThis()).Visits.SelectMany(pair => pair.Node.Summary.MemberUses)
+                .Where(use => use.Receiver().IsThis() && IsWrittenNumber(use.Symbol(), type)),
+        ];
         foreach (ISymbol member in uses.Select(use => use.Symbol()!.OriginalDefinition).Distinct(SymbolEqualityComparer.Default))
         {
             if (ValuesOf(member, type, engine).FirstOrDefault(given => IsOfProcess(given.Value, given.Body, engine)).Value is { } seeded)
@@ -42,8 +49,6 @@ internal static class DIKE0066_HashCodeIsStored
         }
     }
 
-    private static Exploration From(ISymbol member, DeterminismEngine engine) => new(engine, Callee.Of(member), CheckOptions.Defaults, link => !link.IsJudged);
-
     private static bool IsWrittenNumber(ISymbol? member, INamedTypeSymbol type) =>
         member is { IsStatic: false } && member.IsStored() && !member.IsTransient() && type.Levels().Any(level => level.OriginalDefinition.IsSame(member.ContainingType.OriginalDefinition))
         && !IsIgnored(member) && ((member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type) is { IsValueType: true } value
@@ -55,16 +60,20 @@ internal static class DIKE0066_HashCodeIsStored
 
     private static bool Has(ISymbol symbol, string attribute) => symbol.GetAttributes().Any(one => one.AttributeClass?.Name == attribute);
 
-    /// <summary>What the code of the type gives the member, and where.</summary>
-    private static IEnumerable<(IOperation Value, ISymbol Body)> ValuesOf(ISymbol member, INamedTypeSymbol type, DeterminismEngine engine) =>
+    /// <summary>What the code of the type gives a member or parameter, and where; with what it gives the parameters that it hands on.</summary>
+    private static IEnumerable<(IOperation Value, ISymbol Body)> ValuesOf(ISymbol place, INamedTypeSymbol type, DeterminismEngine engine, int calls = MostCalls) =>
         from body in type.Levels().SelectMany(level => level.OriginalDefinition.GetMembers())
         where body is not INamedTypeSymbol && body.IsOf(engine.Compilation)
         from step in engine.BodyOf(body).SelectMany(code => code.DescendantsAndSelf())
-        let value = step is ISymbolInitializerOperation initializer && body.IsSame(member) ? initializer.Value
-            : member.IsSame(step.Symbol()?.OriginalDefinition) ? (step.Assignment() as IAssignmentOperation)?.Value
-            : null
+        let value = step switch
+        {
+            ISymbolInitializerOperation initializer when body.IsSame(place) => initializer.Value,
+            IArgumentOperation argument when place.IsSame(argument.Parameter?.OriginalDefinition) => argument.Value,
+            _ => place.IsSame(step.Symbol()?.OriginalDefinition) ? (step.Assignment() as IAssignmentOperation)?.Value : null,
+        }
         where value is not null
-        select (value, body);
+        from given in value.Unconverted() is IParameterReferenceOperation passed && calls > 0 ? ValuesOf(passed.Parameter, type, engine, calls - 1) : [(value, body)]
+        select given;
 
     private static bool IsOfProcess(IOperation value, ISymbol body, DeterminismEngine engine)
     {
@@ -75,6 +84,7 @@ internal static class DIKE0066_HashCodeIsStored
                from use in engine.Bodies.UsesOf(local.Local, local)
                select use.Assignment() ?? use,
         ];
-        return From(body, engine).Findings.Any(finding => finding is { Fault: Fault.Identity, Site: { } site } && Array.Exists(sources, source => source.Syntax.Contains(site)));
+        return new Exploration(engine, Callee.Of(body), CheckOptions.Defaults, link => !link.IsJudged).Findings
+            .Any(finding => finding is { Fault: Fault.Identity, Site: { } site } && Array.Exists(sources, source => source.Syntax.Contains(site)));
     }
 }

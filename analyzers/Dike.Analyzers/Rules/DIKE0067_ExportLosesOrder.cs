@@ -54,7 +54,11 @@ internal static class DIKE0067_ExportLosesOrder
         && call.Arguments().All(argument => argument.Value is not IDelegateCreationOperation function
             || (function.Target is IAnonymousFunctionOperation { Symbol.Parameters.Length: 1 } lambda && !lambda.Descendants().Any(part => part is IIncrementOrDecrementOperation)));
 
-    /// <summary>Then the order follows from the items.</summary>
-    private static bool IsSortedAgain(ISymbol member, MemberUses uses) => uses.InRestore() is not { } restore || restore[member].Select(use => use.Root()).Distinct()
-        .Any(body => body.Descendants().Any(step => step is IInvocationOperation { TargetMethod.Name: "Sort" or "Order" or "OrderDescending" or "OrderBy" or "OrderByDescending" or "BinarySearch" }));
+    /// <summary>Then the order follows from the items: the code that fills it sorts, puts each at its place, or has a helper that may.</summary>
+    private static bool IsSortedAgain(ISymbol member, MemberUses uses) => uses.InRestore() is not { } restore || restore[member].Select(use => use.Root()).Distinct().SelectMany(body => body.Descendants()).Any(step => step switch
+    {
+        IInvocationOperation { TargetMethod: var method } => !method.IsOfFramework() || method.Name.Contains("Sort") || method.Name is "Order" or "OrderDescending" or "OrderBy" or "OrderByDescending" or "BinarySearch",
+        IArrayElementReferenceOperation => step.Assignment() is not null,
+        _ => step is IObjectCreationOperation && SequenceTypes.IsSorted(step.Type),
+    });
 }

@@ -24,13 +24,14 @@ internal static class Removals
         where pair.Use.User() is IInvocationOperation call
             ? Mutators.TakesOut(call.TargetMethod) && hop != alias.Hops.Last()
             : pair.Use.IsOverwritten() && !IsNew(pair.Use.Receiver(), engine) && WasReadBefore(hop.Member!, pair.InBody.Assignment() ?? pair.InBody, engine)
-        where GoesWith(pair.InBody, use) && !IsOfAnother(pair.InBody, use, engine) && !IsLookedUpBehind(pair.InBody, hop.Member!, use, engine) && !IsPutInBehind(pair.InBody, hop.Member!, use, engine)
+        where GoesWith(pair.InBody, use) && !IsOfAnother(pair.Use, pair.InBody, use, engine) && !IsLookedUpBehind(pair.InBody, hop.Member!, use, engine) && !IsPutInBehind(pair.InBody, hop.Member!, use, engine)
         select pair.InBody;
 
     /// <summary>The caller names two items, as the source and the target of a merger: one set of parameters has found the value, and another one says what is removed.</summary>
-    private static bool IsOfAnother(IOperation removal, IOperation use, DeterminismEngine engine) =>
-        use is ILocalReferenceOperation { Local: var local } && (removal as IInvocationOperation ?? removal.User()) is IInvocationOperation call
-        && SourcesOf([use], engine) is { } found && SourcesOf(call.Arguments, engine) is { } named && !named.Contains(local)
+    private static bool IsOfAnother(IOperation collection, IOperation inBody, IOperation use, DeterminismEngine engine) =>
+        use is ILocalReferenceOperation { Local: var local } && collection.User() is IInvocationOperation removal && SourcesOf(removal.Arguments, engine) is { } keys
+        && (inBody == collection ? keys : SourcesOf(inBody.Arguments().Where(argument => keys.Contains(argument.Parameter!.OriginalDefinition)), engine)) is { } named
+        && SourcesOf([use], engine) is { } found && !named.Contains(local)
         && found.Any(IsOfCaller) && named.Any(IsOfCaller) && !found.Where(IsOfCaller).Any(named.Contains);
 
     private static bool IsOfCaller(ISymbol variable) => variable is IParameterSymbol { ContainingSymbol: IMethodSymbol { MethodKind: not MethodKind.AnonymousFunction } };

@@ -54,10 +54,10 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
     /// <summary>Code of the project that gets the collection may fill it.</summary>
     private static bool IsStoredInto(IOperation use) => use.User() is IInvocationOperation call && (!call.TargetMethod.IsOfFramework() || Mutators.Stores(call.TargetMethod));
 
-    /// <summary>An item of a queue or stack is work that waits, unless a choice or a fallback makes a new one where there is none, as with a pool.</summary>
+    /// <summary>An item of a queue or stack is work that waits, unless the same code can make a new one, as with a pool.</summary>
     private static bool IsTakenFrom(IOperation use) =>
         use.Parent is IInvocationOperation { TargetMethod: { Name: "Dequeue" or "TryDequeue" or "Pop" or "TryPop" or "TryTake" or "RemoveFirst" or "RemoveLast" } method } call && method.IsOfFramework()
-        && call.Ancestors().FirstOrDefault(outer => outer is IConditionalOperation)?.Descendants().Any(made => made is IObjectCreationOperation && use.Type.Parts().Any(made.Type.IsSame)) != true;
+        && !call.Root().Descendants().Any(made => made is IObjectCreationOperation or IArrayCreationOperation or ICollectionExpressionOperation && use.Type.Parts().Any(made.Type.IsSame));
 
     private static bool IsLookedUp(IOperation use) =>
         use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } || use.User().Symbol()?.Name is "TryGetValue" or "ContainsKey" or "GetValueOrDefault";

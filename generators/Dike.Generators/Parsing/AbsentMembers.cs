@@ -71,29 +71,17 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
     /// <summary>Whether it takes another object, and gives the member nothing but what that has.</summary>
     private bool Copies(IMethodSymbol constructor) => TakesItsLike(constructor) && (constructor.IsImplicitlyDeclared
         || (ChangesIn(constructor) is { Length: > 0 } changes
-            ? changes.All(change => IsCopy(ParameterUses.AlwaysGivenTo(change) ?? FilledWith(change)))
-            : !IsDeclaredBeside(constructor) && calls.Next(constructor) is { } next && Copies(next)));
+            ? changes.All(change => IsCopy(ParameterUses.AlwaysGivenTo(change) ?? change.Ancestors().First(outer => outer.Parent is ConstructorDeclarationSyntax or BlockSyntax { Parent: ConstructorDeclarationSyntax }), constructor))
+            : ArgumentsOf(constructor)?.Arguments.Any(argument => IsCopy(argument.Expression, constructor)) == true || (!IsDeclaredBeside(constructor) && calls.Next(constructor) is { } next && Copies(next))));
 
     private bool IsDeclaredBeside(IMethodSymbol constructor) => SymbolEqualityComparer.Default.Equals(constructor.ContainingType, member.Symbol.ContainingType);
 
     private static bool TakesItsLike(IMethodSymbol constructor) => constructor.Parameters.Length == 1 && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType);
 
-    private static ExpressionSyntax? FilledWith(SyntaxNode collection) =>
-        (collection.Parent as MemberAccessExpressionSyntax)?.Parent is InvocationExpressionSyntax { ArgumentList.Arguments.Count: 1 } call ? call.ArgumentList.Arguments[0].Expression : null;
-
-    private bool IsCopy(ExpressionSyntax? value) => value switch
-    {
-        MemberAccessExpressionSyntax { Expression: IdentifierNameSyntax } access => access.Name.Identifier.ValueText == member.Name,
-        _ when values.IsOfScalar => false,
-        CollectionExpressionSyntax { Elements.Count: 1 } copy => IsCopy((copy.Elements[0] as SpreadElementSyntax)?.Expression),
-        BaseObjectCreationExpressionSyntax { Initializer: null, ArgumentList.Arguments: { Count: > 0 } given } => IsCopy(given[0].Expression),
-        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax call } =>
-            call.Name.Identifier.ValueText is var name && (name is "Clone" or "Copy" or "Select" || name.StartsWith("To", StringComparison.Ordinal)) && IsCopy(call.Expression),
-        ConditionalAccessExpressionSyntax access => IsCopy(access.Expression),
-        CastExpressionSyntax cast => IsCopy(cast.Expression),
-        WithExpressionSyntax { Initializer.Expressions.Count: 0 } copy => IsCopy(copy.Expression),
-        _ => false,
-    };
+    /// <summary>A number or text is copied as it is. For an object there are many ways, and none of them needs another member of the original.</summary>
+    private bool IsCopy(SyntaxNode code, IMethodSymbol constructor) => (!values.IsOfScalar || code is MemberAccessExpressionSyntax { Expression: IdentifierNameSyntax })
+        && code.DescendantNodes().OfType<IdentifierNameSyntax>().Where(name => name.Identifier.ValueText == constructor.Parameters[0].Name).ToArray() is { Length: > 0 } uses
+        && uses.All(use => (use.Parent as MemberAccessExpressionSyntax)?.Name.Identifier.ValueText == member.Name);
 
     private SyntaxNode[] ChangesIn(IMethodSymbol constructor) =>
         DeclarationOf(constructor) is ConstructorDeclarationSyntax code ? [.. code.DescendantNodes().OfType<IdentifierNameSyntax>().Select(name => ChangeAt(name, constructor)).OfType<SyntaxNode>()] : [];

@@ -220,7 +220,8 @@ internal sealed class ContractDiff
         }
 
         bool isOfNewObject = was.Absent is not null && now.Absent is not null && (was.Absent == ContractPart.Initial || now.Absent == ContractPart.Initial);
-        if (!isOfNewObject && (was.Value != now.Value || was.Absent is null != now.Absent is null))
+        bool isUnknown = isOfNewObject && was.Absent != now.Absent && (was.Value is null || now.Value is null);
+        if (isOfNewObject ? isUnknown && _isOlderRecord : was.Value != now.Value || was.Absent is null != now.Absent is null)
         {
             Note(Incompatible, $"the default of {what} changes from {was.Absent ?? "none"} to {now.Absent ?? "none"}");
         }
@@ -233,7 +234,12 @@ internal sealed class ContractDiff
             Note(Compatible, $"{what} is renamed from {was.Name}");
         }
 
-        if (isOfNewObject && was.Value is { } before && now.Value is { } after && before != after)
+        // Assemblies and nodes do not have the values, and the analyzer has compared them.
+        if (isUnknown && !_isOlderRecord)
+        {
+            _changes.Add(new(Behaviour, $"the default of {what} changes from {was.Absent} to {now.Absent}, which may be the same", _subject) { IsOfInitialValue = true });
+        }
+        else if (isOfNewObject && was.Value is { } before && now.Value is { } after && before != after)
         {
             _changes.Add(before.FirstOrDefault() == ContractLine.HashMark || after.FirstOrDefault() == ContractLine.HashMark
                 ? new(Behaviour, $"the code that makes the initial value of {what} has changed", _subject) { IsOfInitialValue = true }

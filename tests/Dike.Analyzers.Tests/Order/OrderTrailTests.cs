@@ -62,6 +62,8 @@ public sealed class OrderTrailTests
     [InlineData("ImmutableQueue<string> line = []; [Command] public void A() => line = [|ImmutableQueue.CreateRange(tags)|];")]
     [InlineData("ImmutableStack<string> pile = []; [Command] public void A() => pile = [|ImmutableStack.CreateRange(tags)|];")]
     [InlineData("[Command] public string A(IImmutableSet<string> given) => [|given.First()|];")]
+    [InlineData("[Command] public string A(IImmutableSet<string> given) => [|given.Remove(name).First()|];")]
+    [InlineData("[Command] public string A(IImmutableSet<string> given) => [|Head(given)|]; static string Head(IImmutableSet<string> all) => all.First();")]
     [InlineData("[Command] public string A(IImmutableDictionary<string, int> given) => [|given.Keys.First()|];")]
     [InlineData("ImmutableQueue<string> line = []; [Command] public void A() => line = [|ImmutableQueue.Create(tags.ToArray())|];")]
     [InlineData("ImmutableArray<string> line = []; [Command] public void A() => line = [|ImmutableArray.Create<string>([.. tags])|];")]
@@ -124,6 +126,7 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public int A() { List<int> all = [.. stock.Values]; if (all.LongCount() > 1L) all.Sort(); return all[0]; }")]
     [InlineData("[Command] public void A() { foreach (string tag in tags) count = Math.Max(0, count + tag.Length); }")]
     [InlineData("readonly SortedSet<int> top = []; [Command] public void A() { foreach (int n in stock.Values) { top.Add(n); count = Math.Max(count, top.Max); } }")]
+    [InlineData("ImmutableSortedSet<string> all = ImmutableSortedSet.Create<string>(StringComparer.Ordinal); [Command] public string A() => Head(all); static string Head(IImmutableSet<string> of) => of.Remove(\"\").First() + of.Last();")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

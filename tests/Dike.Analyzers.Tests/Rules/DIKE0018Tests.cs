@@ -32,6 +32,7 @@ public sealed class DIKE0018Tests
     [InlineData("[Command] public void A() { spare.Push(new()); while (spare.TryPop(out List<int>? one)) count += one.Count; }")]
     [InlineData("[Command] public void A() => spare.Push([]); [Command] public void B() => count = (spare.TryPop(out List<int>? one) ? one : new List<int>()).Count;")]
     [InlineData("[Command] public void A() => spare.Push([]); [Command] public void B() => count = spare.Pop().Count; void OnRestored() => spare.Push([]);")]
+    [InlineData("[Command] public void A() => spare.Push([]); [Command] public void B() => count = Rent().Count; List<int> Rent() { if (spare.Count > 0) return spare.Pop(); return []; }")]
     public Task Stack_ThatIsScratchOrAPoolOrRebuilt_IsQuiet(string members) => Shop.IsQuietAsync("[Transient] private readonly Stack<List<int>> spare = []; " + members);
 
     [Theory]

@@ -71,6 +71,9 @@ public sealed class DIKE0023Tests
     [InlineData("Console.WriteLine(n)", "Console.WriteLine(-n)", "")]
     [InlineData("Unused() => 1", "Unused() => 2", "")]
     [InlineData("n * Percent", "n /* in hundredths */ *Percent", "")]
+    [InlineData("2 * id", "3 * id", "Open")]
+    [InlineData("Rank = 8", "Rank = 9", "Open")]
+    [InlineData("Of(int n, int floor", "Of(int floor, int n", "Pay")]
     public async Task Edit_OfOtherCodeOfTheProject_CountsForWhoRunsIt(string before, string after, string commands)
     {
         using UserProject project = await UserProject.ShippedAsync("""
@@ -83,15 +86,15 @@ public sealed class DIKE0023Tests
                 public static int Start() => 4;
                 public static int Seed() => 11;
                 public static int Unused() => 1;
-                public static Order Urgent(this int id) => new(id) { Priority = 5 };
+                public static Order Urgent(this int id) => new Order(id) { Priority = 5 + new Order(0).Rank };
             }
             enum Tier { Gold = 2 }
             interface IRule { bool Holds(int n); }
             sealed class Large : IRule { readonly int Limit = 100; public bool Holds(int n) => n > 9 && n < Limit; }
             sealed class OfHost : IRule { public bool Holds(int n) => n > DateTime.UtcNow.Day; }
             static class Mailer { public static void Send(int n) => Console.WriteLine(n); }
-            public record Order(int Id) { public int Priority { get; init; } }
-            public readonly record struct Money(long Cents) { public static Money operator +(Money a, Money b) => new(a.Cents + b.Cents); }
+            public class Order { public int Id, Priority, Rank = 8; public Order(int id) => Id = 2 * id; }
+            public readonly record struct Money(long Cents) { public static Money operator +(Money a, Money b) => new Money(a.Cents + b.Cents); }
             [StateMachine] partial class M
             {
                 static readonly IRule Rule = new Large();

@@ -73,6 +73,7 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply<int> A(Order o) { Track(o); return Reply.From(reply => o.Amount); } void Track(Order o) { o = o.Copy(); open.Add(o); }")]
     [InlineData("[Command] public Reply<int> A() { Order o = open[0]; open.Remove(o); if (o.Amount > 0) { open.Add(o); return 0; } return Reply.From(reply => o.Amount); }")]
     [InlineData("[Command] public Reply A() { Order o = open[0]; Drop(o); return Mailed(o); } void Drop(Order o) => open.Remove(o); static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
+    [InlineData("[Command] public Reply<int> A(string id, string why) { Order o = orders[id]; Reset(why); return Reply.From(reply => o.Amount); } void Reset(string why) { orders.Clear(); name = why; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

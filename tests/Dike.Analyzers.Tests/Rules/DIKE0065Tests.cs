@@ -17,6 +17,9 @@ public sealed class DIKE0065Tests
     [InlineData("class T { readonly byte[] all = [0]; Memory<byte> free; public T() => free = [|all|]; }")]
     [InlineData("class T { readonly byte[] all = [0]; ReadOnlyMemory<byte> rest; public T() => rest = [|all.AsMemory(1)|]; public void Up() => all[0] = 1; }")]
     [InlineData("class T<TItem> { public List<TItem> All = []; public IReadOnlyList<TItem> View; public T() => View = [|All.AsReadOnly()|]; } public class T : T<int>;")]
+    [InlineData("class T { " + Members + "public T() => View = [|all|]; }")]
+    [InlineData("class T { readonly List<int> all = []; public IReadOnlyList<int> View; public T() => View = [|all|]; }")]
+    [InlineData("class T { readonly int[] all = [0]; public IReadOnlyList<int> View; public T() => View = [|all|]; public void Up() => all[0]++; }")]
     public Task InATypeOfTheState_IsFlagged(string types) => Verify.SourceAsync(InState(types.Replace("[|", "{|DIKE0065:", StringComparison.Ordinal).Replace("|]", "|}", StringComparison.Ordinal)));
 
     [Fact]
@@ -39,6 +42,9 @@ public sealed class DIKE0065Tests
     [InlineData("class T { readonly List<int> all; public IReadOnlyList<int> View { get; } public T(int[] given) { all = [.. given]; View = all.AsReadOnly(); } public bool Has(int n) => all.Contains(n) && all[0] > 0; }")]
     [InlineData("class T { public List<int> All = []; public IReadOnlyList<int> Old = []; [Transient] public IReadOnlyList<int> View; public T() => View = All.AsReadOnly(); }")]
     [InlineData("class T { public int N; } public class NoState { " + Members + "public NoState() => View = all.AsReadOnly(); }")]
+    [InlineData("class T { public ImmutableArray<byte> All { get; } = []; public ReadOnlyMemory<byte> Rest; public void Cut() => Rest = All.AsMemory(); }")]
+    [InlineData("class T { public byte[] Data = []; public ReadOnlyMemory<byte> Last; public void Take(T given) => Last = given.Data; }")]
+    [InlineData("class T { " + Members + "public Part? Kept; public void Keep() => Kept = new(all); } public class Part(IReadOnlyList<int> of) { public IReadOnlyList<int> Of { get; } = [.. of]; }")]
     public Task NearMiss_IsQuiet(string types) => Verify.SourceAsync(InState(types));
 
     private static string InState(string types) => $"public {types} [StateMachine] public partial class M {{ public T? Held; }}";

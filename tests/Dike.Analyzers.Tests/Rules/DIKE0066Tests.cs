@@ -15,6 +15,8 @@ public sealed class DIKE0066Tests
     [InlineData("int kept; public void Rename(string code) { Code = code; kept = [|Mix()|]; } int Mix() => StringComparer.Ordinal.GetHashCode(Code);" + Reads)]
     [InlineData("int kept = [|\"\".GetHashCode()|];" + Reads)]
     [InlineData("long Kept { get; set; } int Mix() { if (Kept == 0) Kept = [|(Code, 1).GetHashCode()|]; return (int)Kept; } public override int GetHashCode() => Mix();")]
+    [InlineData("readonly int kept; T(int hash) => kept = hash; public T(string code) : this([|code.GetHashCode()|]) => Code = code;" + Reads)]
+    [InlineData("readonly int kept; T(int hash) => kept = hash; public static T Of(string code) => new([|code.GetHashCode()|]) { Code = code };" + Reads)]
     public Task OfTheProcess_IsFlaggedInStateAndArguments(string members) =>
         Task.WhenAll(VerifyAsync(members, "public HashSet<T> All = [];"), VerifyAsync(members, "[Command] public void Put(T[] all) { }"));
 
@@ -31,6 +33,7 @@ public sealed class DIKE0066Tests
     [InlineData("int kept; public T() => kept = Code.Length.GetHashCode();" + Reads)]
     [InlineData("public int kept; [Transient] int other; public T(int kept) { other = Code.GetHashCode(); this.kept = kept; }" + Reads)]
     [InlineData("public int N; class Other { int? kept; public override int GetHashCode() => kept ??= \"\".GetHashCode(); }")]
+    [InlineData("public int N; public T(int n) => N = n; T Halved() => new T(N / 2) { N = N / 2 }; public override int GetHashCode() => Halved().N + N;")]
     public Task NearMiss_IsQuiet(string members) => VerifyAsync(members, "public HashSet<T> All = [];");
 
     private static Task VerifyAsync(string members, string machine) => Verify.SourceAsync(

@@ -24,6 +24,9 @@ public sealed class DIKE0067Tests
     [InlineData("List<int>", "(int[] All, HashSet<int>)", "([.. all], [.. all])", "all = [.. saved.All]")]
     [InlineData("string[]", Map, "all.Select((name, place) => (name, place)).ToDictionary()", "all = Placed(saved)")]
     [InlineData("string[]", Map, "all.Index().ToDictionary(one => one.Item, one => one.Index)", "all = Placed(saved)")]
+    [InlineData("List<int>", "HashSet<int>", "[.. all]", "all = [.. new SortedSet<int>(saved)]")]
+    [InlineData("string[]", Map, "all.ToDictionary(name => name, name => name.Length)", "all = Placed(saved)")]
+    [InlineData("int[]", "HashSet<int>", "[.. all]", "saved.ToList().ForEach(n => all[n] = n)")]
     public Task NearMiss_IsQuiet(string field, string snapshot, string export, string import) => VerifyAsync(field, snapshot, export, import);
 
     private static Task VerifyAsync(string field, string snapshot, string export, string import) => Verify.SourceAsync($$"""

@@ -86,6 +86,21 @@ public sealed class DIKE0070Tests
     }
 
     [Fact]
+    public async Task Reader_TakesAnotherConstructorInAnotherProject_IsABreakForNobodyKnowsTheValue()
+    {
+        using var project = new UserProject("[StateMachine] partial class M { public T? Held; }");
+        foreach (string appended in (string[])["", "public int Z = 3;"])
+        {
+            project.Reference(SharedProject.ReferenceTo($"public class T {{ public int A; {appended} }}", SeenAs.ReferenceAssembly));
+            await project.FixAllAsync(new ContractFixProvider());
+        }
+
+        project.Reference(SharedProject.ReferenceTo("public class T(int a) { public int A = a, Z = 3; }", SeenAs.ReferenceAssembly));
+
+        await project.AssertSaysAsync("DIKE0021", "the default of member {T}.Z changes from initial to default");
+    }
+
+    [Fact]
     public async Task Parameter_BecomesAProperty_ItsZeroIsTheDefault()
     {
         using UserProject project = await UserProject.ShippedAsync("public record T(int A); [StateMachine] partial class M { public T? Held; }");

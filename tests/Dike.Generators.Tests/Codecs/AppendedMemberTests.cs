@@ -40,6 +40,9 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z«, int[]? a = null») { Z = z; «A = [.. a ?? []]; if (A.Length > 5) throw new FormatException();» } " + Settable + " «public int[] A;» }", "A: []")]
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A;» } " + Settable + " «public int A = 3;» }", "A: 3")]
     [InlineData("record T : B { public T(int z) => Z = z; protected T(T other) : base(other) => Z = other.Z; " + Settable + " } public record B { «public int A = 3;» }", "A: 3")]
+    [InlineData("class T { public T(int z«, int a = 3») { Z = z; «A = a;» } public T(T other) : this(other.Z«, other.A») { } " + Settable + " «public int A;» }", "A: 3")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A is null ? null : [.. other.A];» } " + Settable + " «public List<int>? A;» }", "A: null")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «foreach (int one in other.A) A.Add(one);» } " + Settable + " «public List<int> A = [];» }", "A: []")]
     public void Import_MemberThatAConstructorFillsWasAppended_IsAsInAReplayAndNothingIsRefused(string types, string pattern) => AssertAppended(types, pattern);
 
     [Theory]
