@@ -39,6 +39,9 @@ public sealed class DikeNode : IAsyncDisposable
     /// <summary>Completes when the node has stopped; faults with the reason if it had to stop by itself, as after a failed write of its journal.</summary>
     public Task Completion => _runtime.Completion;
 
+    /// <inheritdoc cref="NodeRuntime.StalledReason"/>
+    internal string? StalledReason => _runtime.StalledReason;
+
     /// <summary>
     /// Starts a node. It listens and has opened its data when this returns; a cluster that does not exist yet is founded in the background, once all seeds
     /// are there (see <see cref="Ready"/>), so nodes may be started one after the other.

@@ -17,13 +17,21 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
         string[] ofTable = table.Version == RoutingTable.Empty.Version ? ["The node that was asked has not caught up with the directory, so it is not known which groups there should be."] : [];
         IEnumerable<string> ofNodes = nodes.Where(node => (node.Error ?? node.Shortage) is not null)
             .Select(node => node.Error is null ? $"Node '{node.Name}' takes no commands: {node.Shortage}" : $"Node '{node.Name}' did not answer: {node.Error}");
+        HashSet<int> led = [.. nodes.SelectMany(node => node.Groups).Where(replica => replica.Role == GroupRole.Leader).Select(replica => replica.Group)];
         IEnumerable<string> ofReplicas =
             from node in nodes
             from replica in node.Groups
-            where replica.Problem is not null || replica.Role == GroupRole.Learner
-            select $"{Name(replica)} on node '{node.Name}': {replica.Problem ?? "It is catching up, and has no vote yet."}";
+            let problem = replica switch
+            {
+                { Problem: { } own } => own,
+                { Role: GroupRole.Learner } => "It is catching up, and has no vote yet.",
+                { Role: GroupRole.Follower, Leader: null } when led.Contains(replica.Group) => "It is cut off from its leader. If that lasts, the logs of both nodes say why, as for builds that refuse each other.",
+                _ => null,
+            }
+            where problem is not null
+            select $"{Name(replica)} on node '{node.Name}': {problem}";
         IEnumerable<string> ofGroups = nodes.SelectMany(node => node.Groups).GroupBy(replica => replica.Group).OrderBy(group => group.Key)
-            .Where(group => group.All(replica => replica.Role != GroupRole.Leader))
+            .Where(group => !led.Contains(group.Key))
             .Select(group => $"{Name(group.First())} has no leader among the nodes that answered.");
         ILookup<int, GroupStatus> replicas = nodes.SelectMany(node => node.Groups).Where(replica => replica.Role != GroupRole.Retired).ToLookup(replica => replica.Group);
         return new StatusDocument([.. ofTable, .. ofNodes, .. ofReplicas, .. nodes.Where(node => node.Error is null).SelectMany(node => MissingOn(node, table, replicas)), .. ofGroups], nodes);

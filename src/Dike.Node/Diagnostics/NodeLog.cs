@@ -100,8 +100,14 @@ internal static partial class NodeLog
     [LoggerMessage(2400, LogLevel.Critical, "Node {Node} has halted group {Group} (ring {Ring}, partition {Partition}): an invariant does not hold. Its log is kept as evidence; the other groups go on")]
     public static partial void GroupHalted(ILogger logger, string node, int group, string ring, int partition, Exception error);
 
-    [LoggerMessage(2403, LogLevel.Critical, "Node {Node}: replica {Replica} of group {Group} differs from the majority of its members and must not be trusted. {Evidence}")]
-    public static partial void MemberDiffers(ILogger logger, string node, int group, uint replica, string evidence);
+    [LoggerMessage(2403, LogLevel.Critical, "Node {Node}: replica {Replica} of group {Group}, on node {Member}, differs from the majority of its members and must not be trusted. {Evidence}")]
+    public static partial void MemberDiffers(ILogger logger, string node, int group, uint replica, string member, string evidence);
+
+    [LoggerMessage(2414, LogLevel.Error, "Node {Node}: replica {Replica} of group {Group}, on node {Member}, and this one differ. No majority says yet which is right: keep both directories. {Evidence}")]
+    public static partial void MembersDisagree(ILogger logger, string node, int group, uint replica, string member, string evidence);
+
+    [LoggerMessage(2413, LogLevel.Critical, "Node {Node} serves nothing of group {Group} (ring {Ring}, partition {Partition}), and only votes. {Reason}")]
+    public static partial void ReplicaStalled(ILogger logger, string node, int group, string ring, int partition, string reason);
 
     [LoggerMessage(2404, LogLevel.Warning, "Node {Node}: group {Group}: {Notice}")]
     public static partial void SnapshotNotice(ILogger logger, string node, int group, string notice);

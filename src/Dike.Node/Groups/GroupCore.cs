@@ -261,8 +261,8 @@ internal sealed class GroupCore
         return IsLeader;
     }
 
-    /// <summary>Which versions the builds of all members can apply, null while one of them is not known; and the contracts of those that have others than this one.</summary>
-    public void MembersSupport(MemberVersions? support, params BuildContracts[] others)
+    /// <summary>Which versions the builds of the members can apply; and the contracts of those that have others than this one.</summary>
+    public void MembersSupport(MemberVersions support, params BuildContracts[] others)
     {
         Enter();
         _versions.Support = support;

@@ -42,7 +42,7 @@ internal sealed class GroupOutputs
     /// <summary>What the replica's log came to at checkpoints that were passed in this turn, for all other members.</summary>
     public List<Checkpoint> Checkpoints { get; } = [];
 
-    /// <summary>Members that were found to differ from the majority, with the evidence, for the node's log.</summary>
+    /// <summary>Members that were found to differ from this replica, with the evidence, for the node's log.</summary>
     public List<Difference> Differences { get; } = [];
 
     /// <summary>What the node's snapshot store is to do.</summary>

@@ -212,6 +212,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             CallGroup = caller.Call,
             AddressOf = parts.Addresses.Find,
             OnMembersDecided = roster.Decided,
+            OnStalled = parts.OnStalled,
             Superseded = () => roster.State.Superseded,
             WriteLate = () =>
             {

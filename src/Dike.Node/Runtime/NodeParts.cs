@@ -44,6 +44,9 @@ internal sealed class NodeParts
         };
     }
 
+    /// <summary>Told why a replica applies nothing any more with this build.</summary>
+    public required Action<string> OnStalled { get; init; }
+
     public DikeNodeOptions Options { get; }
 
     public NodeFiles Files { get; }

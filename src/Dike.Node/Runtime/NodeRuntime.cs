@@ -56,6 +56,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     public Task Completion => _completion.Task;
 
+    /// <summary>Why one of its replicas applies nothing until another build is started, or null.</summary>
+    public string? StalledReason { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Brings a node up; what was begun is undone if it cannot.</summary>
     public static async Task<NodeRuntime> StartAsync(DikeNodeOptions options, CancellationToken cancellationToken)
     {
@@ -198,7 +201,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     private NodeParts MakeParts()
     {
-        var parts = new NodeParts(_options, _files, () => Volatile.Read(ref _member)?.Shard.Routes ?? RoutingTable.Empty, Fail);
+        var parts = new NodeParts(_options, _files, () => Volatile.Read(ref _member)?.Shard.Routes ?? RoutingTable.Empty, Fail) { OnStalled = reason => StalledReason = reason };
         parts.Addresses.Set(_files.Identity.Name, AdvertisedAddress);
         return parts;
     }

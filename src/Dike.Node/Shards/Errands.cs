@@ -6,6 +6,7 @@ using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
 using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
+using Dike.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Shards;
@@ -17,6 +18,7 @@ namespace Dike.Node.Shards;
 internal sealed class Errands(ShardSetup setup)
 {
     private readonly MarkGate _marks = new(setup.Marks);
+    private readonly HashSet<GroupId> _stalled = [];
 
     public void Run(GroupHost host)
     {
@@ -76,6 +78,12 @@ internal sealed class Errands(ShardSetup setup)
             NodeLog.SlotQuarantined(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, reason);
         }
 
+        if (host.Core.StalledReason is { } lack && _stalled.Add(host.Description.Group))
+        {
+            setup.OnStalled(lack);
+            NodeLog.ReplicaStalled(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, lack);
+        }
+
         foreach (string notice in outputs.SnapshotNotices)
         {
             NodeLog.SnapshotNotice(setup.Logger, setup.Identity.Name, host.Description.Group.Value, notice);
@@ -83,7 +91,15 @@ internal sealed class Errands(ShardSetup setup)
 
         foreach (Difference difference in outputs.Differences)
         {
-            NodeLog.MemberDiffers(setup.Logger, setup.Identity.Name, host.Description.Group.Value, difference.Member.Value, difference.Evidence);
+            string node = host.Core.Members.Current.Where(member => member.Id == difference.Member).Select(member => member.Node).FirstOrDefault("none any more");
+            if (difference.IsOutvoted)
+            {
+                NodeLog.MemberDiffers(setup.Logger, setup.Identity.Name, host.Description.Group.Value, difference.Member.Value, node, difference.Evidence);
+            }
+            else
+            {
+                NodeLog.MembersDisagree(setup.Logger, setup.Identity.Name, host.Description.Group.Value, difference.Member.Value, node, difference.Evidence);
+            }
         }
     }
 

@@ -116,7 +116,7 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
         }
     }
 
-    /// <summary>Tells one group what the builds of all its members can apply, or that one of them is not known.</summary>
+    /// <summary>Tells one group what the builds of its members can apply, and whether all of them are known.</summary>
     public void TellVersions(GroupHost host, in Moment now)
     {
         int highestMin = 0;
@@ -136,7 +136,7 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
             }
         }
 
-        MemberVersions? support = isKnown ? new MemberVersions(highestMin, lowest) : null;
+        var support = new MemberVersions(highestMin, lowest, isKnown);
         BuildContracts[] others = [.. host.Core.Members.Current.Select(member => _contracts.ElementAtOrDefault(membership.IndexOf(member.Node))).OfType<BuildContracts>()];
         host.Step(static (core, builds, _, _) => core.MembersSupport(builds.support, builds.others), (support, others), now);
     }

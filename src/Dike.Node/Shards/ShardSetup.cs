@@ -72,6 +72,9 @@ internal sealed record ShardSetup
     /// <summary>Told of each configuration of the directory's group that this node learns of: whom the log names, wherever links lead. On the shard's thread.</summary>
     public Action<ConfigurationId, ImmutableArray<Member>> OnMembersDecided { get; init; } = static (_, _) => { };
 
+    /// <summary>Told why a replica applies nothing any more with this build, once for each. On the shard's thread.</summary>
+    public Action<string> OnStalled { get; init; } = static _ => { };
+
     /// <summary>The incarnations of members that never count again, because the log has named others in their places. On the shard's thread.</summary>
     public Func<ImmutableSortedSet<ulong>> Superseded { get; init; } = static () => [];
 

@@ -155,8 +155,8 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     public void HashReported(ReplicaId from, Checkpoint report, bool isQuestion = false) =>
         Act((core, now) => core.ReceiveGroup(from, new HashReport(report, isQuestion), now, _outputs));
 
-    public void MembersSupport(int highestMinVersion, int lowestVersion) =>
-        Act((core, _) => core.MembersSupport(new MemberVersions(highestMinVersion, lowestVersion)));
+    public void MembersSupport(int highestMinVersion, int lowestVersion, bool areAllKnown = true) =>
+        Act((core, _) => core.MembersSupport(new MemberVersions(highestMinVersion, lowestVersion, areAllKnown)));
 
     public string? Skip(Slot slot)
     {

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Tests.Hosting;
 
@@ -27,6 +28,30 @@ public sealed class HostingTests
         HealthReport stopped = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Unhealthy, stopped.Status);
         Assert.Throws<DikeUnavailableException>(() => dike.Tally("k"));
+    }
+
+    [Fact]
+    public async Task AddDike_BuildLacksTheVersionOfItsLog_SaysSoOnceAndIsNotReady()
+    {
+        using var directory = new TemporaryDirectory();
+        using (IHost first = Build<OldPurse>(directory.Path, null))
+        {
+            await first.StartAsync();
+            var dike = first.Services.GetRequiredService<IDikeClient>();
+            await dike.Admin.CreateRingAsync("Purse", 1, 1);
+            await dike.OldPurse("k").AddAsync(1);
+            await first.StopAsync();
+        }
+
+        using var log = new RecordingLoggers();
+        using IHost host = Build<HastyPurse>(directory.Path, log);
+        await host.StartAsync();
+        await Eventually.TrueAsync(() => log.Count(2413) > 0, "the stall");
+        HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        await host.StopAsync();
+
+        Assert.Equal((HealthStatus.Healthy, HealthStatus.Unhealthy), (report.Entries["dike_live"].Status, report.Entries["dike_ready"].Status));
+        Assert.Contains("under version 1 of Purse; this build applies versions 2 to 2", log.Single(2413).Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -88,7 +113,10 @@ public sealed class HostingTests
         }
     }
 
-    private static IHost Build(string directory, params (string Path, string Value)[] settings)
+    private static IHost Build(string directory, params (string Path, string Value)[] settings) => Build<Tally>(directory, null, settings);
+
+    private static IHost Build<TMachine>(string directory, ILoggerFactory? loggers, params (string Path, string Value)[] settings)
+        where TMachine : class, IStateMachine<TMachine>
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
@@ -99,7 +127,12 @@ public sealed class HostingTests
             ["Dike:Client:Timeout"] = "00:00:10",
         });
         builder.Configuration.AddInMemoryCollection(settings.Select(setting => KeyValuePair.Create(setting.Path, (string?)setting.Value)));
-        builder.AddDike(dike => dike.AddStateMachine<Tally>());
+        builder.AddDike(dike => dike.AddStateMachine<TMachine>());
+        if (loggers is not null)
+        {
+            builder.Services.AddSingleton(loggers);
+        }
+
         return builder.Build();
     }
 }

@@ -47,6 +47,32 @@ internal sealed partial class BrokenPurse
     public long Read() => _sum;
 }
 
+/// <summary>A build that tells by its answers under which version it runs.</summary>
+[StateMachine("Purse", Version = 2, MinVersion = 1)]
+internal sealed partial class SecondPurse
+{
+    private long _sum;
+
+    [Command]
+    public long Add(long n, CommandContext context) => _sum += n * context.Version;
+
+    [Query]
+    public long Read() => _sum;
+}
+
+/// <summary>A build that cannot replay what the first one has written.</summary>
+[StateMachine("Purse", Version = 2, MinVersion = 2)]
+internal sealed partial class HastyPurse
+{
+    private long _sum;
+
+    [Command]
+    public long Add(long n) => _sum += 2 * n;
+
+    [Query]
+    public long Read() => _sum;
+}
+
 /// <summary>One state per partition.</summary>
 [StateMachine(Scope = StateScope.Partition)]
 internal sealed partial class SharedPurse

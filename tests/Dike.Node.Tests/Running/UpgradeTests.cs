@@ -48,6 +48,25 @@ public sealed class UpgradeTests
         Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
     }
 
+    /// <summary>The newer node leads some of the groups, and has never heard of the third.</summary>
+    [Fact]
+    public async Task FirstCommands_OneMemberIsAwayAndOneIsOlder_RunUnderTheOlderVersion()
+    {
+        await using TestCluster cluster = await StartAsync(partitions: 6);
+        await cluster.CompareUntilAsync("Purse", 5, all => all.All(one => one.IsCompared), "all replicas");
+        await cluster.StopNodeAsync(2);
+        await cluster.StopNodeAsync(0);
+        await cluster.StopNodeAsync(1);
+        _builds[0] = machines => machines.Add<SecondPurse>();
+        await cluster.StartNodeAsync(0);
+        await cluster.StartNodeAsync(1);
+        await cluster.Client.OldPurse("k").ReadAsync();
+
+        long[] sums = await Task.WhenAll(Enumerable.Range(0, 60).Select(key => cluster.Client.OldPurse($"k{key}").AddAsync(1)));
+
+        Assert.All(sums, sum => Assert.Equal(1, sum));
+    }
+
     private static async Task AssertNotYetAsync(INewPurse purse)
     {
         // A call that meets the end of a connection may say no more than that its outcome is unknown.
@@ -56,13 +75,13 @@ public sealed class UpgradeTests
         Assert.Equal(Outcome.NotApplied, (await Assert.ThrowsAsync<ContractMismatchException>(() => purse.AddAsync(10, fee: 3))).Outcome);
     }
 
-    private async Task<TestCluster> StartAsync()
+    private async Task<TestCluster> StartAsync(int partitions = 1)
     {
         TestCluster cluster = await TestCluster.StartAsync(3, (node, options) =>
         {
             _builds[node](options.StateMachines);
         });
-        await cluster.Client.Admin.CreateRingAsync("Purse", 1, 3);
+        await cluster.Client.Admin.CreateRingAsync("Purse", partitions, 3);
         return cluster;
     }
 }

@@ -80,6 +80,18 @@ public sealed class StatusCommandTests
         Assert.False(status.IsHealthy);
     }
 
+    [Fact]
+    public void Findings_NodeThatItsPeersRefuse_IsCutOff()
+    {
+        GroupStatus follower = Directory with { Role = GroupRole.Follower };
+
+        StatusDocument status = StatusDocument.Of(
+            TableOf(),
+            [new NodeStatus("a", "a:1") { Groups = [Directory] }, new NodeStatus("b", "b:1") { Groups = [follower] }, new NodeStatus("c", "c:1") { Groups = [follower with { Leader = null }] }]);
+
+        Assert.Contains("on node 'c': It is cut off from its leader.", Assert.Single(status.Findings), StringComparison.Ordinal);
+    }
+
     /// <summary>Whoever waits for a healthy cluster before stopping the next node would lose the majority.</summary>
     [Fact]
     public void Findings_NodesThatCameBackEmpty_NameWhatTheyLack()

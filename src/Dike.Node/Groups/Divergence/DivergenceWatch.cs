@@ -30,7 +30,7 @@ internal sealed class DivergenceWatch(ReplicaId self, ImmutableArray<ReplicaId> 
     private const int AskEveryTicks = 200;
 
     private readonly SortedDictionary<ReplicaId, SortedList<long, Checkpoint>> _reports = [];
-    private readonly HashSet<ReplicaId> _told = [];
+    private readonly HashSet<(ReplicaId Member, bool IsOutvoted)> _told = [];
     private Slot _ignoredThrough;
 
     // The last slot at which members differ without a majority, and whether the state alone does: then a chain that all share says nothing.
@@ -236,9 +236,9 @@ internal sealed class DivergenceWatch(ReplicaId self, ImmutableArray<ReplicaId> 
 
         foreach ((ReplicaId Member, Checkpoint Report) other in known.Where(pair => !AreEqual(pair.Report, own)))
         {
-            if (_told.Add(other.Member))
+            if (!_told.Contains((other.Member, true)) && _told.Add((other.Member, right is not null)))
             {
-                differences.Add(new Difference(other.Member, Evidence(own, other)));
+                differences.Add(new Difference(other.Member, Evidence(own, other), IsOutvoted: right is not null));
             }
         }
 

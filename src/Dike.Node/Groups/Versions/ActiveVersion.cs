@@ -56,5 +56,5 @@ internal sealed class ActiveVersion(MachineContract contract)
     }
 
     private string Older(int version) =>
-        $"Start this node with a build of {contract.Name} that still applies version {version}, and this one once the group has a higher active version.";
+        $"Start this node with a build of {contract.Name} that still applies version {version}, and this one once the group has a higher active version and a snapshot from after that.";
 }

@@ -10,10 +10,10 @@ internal sealed class VersionPlan(MachineContract contract)
 {
     private Slot _proposedAt;
 
-    /// <summary>What all members' builds can apply; null until all are known.</summary>
+    /// <summary>What the members' builds can apply; null until the group is told.</summary>
     public MemberVersions? Support { get; set; }
 
-    // A leader that does not know all builds takes its own version: a member that lacks it stalls and says so, which no guess could avoid for sure.
+    // A leader that does not know all builds goes by those that it knows: a member that lacks it stalls and says so, which no guess could avoid for sure.
     private int First => Math.Clamp(Support?.LowestVersion ?? contract.Version, contract.MinVersion, contract.Version);
 
     /// <summary>What a batch names as its version; counts only in a log that has made none active.</summary>
@@ -35,7 +35,7 @@ internal sealed class VersionPlan(MachineContract contract)
             return hasCommands ? First : null;
         }
 
-        return Support is { } support && support.LowestVersion > active && support.LowestVersion >= support.HighestMinVersion ? support.LowestVersion : null;
+        return Support is { AreAllKnown: true } support && support.LowestVersion > active && support.LowestVersion >= support.HighestMinVersion ? support.LowestVersion : null;
     }
 
     /// <summary>An entry got this slot: until it is applied there is nothing more to propose.</summary>

@@ -44,7 +44,7 @@ public sealed class DivergenceTests
 
         foreach (HarnessNode node in _harness.Nodes.Where(node => node != liar))
         {
-            Assert.Equal(liar.Id, Assert.Single(node.Differences).Member);
+            Assert.Equal(liar.Id, Assert.Single(node.Differences, difference => difference.IsOutvoted).Member);
         }
     }
 

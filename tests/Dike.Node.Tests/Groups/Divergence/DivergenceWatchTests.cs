@@ -98,8 +98,24 @@ public sealed class DivergenceWatchTests
 
         Assert.Null(Report(watch, 2, 1, 99));
         Assert.Null(Report(watch, 3, 1, 99));
-        Assert.Equal(2, _differences.Count);
+        Assert.Equal([false, false], _differences.Select(difference => difference.IsOutvoted));
         Assert.NotNull(Report(watch, 4, 1, 99));
+    }
+
+    /// <summary>Whoever believes an accusation empties a directory.</summary>
+    [Fact]
+    public void Reported_OneDiffers_IsAccusedOnceAndOnlyByAMajority()
+    {
+        DivergenceWatch watch = Watch(3);
+        Pass(watch, 1, 10);
+        Report(watch, 2, 1, 99);
+        Report(watch, 3, 1, 10);
+
+        Pass(watch, 2, 20);
+        Report(watch, 2, 2, 98);
+        Report(watch, 3, 2, 20);
+
+        Assert.Equal([(2u, false), (2u, true)], _differences.Select(difference => (difference.Member.Value, difference.IsOutvoted)));
     }
 
     [Fact]

@@ -52,7 +52,8 @@ public sealed class MachineVersionTests
     [InlineData(2, 3)]
     [InlineData(2, 2)]
     [InlineData(5, 4)]
-    public void MembersSupport_NotHigherOrNotByAll_RaisesNothing(int highestMin, int lowest)
+    [InlineData(2, 4, false)]
+    public void MembersSupport_NotHigherOrNotByAll_RaisesNothing(int highestMin, int lowest, bool areAllKnown = true)
     {
         GroupHarness harness = Harness(3, new LedgerBuild(4, 2));
         harness.ElectLeader().MembersSupport(2, 3);
@@ -60,7 +61,7 @@ public sealed class MachineVersionTests
         HarnessNode leader = harness.ElectLeader();
         Dike.Paxos.Slot applied = leader.Core.Applied;
 
-        leader.MembersSupport(highestMin, lowest);
+        leader.MembersSupport(highestMin, lowest, areAllKnown);
         harness.Settle();
 
         Assert.Equal((3, applied), (leader.Core.ActiveVersion, leader.Core.Applied));
