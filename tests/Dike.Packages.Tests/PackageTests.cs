@@ -227,7 +227,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
-    public async Task RecordContracts_RecordsAllButABreak_AndDotnetFormatRecordsNothing()
+    public async Task RecordContracts_RecordsNoChangeOfBehaviourOrBreakUnasked_AndDotnetFormatRecordsNothing()
     {
         const string Source = "namespace Bank; [Dike.StateMachine] internal sealed partial class Account { private long _sum; [Dike.Command] public void Add(long n) => _sum += n; }";
         string project = feed.MakeProject("Bank", "Dike", "");
@@ -236,6 +236,9 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         await feed.DotnetAsync(project, 0, "build", "-t:RecordContracts");
         string recorded = await File.ReadAllTextAsync(record, TestContext.Current.CancellationToken);
         Assert.Matches(@"Account command Add \| \w{8} \| \(n: Int64\) \| void \| \w{8}\n", recorded);
+
+        await File.WriteAllTextAsync(file, Source.Replace("+=", "-=", StringComparison.Ordinal), TestContext.Current.CancellationToken);
+        Assert.Contains("the body of command Add has changed", await feed.DotnetAsync(project, 1, "build", "-t:RecordContracts", "--no-restore"), StringComparison.Ordinal);
 
         await File.WriteAllTextAsync(file, Source.Replace("long n", "int n", StringComparison.Ordinal), TestContext.Current.CancellationToken);
         await feed.DotnetAsync(project, 0, "format", "analyzers", "--no-restore", "--diagnostics", "DIKE0021");

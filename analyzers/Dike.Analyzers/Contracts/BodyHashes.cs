@@ -44,24 +44,32 @@ internal sealed class BodyHashes
             .ToLookup(body => OfType + body.Name, body => body.Code, StringComparer.Ordinal);
     }
 
+    /// <summary>The wire names of the handlers, among those hashed so far, that read the version of their context.</summary>
+    public HashSet<string> AskingForVersion { get; } = new(StringComparer.Ordinal);
+
     public ContractSheet AddTo(ContractSheet sheet) => new(
         sheet.Machine,
-        sheet.Lines.Concat(_machine.Handlers.Select(handler => sheet.Find(LineKind.Command, handler.WireName)?.WithBody(Of(handler.Method))).OfType<ContractLine>()));
+        sheet.Lines.Concat(_machine.Handlers.Select(handler => sheet.Find(LineKind.Command, handler.WireName)?.WithBody(Of(handler))).OfType<ContractLine>()));
 
     public static string HashOf(IEnumerable<string> texts) => WireNames.HexHashOf(string.Join("\n", texts.Select(WithoutReturns))).Substring(0, Digits);
 
     public static bool IsBody(SyntaxNode part, string member) => part is BlockSyntax or ArrowExpressionClauseSyntax or AccessorListSyntax or EqualsValueClauseSyntax
         || (member == WellKnownMemberNames.InstanceConstructorName && part is ConstructorInitializerSyntax or ParameterListSyntax or BaseListSyntax);
 
-    private string Of(IMethodSymbol handler)
+    private string Of(HandlerShape handler)
     {
         (List<string> texts, HashSet<SyntaxNode> named, HashSet<string> seen) = ([], [], new(StringComparer.Ordinal));
-        Follow([handler.Name, WellKnownMemberNames.InstanceConstructorName, WellKnownMemberNames.StaticConstructorName]);
-        (string Name, SyntaxNode Code)[] reached = [.. _reached.From(handler, seen)];
+        Follow([handler.Method.Name, WellKnownMemberNames.InstanceConstructorName, WellKnownMemberNames.StaticConstructorName]);
+        ((string Name, SyntaxNode Code)[] reached, string[] shown, bool asksForVersion) = _reached.From(handler.Method, seen);
 
         // Other classes can name the members of the written types, but not those of the machine.
         Follow(reached.SelectMany(part => Known(part.Code).Names).Where(name => name.StartsWith(OfType, StringComparison.Ordinal)));
-        texts.AddRange(reached.Where(part => !part.Code.AncestorsAndSelf().Any(named.Contains)).Select(part => part.Name + Known(part.Code).Text));
+        texts.AddRange(reached.Where(part => !part.Code.AncestorsAndSelf().Any(named.Contains)).Select(part => part.Name + Known(part.Code).Text).Concat(shown));
+        if (asksForVersion)
+        {
+            AskingForVersion.Add(handler.WireName);
+        }
+
         return HashOf(texts.Select(WithoutReturns).OrderBy(text => text, StringComparer.Ordinal));
 
         void Follow(IEnumerable<string> names)
@@ -73,7 +81,7 @@ internal sealed class BodyHashes
                 foreach (SyntaxNode body in _bodies[name].Concat(_ofTypes[name]))
                 {
                     named.Add(body);
-                    texts.Add(name == handler.Name ? Known(body).Text : name + Known(body).Text);
+                    texts.Add(name == handler.Method.Name ? Known(body).Text : name + Known(body).Text);
                     foreach (string next in Known(body).Names.Where(seen.Add))
                     {
                         open.Push(next);

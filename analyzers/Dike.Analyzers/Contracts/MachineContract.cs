@@ -42,8 +42,22 @@ internal sealed class MachineContract
         : _changes.Count == 0 && FindLack() is { } lack ? [new ContractChange(ChangeVerdict.Compatible, lack, "")]
         : _changes.Concat(Guesses()));
 
-    public IEnumerable<Diagnostic> ChangesOfBodies(DeterminismEngine engine) =>
-        IsBroken || _recorded?.Head is null ? [] : Say(ContractDiff.Of(_recorded, new BodyHashes(Machine, engine).AddTo(Present), isOlderRecord: true).Except(_changes));
+    /// <summary>A higher version excuses only the commands that ask for it: the others do the new thing to old slots, too.</summary>
+    public IEnumerable<Diagnostic> ChangesOfBodies(DeterminismEngine engine)
+    {
+        if (IsBroken || _recorded?.Head is null)
+        {
+            return [];
+        }
+
+        var bodies = new BodyHashes(Machine, engine);
+        return Say(
+            from change in ContractDiff.Of(_recorded, bodies.AddTo(Present), isOlderRecord: true).Except(_changes)
+            let isCommand = Present.Find(LineKind.Command, change.Subject)!.Kind == LineKind.Command
+            select change.Verdict == ChangeVerdict.Behaviour ? change with { Text = change.Text + ", and Version has not" }
+                : isCommand && !bodies.AskingForVersion.Contains(change.Subject) ? change with { Verdict = ChangeVerdict.Behaviour, Text = change.Text + ", and does not ask for the version" }
+                : change);
+    }
 
     /// <summary>Here a type also has the code that other generators have given it, which ours has not seen. That would change the trial import, so its line is taken from what was generated.</summary>
     private static ContractSheet LinesOf(MachineModel model, Compilation compilation)

@@ -1,7 +1,9 @@
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Contracts;
 
@@ -15,14 +17,12 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
 
     /// <param name="handler">Where it begins, beside the machine's constructors.</param>
     /// <param name="names">The words in the handler and in the members that it names. The initializers of the machine's other members do not concern it.</param>
-    public IEnumerable<(string Name, SyntaxNode Code)> From(IMethodSymbol handler, HashSet<string> names)
+    public Reach From(IMethodSymbol handler, HashSet<string> names)
     {
+        (Visit Visit, CallNode Node)[] visits =
+            [.. machine.InstanceConstructors.Prepend(handler).SelectMany(root => new Exploration(engine, Callee.Of(root), CheckOptions.Defaults, link => Follows(link, names)).Visits)];
         var members = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
-        var open = new Stack<ISymbol>(
-            from root in machine.InstanceConstructors.Prepend(handler)
-            from pair in new Exploration(engine, Callee.Of(root), CheckOptions.Defaults, link => Follows(link, names)).Visits
-            select pair.Visit.Callee.Member);
-        while (open.Count > 0)
+        for (var open = new Stack<ISymbol>(visits.Select(pair => pair.Visit.Callee.Member)); open.Count > 0;)
         {
             ISymbol member = open.Pop();
             foreach (ISymbol constant in members.Add(member) ? ConstantsIn(member) : [])
@@ -32,11 +32,34 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
         }
 
         // The defaults of the handler's parameters are in the contract.
-        return from member in members
-               where !member.IsSame(handler.Definition()) && !member.IsNestedFunction() && !OnlyMakesData(member)
-               from part in PartsOf(member)
-               select ($"{member.ContainingType.Name}.{member.Name}", part);
+        IEnumerable<(string, SyntaxNode)> parts =
+            from member in members
+            where !member.IsSame(handler.Definition()) && !member.IsNestedFunction() && !OnlyMakesData(member)
+            from part in PartsOf(member)
+            select ($"{member.ContainingType.Name}.{member.Name}", part);
+        return new Reach(
+            [.. parts],
+            [.. visits.SelectMany(pair => ThrownBy(pair.Node.Summary).Concat(PrintedBy(pair.Node.Summary))).Distinct()],
+            members.SelectMany(member => engine.BodyOf(member)).SelectMany(body => body.Descendants())
+                .Any(use => use.Symbol() is IPropertySymbol { Name: nameof(Version) } asked && asked.ContainingType.Is(KnownNames.CommandContext)));
     }
+
+    /// <summary>The full name of an exception's type is the result of the command that throws it.</summary>
+    private static IEnumerable<string> ThrownBy(MemberSummary body) =>
+        from edge in body.Edges
+        where edge.Call is IObjectCreationOperation && edge.Target.ContainingType.Levels().Any(level => level.Is("System.Exception"))
+        select edge.Target.ContainingType.ToDisplayString();
+
+    /// <summary>The text that the compiler writes for a record has the names of its members, also of one that was appended and never set.</summary>
+    private IEnumerable<string> PrintedBy(MemberSummary body) =>
+        from type in StateTypes.Behind(
+            body.TypeUses.Where(use => use.Behaviour == Behaviour.Format).Select(use => use.Type)
+                .Concat(body.Edges.Where(edge => edge.Target is IMethodSymbol { Name: nameof(ToString) }).Select(edge => edge.Receiver).OfType<ITypeSymbol>()).Where(IsPrintedByCompiler),
+            engine.Compilation)
+        where IsPrintedByCompiler(type)
+        select type.Name + string.Concat(type.GetMembers().Where(member => member is { IsStatic: false, DeclaredAccessibility: Accessibility.Public } and (IFieldSymbol or IPropertySymbol)).Select(member => " " + member.Name));
+
+    private static bool IsPrintedByCompiler(ITypeSymbol type) => type.IsRecord ? type.Parameterless(nameof(ToString))?.IsImplicitlyDeclared == true : type.IsValueType && type.Parts().Any(IsPrintedByCompiler);
 
     /// <summary>What a generator has written changes with its version; what it was asked for stands in the attributes.</summary>
     private static IEnumerable<SyntaxNode> PartsOf(ISymbol member)
@@ -58,4 +81,9 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
     /// <summary>These change whenever a member is appended, which changes no command; and the values of an enum are in the contract.</summary>
     private bool OnlyMakesData(ISymbol member) =>
         _data.Contains(member.ContainingType) && member is IMethodSymbol { MethodKind: MethodKind.Constructor } or { ContainingType.TypeKind: TypeKind.Enum };
+
+    /// <param name="Parts">The pieces of source.</param>
+    /// <param name="Shown">What replicas compare of the results, and stands in none of those.</param>
+    /// <param name="AsksForVersion">Whether it reads that of its context.</param>
+    public sealed record Reach((string Name, SyntaxNode Code)[] Parts, string[] Shown, bool AsksForVersion);
 }

@@ -10,7 +10,7 @@ internal static class DIKE0023_BehaviourChanged
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Handler changed without a new version",
-        "In '{0}' {1}, and Version has not: if any command may come to something else now, raise Version and ask context.Version; then record it",
+        "In '{0}' {1}: if any command may come to something else now, raise Version and ask context.Version; then record it",
         RuleCategory.Contract,
         DiagnosticSeverity.Info,
         isEnabledByDefault: true,

@@ -11,7 +11,7 @@ public sealed class DIKE0023Tests
     [Theory]
     [InlineData("n - Fee", "n + Fee", "DIKE0023")]
     [InlineData("Fee = 1", "Fee = 2", "DIKE0023")]
-    [InlineData("[StateMachine] partial class M { const int Fee = 1", "[StateMachine(Version = 2)] partial class M { const int Fee = 2", "DIKE0022 DIKE0022")]
+    [InlineData("[StateMachine] partial class M { const int Fee = 1", "[StateMachine(Version = 2)] partial class M { const int Fee = 2", "DIKE0022 DIKE0023")]
     [InlineData("sum += Net(n)", "sum\r\n  += /* less the fee */ Net( n )", "")]
     [InlineData("=> 7", "=> 8", "")]
     public async Task Edit_CountsIfTheHandlerGetsThere(string before, string after, string expected)
@@ -20,7 +20,7 @@ public sealed class DIKE0023Tests
 
         await project.EditAsync(before, after);
 
-        Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id)));
+        Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Order()));
     }
 
     [Theory]
@@ -132,6 +132,47 @@ public sealed class DIKE0023Tests
     }
 
     [Fact]
+    public async Task Version_IsRaised_ExcusesOnlyTheCommandsThatAskForIt()
+    {
+        using UserProject project = await UserProject.ShippedAsync("""
+            static class Fees { public static int Of(CommandContext context) => 1; }
+            [StateMachine] partial class M { [Command] public int Asks(CommandContext context) => Fees.Of(context); int Version; [Command] public int Deaf() => 5 + Version; [Query] public int Look() => 5; }
+            """);
+
+        await project.EditAsync("[StateMachine]", "[StateMachine(Version = 2, MinVersion = 1)]");
+        await project.EditAsync("=> 1", "=> context.Version");
+        await project.EditAsync("=> 5", "=> 6");
+
+        Assert.Contains("command Deaf has changed, and does not ask for the version", Assert.Single(await project.DiagnosticsAsync(), said => said.Id != "DIKE0022").GetMessage(null), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Errors", "Faults", "Fail")]
+    [InlineData("Sku(string Code)", "Sku(string Code, string? Colour = null)", "Call Print")]
+    [InlineData("Own(string Code)", "Own(string Code, string? Colour = null)", "")]
+    public async Task Edit_OutsideAllBodies_CountsIfItShowsInAResult(string before, string after, string commands)
+    {
+        using UserProject project = await UserProject.ShippedAsync("""
+            using Errors;
+            namespace Errors { public class LimitException : Exception; }
+            public record Sku(string Code);
+            public record Line(Sku Sku);
+            public record Own(string Code) { public override string ToString() => Code; }
+            [StateMachine] partial class M
+            {
+                [Command] public void Fail() => throw new LimitException();
+                [Command] public Reply Print(Line line, Own own) => Reply.Reject("known", $"{line} is listed");
+                [Command] public string Call(Sku sku) => sku.ToString();
+                [Command] public string Code(Sku sku, Own own) => $"{sku.Code} {own}";
+            }
+            """);
+
+        await project.EditAsync(before, after);
+
+        Assert.Equal(commands, await ChangedCommandsAsync(project, "DIKE0022"));
+    }
+
+    [Fact]
     public async Task ChangedHelper_IsRecordedByTheFix()
     {
         using UserProject project = await UserProject.ShippedAsync("static class Fees { public static int Of(int n) => n; } [StateMachine] partial class M { [Command] public int Pay(int n) => Fees.Of(n); }");
@@ -159,7 +200,7 @@ public sealed class DIKE0023Tests
         Assert.Equal("DIKE0023", Assert.Single(await project.DiagnosticsAsync()).Id);
     }
 
-    private static async Task<string> ChangedCommandsAsync(UserProject project) => string.Join(
+    private static async Task<string> ChangedCommandsAsync(UserProject project, string? ignored = null) => string.Join(
         ' ',
-        (await project.DiagnosticsAsync()).Select(said => said.Id == "DIKE0023" ? Regex.Match(said.GetMessage(null), @"the body of command (\w+) ").Groups[1].Value : said.ToString()).Order());
+        (await project.DiagnosticsAsync()).Where(said => said.Id != ignored).Select(said => said.Id == "DIKE0023" ? Regex.Match(said.GetMessage(null), @"the body of command (\w+) ").Groups[1].Value : said.ToString()).Order());
 }
