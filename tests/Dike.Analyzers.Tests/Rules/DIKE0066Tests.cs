@@ -36,6 +36,18 @@ public sealed class DIKE0066Tests
     [InlineData("public int N; public T(int n) => N = n; T Halved() => new T(N / 2) { N = N / 2 }; public override int GetHashCode() => Halved().N + N;")]
     public Task NearMiss_IsQuiet(string members) => VerifyAsync(members, "public HashSet<T> All = [];");
 
+    [Theory]
+    [InlineData("int kept;", false)]
+    [InlineData("[MemoryPack.MemoryPackIgnore] public int kept;", false)]
+    [InlineData("[MemoryPack.MemoryPackInclude] int kept;", true)]
+    [InlineData("public int kept;", true)]
+    public async Task InAPackableType_CountsIfMemoryPackWritesIt(string member, bool isFlagged)
+    {
+        string type = $"[MemoryPack.MemoryPackable] public partial class T {{ {Code}{member} public T() => kept = Code.GetHashCode(); {Reads} }}";
+
+        Assert.Equal(isFlagged, (await AnalyzerRun.DiagnosticsAsync(Verify.InMachine(type + "[Command] public void Put(T one) { }"))).Any(said => said.Id == "DIKE0066"));
+    }
+
     private static Task VerifyAsync(string members, string machine) => Verify.SourceAsync(
         $"public class T {{ {Code}{members} }} [StateMachine] public partial class M {{ {machine} }}".Replace("[|", "{|DIKE0066:", StringComparison.Ordinal).Replace("|]", "|}", StringComparison.Ordinal));
 }

@@ -27,6 +27,7 @@ public sealed class DIKE0067Tests
     [InlineData("List<int>", "HashSet<int>", "[.. all]", "all = [.. new SortedSet<int>(saved)]")]
     [InlineData("string[]", Map, "all.ToDictionary(name => name, name => name.Length)", "all = Placed(saved)")]
     [InlineData("int[]", "HashSet<int>", "[.. all]", "saved.ToList().ForEach(n => all[n] = n)")]
+    [InlineData("List<string>", Map, "all.Select((name, place) => (name, place)).ToDictionary()", "all = [.. Enumerable.Range(0, saved.Count).Select(place => saved.Single(one => one.Value == place).Key)]")]
     public Task NearMiss_IsQuiet(string field, string snapshot, string export, string import) => VerifyAsync(field, snapshot, export, import);
 
     private static Task VerifyAsync(string field, string snapshot, string export, string import) => Verify.SourceAsync($$"""
