@@ -53,7 +53,8 @@ internal static class DIKE0065_ViewIsStored
         IInvocationOperation { TargetMethod: { Name: "AsReadOnly" or "AsMemory" } method } when method.IsOfFramework() => view.Subject(),
         IObjectCreationOperation { Type: { Name: "ReadOnlyCollection" or "Memory" or "ReadOnlyMemory" } made } when made.IsOfFramework() => view.Subject(),
         IConversionOperation { Operand.Type: IArrayTypeSymbol, Type.Name: "Memory" or "ReadOnlyMemory" } conversion => conversion.Operand,
-        IConversionOperation { Operand.Type: IArrayTypeSymbol or { Name: "List" }, Type.Name: "IReadOnlyList", Parent: not IArgumentOperation } conversion => conversion.Operand,
+        IConversionOperation { Operand.Type: IArrayTypeSymbol or { Name: "List" }, Type.Name: "IReadOnlyList", Parent: not IArgumentOperation } conversion
+            when view.Root() is IConstructorBodyOperation or ISymbolInitializerOperation => conversion.Operand,
         _ => null,
     };
 
@@ -62,6 +63,7 @@ internal static class DIKE0065_ViewIsStored
     {
         IConversionOperation or IConditionalOperation or ICoalesceOperation => HolderOf(value.Parent, engine, locals),
         IArgumentOperation { Parent: IObjectCreationOperation { Type: { } made } creation } when engine.States.IsExported(made) && MayBeView(value.Type!) => HolderOf(creation, engine, locals),
+        ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation { Parent: { } creation } } when MemberThatGets(value) is not null => HolderOf(creation, engine, locals),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation { Symbol: var local } } when locals > 0 =>
             engine.Bodies.UsesOf(local, value).OfType<ILocalReferenceOperation>().Select(use => HolderOf(use, engine, locals - 1)).FirstOrDefault(found => found is not null),
         _ => MemberThatGets(value),
@@ -92,10 +94,10 @@ internal static class DIKE0065_ViewIsStored
         ISimpleAssignmentOperation assignment => MemberBehind(assignment.Target, code),
         ILocalReferenceOperation or IParameterReferenceOperation =>
             code.Where(use => use.Symbol().IsSame(value.Unconverted().Symbol())).Select(MemberThatGets).FirstOrDefault(found => found is not null),
-        var other => IsWritten(other.Symbol()) && IsOfThis(other) ? other.Symbol()!.OriginalDefinition : null,
+        var other => IsWritten(other.Symbol()) && !IsOfParameter(other) ? other.Symbol()!.OriginalDefinition : null,
     };
 
-    private static bool IsOfThis(IOperation? place) => place is not null && (place.IsThis() || IsOfThis(place.Receiver()));
+    private static bool IsOfParameter(IOperation? place) => place is not null && (place is IParameterReferenceOperation || IsOfParameter(place.Receiver()));
 
     /// <summary>The view is all that is left of the old collection.</summary>
     private static bool IsReplacedBehind(IOperation view, ISymbol source, DeterminismEngine engine) =>

@@ -38,7 +38,8 @@ internal static class DIKE0066_HashCodeIsStored
         ];
         foreach (ISymbol member in uses.Select(use => use.Symbol()!.OriginalDefinition).Distinct(SymbolEqualityComparer.Default))
         {
-            if (ValuesOf(member, type, engine).FirstOrDefault(given => IsOfProcess(given.Value, given.Body, engine)).Value is { } seeded)
+            // What others can read and is given from outside is an id, whatever somebody makes one of.
+            if (ValuesOf(member, type, engine, member.DeclaredAccessibility == Accessibility.Private ? MostCalls : 0).FirstOrDefault(given => IsOfProcess(given.Value, given.Body, engine)).Value is { } seeded)
             {
                 yield return Diagnostic.Create(Descriptor, seeded.Syntax.GetLocation(), member.Name, "gets a hash code, which is another in each process");
             }
@@ -61,7 +62,7 @@ internal static class DIKE0066_HashCodeIsStored
     private static bool Has(ISymbol symbol, string attribute) => symbol.GetAttributes().Any(one => one.AttributeClass?.Name == attribute);
 
     /// <summary>What the code of the type gives a member or parameter, and where; with what it gives the parameters that it hands on.</summary>
-    private static IEnumerable<(IOperation Value, ISymbol Body)> ValuesOf(ISymbol place, INamedTypeSymbol type, DeterminismEngine engine, int calls = MostCalls) =>
+    private static IEnumerable<(IOperation Value, ISymbol Body)> ValuesOf(ISymbol place, INamedTypeSymbol type, DeterminismEngine engine, int calls) =>
         from body in type.Levels().SelectMany(level => level.OriginalDefinition.GetMembers())
         where body is not INamedTypeSymbol && body.IsOf(engine.Compilation)
         from step in engine.BodyOf(body).SelectMany(code => code.DescendantsAndSelf())

@@ -53,35 +53,56 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
     /// <summary>Null if the constructors differ. Only the member's own parameter is known to be new: old commands may give any other one, also if it has a default.</summary>
     private string? Common(ObjectShape shape, IParameterSymbol? own)
     {
-        string[] all =
-        [
-            .. from constructor in shape.Constructor.ContainingType.InstanceConstructors
-               let isReader = !shape.IsNeverConstructed && SymbolEqualityComparer.Default.Equals(constructor, shape.Constructor)
-               where isReader || !(Copies(constructor) || IsAuxiliary(constructor))
-               let made = MadeBy(constructor, parameter => !IsOwn(parameter, isReader) ? PlainValues.Unknown(DeclarationOf(constructor)) : parameter.HasExplicitDefaultValue ? values.Of(parameter) : OfCaller, MostCalls)
-               where made != OfCaller
-               select values.Final(made),
-        ];
-        return all.Distinct().Count() == 1 ? all[0] : null;
+        ILookup<bool, IMethodSymbol> constructors = shape.Constructor.ContainingType.InstanceConstructors.Where(one => IsReader(one) || !IsAuxiliary(one)).ToLookup(one => !IsReader(one) && TakesItsLike(one));
+        string[] usual = [.. ValuesOf(constructors[false])];
+        string[] all = [.. usual.Concat(ValuesOf(constructors[true].Where(one => !Copies(one, isEmpty: usual.Contains(PlainValues.Empty))))).Distinct()];
+        return all.Length == 1 ? all[0] : null;
+
+        bool IsReader(IMethodSymbol constructor) => !shape.IsNeverConstructed && SymbolEqualityComparer.Default.Equals(constructor, shape.Constructor);
+
+        IEnumerable<string> ValuesOf(IEnumerable<IMethodSymbol> some) =>
+            from constructor in some
+            let made = MadeBy(constructor, parameter => !IsOwn(parameter, IsReader(constructor)) ? PlainValues.Unknown(DeclarationOf(constructor)) : parameter.HasExplicitDefaultValue ? values.Of(parameter) : OfCaller, MostCalls)
+            where made != OfCaller
+            select values.Final(made);
 
         bool IsOwn(IParameterSymbol parameter, bool isOfReader) =>
             isOfReader ? SymbolEqualityComparer.Default.Equals(parameter, own) : string.Equals(parameter.Name, member.Name.TrimStart('_'), StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>Whether it takes another object, and gives the member nothing but what that has.</summary>
-    private bool Copies(IMethodSymbol constructor) => TakesItsLike(constructor) && (constructor.IsImplicitlyDeclared
+    /// <summary>Whether it takes another object, and makes the default of the default that the member has there.</summary>
+    /// <param name="constructor">Any one.</param>
+    /// <param name="isEmpty">Whether that default is an empty collection, which stays one if it is filled with another.</param>
+    private bool Copies(IMethodSymbol constructor, bool isEmpty) => TakesItsLike(constructor) && (constructor.IsImplicitlyDeclared
         || (ChangesIn(constructor) is { Length: > 0 } changes
-            ? changes.All(change => IsCopy(ParameterUses.AlwaysGivenTo(change) ?? change.Ancestors().First(outer => outer.Parent is ConstructorDeclarationSyntax or BlockSyntax { Parent: ConstructorDeclarationSyntax }), constructor))
-            : ArgumentsOf(constructor)?.Arguments.Any(argument => IsCopy(argument.Expression, constructor)) == true || (!IsDeclaredBeside(constructor) && calls.Next(constructor) is { } next && Copies(next))));
+            ? changes.All(change => IsCopy(ParameterUses.AlwaysGivenTo(change) ?? (isEmpty ? FilledFrom(change) : null), isEmpty))
+            : ArgumentsOf(constructor)?.Arguments.Any(argument => IsCopy(argument.Expression, isEmpty)) == true || (!IsDeclaredBeside(constructor) && calls.Next(constructor) is { } next && Copies(next, isEmpty))));
 
     private bool IsDeclaredBeside(IMethodSymbol constructor) => SymbolEqualityComparer.Default.Equals(constructor.ContainingType, member.Symbol.ContainingType);
 
     private static bool TakesItsLike(IMethodSymbol constructor) => constructor.Parameters.Length == 1 && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType);
 
-    /// <summary>A number or text is copied as it is. For an object there are many ways, and none of them needs another member of the original.</summary>
-    private bool IsCopy(SyntaxNode code, IMethodSymbol constructor) => (!values.IsOfScalar || code is MemberAccessExpressionSyntax { Expression: IdentifierNameSyntax })
-        && code.DescendantNodes().OfType<IdentifierNameSyntax>().Where(name => name.Identifier.ValueText == constructor.Parameters[0].Name).ToArray() is { Length: > 0 } uses
-        && uses.All(use => (use.Parent as MemberAccessExpressionSyntax)?.Name.Identifier.ValueText == member.Name);
+    /// <summary>What a loop goes through that changes a collection, or what a call adds to it.</summary>
+    private static ExpressionSyntax? FilledFrom(SyntaxNode collection) => collection.FirstAncestorOrSelf<CommonForEachStatementSyntax>()?.Expression
+        ?? ((collection.Parent as MemberAccessExpressionSyntax)?.Parent is InvocationExpressionSyntax { ArgumentList.Arguments.Count: 1 } call ? call.ArgumentList.Arguments[0].Expression : null);
+
+    /// <summary>Only the known ways: any other may add something, as the path of a child does to that of its parent.</summary>
+    private bool IsCopy(ExpressionSyntax? value, bool isEmpty) => value switch
+    {
+        MemberAccessExpressionSyntax { Expression: IdentifierNameSyntax } access => access.Name.Identifier.ValueText == member.Name,
+        _ when values.IsOfScalar => false,
+        CollectionExpressionSyntax { Elements.Count: 1 } copy => IsCopy((copy.Elements[0] as SpreadElementSyntax)?.Expression, isEmpty),
+        BaseObjectCreationExpressionSyntax { Initializer: null, ArgumentList.Arguments: { Count: > 0 } given } => IsCopy(given[0].Expression, isEmpty),
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax call } =>
+            call.Name.Identifier.ValueText is var name && (name is "Clone" or "Copy" or "Select" || name.StartsWith("To", StringComparison.Ordinal)) && IsCopy(call.Expression, isEmpty),
+        ConditionalAccessExpressionSyntax access => IsCopy(access.Expression, isEmpty),
+        ConditionalExpressionSyntax choice => (choice.WhenTrue.IsKind(SyntaxKind.NullLiteralExpression) && IsCopy(choice.WhenFalse, isEmpty))
+            || (choice.WhenFalse.IsKind(SyntaxKind.NullLiteralExpression) && IsCopy(choice.WhenTrue, isEmpty)),
+        BinaryExpressionSyntax { OperatorToken.ValueText: "??" } fallback => isEmpty && IsCopy(fallback.Left, isEmpty),
+        CastExpressionSyntax cast => IsCopy(cast.Expression, isEmpty),
+        WithExpressionSyntax { Initializer.Expressions.Count: 0 } copy => IsCopy(copy.Expression, isEmpty),
+        _ => false,
+    };
 
     private SyntaxNode[] ChangesIn(IMethodSymbol constructor) =>
         DeclarationOf(constructor) is ConstructorDeclarationSyntax code ? [.. code.DescendantNodes().OfType<IdentifierNameSyntax>().Select(name => ChangeAt(name, constructor)).OfType<SyntaxNode>()] : [];

@@ -17,6 +17,7 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
 
     // Kept while a member is away: it most likely comes back with the same build.
     private readonly BuildContracts?[] _contracts = new BuildContracts?[membership.Members.Length];
+    private readonly BuildReport?[] _builds = new BuildReport?[membership.Members.Length];
 
     /// <summary>A member has named its contracts; null if they are those of this node.</summary>
     public void HasContracts(int place, BuildContracts? contracts) => _contracts[place] = contracts;
@@ -116,7 +117,7 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
         }
     }
 
-    /// <summary>Tells one group what the builds of its members can apply, and whether all of them are known.</summary>
+    /// <summary>Tells one group what the builds of its members can apply, as they were last heard of, and whether all of them are there to say so.</summary>
     public void TellVersions(GroupHost host, in Moment now)
     {
         int highestMin = 0;
@@ -125,14 +126,11 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
         foreach (Member member in host.Core.Members.Current)
         {
             int place = membership.IndexOf(member.Node);
-            if (place >= 0 && node.BuildOf(place)?.Find(host.Core.Machine) is { } build)
+            isKnown &= place >= 0 && node.BuildOf(place)?.Find(host.Core.Machine) is not null;
+            if (place >= 0 && (_builds[place] = node.BuildOf(place) ?? _builds[place])?.Find(host.Core.Machine) is { } build)
             {
                 highestMin = Math.Max(highestMin, build.MinVersion);
                 lowest = Math.Min(lowest, build.Version);
-            }
-            else
-            {
-                isKnown = false;
             }
         }
 

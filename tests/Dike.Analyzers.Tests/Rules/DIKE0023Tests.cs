@@ -147,8 +147,8 @@ public sealed class DIKE0023Tests
     }
 
     [Theory]
-    [InlineData("Errors", "Faults", "Fail")]
-    [InlineData("Sku(string Code)", "Sku(string Code, string? Colour = null)", "Call Print")]
+    [InlineData("Errors", "Faults", "Ensure Fail")]
+    [InlineData("Sku(string Code)", "Sku(string Code, string? Colour = null)", "Call Generic Print")]
     [InlineData("Own(string Code)", "Own(string Code, string? Colour = null)", "")]
     public async Task Edit_OutsideAllBodies_CountsIfItShowsInAResult(string before, string after, string commands)
     {
@@ -157,11 +157,16 @@ public sealed class DIKE0023Tests
             namespace Errors { public class LimitException : Exception; }
             public record Sku(string Code);
             public record Line(Sku Sku);
+            public record Cart(List<Sku> All);
+            static class Any { public static string Text<T>(T one) => $"{one}"; public static void Throw<T>() where T : Exception, new() => throw new T(); }
             public record Own(string Code) { public override string ToString() => Code; }
             [StateMachine] partial class M
             {
                 [Command] public void Fail() => throw new LimitException();
                 [Command] public Reply Print(Line line, Own own) => Reply.Reject("known", $"{line} is listed");
+                [Command] public void Ensure() => Any.Throw<LimitException>();
+                [Command] public string Generic(Sku sku) => Any.Text(sku);
+                [Command] public string Listed(Cart cart) => $"{cart}";
                 [Command] public string Call(Sku sku) => sku.ToString();
                 [Command] public string Code(Sku sku, Own own) => $"{sku.Code} {own}";
             }

@@ -20,6 +20,7 @@ public sealed class DIKE0065Tests
     [InlineData("class T { " + Members + "public T() => View = [|all|]; }")]
     [InlineData("class T { readonly List<int> all = []; public IReadOnlyList<int> View; public T() => View = [|all|]; }")]
     [InlineData("class T { readonly int[] all = [0]; public IReadOnlyList<int> View; public T() => View = [|all|]; public void Up() => all[0]++; }")]
+    [InlineData("class T { public List<int> All = []; public IReadOnlyList<int> View = []; public static T Open() { T made = new(); made.View = [|made.All.AsReadOnly()|]; return made; } }")]
     public Task InATypeOfTheState_IsFlagged(string types) => Verify.SourceAsync(InState(types.Replace("[|", "{|DIKE0065:", StringComparison.Ordinal).Replace("|]", "|}", StringComparison.Ordinal)));
 
     [Fact]
@@ -45,6 +46,8 @@ public sealed class DIKE0065Tests
     [InlineData("class T { public ImmutableArray<byte> All { get; } = []; public ReadOnlyMemory<byte> Rest; public void Cut() => Rest = All.AsMemory(); }")]
     [InlineData("class T { public byte[] Data = []; public ReadOnlyMemory<byte> Last; public void Take(T given) => Last = given.Data; }")]
     [InlineData("class T { " + Members + "public Part? Kept; public void Keep() => Kept = new(all); } public class Part(IReadOnlyList<int> of) { public IReadOnlyList<int> Of { get; } = [.. of]; }")]
+    [InlineData("class T { " + Members + "public void Hand() { View = all; Reset(); } void Reset() => all = []; }")]
+    [InlineData("class T { " + Members + "public T Preview() => new() { View = all.AsReadOnly() }; }")]
     public Task NearMiss_IsQuiet(string types) => Verify.SourceAsync(InState(types));
 
     private static string InState(string types) => $"public {types} [StateMachine] public partial class M {{ public T? Held; }}";

@@ -34,6 +34,7 @@ public sealed class DIKE0066Tests
     [InlineData("public int kept; [Transient] int other; public T(int kept) { other = Code.GetHashCode(); this.kept = kept; }" + Reads)]
     [InlineData("public int N; class Other { int? kept; public override int GetHashCode() => kept ??= \"\".GetHashCode(); }")]
     [InlineData("public int N; public T(int n) => N = n; T Halved() => new T(N / 2) { N = N / 2 }; public override int GetHashCode() => Halved().N + N;")]
+    [InlineData("public long Id { get; } public T(long id) => Id = id; public static T ForTest(object of) => new(of.GetHashCode()); public override int GetHashCode() => (int)Id;")]
     public Task NearMiss_IsQuiet(string members) => VerifyAsync(members, "public HashSet<T> All = [];");
 
     [Theory]

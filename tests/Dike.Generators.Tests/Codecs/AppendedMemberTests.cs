@@ -43,6 +43,7 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z«, int a = 3») { Z = z; «A = a;» } public T(T other) : this(other.Z«, other.A») { } " + Settable + " «public int A;» }", "A: 3")]
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A is null ? null : [.. other.A];» } " + Settable + " «public List<int>? A;» }", "A: null")]
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «foreach (int one in other.A) A.Add(one);» } " + Settable + " «public List<int> A = [];» }", "A: []")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A?.ToList() ?? [];» } " + Settable + " «public List<int> A = [];» }", "A: []")]
     public void Import_MemberThatAConstructorFillsWasAppended_IsAsInAReplayAndNothingIsRefused(string types, string pattern) => AssertAppended(types, pattern);
 
     [Theory]
@@ -96,6 +97,10 @@ public sealed class AppendedMemberTests
     [InlineData("record T { public T(int z) => Z = z; protected T(T other) => Z = other.Z; " + Settable + " «public bool A = true;» }")]
     [InlineData("record T : B { public T(int z) => Z = z; protected T(T other) : base(other) => Z = other.Z; " + Settable + " «public bool A = true;» } public record B;")]
     [InlineData("class T { public T() : this(1) { } public T(int z) { Z = z; «A = 3;» } T(long z) => Z = (int)z; public static T Guest() => new(0L); " + Settable + " «public int A;» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A?.ToList() ?? [];» } " + Settable + " «public List<int>? A;» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = new List<int>(other.A) { 1 };» } " + Settable + " «public List<int> A = [];» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A.Add(1);» } " + Settable + " «public System.Collections.Immutable.ImmutableList<int> A = [];» }")]
+    [InlineData("class T { public T() { } public T(int z) => Z = z; public T(T other) { Z = other.Z; «A.AddRange(other.A);» } " + Settable + " «public List<int> A = [1];» }")]
     public void Contract_MemberThatAReaderCannotMakeUp_HasNoValueInOldData(string types) =>
         Assert.Matches(@"\nM member \{T\}\.A \| 2 \| [^=\n]+\n", Builds(types, "").Next.Contract.Text);
 

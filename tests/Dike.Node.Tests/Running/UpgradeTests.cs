@@ -67,6 +67,18 @@ public sealed class UpgradeTests
         Assert.All(sums, sum => Assert.Equal(1, sum));
     }
 
+    [Fact]
+    public async Task FirstCommand_TheOlderMemberHasJustLeft_RunsUnderItsVersion()
+    {
+        _builds[0] = _builds[1] = machines => machines.Add<SecondPurse>();
+        await using TestCluster cluster = await StartAsync();
+        await cluster.CompareUntilAsync("Purse", 0, all => all.All(one => one.IsCompared), "all replicas");
+        await cluster.StopNodeAsync(2);
+        await cluster.CompareUntilAsync("Purse", 0, all => all.Count(one => one.IsCompared) == 2, "two replicas");
+
+        Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
+    }
+
     private static async Task AssertNotYetAsync(INewPurse purse)
     {
         // A call that meets the end of a connection may say no more than that its outcome is unknown.
