@@ -2,13 +2,14 @@ using System.Collections.Immutable;
 using Dike.Analyzers.Engine;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers;
 
 /// <summary>
 /// The types of Dike as one compilation sees them: what is a machine, a handler, reply code. The analyzers create one per compilation
-/// and do nothing at all where <see cref="IfMachinesIn"/> returns null, so a project without machines pays one look at its types.
+/// and follow no code where <see cref="IfMachinesIn"/> returns null, so a project without machines pays a look at its types.
 /// </summary>
 internal sealed class KnownTypes
 {
@@ -62,6 +63,9 @@ internal sealed class KnownTypes
     public bool IsRoot(ISymbol member) => member is IMethodSymbol method
         ? method.MethodKind == MethodKind.Constructor || IsOnRestored(method) || IsHandler(method) || IsOfSnapshot(method)
         : member is { IsStatic: false, IsImplicitlyDeclared: false } and (IFieldSymbol or IPropertySymbol);
+
+    /// <summary>By its name alone, for who cannot bind it or will not yet.</summary>
+    public static bool SeemsToMarkAHandler(AttributeSyntax attribute) => attribute.Name.GetLastToken().ValueText is "Command" or "Query" or "CommandAttribute" or "QueryAttribute";
 
     public static bool IsOnRestored(IMethodSymbol method) => method is { Name: "OnRestored", Parameters.IsEmpty: true };
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Composition;
+using Dike.Analyzers;
 using Dike.Analyzers.Rules;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeActions;
@@ -68,7 +69,7 @@ public sealed class ShapeFixProvider : CodeFixProvider
         (ShapeEdit.MakePublic, _) => ("Make it public", generator.WithAccessibility(declaration, Accessibility.Public)),
         (ShapeEdit.PassByValue, MethodDeclarationSyntax method) when method.ParameterList.Parameters.SkipWhile(parameter => parameter.Default is null).All(parameter => parameter.Default is not null) =>
             ("Take plain values", method.ReplaceNodes(method.ParameterList.Parameters, (parameter, _) => parameter.WithModifiers([]).WithTriviaFrom(parameter))),
-        (ShapeEdit.OwnWireName, MethodDeclarationSyntax method) when method.AttributeLists.SelectMany(list => list.Attributes).FirstOrDefault(IsOfHandler) is { } attribute =>
+        (ShapeEdit.OwnWireName, MethodDeclarationSyntax method) when method.AttributeLists.SelectMany(list => list.Attributes).FirstOrDefault(KnownTypes.SeemsToMarkAHandler) is { } attribute =>
             ("Give it a wire name of its own", method.ReplaceNode(attribute, Named(attribute, method))),
         (ShapeEdit.MakeClass, StructDeclarationSyntax type) =>
             ("Make it a class", Without(SyntaxKind.ReadOnlyKeyword, ParseMemberDeclaration(type.GetText().Replace(type.Keyword.SpanStart - type.FullSpan.Start, type.Keyword.Span.Length, "class").ToString())!)),
@@ -109,8 +110,6 @@ public sealed class ShapeFixProvider : CodeFixProvider
 
     private static TypeSyntax ValueOf(TypeSyntax task) =>
         task.DescendantNodesAndSelf().OfType<GenericNameSyntax>().FirstOrDefault()?.TypeArgumentList.Arguments[0] ?? PredefinedType(Token(SyntaxKind.VoidKeyword));
-
-    private static bool IsOfHandler(AttributeSyntax attribute) => attribute.Name.GetLastToken().ValueText is "Command" or "Query" or "CommandAttribute" or "QueryAttribute";
 
     /// <summary>By the types of its parameters, which tell overloads apart wherever they stand.</summary>
     private static AttributeSyntax Named(AttributeSyntax attribute, MethodDeclarationSyntax method)

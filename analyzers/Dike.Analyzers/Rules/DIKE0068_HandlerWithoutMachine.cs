@@ -32,5 +32,5 @@ internal static class DIKE0068_HandlerWithoutMachine
     public static Diagnostic Create(IMethodSymbol handler) => Diagnostic.Create(Descriptor, handler.Locations[0], handler.Name, handler.ContainingType.Name);
 
     private static bool SeemsToHaveHandlers(SyntaxNode type) => type is TypeDeclarationSyntax declared && declared.Members.SelectMany(member => member.AttributeLists).SelectMany(list => list.Attributes)
-        .Any(attribute => attribute.Name.GetLastToken().ValueText is "Command" or "Query" or "CommandAttribute" or "QueryAttribute");
+        .Any(KnownTypes.SeemsToMarkAHandler);
 }

@@ -79,6 +79,23 @@ public sealed class UpgradeTests
         Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
     }
 
+    [Fact]
+    public async Task Version_OfAllMembersButOneThatWasNeverHeardOf_IsNotRaised()
+    {
+        await using TestCluster cluster = await StartAsync();
+        Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
+        await cluster.StopNodeAsync(2);
+        await cluster.StopNodeAsync(0);
+        await cluster.StopNodeAsync(1);
+        _builds[0] = _builds[1] = machines => machines.Add<SecondPurse>();
+        await cluster.StartNodeAsync(0);
+        await cluster.StartNodeAsync(1);
+        await cluster.Client.OldPurse("k").ReadAsync();
+
+        Assert.Equal(2, await cluster.Client.OldPurse("k").AddAsync(1));
+        Assert.Equal(3, await cluster.Client.OldPurse("k").AddAsync(1));
+    }
+
     private static async Task AssertNotYetAsync(INewPurse purse)
     {
         // A call that meets the end of a connection may say no more than that its outcome is unknown.

@@ -111,7 +111,7 @@ public sealed class PeerBriefingTests
     [Fact]
     public void Linked_ThisNodeItself_BreaksAnInvariant() => Assert.Throws<InvariantViolatedException>(() => _briefing.Linked(0, 11));
 
-    private static GroupHost Host(ulong incarnationOfB, int group = 1)
+    internal static GroupHost Host(ulong incarnationOfB, int group = 1)
     {
         GroupMember[] members =
         [

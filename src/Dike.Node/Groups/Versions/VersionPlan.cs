@@ -13,7 +13,7 @@ internal sealed class VersionPlan(MachineContract contract)
     /// <summary>What the members' builds can apply; null until the group is told.</summary>
     public MemberVersions? Support { get; set; }
 
-    // A leader that does not know all builds goes by those that it knows: a member that lacks it stalls and says so, which no guess could avoid for sure.
+    // A leader that does not know all builds goes by those that it knows: another member that lacks the version stalls and says so, which no guess could avoid for sure.
     private int First => Math.Clamp(Support?.LowestVersion ?? contract.Version, contract.MinVersion, contract.Version);
 
     /// <summary>What a batch names as its version; counts only in a log that has made none active.</summary>
