@@ -14,6 +14,7 @@ internal sealed class GroupHost
     private const int MaxPlaces = 64;
 
     private readonly Queue<SendAfterSync> _waitingSends = new();
+    private readonly List<PeerEnvelope> _answersForOthers = [];
     private readonly Func<string, int> _placeOf;
     private readonly SortedDictionary<ReplicaId, int> _places = [];
     private readonly Action<GroupHost, Exception> _onHalted;
@@ -102,6 +103,30 @@ internal sealed class GroupHost
         }
     }
 
+    /// <summary>Takes what another replica has sent, also to an id that is not this replica's: an earlier or a later configuration may name one on this node by another.</summary>
+    public void Receive(in PeerEnvelope envelope, in Moment now)
+    {
+        bool isHere = envelope.To == Core.Members.Here.Id;
+        if (envelope.Message is not null && isHere)
+        {
+            Step(static (core, received, moment, outputs) => core.Receive(received.From, received.Message!, moment, outputs), envelope, now);
+        }
+        else if (envelope.Message is not null)
+        {
+            Step(static (core, received, moment, outputs) => core.Overhear(received.From, received.Message!, moment, outputs), envelope, now);
+        }
+        else if (isHere || envelope.Own is Invite)
+        {
+            Step(static (core, received, moment, outputs) => core.ReceiveGroup(received.From, received.Own!, moment, outputs), envelope, now);
+        }
+        else if (envelope.Own is SnapshotBlockAsked asked && !IsHalted)
+        {
+            // The node is up, so the asker would go on waiting for a replica that does not exist.
+            _answersForOthers.Add(new PeerEnvelope(envelope.Group, envelope.To, envelope.From, null, new SnapshotBlocks(asked.Slot, asked.ContentHash, asked.First, [])));
+            Touch();
+        }
+    }
+
     /// <summary>Gives the core one input. What it throws halts this group alone.</summary>
     public void Step<T>(Action<GroupCore, T, Moment, GroupOutputs> step, T input, in Moment now)
     {
@@ -158,14 +183,26 @@ internal sealed class GroupHost
         {
             Send(outboxes, recent, to, null, message);
         }
+
+        foreach (PeerEnvelope answer in _answersForOthers)
+        {
+            Send(outboxes, recent, answer);
+        }
+
+        _answersForOthers.Clear();
     }
 
     private void Send(PeerOutbox[] outboxes, RecentEntries recent, ReplicaId to, PeerMessage? message, GroupMessage? own = null)
     {
         Invariant.Require(to != Core.Members.Here.Id, $"{message?.Kind}{own?.Kind} to this replica itself");
-        if (PlaceOf(to) is >= 0 and int place)
+        Send(outboxes, recent, new PeerEnvelope(Description.Group, Core.Members.Here.Id, to, message, own));
+    }
+
+    private void Send(PeerOutbox[] outboxes, RecentEntries recent, in PeerEnvelope envelope)
+    {
+        if (PlaceOf(envelope.To) is >= 0 and int place)
         {
-            recent.Send(Core.Log, outboxes[place], new PeerEnvelope(Description.Group, Core.Members.Here.Id, to, message, own));
+            recent.Send(Core.Log, outboxes[place], envelope);
         }
     }
 

@@ -230,23 +230,9 @@ internal sealed class Shard
 
     private void Deliver(GroupHost host, in PeerEnvelope envelope, in Moment now)
     {
-        bool isHere = envelope.To == host.Core.Members.Here.Id;
-        if (_space.Refuses(host, envelope.Message))
+        if (!_space.Refuses(host, envelope.Message))
         {
-            return;
-        }
-
-        if (envelope.Message is not null && isHere)
-        {
-            host.Step(static (core, received, moment, outputs) => core.Receive(received.From, received.Message!, moment, outputs), envelope, now);
-        }
-        else if (envelope.Message is not null)
-        {
-            host.Step(static (core, received, moment, outputs) => core.Overhear(received.From, received.Message!, moment, outputs), envelope, now);
-        }
-        else if (isHere || envelope.Own is Invite)
-        {
-            host.Step(static (core, received, moment, outputs) => core.ReceiveGroup(received.From, received.Own!, moment, outputs), envelope, now);
+            host.Receive(envelope, now);
         }
     }
 

@@ -1,5 +1,6 @@
 using Dike.Node.Directory;
 using Dike.Node.Groups;
+using Dike.Node.Groups.Messages;
 using Dike.Node.Liveness;
 using Dike.Node.Network;
 using Dike.Node.Shards;
@@ -157,6 +158,22 @@ public sealed class ShardTests : IAsyncDisposable
         Turn(shard, false, new PeerMessagesReceived(0, 11, [forged]));
 
         Assert.Empty(_store.Writes);
+    }
+
+    /// <summary>Seed 138000957: a newcomer waited for the block of a replica whose node ran another by then.</summary>
+    [Fact]
+    public void Turn_BlockIsAskedOfAReplicaThatIsNotHere_SaysOnceThatItHasNone()
+    {
+        Shard shard = Follower();
+        (ReplicaId asker, ReplicaId former) = (new(1), new(77));
+
+        Turn(shard, false, new PeerMessagesReceived(0, 11, [new(GroupId.Directory, asker, former, null, new SnapshotBlockAsked(new Slot(9), 5, 2, 1))]));
+        Assert.Single(_link.OfGroups);
+        Receive(shard, new Prepare(ConfigurationId.First, Ballot, 1));
+
+        PeerEnvelope answer = Assert.Single(_link.OfGroups);
+        SnapshotBlocks blocks = Assert.IsType<SnapshotBlocks>(answer.Own);
+        Assert.Equal((former, asker, new Slot(9), (UInt128)5, 0), (answer.From, answer.To, blocks.Slot, blocks.ContentHash, blocks.Blocks.Length));
     }
 
     [Fact]
@@ -338,6 +355,8 @@ public sealed class ShardTests : IAsyncDisposable
     {
         public List<PeerMessage> Messages { get; } = [];
 
+        public List<PeerEnvelope> OfGroups { get; } = [];
+
         public List<Heartbeat> Heartbeats { get; } = [];
 
         public bool IsBehind => false;
@@ -349,6 +368,7 @@ public sealed class ShardTests : IAsyncDisposable
             if (kind == FrameKind.PeerMessages)
             {
                 Messages.AddRange(PeerEnvelope.ReadAll(output.WrittenSpan).Select(envelope => envelope.Message).OfType<PeerMessage>());
+                OfGroups.AddRange(PeerEnvelope.ReadAll(output.WrittenSpan).Where(envelope => envelope.Own is not null));
             }
             else if (kind == FrameKind.Heartbeat)
             {
