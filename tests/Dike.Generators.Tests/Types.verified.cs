@@ -2624,6 +2624,11 @@ file static class AllCodec
             return default(global::System.Collections.Immutable.ImmutableArray<int>);
         }
 
+        if (length == 0)
+        {
+            return global::System.Collections.Immutable.ImmutableArray<int>.Empty;
+        }
+
         var items = global::System.Collections.Immutable.ImmutableArray.CreateBuilder<int>(length);
         for (int index = 0; index < length; index++)
         {

@@ -17,6 +17,8 @@ internal sealed class SequenceReader(CodecModel codec, CodecEmitter emitter) : I
                 read.Line("return items;");
                 break;
             case TypeForm.ImmutableArray:
+                // Such arrays are equal by identity, and "[]" is one for all.
+                read.Open("if (length == 0)").Line($"return global::System.Collections.Immutable.ImmutableArray<{element}>.Empty;").Close().Line();
                 EmitLoop(read, $"global::System.Collections.Immutable.ImmutableArray.CreateBuilder<{element}>(length)", "Add", "items.MoveToImmutable()");
                 break;
             case TypeForm.ImmutableList:

@@ -24,7 +24,7 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
     {
         ObjectMember member = shape.Members[index];
         IParameterSymbol? parameter = shape.ConstructorMembers.IndexOf(index) is >= 0 and int ordinal ? shape.Constructor.Parameters[ordinal] : null;
-        if (parameter is { HasExplicitDefaultValue: false })
+        if (parameter is not null && (!parameter.HasExplicitDefaultValue || PlainValues.IsOfCallSite(parameter)))
         {
             return null;
         }
@@ -36,7 +36,7 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
         return made is null ? null
             : shape.IsMadeOfNothing ? ContractPart.Initial
             : PlainValues.IsUnknown(made) ? null
-            : parameter is not null ? made == values.Final(values.Of(parameter)) ? DefaultValues.Of(parameter) : made
+            : parameter is not null ? made == values.Final(values.OfOmitted(parameter)!) ? DefaultValues.Of(parameter) : made
             : member.IsRequired || (made == PlainValues.Default && TypeNames.ExcludesNull(member.Type)) ? null : made;
     }
 
@@ -55,14 +55,14 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
     {
         ILookup<bool, IMethodSymbol> constructors = shape.Constructor.ContainingType.InstanceConstructors.Where(one => IsReader(one) || !IsAuxiliary(one)).ToLookup(one => !IsReader(one) && TakesItsLike(one));
         string[] usual = [.. ValuesOf(constructors[false])];
-        string[] all = [.. usual.Concat(ValuesOf(constructors[true].Where(one => !Copies(one, isEmpty: usual.Contains(PlainValues.Empty))))).Distinct()];
+        string[] all = [.. usual.Concat(ValuesOf(constructors[true].Where(one => !Copies(one, usual.FirstOrDefault())))).Distinct()];
         return all.Length == 1 ? all[0] : null;
 
         bool IsReader(IMethodSymbol constructor) => !shape.IsNeverConstructed && SymbolEqualityComparer.Default.Equals(constructor, shape.Constructor);
 
         IEnumerable<string> ValuesOf(IEnumerable<IMethodSymbol> some) =>
             from constructor in some
-            let made = MadeBy(constructor, parameter => !IsOwn(parameter, IsReader(constructor)) ? PlainValues.Unknown(DeclarationOf(constructor)) : parameter.HasExplicitDefaultValue ? values.Of(parameter) : OfCaller, MostCalls)
+            let made = MadeBy(constructor, parameter => IsOwn(parameter, IsReader(constructor)) ? values.OfOmitted(parameter) ?? OfCaller : PlainValues.Unknown(DeclarationOf(constructor)), MostCalls)
             where made != OfCaller
             select values.Final(made);
 
@@ -72,37 +72,15 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
 
     /// <summary>Whether it takes another object, and makes the default of the default that the member has there.</summary>
     /// <param name="constructor">Any one.</param>
-    /// <param name="isEmpty">Whether that default is an empty collection, which stays one if it is filled with another.</param>
-    private bool Copies(IMethodSymbol constructor, bool isEmpty) => TakesItsLike(constructor) && (constructor.IsImplicitlyDeclared
+    /// <param name="usual">That default.</param>
+    private bool Copies(IMethodSymbol constructor, string? usual) => TakesItsLike(constructor) && new MemberCopy(member.Name, constructor.Parameters[0].Name, usual, values) is var copy && (constructor.IsImplicitlyDeclared
         || (ChangesIn(constructor) is { Length: > 0 } changes
-            ? changes.All(change => IsCopy(ParameterUses.AlwaysGivenTo(change) ?? (isEmpty ? FilledFrom(change) : null), isEmpty))
-            : ArgumentsOf(constructor)?.Arguments.Any(argument => IsCopy(argument.Expression, isEmpty)) == true || (!IsDeclaredBeside(constructor) && calls.Next(constructor) is { } next && Copies(next, isEmpty))));
+            ? changes.All(copy.IsMadeAt)
+            : ArgumentsOf(constructor)?.Arguments.Any(argument => copy.Is(argument.Expression)) == true || (!IsDeclaredBeside(constructor) && calls.Next(constructor) is { } next && Copies(next, usual))));
 
     private bool IsDeclaredBeside(IMethodSymbol constructor) => SymbolEqualityComparer.Default.Equals(constructor.ContainingType, member.Symbol.ContainingType);
 
     private static bool TakesItsLike(IMethodSymbol constructor) => constructor.Parameters.Length == 1 && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType);
-
-    /// <summary>What a loop goes through that changes a collection, or what a call adds to it.</summary>
-    private static ExpressionSyntax? FilledFrom(SyntaxNode collection) => collection.FirstAncestorOrSelf<CommonForEachStatementSyntax>()?.Expression
-        ?? ((collection.Parent as MemberAccessExpressionSyntax)?.Parent is InvocationExpressionSyntax { ArgumentList.Arguments.Count: 1 } call ? call.ArgumentList.Arguments[0].Expression : null);
-
-    /// <summary>Only the known ways: any other may add something, as the path of a child does to that of its parent.</summary>
-    private bool IsCopy(ExpressionSyntax? value, bool isEmpty) => value switch
-    {
-        MemberAccessExpressionSyntax { Expression: IdentifierNameSyntax } access => access.Name.Identifier.ValueText == member.Name,
-        _ when values.IsOfScalar => false,
-        CollectionExpressionSyntax { Elements.Count: 1 } copy => IsCopy((copy.Elements[0] as SpreadElementSyntax)?.Expression, isEmpty),
-        BaseObjectCreationExpressionSyntax { Initializer: null, ArgumentList.Arguments: { Count: > 0 } given } => IsCopy(given[0].Expression, isEmpty),
-        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax call } =>
-            call.Name.Identifier.ValueText is var name && (name is "Clone" or "Copy" or "Select" || name.StartsWith("To", StringComparison.Ordinal)) && IsCopy(call.Expression, isEmpty),
-        ConditionalAccessExpressionSyntax access => IsCopy(access.Expression, isEmpty),
-        ConditionalExpressionSyntax choice => (choice.WhenTrue.IsKind(SyntaxKind.NullLiteralExpression) && IsCopy(choice.WhenFalse, isEmpty))
-            || (choice.WhenFalse.IsKind(SyntaxKind.NullLiteralExpression) && IsCopy(choice.WhenTrue, isEmpty)),
-        BinaryExpressionSyntax { OperatorToken.ValueText: "??" } fallback => isEmpty && IsCopy(fallback.Left, isEmpty),
-        CastExpressionSyntax cast => IsCopy(cast.Expression, isEmpty),
-        WithExpressionSyntax { Initializer.Expressions.Count: 0 } copy => IsCopy(copy.Expression, isEmpty),
-        _ => false,
-    };
 
     private SyntaxNode[] ChangesIn(IMethodSymbol constructor) =>
         DeclarationOf(constructor) is ConstructorDeclarationSyntax code ? [.. code.DescendantNodes().OfType<IdentifierNameSyntax>().Select(name => ChangeAt(name, constructor)).OfType<SyntaxNode>()] : [];
@@ -134,8 +112,8 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
 
         string Passed(IParameterSymbol parameter) =>
             arguments.Where((argument, place) => argument.NameColon is { } named ? named.Name.Identifier.ValueText == parameter.Name : place == parameter.Ordinal).FirstOrDefault() is { } passed
-                ? Evaluate(passed.Expression, constructor, given)
-                : parameter.HasExplicitDefaultValue ? values.Of(parameter) : PlainValues.Unknown(declaration);
+                ? passed.Expression.IsKind(SyntaxKind.DefaultLiteralExpression) ? values.DefaultOf(parameter.Type) : Evaluate(passed.Expression, constructor, given)
+                : values.OfOmitted(parameter) ?? PlainValues.Unknown(declaration);
     }
 
     /// <summary>Where a name stands for the member, or for a property that leads to it, and may change it, as most uses of an object may; otherwise null.</summary>

@@ -20,6 +20,12 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
     /// <summary>Whether nothing can be changed inside a value.</summary>
     public bool IsOfScalar => Form is TypeForm.Scalar or TypeForm.Enum;
 
+    /// <summary>Whether a value is one of a class or struct of the user.</summary>
+    public bool IsOfObject => Form is TypeForm.Object or TypeForm.Packable or TypeForm.Union;
+
+    /// <summary>Whether <see cref="Empty"/> is a value.</summary>
+    private bool IsOfCollection => !IsOfObject && Form is not (TypeForm.Scalar or TypeForm.RawMemory or TypeForm.SetInterface or TypeForm.DictionaryInterface);
+
     private TypeForm Form => types.Classify(_bare).Form;
 
     private bool CanBeNull => type.IsReferenceType || !ReferenceEquals(_bare, type);
@@ -34,10 +40,23 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
     /// <summary>Null and zero are the default only once they are stored: on their way there a <c>??</c> tells them apart.</summary>
     public string Final(string value) => value == Null ? CanBeNull ? Default : Unknown(null) : !CanBeNull && HasConstants && value == Constant(_bare.SpecialType == SpecialType.System_Boolean ? false : 0) ? Default : value;
 
-    /// <summary>The default of a parameter that has one.</summary>
-    public string Of(IParameterSymbol parameter) => parameter.ExplicitDefaultValue is { } constant ? HasConstants ? Constant(constant) : Unknown(null)
-        : parameter.Type.IsReferenceType || !ReferenceEquals(DefaultValues.WithoutNullable(parameter.Type), parameter.Type) ? Null
-        : SymbolEqualityComparer.Default.Equals(parameter.Type, type) ? Default : Unknown(null);
+    /// <summary>Whether the compiler gives it the name, place or text of each call.</summary>
+    public static bool IsOfCallSite(IParameterSymbol parameter) => parameter.GetAttributes().Any(attribute =>
+        attribute.AttributeClass?.Name is "CallerMemberNameAttribute" or "CallerFilePathAttribute" or "CallerLineNumberAttribute" or "CallerArgumentExpressionAttribute");
+
+    /// <summary>What a parameter is in a call that leaves it out; null if none can.</summary>
+    public string? OfOmitted(IParameterSymbol parameter) => parameter switch
+    {
+        { IsParams: true } => IsOfCollection ? Empty : Unknown(null),
+        { HasExplicitDefaultValue: false } => null,
+        _ when IsOfCallSite(parameter) => Unknown(null),
+        { ExplicitDefaultValue: { } constant } => HasConstants ? Constant(constant) : Unknown(null),
+        _ => DefaultOf(parameter.Type),
+    };
+
+    /// <summary>The word <c>default</c> where it stands for a type that may be another.</summary>
+    public string DefaultOf(ITypeSymbol given) => given.IsReferenceType || !ReferenceEquals(DefaultValues.WithoutNullable(given), given) ? Null
+        : SymbolEqualityComparer.Default.Equals(given, type) ? Default : Unknown(null);
 
     /// <summary>Null if it is none of those.</summary>
     public string? Of(ExpressionSyntax value) => value switch
@@ -56,8 +75,7 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
 
     private bool IsEmptyCollection(ExpressionSyntax value) => value switch
     {
-        CollectionExpressionSyntax { Elements.Count: 0 } =>
-            Form is not (TypeForm.Object or TypeForm.Packable or TypeForm.Union or TypeForm.Scalar or TypeForm.RawMemory or TypeForm.SetInterface or TypeForm.DictionaryInterface),
+        CollectionExpressionSyntax { Elements.Count: 0 } => IsOfCollection,
         BaseObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null } made => CollectionForms.IsRefilled(Form)
             || (Form is TypeForm.ReadOnlyList or TypeForm.ListInterface && made is ObjectCreationExpressionSyntax { Type: GenericNameSyntax { Identifier.ValueText: "List" } }),
         MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access => (CollectionForms.IsImmutableSequence(Form) || Form == TypeForm.ImmutableHashSet)

@@ -44,6 +44,12 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A is null ? null : [.. other.A];» } " + Settable + " «public List<int>? A;» }", "A: null")]
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «foreach (int one in other.A) A.Add(one);» } " + Settable + " «public List<int> A = [];» }", "A: []")]
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A?.ToList() ?? [];» } " + Settable + " «public List<int> A = [];» }", "A: []")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «if (other.A != null) A = new List<int>(other.A);» } " + Settable + " «public List<int>? A;» }", "A: null")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A is { } all ? [.. all] : null;» } " + Settable + " «public List<int>? A;» }", "A: null")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A is not null ? new T(other.A) : null;» } " + Settable + " «public T? A;» }", "A: null")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A.ConvertAll(one => one);» } " + Settable + " «public List<int> A = [];» }", "A: []")]
+    [InlineData("class T { public T() { } public T(int z«, params int[] a») { Z = z; «A = a;» } " + Settable + " «public int[] A = [];» }", "A: []")]
+    [InlineData("class T { public T(int z) «: this(z, default)» { Z = z; } «T(int z, int? a) { Z = z; A = a ?? 5; }» " + Settable + " «public int A;» }", "A: 5")]
     public void Import_MemberThatAConstructorFillsWasAppended_IsAsInAReplayAndNothingIsRefused(string types, string pattern) => AssertAppended(types, pattern);
 
     [Theory]
@@ -101,6 +107,14 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = new List<int>(other.A) { 1 };» } " + Settable + " «public List<int> A = [];» }")]
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A.Add(1);» } " + Settable + " «public System.Collections.Immutable.ImmutableList<int> A = [];» }")]
     [InlineData("class T { public T() { } public T(int z) => Z = z; public T(T other) { Z = other.Z; «A.AddRange(other.A);» } " + Settable + " «public List<int> A = [1];» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = new T(other.A!);» } " + Settable + " «public T? A;» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A?.Append(1).ToList() ?? [];» } " + Settable + " «public List<int> A = [];» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = Usual.A;» } " + Settable + " «public int A;» }" + " static class Usual { public static int A = 3; }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «if (other.A == null) A = [];» } " + Settable + " «public List<int>? A;» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.Z > 0 ? null : [.. other.A!];» } " + Settable + " «public List<int>? A = [];» }")]
+    [InlineData("class T { public T() { } public T(int z«, params int[] a») { Z = z; «A = a;» } " + Settable + " «public int[]? A;» }")]
+    [InlineData("class T { public T(int z) «: this(z, default)» { Z = z; } «T(int z, DateTime a) { Z = z; A = a; }» " + Settable + " «public DateTime? A;» }")]
+    [InlineData("record T(int Z«, [System.Runtime.CompilerServices.CallerMemberName] string A = \"\"») { public int Z { get; set; } = Z; }")]
     public void Contract_MemberThatAReaderCannotMakeUp_HasNoValueInOldData(string types) =>
         Assert.Matches(@"\nM member \{T\}\.A \| 2 \| [^=\n]+\n", Builds(types, "").Next.Contract.Text);
 
