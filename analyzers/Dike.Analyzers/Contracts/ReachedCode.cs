@@ -12,9 +12,6 @@ namespace Dike.Analyzers.Contracts;
 /// <param name="engine">The engine.</param>
 internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTypeSymbol> written, DeterminismEngine engine)
 {
-    /// <summary>A generic record can contain ever larger ones.</summary>
-    private const int MostPrinted = 64;
-
     private readonly HashSet<ISymbol> _data = new(written.Append(machine).SelectMany(MachineLevels.Of).Select(level => level.OriginalDefinition), SymbolEqualityComparer.Default);
 
     /// <param name="handler">Where it begins, beside the machine's constructors.</param>
@@ -41,41 +38,9 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
             select ($"{member.ContainingType.Name}.{member.Name}", part);
         return new Reach(
             [.. parts],
-            [.. visits.SelectMany(pair => ThrownBy(pair.Node.Summary, pair.Visit.Callee).Concat(PrintedBy(pair.Node.Summary, pair.Visit.Callee))).Distinct()],
+            [.. visits.SelectMany(pair => new DeclaredFacts(pair.Node.Summary, pair.Visit.Callee, _data, engine).All()).Distinct()],
             members.SelectMany(member => engine.BodyOf(member)).SelectMany(body => body.Descendants())
                 .Any(use => use.Symbol() is IPropertySymbol { Name: nameof(Version) } asked && asked.ContainingType.Is(KnownNames.CommandContext)));
-    }
-
-    /// <summary>The full name of an exception's type is the result of the command that throws it.</summary>
-    private static IEnumerable<string> ThrownBy(MemberSummary body, Callee callee) =>
-        from type in body.Edges.Where(edge => edge.Call is IObjectCreationOperation).Select(edge => edge.Target.ContainingType).Concat(TypesOf(body, Behaviour.Create, callee))
-        where type.Levels().Any(level => level.Is("System.Exception"))
-        select type.ToDisplayString();
-
-    private static IEnumerable<ITypeSymbol> TypesOf(MemberSummary body, Behaviour asked, Callee callee) => body.TypeUses.Where(use => use.Behaviour == asked).Select(use => callee.Resolve(use.Type));
-
-    /// <summary>The text that the compiler writes for a record has the names of its members, also of one that was appended and never set.</summary>
-    private IEnumerable<string> PrintedBy(MemberSummary body, Callee callee)
-    {
-        var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
-        IEnumerable<ITypeSymbol> asked = body.Edges.Where(edge => edge.Target.Name == nameof(ToString)).Select(edge => edge.Receiver).OfType<ITypeSymbol>().Select(callee.Resolve);
-        for (var open = new Stack<ITypeSymbol>(TypesOf(body, Behaviour.Format, callee).Concat(asked)); open.Count > 0 && seen.Count < MostPrinted;)
-        {
-            ITypeSymbol type = open.Pop();
-            IEnumerable<ITypeSymbol> inside = type.IsTupleType || type.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T ? type.Parts() : [];
-            if (type.IsRecord && type.IsOf(engine.Compilation) && type.Parameterless(nameof(ToString))?.IsImplicitlyDeclared == true && seen.Add(type))
-            {
-                ISymbol[] shown =
-                    [.. CodeTrace.InOrder(type.Levels().SelectMany(level => level.GetMembers()).Where(member => member is { IsStatic: false, DeclaredAccessibility: Accessibility.Public } and (IFieldSymbol or IPropertySymbol)))];
-                inside = shown.Select(member => (member as IFieldSymbol)?.Type ?? ((IPropertySymbol)member).Type);
-                yield return type.Name + string.Concat(shown.Select(member => " " + member.Name));
-            }
-
-            foreach (ITypeSymbol part in inside)
-            {
-                open.Push(part);
-            }
-        }
     }
 
     /// <summary>What a generator has written changes with its version; what it was asked for stands in the attributes.</summary>
@@ -100,7 +65,7 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
         _data.Contains(member.ContainingType) && member is IMethodSymbol { MethodKind: MethodKind.Constructor } or { ContainingType.TypeKind: TypeKind.Enum };
 
     /// <param name="Parts">The pieces of source.</param>
-    /// <param name="Shown">What replicas compare of the results, and stands in none of those.</param>
+    /// <param name="Shown">What the results depend on, and stands in none of those.</param>
     /// <param name="AsksForVersion">Whether it reads that of its context.</param>
     public sealed record Reach((string Name, SyntaxNode Code)[] Parts, string[] Shown, bool AsksForVersion);
 }

@@ -63,11 +63,16 @@ internal static class DIKE0065_ViewIsStored
     {
         IConversionOperation or IConditionalOperation or ICoalesceOperation => HolderOf(value.Parent, engine, locals),
         IArgumentOperation { Parent: IObjectCreationOperation { Type: { } made } creation } when engine.States.IsExported(made) && MayBeView(value.Type!) => HolderOf(creation, engine, locals),
-        ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation { Parent: { } creation } } when MemberThatGets(value) is not null => HolderOf(creation, engine, locals),
+        ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation { Parent: { } creation } } when MemberThatGets(value) is { } member =>
+            HolderOf(creation, engine, locals) ?? (IsBesideItsCollection(value) ? member : null),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation { Symbol: var local } } when locals > 0 =>
             engine.Bodies.UsesOf(local, value).OfType<ILocalReferenceOperation>().Select(use => HolderOf(use, engine, locals - 1)).FirstOrDefault(found => found is not null),
         _ => MemberThatGets(value),
     };
+
+    /// <summary>Whether one initializer gives a new object both the view and the variable that it shows: wherever that is stored, it is stored with both.</summary>
+    private static bool IsBesideItsCollection(IOperation view) => ShownBy(view.Unconverted())?.Unconverted() is (ILocalReferenceOperation or IParameterReferenceOperation) and var shown
+        && view.Parent!.Parent!.ChildOperations.OfType<ISimpleAssignmentOperation>().Any(other => other.Value.Unconverted().Symbol().IsSame(shown.Symbol()));
 
     private static ISymbol? MemberThatGets(IOperation value)
     {

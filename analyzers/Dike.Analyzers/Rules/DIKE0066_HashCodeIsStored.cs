@@ -38,8 +38,10 @@ internal static class DIKE0066_HashCodeIsStored
         ];
         foreach (ISymbol member in uses.Select(use => use.Symbol()!.OriginalDefinition).Distinct(SymbolEqualityComparer.Default))
         {
-            // What others can read and is given from outside is an id, whatever somebody makes one of.
-            if (ValuesOf(member, type, engine, member.DeclaredAccessibility == Accessibility.Private ? MostCalls : 0).FirstOrDefault(given => IsOfProcess(given.Value, given.Body, engine)).Value is { } seeded)
+            // What others can read and give is an id, whatever somebody makes one of.
+            bool isOwn = member.DeclaredAccessibility == Accessibility.Private
+                || type.InstanceConstructors.Where(made => !made.IsImplicitlyDeclared).Select(made => made.DeclaredAccessibility).Distinct().SequenceEqual([Accessibility.Private]);
+            if (ValuesOf(member, type, engine, isOwn ? MostCalls : 0).FirstOrDefault(given => IsOfProcess(given.Value, given.Body, engine)).Value is { } seeded)
             {
                 yield return Diagnostic.Create(Descriptor, seeded.Syntax.GetLocation(), member.Name, "gets a hash code, which is another in each process");
             }

@@ -26,7 +26,7 @@ internal static class SameObjects
             case OperationKind.Binary when operation is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals } test:
                 if (test.OperatorMethod is null ? test.LeftOperand.Type is { IsReferenceType: true, SpecialType: not SpecialType.System_String } : IsEqualByParts(test.OperatorMethod.ContainingType))
                 {
-                    Compare(test, test.LeftOperand, PlacesOf(test.RightOperand, body), body);
+                    Compare(test, test.LeftOperand, test.RightOperand, body);
                 }
 
                 break;
@@ -40,14 +40,17 @@ internal static class SameObjects
         }
     }
 
+    /// <summary>Whether values of the type are equal by the identity of an array. An empty one may be the one that all share, as it is behind a restore, or another.</summary>
+    public static bool MayBeSharedIfEmpty(ITypeSymbol? type) => type is IArrayTypeSymbol || IsImmutableArray(type) || type.Is("System.Collections.Generic.IReadOnlyList`1");
+
     private static void AddCall(IInvocationOperation call, BodyCollector body)
     {
         IMethodSymbol method = call.TargetMethod;
-        if (method.Name is nameof(Equals) or nameof(ReferenceEquals) && method.IsOfFramework() && call.Arguments.Length == (method.IsStatic ? 2 : 1))
+        if (method.Name is nameof(Equals) or nameof(ReferenceEquals) && (method.IsOfFramework() || method.IsImplicitlyDeclared) && call.Arguments.Length == (method.IsStatic ? 2 : 1))
         {
             if (method.Name == nameof(ReferenceEquals) || IsEqualByIdentity(call.Subject()!.Unconverted().Type))
             {
-                Compare(call, call.Subject()!, PlacesOf(call.Arguments.Last().Value, body), body);
+                Compare(call, call.Subject()!, call.Arguments.Last().Value, body);
             }
         }
         else if (Searching.Contains(method.Name) && method.IsOfFramework() && (method.Name is "ContainsValue" or "IndexOfValue" || !IsSorted(call.Subject()))
@@ -74,7 +77,44 @@ internal static class SameObjects
            select place,
     ];
 
-    private static void Compare(IOperation test, IOperation value, IEnumerable<Alias> others, BodyCollector body) => Compare(test, value.Unconverted().Type, PlacesOf(value, body), [.. others], body);
+    private static void Compare(IOperation test, IOperation one, IOperation other, BodyCollector body)
+    {
+        Compare(test, one, PlacesOf(other, body), body);
+        CompareWithNew(test, other, PlacesOf(one, body), body);
+    }
+
+    private static void Compare(IOperation test, IOperation value, IEnumerable<Alias> others, BodyCollector body)
+    {
+        Compare(test, value.Unconverted().Type, PlacesOf(value, body), [.. others], body);
+        CompareWithNew(test, value, [.. others], body);
+    }
+
+    /// <summary>An array that comes with a call is never the stored one, unless both are empty; and whether those are one depends on how they were made, which a restore forgets.</summary>
+    private static void CompareWithNew(IOperation test, IOperation value, Alias[] places, BodyCollector body)
+    {
+        if (places.Length > 0 && places.All(place => place.Root is null && IsPlace(place)) && body.Engine.Types.IsPartOfMachine(body.Member.ContainingType)
+            && GoesByArray(value.Unconverted().Type) && body.Aliases.Variables.ValuesOf(value).Any(origin => BringsArray(origin, body)))
+        {
+            body.Add(Fault.SameObject, Verdict.Warning, "compare their contents, or an id", new Step(null, test.Syntax, $"{NameOf(places[0])} and a new value, if their arrays are empty"));
+        }
+    }
+
+    private static bool BringsArray(IOperation value, BodyCollector body) => value switch
+    {
+        IParameterReferenceOperation given => body.Engine.Types.IsHandler(given.Parameter.ContainingSymbol),
+        IObjectCreationOperation made => made.Arguments.Select(argument => argument.Value).Any(part => (MayBeSharedIfEmpty(part.Type) || GoesByArray(part.Type)) && BringsArray(part.Unconverted(), body)),
+        ICollectionExpressionOperation made => !made.Elements.IsEmpty,
+        IInvocationOperation { TargetMethod.Name: "ToArray" or "ToImmutableArray" or "Split" } made => made.TargetMethod.IsOfFramework(),
+        _ => false,
+    };
+
+    private static bool GoesByArray(ITypeSymbol? type, int depth = RecordDepth) => IsImmutableArray(type) || FieldsCompared(type, depth).Any(field => MayBeSharedIfEmpty(field.Type) || GoesByArray(field.Type, depth - 1));
+
+    /// <summary>None unless it is a record whose <c>Equals</c> the compiler writes.</summary>
+    private static IEnumerable<IFieldSymbol> FieldsCompared(ITypeSymbol? type, int depth) =>
+        type is { IsRecord: true } && depth > 0 && type.Methods(nameof(Equals)).All(method => method.IsImplicitlyDeclared || method.IsOfFramework())
+            ? type.Levels().SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic && !field.Type.IsSame(type))
+            : [];
 
     private static void Compare(IOperation test, ITypeSymbol? type, Alias[] ones, Alias[] rest, BodyCollector body)
     {
@@ -104,11 +144,9 @@ internal static class SameObjects
     private static bool IsImmutableArray(ITypeSymbol? type) => type.Is("System.Collections.Immutable.ImmutableArray`1");
 
     /// <summary>An immutable array is equal to itself alone, and so is a record that holds one, or an object without an <c>Equals</c>.</summary>
-    private static bool IsEqualByParts(ITypeSymbol? type, int depth = RecordDepth) => IsImmutableArray(type)
-        || (type is { IsRecord: true } && depth > 0 && type.Methods(nameof(Equals)).All(method => method.IsImplicitlyDeclared || method.IsOfFramework())
-            && type.Levels().SelectMany(level => level.GetMembers()).Any(member => member is IFieldSymbol { IsStatic: false } field
-                && !field.Type.IsSame(type) && (field.Type is IArrayTypeSymbol || IsEqualByIdentity(field.Type, depth - 1))));
+    private static bool IsEqualByParts(ITypeSymbol? type, int depth = RecordDepth) =>
+        IsImmutableArray(type) || FieldsCompared(type, depth).Any(field => MayBeSharedIfEmpty(field.Type) || IsEqualByIdentity(field.Type, depth - 1));
 
-    private static bool IsEqualByIdentity(ITypeSymbol? type, int depth = RecordDepth) => IsEqualByParts(type, depth)
+    public static bool IsEqualByIdentity(ITypeSymbol? type, int depth = RecordDepth) => IsEqualByParts(type, depth)
         || (type is { TypeKind: TypeKind.Class, IsAbstract: false } && !type.AllInterfaces.Any(role => role.Is("System.IEquatable`1")) && !type.Methods(nameof(Equals)).Any(method => method.IsOverride));
 }

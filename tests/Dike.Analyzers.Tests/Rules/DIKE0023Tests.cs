@@ -177,6 +177,52 @@ public sealed class DIKE0023Tests
         Assert.Equal(commands, await ChangedCommandsAsync(project, "DIKE0022"));
     }
 
+    [Theory]
+    [InlineData("(string Code) {", "(string Code) { public List<int> All { get; init; } = [];", "Anonymous Drop Json Pair")]
+    [InlineData("(string Code) {", "(string Code) { public List<int>? All { get; init; }", "Anonymous Json Pair")]
+    [InlineData("(string Code) {", "(string Code) { public int Size { get; init; }", "Anonymous Json Pair")]
+    [InlineData("(int Width, int Depth)", "(int Depth, int Width)", "Order")]
+    [InlineData("record Tag", "class Tag", "Find")]
+    [InlineData("Basic, Gold", "Basic, Gold, Best", "Defined Legacy Named")]
+    [InlineData("const int Parts", "const decimal Parts", "Share")]
+    [InlineData("static int Rate()", "static decimal Rate()", "Rated")]
+    [InlineData("public int Id;", "public int Id, Tries;", "Draft")]
+    public async Task Edit_OfADeclaration_CountsForWhoDependsOnIt(string before, string after, string commands)
+    {
+        using UserProject project = await UserProject.ShippedAsync("""
+            #pragma warning disable DIKE0032, DIKE0047
+            public record Sku(string Code) { }
+            record Box(int Width, int Depth);
+            record Tag;
+            enum Tier { Basic, Gold }
+            static class Fees { public const int Parts = 4; public static int Rate() => 3; }
+            public class Job { public int Id; Job() { } public Job(int id) => Id = id; public static Job Draft() => new(); }
+            [StateMachine] partial class M
+            {
+                List<Sku> all = []; Job? job;
+                [Command] public bool Drop(string code) => all.Remove(new Sku(code));
+                [Command] public void Keep(Sku sku) => all.Add(sku);
+                [Command] public string Pair() => $"{KeyValuePair.Create("a", all[0])}";
+                [Command] public string Anonymous() => $"{new { First = all[0] }}";
+                [Command] public string Json() => System.Text.Json.JsonSerializer.Serialize(all);
+                [Command] public string Order() => new Box(Width: 1, Depth: 2).ToString();
+                [Command] public bool Find() => new List<Tag> { new() }.Contains(new());
+                [Command] public bool Defined(int tier) => Enum.IsDefined((Tier)tier);
+                [Command] public int Legacy() => Enum.GetNames(typeof(Tier)).Length;
+                [Command] public string Named(int tier) => $"{(Tier)tier}";
+                [Command] public bool IsGold(int tier) => (Tier)tier == Tier.Gold;
+                [Command] public decimal Share(int n) => n / Fees.Parts;
+                [Command] public decimal Rated(int n) => n / Fees.Rate();
+                [Command] public void Draft() => job = Job.Draft();
+                [Command] public void Open() => job = new Job(1);
+            }
+            """);
+
+        await project.EditAsync(before, after);
+
+        Assert.Equal(commands, await ChangedCommandsAsync(project, "DIKE0022"));
+    }
+
     [Fact]
     public async Task ChangedHelper_IsRecordedByTheFix()
     {

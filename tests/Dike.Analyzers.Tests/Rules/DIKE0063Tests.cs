@@ -39,6 +39,11 @@ public sealed class DIKE0063Tests
     [InlineData("record Pair(Lease A); Pair? top; readonly List<Pair> pairs = []; [Command] public bool A() => [|pairs.Remove(top!)|];")]
     [InlineData("record Stage(int[] Next); static readonly Stage Open = new([1]); Stage stage = Open; [Command] public bool A() => [|stage == Open|];")]
     [InlineData("sealed class Stage { public int N { get; init; } public static readonly Stage Open = new(); public bool IsOpen => this == Open; } Stage stage = Stage.Open; [Command] public bool A() => [|stage.IsOpen|];")]
+    [InlineData("public record Filter(string Text, ImmutableArray<int> Tags); Filter? now; [Command] public bool A(Filter next) => [|next != now|] && [|now == next|];")]
+    [InlineData("public record Filter(string Text, ImmutableArray<int> Tags); Filter? now; [Command] public bool A(int[] tags) { var next = new Filter(\"\", [.. tags]); return [|next.Equals(now)|]; }")]
+    [InlineData("record Key(int[] Parts); readonly Dictionary<Key, int> uses = []; [Query] public bool A(int[] parts) => [|uses.ContainsKey(new Key(parts))|];")]
+    [InlineData("record Key(IReadOnlyList<int> Parts); readonly List<Key> keys = []; [Command] public bool A(int[] parts) => [|keys.Remove(new(parts.ToArray()))|];")]
+    [InlineData("[Command] public bool A(ImmutableArray<int> next) => [|before == next|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]
@@ -61,5 +66,11 @@ public sealed class DIKE0063Tests
     [InlineData("[Command] public int A(Lease[] given) => leases.Except(given).Count() + leases.Except(leases.Take(1)).Count() + items.Except([first]).Count();")]
     [InlineData("sealed record Rules(ImmutableArray<int> All) { public bool Equals(Rules? other) => All.SequenceEqual(other!.All); public override int GetHashCode() => 0; } Rules? a, b; [Command] public bool A() => a == b;")]
     [InlineData("record Stage(int[] Next); Stage? now, next; [Command] public bool A() => now == next;")]
+    [InlineData("public record Filter(string Text, ImmutableArray<int> Tags); Filter? now; [Command] public bool A(string text) => now == new Filter(text, []) || now == new Filter(text, now!.Tags) || now == null;")]
+    [InlineData("public record Filter(string Text, ImmutableArray<int> Tags); Filter? now; readonly List<Filter> all = []; [Command] public bool A() => Drop(all[0]); bool Drop(Filter one) => all.Remove(one);")]
+    [InlineData("public record Filter(string Text, ImmutableArray<int> Tags); Filter? now; [Command] public bool A(Filter one, Filter other) => one == other;")]
+    [InlineData("record Key(int Id, int[]? Parts = null); readonly List<Key> keys = []; [Command] public bool A(int id) => keys.Remove(new Key(id));")]
+    [InlineData("[Command] public bool A(Item given) => given == first || items.Remove(given);")]
+    [InlineData("record Key(int[] Parts); readonly List<Key> keys = []; [Command] public void A() { foreach (Key key in keys.ToArray()) keys.Remove(key); }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
 }

@@ -21,6 +21,7 @@ public sealed class DIKE0065Tests
     [InlineData("class T { readonly List<int> all = []; public IReadOnlyList<int> View; public T() => View = [|all|]; }")]
     [InlineData("class T { readonly int[] all = [0]; public IReadOnlyList<int> View; public T() => View = [|all|]; public void Up() => all[0]++; }")]
     [InlineData("class T { public List<int> All = []; public IReadOnlyList<int> View = []; public static T Open() { T made = new(); made.View = [|made.All.AsReadOnly()|]; return made; } }")]
+    [InlineData("class T { public List<int> All = []; public IReadOnlyList<int> View = []; public static T Open() { List<int> all = []; return new T { All = all, View = [|all.AsReadOnly()|] }; } }")]
     public Task InATypeOfTheState_IsFlagged(string types) => Verify.SourceAsync(InState(types.Replace("[|", "{|DIKE0065:", StringComparison.Ordinal).Replace("|]", "|}", StringComparison.Ordinal)));
 
     [Fact]

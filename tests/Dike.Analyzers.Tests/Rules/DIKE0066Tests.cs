@@ -17,6 +17,7 @@ public sealed class DIKE0066Tests
     [InlineData("long Kept { get; set; } int Mix() { if (Kept == 0) Kept = [|(Code, 1).GetHashCode()|]; return (int)Kept; } public override int GetHashCode() => Mix();")]
     [InlineData("readonly int kept; T(int hash) => kept = hash; public T(string code) : this([|code.GetHashCode()|]) => Code = code;" + Reads)]
     [InlineData("readonly int kept; T(int hash) => kept = hash; public static T Of(string code) => new([|code.GetHashCode()|]) { Code = code };" + Reads)]
+    [InlineData("public int kept { get; } T(int kept) => this.kept = kept; public static T Of(string code) => new([|code.GetHashCode()|]) { Code = code };" + Reads)]
     public Task OfTheProcess_IsFlaggedInStateAndArguments(string members) =>
         Task.WhenAll(VerifyAsync(members, "public HashSet<T> All = [];"), VerifyAsync(members, "[Command] public void Put(T[] all) { }"));
 
