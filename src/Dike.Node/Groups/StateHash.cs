@@ -16,6 +16,8 @@ namespace Dike.Node.Groups;
 internal sealed class StateHash
 {
     private readonly XxHash128 _hash = new();
+    private readonly ArrayBufferWriter<byte> _session = new();
+    private WireWriter? _sessionWriter;
 
     /// <summary>What is known before any item: first of all.</summary>
     public void Begin(long logTime, long horizon)
@@ -27,7 +29,15 @@ internal sealed class StateHash
     /// <summary>So many items follow: sessions first, then timers, then those about transactions if there are any, then keys.</summary>
     public void Section(int items) => Append(items);
 
-    /// <summary>A session, a timer, or a key and its state, as in a snapshot.</summary>
+    /// <summary>Without the messages of its results. Nothing depends on those, and a new build may word them anew, or a library in the language of its host.</summary>
+    public void Session(Session session)
+    {
+        _session.ResetWrittenCount();
+        SessionCodec.Write(_sessionWriter ??= new WireWriter(_session), session, hasMessages: false);
+        Item(_session.WrittenSpan);
+    }
+
+    /// <summary>A timer, or a key and its state, as in a snapshot.</summary>
     public void Item(ReadOnlySpan<byte> item) => _hash.Append(item);
 
     public UInt128 End() => _hash.GetCurrentHashAsUInt128();
@@ -50,8 +60,7 @@ internal sealed class StateHash
         hash.Section(sessions.Count);
         foreach (Session session in sessions.Sorted())
         {
-            SessionCodec.Write(writer, session);
-            Flush(hash, output);
+            hash.Session(session);
         }
 
         hash.Section(timers.Count);

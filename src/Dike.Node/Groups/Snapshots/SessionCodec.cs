@@ -8,7 +8,7 @@ internal static class SessionCodec
 {
     private const int MinResultBytes = 8 + 1 + 8 + 4 + 4 + 1 + 8 + 4;
 
-    public static void Write(WireWriter writer, Session session)
+    public static void Write(WireWriter writer, Session session, bool hasMessages)
     {
         writer.Int64(session.Id.Start);
         writer.UInt64(session.Id.Nonce);
@@ -21,7 +21,7 @@ internal static class SessionCodec
             writer.Byte((byte)result.Status);
             writer.Int64(result.Slot);
             writer.String(result.Code);
-            writer.String(result.Message);
+            writer.String(hasMessages ? result.Message : "");
             writer.Bool(result.IsComputedElsewhere);
             if (result.IsComputedElsewhere)
             {

@@ -115,11 +115,10 @@ internal static class SnapshotLoader
         hash.Section(sessions.Length);
         for (int index = 0; index < sessions.Length; index++)
         {
-            ReadOnlySpan<byte> item = content.Item();
-            hash.Item(item);
-            var reader = new WireReader(item);
+            var reader = new WireReader(content.Item());
             sessions[index] = SessionCodec.Read(ref reader);
             reader.End();
+            hash.Session(sessions[index]);
             if (index > 0 && sessions[index].Id.CompareTo(sessions[index - 1].Id) <= 0)
             {
                 throw new InvalidFrameException($"session {sessions[index].Id} is out of order");

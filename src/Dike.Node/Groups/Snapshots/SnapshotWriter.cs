@@ -197,8 +197,8 @@ internal sealed class SnapshotWriter
         Begin(SnapshotSection.Sessions, sessions.Count);
         foreach (Session session in sessions)
         {
-            SessionCodec.Write(_writer, session);
-            _hash.Item(_item.WrittenSpan);
+            SessionCodec.Write(_writer, session, hasMessages: true);
+            _hash.Session(session);
             EndItem();
         }
 

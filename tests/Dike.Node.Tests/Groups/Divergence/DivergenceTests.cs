@@ -140,6 +140,22 @@ public sealed class DivergenceTests
     }
 
     [Fact]
+    public void StateHash_OfARejectionThatASessionKeeps_DependsOnItsCodeAndNotOnItsMessage()
+    {
+        Assert.Equal(HashOf("empty", "must not be empty"), HashOf("empty", "darf nicht leer sein"));
+        Assert.NotEqual(HashOf("empty", "must not be empty"), HashOf("blank", "must not be empty"));
+
+        static UInt128 HashOf(string code, string message)
+        {
+            var session = new Session(new SessionId(1, 2));
+            session.Store(1, StoredResult.Rejected(new Slot(1), code, message));
+            var hash = new StateHash();
+            hash.Session(session);
+            return hash.End();
+        }
+    }
+
+    [Fact]
     public void Chain_KnownBytes_GiveTheKnownValue()
     {
         var chain = new ResultChain();
