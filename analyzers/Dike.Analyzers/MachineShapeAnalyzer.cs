@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Contracts;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
 using Dike.Analyzers.State;
@@ -39,7 +40,8 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
             if (KnownTypes.IfMachinesIn(start.Compilation) is { } types)
             {
                 var names = new Lazy<MachineNames>(() => new(types, start.Compilation));
-                start.RegisterSymbolAction(symbol => OnType(symbol, types, names), SymbolKind.NamedType);
+                var unseen = new UnseenMembers(start.Compilation);
+                start.RegisterSymbolAction(symbol => OnType(symbol, types, names, unseen), SymbolKind.NamedType);
                 var machines = new Lazy<IReadOnlyList<StateParts>>(() =>
                     [.. types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Select(type => new StateParts(MachineShape.Of(type, types.MachineAttribute(type)!, start.Compilation)))]);
                 var states = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() =>
@@ -63,7 +65,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    private static void OnType(SymbolAnalysisContext context, KnownTypes types, Lazy<MachineNames> names)
+    private static void OnType(SymbolAnalysisContext context, KnownTypes types, Lazy<MachineNames> names, UnseenMembers unseen)
     {
         var type = (INamedTypeSymbol)context.Symbol;
         if (types.MachineAttribute(type) is not { } attribute)
@@ -72,13 +74,13 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         }
 
         var machine = MachineShape.Of(type, attribute, context.Compilation);
-        foreach (Diagnostic fault in Check(machine, names.Value))
+        foreach (Diagnostic fault in Check(machine, names.Value, unseen, context.CancellationToken))
         {
             context.ReportDiagnostic(fault);
         }
     }
 
-    private static IEnumerable<Diagnostic> Check(MachineShape machine, MachineNames names)
+    private static IEnumerable<Diagnostic> Check(MachineShape machine, MachineNames names, UnseenMembers unseen, CancellationToken cancellation)
     {
         IEnumerable<Diagnostic> ofClass = DIKE0014_MachineClass.Check(machine, names);
         List<TypePart> parts = TypePart.AllOf(machine);
@@ -90,6 +92,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0010_MachineMustBePartial.Check(machine))
                 .Concat(DIKE0011_AsyncHandler.Check(machine))
                 .Concat(DIKE0012_TypeNotSerializable.Check(machine))
+                .Concat(unseen.Of(machine, parts, cancellation).Select(one => DIKE0012_TypeNotSerializable.OfUnseen(one.Member, one.Path, one.Location)))
                 .Concat(DIKE0013_HandlerSignature.Check(machine))
                 .Concat(DIKE0016_StaticState.Check(machine))
                 .Concat(DIKE0019_PrivateStateUnseen.Check(parts))

@@ -250,17 +250,17 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
-    public async Task PrivateState_InAnotherProject_IsSuspectedAndFoundAsTheWarningSays()
+    public async Task PrivateState_InAnotherProject_IsFoundAndInItsReferenceAssemblySuspected()
     {
         string types = feed.MakeProject("Types", "Dike", "");
         string till = feed.MakeProject("Till", "Dike", """<ItemGroup><ProjectReference Include="../Types/Types.csproj" /></ItemGroup>""");
         await File.WriteAllTextAsync(
             Path.Combine(types, "Money.cs"), "namespace Types; public class Money { private long _cents; public int Currency { get; set; } public long Add(long n) => _cents += n; }", TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(
-            Path.Combine(till, "Drawer.cs"), "namespace Till; [Dike.StateMachine] internal sealed partial class Drawer { public Types.Money Held { get; } = new(); }", TestContext.Current.CancellationToken);
+            Path.Combine(till, "Owner's (50%), drawer.cs"), "namespace Till; [Dike.StateMachine] internal sealed partial class Drawer { public Types.Money Held { get; } = new(); }", TestContext.Current.CancellationToken);
 
-        Assert.Contains("error DIKE0019", await feed.DotnetAsync(till, 1, Build), StringComparison.Ordinal);
-        Assert.Contains("what it keeps in _cents", await feed.DotnetAsync(till, 1, [.. Build, "-p:CompileUsingReferenceAssemblies=false"]), StringComparison.Ordinal);
+        Assert.Contains("what it keeps in _cents", await feed.DotnetAsync(till, 1, Build), StringComparison.Ordinal);
+        Assert.Contains("error DIKE0019", await feed.DotnetAsync(till, 1, [.. Build, "-p:CompileUsingReferenceAssemblies=true"]), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -63,8 +63,7 @@ internal sealed class MachineContract
     private static ContractSheet LinesOf(MachineModel model, Compilation compilation)
     {
         ContractSheet own = ContractLines.Of(model);
-        INamedTypeSymbol? client = compilation.Assembly.GetTypeByMetadataName(model.Interface.Replace("global::", "").Replace("@", ""));
-        return client?.GetMembers("Contract").FirstOrDefault() is IFieldSymbol { ConstantValue: string text } && new ContractSet(text).Find(own.Machine) is { } generated
+        return UnseenMembers.GeneratedFor(model, compilation) is { } text && new ContractSet(text).Find(own.Machine) is { } generated
             ? new ContractSheet(own.Machine, own.Lines.Where(line => line.Kind != LineKind.Trial).Concat(generated.Lines.Where(line => line.Kind == LineKind.Trial)))
             : own;
     }

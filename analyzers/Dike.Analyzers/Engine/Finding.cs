@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Libraries;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
@@ -20,6 +21,9 @@ internal sealed record Finding(Fault Fault, Verdict Verdict, string Advice, Immu
 
     /// <summary>Whether it is in what the body returns: a fault in a handler, while a helper's callers are judged by what they do with it.</summary>
     public bool IsInResult { get; init; }
+
+    /// <summary>What it depends on that the project in which it stands may not know; null if nothing.</summary>
+    public Premise? Premise { get; init; }
 
     /// <summary>The first place on the way.</summary>
     public SyntaxNode? Site => Steps.FirstOrDefault(step => step.Site is not null)?.Site;

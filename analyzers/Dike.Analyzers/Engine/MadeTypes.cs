@@ -1,3 +1,4 @@
+using Dike.Analyzers.Libraries;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
@@ -16,6 +17,13 @@ internal static class MadeTypes
     public static bool Allow(Link link, INamedTypeSymbol machine, DeterminismEngine engine) =>
         link.Rivals.Length < 2 || CanExist(link.Target.Member.ContainingType, machine, engine) || !link.Rivals.Any(rival => CanExist(rival.ContainingType, machine, engine));
 
+    /// <summary>The same for a finding of a library.</summary>
+    /// <param name="premise">What it depends on.</param>
+    /// <param name="machine">A machine, or an abstract class that machines derive from.</param>
+    /// <param name="engine">The engine.</param>
+    public static bool Allow(Premise premise, INamedTypeSymbol machine, DeterminismEngine engine) => engine.Remember(machine, 0, () => Find(machine, engine)) is not { Types: { } made } all
+        || all.OfLibraries.Any(premise.IsMetBy) || !made.OfType<ITypeSymbol>().Any(premise.IsRival);
+
     private static bool CanExist(INamedTypeSymbol type, INamedTypeSymbol machine, DeterminismEngine engine) =>
         type.TypeKind != TypeKind.Class || !type.IsOf(engine.Compilation) || engine.States.IsData(type)
         || engine.Remember(machine, 0, () => Find(machine, engine)).Types?.Contains(type.OriginalDefinition) != false;
@@ -29,10 +37,12 @@ internal static class MadeTypes
                from root in MachineLevels.Of(heir).SelectMany(level => level.GetMembers()).Where(engine.Types.IsRoot)
                select new Exploration(engine, Callee.Of(root), CheckOptions.Defaults, _ => true),
         ];
-        IEnumerable<ISymbol> constructors = reached.SelectMany(one => one.Visits).Select(pair => pair.Visit.Callee.Member).Where(member => member is IMethodSymbol { MethodKind: MethodKind.Constructor });
-        return new(reached.Any(one => one.Cut is not null) ? null : new(constructors.Select(constructor => constructor.ContainingType), SymbolEqualityComparer.Default));
+        ISymbol[] members = [.. reached.SelectMany(one => one.Visits).Select(pair => pair.Visit.Callee.Member)];
+        IEnumerable<ISymbol> made = members.Where(member => member is IMethodSymbol { MethodKind: MethodKind.Constructor }).Select(constructor => constructor.ContainingType);
+        return new(reached.Any(one => one.Cut is not null) ? null : new(made, SymbolEqualityComparer.Default), Array.FindAll(members, member => !member.IsOf(engine.Compilation)));
     }
 
     /// <param name="Types">Null where that is too much to look at.</param>
-    private sealed record Made(HashSet<ISymbol>? Types);
+    /// <param name="OfLibraries">The members of other assemblies that the code runs, and that may make more.</param>
+    private sealed record Made(HashSet<ISymbol>? Types, ISymbol[] OfLibraries);
 }

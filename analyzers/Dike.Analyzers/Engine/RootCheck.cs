@@ -1,5 +1,6 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Faults;
+using Dike.Analyzers.Libraries;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -36,7 +37,7 @@ internal sealed class RootCheck
         IEnumerable<Finding> late = _engine.Types.IsCommand(_root) ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value) : [];
 
         return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
-            .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding.Fault));
+            .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding.Fault) && Holds(finding.Premise));
     }
 
     /// <summary>Whoever queries gets the items in some order, and nothing keeps it. A handler that is async has its one diagnostic for that. A machine's own import can restore references.</summary>
@@ -48,6 +49,8 @@ internal sealed class RootCheck
         Fault.CommandCall or Fault.DiscardedReply => _engine.Types.IsHandler(_root),
         _ => true,
     };
+
+    private bool Holds(Premise? premise) => premise is null || (premise.Role is null ? _engine.States.Holds(premise.Class) : MadeTypes.Allow(premise, _root.ContainingType, _engine));
 
     /// <summary>Whether it is done by a delegate that is only stored: a restore has to hook those up again.</summary>
     private static bool IsPutOff(ReachedEffect reached)

@@ -46,17 +46,17 @@ internal static class Facts
         return summary;
     }
 
-    /// <summary>The cells: what, verdict, to which parameter or type parameter, path, advice or format.</summary>
+    /// <summary>The cells: what, verdict, to which parameter or type parameter or under which premise, path, advice or format.</summary>
     private static bool TryAdd(MemberSummary summary, ISymbol member, string[] cells, Verdict verdict)
     {
         var step = new Step(null, null, cells[3]);
-        if (cells[2].Length == 0 && Enum.TryParse(cells[0], out Fault fault) && Enum.IsDefined(typeof(Fault), fault))
-        {
-            summary.Findings.Add(new Finding(fault, verdict, cells[4], [step]));
-        }
-        else if (Enum.TryParse(cells[0], out EffectKind kind) && int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal))
+        if (Enum.TryParse(cells[0], out EffectKind kind) && int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal))
         {
             summary.Effects.Add(new Effect(kind, Alias.Of((member as IMethodSymbol)?.Parameters.ElementAtOrDefault(ordinal)), step, null, new Finding(Fault.Order, verdict, cells[4], [step])));
+        }
+        else if (Enum.TryParse(cells[0], out Fault fault) && Enum.IsDefined(typeof(Fault), fault))
+        {
+            summary.Findings.Add(new Finding(fault, verdict, cells[4], [step]) { Premise = Premise.Parse(cells[2]) });
         }
         else if (Enum.TryParse(cells[0], out Behaviour behaviour) && behaviour != Behaviour.Call)
         {
@@ -79,14 +79,12 @@ internal static class Facts
 
         var reached = new Exploration(engine, body.Target, CheckOptions.Defaults, link => !link.IsJudged);
         var search = new EffectSearch(engine, CheckOptions.Defaults);
-        IEnumerable<Finding> gaps = reached.Visits.Where(pair => pair.Node.Summary.IsIncomplete || reached.Cut is not null).Take(1)
-            .Select(pair => pair.Visit.Lead(new Finding(Fault.Unknown, Verdict.Info, "it is too large, or calls what another generator writes; mark it [Deterministic] if it is", [])));
         IEnumerable<string> findings =
-            from finding in engine.Catalogue.Find(body.Target.Member) is null ? reached.Findings.Concat(new StaticChanges(engine, CheckOptions.Defaults, search).In(reached)).Concat(gaps) : []
+            from finding in engine.Catalogue.Find(body.Target.Member) is null ? FindingsOf(engine, reached, search) : []
             where !finding.IsInResult
             orderby finding.Verdict
-            group finding by finding.Fault into ofRule
-            select Line(ofRule.Key, "", body.IsDoubtful ? ofRule.First().AtMost(Verdict.Warning) : ofRule.First());
+            group finding by (finding.Fault, Premise: LeftToCallers(finding.Premise, reached)) into ofRule
+            select Line(ofRule.Key.Fault, ofRule.Key.Premise?.ToString() ?? "", body.IsDoubtful ? ofRule.First().AtMost(Verdict.Warning) : ofRule.First());
         IEnumerable<string> effects =
             from parameter in ((body.Target.Member as IMethodSymbol)?.Parameters ?? []).Prepend<IParameterSymbol?>(null)
             where parameter is null ? !body.Target.Member.IsStatic : parameter.RefKind != RefKind.None || !Mutability.IsPlain(parameter.Type)
@@ -101,6 +99,32 @@ internal static class Facts
             select Line(use.Behaviour, use.Type.Name, pair.Visit.Lead(new Finding(default, default, use.Format, [use.Step])));
         return findings.Concat(effects).Concat(uses);
     }
+
+    /// <summary>What only one class of an argument leads to is told apart from the rest: the <c>SystemClock</c> of a library is no fault of who gives it a clock of their own.</summary>
+    private static IEnumerable<Finding> FindingsOf(DeterminismEngine engine, Exploration reached, EffectSearch search)
+    {
+        Callee root = reached.Visits[0].Visit.Callee;
+        IEnumerable<Finding> gaps = reached.Visits.Where(pair => pair.Node.Summary.IsIncomplete || reached.Cut is not null).Take(1)
+            .Select(pair => pair.Visit.Lead(new Finding(Fault.Unknown, Verdict.Info, "it is too large, or calls what another generator writes; mark it [Deterministic] if it is", [])));
+        Exploration always = reached.Visits.Any(pair => pair.Node.Links.Any(IsChosen)) ? new(engine, root, CheckOptions.Defaults, link => !link.IsJudged && !IsChosen(link)) : reached;
+        IEnumerable<Finding> chosen =
+            from pair in always.Visits
+            from link in pair.Node.Links.Where(IsChosen)
+            from finding in In(new Exploration(engine, link.Target, CheckOptions.Defaults, next => !next.IsJudged))
+            select pair.Visit.Along(link).Lead(finding) with { Premise = finding.Premise is { Role: null } ? finding.Premise : Premise.Of(link, root.Member) };
+        return In(always).Concat(gaps).Concat(chosen);
+
+        bool IsChosen(Link link) => link is { IsJudged: false, Edge.IsReply: false } && Premise.Of(link, root.Member) is not null;
+
+        IEnumerable<Finding> In(Exploration part) => part.Findings.Concat(new StaticChanges(engine, CheckOptions.Defaults, search).In(part));
+    }
+
+    /// <summary>A member that may get an object of the class by itself leaves nothing to its callers.</summary>
+    private static Premise? LeftToCallers(Premise? premise, Exploration reached) => premise?.IsLeftTo(reached.Visits[0].Visit.Callee.Member) == true
+        && !reached.Visits.Select(pair => pair.Visit).Any(visit =>
+            visit.Link is { Rivals.Length: 0 } && Premise.NameOf(visit.From!.Callee.Member.ContainingType) != premise.Class && premise.IsMetBy(visit.Callee.Member))
+            ? premise
+            : null;
 
     private static bool IsOfCaller(ReachedEffect reached) =>
         reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } });

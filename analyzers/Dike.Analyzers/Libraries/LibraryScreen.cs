@@ -19,7 +19,30 @@ internal sealed class LibraryScreen(Compilation compilation)
             .Select(row => row.Path.Replace('#', '.')),
     ];
 
+    /// <summary>What is wrong wherever a handler gets to it, and is seldom there by chance.</summary>
+    private static readonly HashSet<string> Grave =
+    [
+        .. CatalogueText.Rows.Values.Where(row => row is { Verdict: Verdict.Error, Condition: Condition.Always, Fault: Fault.Clock or Fault.Random or Fault.Guid or Fault.IO or Fault.Environment })
+            .Select(row => row.Path.Replace('#', '.')),
+    ];
+
     private readonly HashSet<IAssemblySymbol> _seen = new(SymbolEqualityComparer.Default);
+
+    /// <summary>Whether the user can have it built anew: a package has its assemblies in <c>lib/net10.0</c> or the like.</summary>
+    public bool IsOfUser(IAssemblySymbol assembly) => compilation.GetMetadataReference(assembly) is var reference && (reference is CompilationReference
+        || (reference is PortableExecutableReference { FilePath: { } path } && Path.GetFileName(Path.GetDirectoryName(Path.GetDirectoryName(path))) is not ("lib" or "ref")));
+
+    /// <summary>A clock, randomness or I/O that some code of an assembly of the user refers to; null if there is none, or it is a package.</summary>
+    public string? AlarmAbout(IAssemblySymbol assembly)
+    {
+        if (!IsOfUser(assembly) || compilation.GetMetadataReference(assembly) is not PortableExecutableReference reference)
+        {
+            return null;
+        }
+
+        using var metadata = (AssemblyMetadata)reference.GetMetadata();
+        return metadata.GetModules().SelectMany(module => UsesIn(module.GetMetadataReader(), Grave)).Select(use => $"some code of {assembly.Name} uses {use}").FirstOrDefault();
+    }
 
     /// <summary>Why the library may not be deterministic; null if it is.</summary>
     public string? DoubtAbout(IAssemblySymbol assembly)
@@ -31,7 +54,7 @@ internal sealed class LibraryScreen(Compilation compilation)
 
         if (compilation.GetMetadataReference(assembly) is not PortableExecutableReference reference || SymbolNames.HasAttribute(assembly, "System.Runtime.CompilerServices.ReferenceAssemblyAttribute"))
         {
-            return $"the code of {assembly.Name} cannot be seen from here (a project of yours can reference Dike and set DikeFacts to true)";
+            return $"the code of {assembly.Name} cannot be seen from here";
         }
 
         using var metadata = (AssemblyMetadata)reference.GetMetadata();
@@ -39,7 +62,7 @@ internal sealed class LibraryScreen(Compilation compilation)
             ?? assembly.Modules.SelectMany(module => module.ReferencedAssemblySymbols).Select(DoubtAbout).FirstOrDefault(doubt => doubt is not null);
     }
 
-    private static IEnumerable<string> SuspectsIn(MetadataReader reader)
+    private static IEnumerable<string> UsesIn(MetadataReader reader, HashSet<string> sought)
     {
         foreach (MemberReference member in reader.MemberReferences.Select(reader.GetMemberReference))
         {
@@ -48,10 +71,18 @@ internal sealed class LibraryScreen(Compilation compilation)
             string path = $"{type}.{(name.StartsWith("get_", StringComparison.Ordinal) || name.StartsWith("set_", StringComparison.Ordinal) ? name.Substring("get_".Length) : name)}";
 
             // The compiler asks for the thread in every iterator.
-            if ((Suspects.Contains(type) || Suspects.Contains(path)) && path != "System.Environment.CurrentManagedThreadId")
+            if ((sought.Contains(type) || sought.Contains(path)) && path != "System.Environment.CurrentManagedThreadId")
             {
                 yield return path;
             }
+        }
+    }
+
+    private static IEnumerable<string> SuspectsIn(MetadataReader reader)
+    {
+        foreach (string use in UsesIn(reader, Suspects))
+        {
+            yield return use;
         }
 
         if (reader.MethodDefinitions.Any(method => (reader.GetMethodDefinition(method).Attributes & MethodAttributes.PinvokeImpl) != 0))

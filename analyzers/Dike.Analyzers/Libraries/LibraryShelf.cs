@@ -26,7 +26,10 @@ internal sealed class LibraryShelf(Compilation compilation)
         var summary = new MemberSummary();
         if (!IsMadeByCompiler(member) && library.Doubt.Value is { } doubt)
         {
-            summary.Findings.Add(new Finding(Fault.Unknown, Verdict.Info, $"{doubt}; if it is deterministic, say so with [assembly: Deterministic(\"{member.GetDocumentationCommentId()}\")]", []));
+            string advice = library.IsOfUser
+                ? $"to have it checked, let {member.ContainingAssembly.Name} reference Dike and set DikeFacts to true"
+                : $"if it is deterministic, say so with [assembly: Deterministic(\"{member.GetDocumentationCommentId()}\")]";
+            summary.Findings.Add(new Finding(Fault.Unknown, library.Alarm.Value is null ? Verdict.Info : Verdict.Warning, $"{library.Alarm.Value ?? doubt}; {advice}", []));
         }
 
         return summary;
@@ -51,8 +54,9 @@ internal sealed class LibraryShelf(Compilation compilation)
         DeterminismEngine? project = compilation.GetMetadataReference(assembly) is CompilationReference { Compilation: { Language: LanguageNames.CSharp } source } && KnownTypes.TryCreate(source) is { } types
             ? new DeterminismEngine(source, types)
             : null;
-        return new Library(project, Facts.Of(assembly), new(() => new LibraryScreen(compilation).DoubtAbout(assembly)));
+        var screen = new LibraryScreen(compilation);
+        return new Library(project, Facts.Of(assembly), screen.IsOfUser(assembly), new(() => screen.DoubtAbout(assembly)), new(() => screen.AlarmAbout(assembly)));
     }
 
-    private sealed record Library(DeterminismEngine? Project, ILookup<string, string> Facts, Lazy<string?> Doubt);
+    private sealed record Library(DeterminismEngine? Project, ILookup<string, string> Facts, bool IsOfUser, Lazy<string?> Doubt, Lazy<string?> Alarm);
 }

@@ -1,19 +1,22 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Faults;
+using Dike.Analyzers.Libraries;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.State;
 
 /// <summary>
-/// Finds comparisons by identity between two members of the state. Only an object that cannot change may be in both, and only until a restore. Within one member it is nearly always
+/// Finds comparisons by identity between two members of the state. Only an object that cannot change may be in both, or one of a static member, and only until a restore. Within one member it is nearly always
 /// a search for what was just taken from there, which a restore does not disturb.
 /// </summary>
 internal static class SameObjects
 {
     /// <summary>Through how many records, one inside the other, a part is looked for that goes by identity.</summary>
     private const int RecordDepth = 3;
+
+    private const string Advice = "compare their contents, or an id";
 
     private static readonly HashSet<string> Searching = ["Contains", "ContainsKey", "ContainsValue", "TryGetValue", "GetValueOrDefault", "TryAdd", "IndexOf", "IndexOfValue", "LastIndexOf", "Remove"];
     private static readonly HashSet<string> Matching =
@@ -95,7 +98,7 @@ internal static class SameObjects
         if (places.Length > 0 && places.All(place => place.Root is null && IsPlace(place)) && body.Engine.Types.IsPartOfMachine(body.Member.ContainingType)
             && GoesByArray(value.Unconverted().Type) && body.Aliases.Variables.ValuesOf(value).Any(origin => BringsArray(origin, body)))
         {
-            body.Add(Fault.SameObject, Verdict.Warning, "compare their contents, or an id", new Step(null, test.Syntax, $"{NameOf(places[0])} and a new value, if their arrays are empty"));
+            body.Add(Fault.SameObject, Verdict.Warning, Advice, new Step(null, test.Syntax, $"{NameOf(places[0])} and a new value, if their arrays are empty"));
         }
     }
 
@@ -120,10 +123,11 @@ internal static class SameObjects
     {
         INamedTypeSymbol owner = body.Member.ContainingType;
         if (ones.Length > 0 && rest.Length > 0 && ones.All(one => rest.All(other => AreApart(one, other)))
-            && !(ones.Concat(rest).Any(place => place.Root is not null) ? Mutability.CanChangeBesideArrays(type) : Mutability.CanChange(type))
-            && (body.Engine.Types.IsPartOfMachine(owner) || body.Engine.States.Contains(owner)))
+            && (ones.Concat(rest).Any(place => place.Root is not null) || !Mutability.CanChange(type)))
         {
-            body.Add(Fault.SameObject, Verdict.Warning, "compare their contents, or an id", new Step(null, test.Syntax, $"{NameOf(ones[0])} and {NameOf(rest[0])}"));
+            bool isState = body.Engine.Types.IsPartOfMachine(owner) || body.Engine.States.Contains(owner);
+            var finding = new Finding(Fault.SameObject, Verdict.Warning, Advice, [new Step(null, test.Syntax, $"{NameOf(ones[0])} and {NameOf(rest[0])}")]);
+            body.Summary.Findings.Add(isState ? finding : finding with { Premise = new Premise(Premise.NameOf(owner)) });
         }
     }
 

@@ -1,4 +1,5 @@
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Libraries;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
@@ -9,6 +10,7 @@ internal sealed class StateTypes(Compilation compilation, KnownTypes types)
 {
     private readonly Lazy<HashSet<ITypeSymbol>> _all = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), compilation));
     private readonly Lazy<HashSet<ITypeSymbol>> _exported = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace).Select(SnapshotShape.ExportedBy), compilation));
+    private readonly Lazy<HashSet<string>> _held = new(() => [.. Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), type => !type.IsOfFramework()).Select(Premise.NameOf)]);
     private readonly Lazy<HashSet<ITypeSymbol>> _arguments = new(() => Behind(
         from part in compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine)
         from handler in part.GetMembers().OfType<IMethodSymbol>().Where(types.IsHandler)
@@ -27,17 +29,22 @@ internal sealed class StateTypes(Compilation compilation, KnownTypes types)
 
     public bool Contains(ITypeSymbol type) => type.IsOf(compilation) && _all.Value.Contains(type.OriginalDefinition);
 
+    /// <summary>The same of a type of any assembly, by its name in metadata.</summary>
+    public bool Holds(string type) => _held.Value.Contains(type);
+
     /// <summary>Whether its fields are written into snapshots: those of a machine that exports itself are not.</summary>
     public bool IsExported(ITypeSymbol type) => _exported.Value.Contains(type.OriginalDefinition);
 
-    public static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Compilation compilation)
+    public static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Compilation compilation) => Behind(machines, type => type.IsOf(compilation));
+
+    private static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Func<ITypeSymbol, bool> counts)
     {
         var found = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
         for (var pending = new Stack<ITypeSymbol>(machines); pending.Count > 0;)
         {
             ITypeSymbol type = pending.Pop();
-            IEnumerable<ITypeSymbol> inside = type.IsOf(compilation) && found.Add(type.OriginalDefinition)
-                ? type.GetMembers().OfType<IFieldSymbol>().Where(field => !field.IsStatic && !field.IsTransient()).Select(field => field.Type).Concat(type.BaseType.Levels()).Concat(CasesOf(type))
+            IEnumerable<ITypeSymbol> inside = counts(type) && found.Add(type.OriginalDefinition)
+                ? type.GetMembers().Select(StoredIn).OfType<ITypeSymbol>().Concat(type.BaseType.Levels()).Concat(CasesOf(type))
                 : [];
             foreach (ITypeSymbol part in inside.Concat(type.Parts()))
             {
@@ -47,6 +54,14 @@ internal sealed class StateTypes(Compilation compilation, KnownTypes types)
 
         return found;
     }
+
+    /// <summary>Of a compiled class the fields behind properties are not seen.</summary>
+    private static ITypeSymbol? StoredIn(ISymbol member) => member switch
+    {
+        IFieldSymbol { IsStatic: false } field when !field.IsTransient() => field.Type,
+        IPropertySymbol { IsStatic: false, DeclaringSyntaxReferences.IsEmpty: true, IsImplicitlyDeclared: false } property when property.IsStored() && !property.IsTransient() => property.Type,
+        _ => null,
+    };
 
     private static IEnumerable<ITypeSymbol> CasesOf(ITypeSymbol union) =>
         union.GetAttributes().Where(one => one.AttributeClass.Is(KnownNames.MemoryPackUnion)).Select(one => one.ConstructorArguments.LastOrDefault().Value).OfType<ITypeSymbol>();

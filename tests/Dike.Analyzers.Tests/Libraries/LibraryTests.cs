@@ -55,6 +55,69 @@ public sealed class LibraryTests
     }
 
     [Theory]
+    [InlineData("Ticket.Open(new Fixed())", "")]
+    [InlineData("Ticket.OpenAll(new Fixed())", "")]
+    [InlineData("Ticket.Open(new Zero())", "")]
+    [InlineData("new Fixed().Now() + Ticket.Open(SystemClock.Instance)", "DIKE0001 A → Ticket.Open → SystemClock.Now")]
+    [InlineData("new Fixed().Now() + Ticket.Open(Ticket.Usual())", "DIKE0001 A → Ticket.Open → SystemClock.Now")]
+    [InlineData("Ticket.Open(null!)", "DIKE0001 A → Ticket.Open → SystemClock.Now")]
+    [InlineData("Ticket.OpenOr(new Fixed())", "DIKE0001 A → Ticket.OpenOr → Ticket.Open → SystemClock.Now")]
+    [InlineData("Ticket.Loud(new Fixed())", "DIKE0001 A → Ticket.Loud → Environment.TickCount")]
+    [InlineData("Ticket.Open(new Late())", "DIKE0001 A → Late.Now")]
+    public async Task ImplementationOfALibrary_CountsForWhoCanGiveIt(string value, string expected)
+    {
+        CSharpCompilation library = Library("""
+            public interface IClock { int Now(); }
+            public sealed class SystemClock : IClock { public static readonly IClock Instance = new SystemClock(); public int Now() => Environment.TickCount; }
+            public sealed class Zero : IClock { public int Now() => 0; }
+            public static class Ticket
+            {
+                public static int Open(IClock clock) => clock.Now();
+                public static int OpenAll(IClock clock) => Open(clock) + 1;
+                public static int OpenOr(IClock? clock) => Open(clock ?? new SystemClock());
+                public static int Loud(IClock clock) => clock.Now() + Environment.TickCount;
+                public static IClock Usual() => new SystemClock();
+            }
+            """);
+        string members = $"[Command] public int A() => {value}; class Fixed : IClock {{ public int Now() => 1; }} class Late : IClock {{ public int Now() => Environment.TickCount; }}";
+
+        foreach (MetadataReference reference in (MetadataReference[])[library.ToMetadataReference(), Compiled(WithFacts(library, FactsGenerator.Always))])
+        {
+            await ExpectAsync(expected, members, reference);
+        }
+    }
+
+    [Theory]
+    [InlineData("readonly List<Invoice> all = []; [Query] public bool A() => all[0].IsOpen;", "DIKE0063 A → Invoice.IsOpen → Status and Open")]
+    [InlineData("Book? book; [Query] public bool A() => book!.IsOpen();", "DIKE0063 A → Book.IsOpen → Invoice.IsOpen → Status and Open")]
+    [InlineData("[Query] public bool A() => new Invoice(Status.Open).IsOpen;", "")]
+    public async Task ComparisonByIdentity_InALibrary_CountsIfTheStateHoldsItsClass(string members, string expected)
+    {
+        CSharpCompilation library = Library("""
+            public sealed class Status(int id) { public static readonly Status Open = new(1); public int Id { get; } = id; }
+            public sealed record Invoice(Status Status) { public bool IsOpen => Status == Status.Open; }
+            public sealed record Book(Invoice Last) { public bool IsOpen() => Last.IsOpen; }
+            """);
+
+        await ExpectAsync(expected, members, library.ToMetadataReference());
+        await ExpectAsync(expected, members, Compiled(WithFacts(library, FactsGenerator.Always)));
+    }
+
+    [Theory]
+    [InlineData("bin/Release/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Warning, "uses System.DateTime.UtcNow; to have it checked, let Library reference Dike")]
+    [InlineData("bin/Release/net10.0", "new ThreadLocal<int>()", DiagnosticSeverity.Info, "; to have it checked, let Library reference Dike")]
+    [InlineData("library/1.0.0/lib/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Info, "; if it is deterministic, say so")]
+    public async Task ProjectWithoutFacts_ThatReadsAClockSomewhere_IsWarnedOf(string folder, string value, DiagnosticSeverity severity, string advice)
+    {
+        PortableExecutableReference library = Compiled(Library($"public static class Rules {{ public static int One() => 1; static object Other() => {value}; }}"), path: $"{folder}/Library.dll");
+
+        Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source("[Command] public int A() => Rules.One();")).AddReferences(library)));
+
+        Assert.Equal(("DIKE0007", severity), (said.Id, said.Severity));
+        Assert.Contains(advice, said.GetMessage(null), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("", "")]
     [InlineData("static IEnumerable<int> All(int[] some) { foreach (int n in some.Select(n => n + 1)) yield return n; }", "")]
     [InlineData("static long Now() => DateTime.UtcNow.Ticks;", "DIKE0007 A → Rules.One; some code of Library uses System.DateTime.UtcNow; if it is deterministic, say so with [assembly: Deterministic(\"M:Rules.One\")]")]
@@ -173,12 +236,12 @@ public sealed class LibraryTests
         return result;
     }
 
-    private static PortableExecutableReference Compiled(Compilation library, bool isReference = false)
+    private static PortableExecutableReference Compiled(Compilation library, bool isReference = false, string? path = null)
     {
         using var image = new MemoryStream();
         EmitResult result = library.Emit(image, options: new EmitOptions(metadataOnly: isReference, includePrivateMembers: !isReference), cancellationToken: Token);
         Assert.True(result.Success, string.Join('\n', result.Diagnostics));
-        return MetadataReference.CreateFromImage(image.ToArray());
+        return MetadataReference.CreateFromImage(image.ToArray(), filePath: path);
     }
 
     private static async Task ExpectAsync(string expected, string members, params MetadataReference[] libraries)

@@ -44,6 +44,7 @@ public sealed class DIKE0063Tests
     [InlineData("record Key(int[] Parts); readonly Dictionary<Key, int> uses = []; [Query] public bool A(int[] parts) => [|uses.ContainsKey(new Key(parts))|];")]
     [InlineData("record Key(IReadOnlyList<int> Parts); readonly List<Key> keys = []; [Command] public bool A(int[] parts) => [|keys.Remove(new(parts.ToArray()))|];")]
     [InlineData("[Command] public bool A(ImmutableArray<int> next) => [|before == next|];")]
+    [InlineData("public sealed class Stage { public int N { get; private set; } public static readonly Stage Open = new(); } Stage stage = new(); [Command] public bool A() => [|stage == Stage.Open|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]
