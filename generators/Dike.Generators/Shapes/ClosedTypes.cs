@@ -7,7 +7,7 @@ internal static class ClosedTypes
 {
     /// <summary>Why not, as the second half of a sentence; null if nothing stands in the way.</summary>
     public static string? FindObstacle(INamedTypeSymbol type) =>
-        FindLeftOut(type, new(SymbolEqualityComparer.Default)) is { } left ? $"nothing would rebuild {left.ContainingType.Name}.{left.Name}, which is not written"
+        FindLeftOut(type, new(SymbolEqualityComparer.Default)) is { } left ? $"nothing would rebuild {left.ContainingType.Name}.{left.Name}, which is not written; keep that outside the type, or open the type up"
         : IsKnownByIdentity(type) ? "a reader would make objects that are equal to none of its static ones; use an enum, or compare by a name"
         : null;
 

@@ -65,13 +65,21 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         {
             const string Lack = "it has no accessible constructor from which all members can be set, by parameters of their names or by setters";
             return ClosedTypes.FindObstacle(type) is { } reason ? TypeShape.Unsupported(type, $"{Lack}, and {reason}")
-                : !ClosedTypes.CanDoWithoutConstructor(type, members) ? TypeShape.Unsupported(type, Lack)
+                : !ClosedTypes.CanDoWithoutConstructor(type, members) ? TypeShape.Unsupported(type, Lack + OutOfReach(type, members))
                 : TypeShape.OfObject(type, new ObjectShape(type.InstanceConstructors[0], [.. members], [], [], []) { IsNeverConstructed = true });
         }
 
         return FindRequiredWithoutValue(type, shape) is { } required
             ? TypeShape.Unsupported(type, $"its member {required.Name} is required, but is not written, so a reader has no value for it; remove 'required'")
             : TypeShape.OfObject(type, WithoutOwnCode(shape));
+    }
+
+    /// <summary>Names the members of another project that neither a setter nor any constructor takes, and says what helps.</summary>
+    private string OutOfReach(INamedTypeSymbol type, List<ObjectMember> members)
+    {
+        string[] taken = [.. type.InstanceConstructors.Where(IsAccessible).SelectMany(constructor => constructor.Parameters).Select(parameter => parameter.Name)];
+        string[] left = [.. members.Where(member => member is { IsSettable: false, Field: null } && !taken.Contains(member.Name, StringComparer.OrdinalIgnoreCase)).Select(member => member.Name)];
+        return left.Length == 0 ? "" : $"; give {string.Join(", ", left)} a setter that is public, or internal with InternalsVisibleTo, or move the type into the machine's project";
     }
 
     /// <summary>That does not compile, but can be typed.</summary>

@@ -159,6 +159,14 @@ public sealed class DIKE0012Tests
         diagnostic => diagnostic.Id == "DIKE0012");
 
     [Theory]
+    [InlineData(SeenAs.Source)]
+    [InlineData(SeenAs.Assembly)]
+    public async Task PrivateSetter_InAnotherProject_IsNamed(SeenAs seenAs) => Assert.Contains(
+        "; give Tries a setter that is public, or internal",
+        Assert.Single(await SharedProject.DiagnosticsAsync("public class Shared(int id) { public int Id { get; } = id; public int Tries { get; private set; } }", seenAs, "Shared? held;")).GetMessage(null),
+        StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("E")]
     [InlineData("(int, E?)")]
     public async Task Struct_ContainsItself_IsRefusedAndCrashesNothing(string type)
