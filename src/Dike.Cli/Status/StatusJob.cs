@@ -55,6 +55,9 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
 
     private static string? Number(decimal? value) => value?.ToString(CultureInfo.InvariantCulture);
 
+    private static string? VersionsOf(GroupStatus replica) =>
+        replica.Version == 0 ? null : replica.OldestVersion == replica.Version ? Number(replica.Version) : $"{Number(replica.OldestVersion)} to {Number(replica.Version)}";
+
     private void Write(StatusDocument status)
     {
         new RowTables(terminal, int.MaxValue).Write(
@@ -67,11 +70,11 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
         new RowTables(terminal, rows).Write(
             "replicas",
             status.Nodes.SelectMany(node => node.Groups.Select(replica => (Node: node.Name, Replica: replica))).OrderBy(row => row.Replica.Group).ToList(),
-            ["group", "ring", "partition", "durability", "node", "role", "leader", "decided", "applied", "snapshot"],
+            ["group", "ring", "partition", "durability", "node", "role", "leader", "decided", "applied", "snapshot", "versions"],
             row =>
             [
                 Number(row.Replica.Group), row.Replica.Ring, Number(row.Replica.Partition), row.Replica.Durability, row.Node, row.Replica.Role.ToString(), row.Replica.Leader,
-                Number(row.Replica.Decided), Number(row.Replica.Applied), Number(row.Replica.Snapshot),
+                Number(row.Replica.Decided), Number(row.Replica.Applied), Number(row.Replica.Snapshot), VersionsOf(row.Replica),
             ]);
         foreach (string finding in status.Findings.Take(rows))
         {

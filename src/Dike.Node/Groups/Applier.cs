@@ -259,7 +259,12 @@ internal sealed class Applier
                 break;
             case LogEntryKind.RaiseVersion:
                 Chain.Advance(slot, entry.Kind, entry.Version);
-                Version.Raise(entry.VersionBefore, entry.Version, slot + 1);
+                if (Version.Raise(entry.VersionBefore, entry.Version, slot))
+                {
+                    // A quiet group would need the code of the old version for as long as it keeps its log.
+                    Schedule.Ask(0);
+                }
+
                 break;
             case LogEntryKind.SkipSlot:
                 Chain.Advance(slot, entry.Kind, entry.SkippedSlot);

@@ -142,8 +142,8 @@ internal sealed class GroupCore
         _applier.Chain.Value, _steppedAtMs, _replica.HoldsLease, _commands.Count, _reader.Waiting, _deliveries.Waiting, _applier.Sessions.Count, Decided.Value - (Snapshot?.Slot.Value ?? 0),
         _commands.Bytes, _snapshots.BlocksInMemory, _snapshots.BytesAside, _replica.RareBranches);
 
-    /// <summary>The machine version under which the group's next slot is applied; 0 while the log has made none active.</summary>
-    public int ActiveVersion => _applier.Version.Number;
+    /// <summary>The machine version under which the group's next slot is applied; only to be read.</summary>
+    public ActiveVersion Version => _applier.Version;
 
     /// <summary>Why this build applies nothing any more, until another one is started, or null. The replica votes, but neither leads nor serves.</summary>
     public string? StalledReason => _loop.StalledReason;

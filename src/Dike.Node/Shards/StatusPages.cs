@@ -46,7 +46,11 @@ internal static class StatusPages
             core.Decided.Value,
             core.Applied.Value,
             core.Snapshot?.Slot.Value ?? 0,
-            host.HaltedBy?.Message ?? core.QuarantineReason ?? core.StalledReason);
+            host.HaltedBy?.Message ?? core.QuarantineReason ?? core.StalledReason)
+        {
+            Version = core.Version.Number,
+            OldestVersion = core.Version.OldestBehind(core.Snapshot?.Slot ?? Slot.None),
+        };
     }
 
     private static GroupRole RoleOf(GroupHost host) => host switch

@@ -11,4 +11,13 @@ namespace Dike;
 /// <param name="Applied">The last slot that it has applied; 0 if none.</param>
 /// <param name="Snapshot">The slot of the snapshot that its log starts behind; 0 if there is none.</param>
 /// <param name="Problem">Why it has halted, or does not apply what is decided; null if nothing is in the way.</param>
-public sealed record GroupStatus(int Group, string Ring, int Partition, string Durability, GroupRole Role, string? Leader, long Decided, long Applied, long Snapshot, string? Problem);
+public sealed record GroupStatus(int Group, string Ring, int Partition, string Durability, GroupRole Role, string? Leader, long Decided, long Applied, long Snapshot, string? Problem)
+{
+    /// <summary>The machine version that is active behind the applied slot; 0 while the group has had no command.</summary>
+    public int Version { get; init; }
+
+    /// <summary>
+    /// The oldest version in its snapshot and the log behind it, up to <see cref="Version"/>. A build whose <see cref="StateMachineAttribute.MinVersion"/> is higher could not start this replica.
+    /// </summary>
+    public int OldestVersion { get; init; }
+}

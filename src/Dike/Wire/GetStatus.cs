@@ -27,7 +27,7 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
     /// <summary>Longer reasons are cut; the node's log has them whole.</summary>
     public const int MaxReasonBytes = 1024;
 
-    private const int MinGroupBytes = (2 * sizeof(int)) + (4 * sizeof(uint)) + sizeof(byte) + (3 * sizeof(long));
+    private const int MinGroupBytes = (4 * sizeof(int)) + (4 * sizeof(uint)) + sizeof(byte) + (3 * sizeof(long));
 
     public override FrameKind Kind => FrameKind.StatusPage;
 
@@ -51,7 +51,11 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
                 reader.Int64(),
                 reader.Int64(),
                 reader.Int64(),
-                OrNull(reader.String(MaxReasonBytes))));
+                OrNull(reader.String(MaxReasonBytes)))
+            {
+                Version = reader.Int32(),
+                OldestVersion = reader.Int32(),
+            });
         }
 
         return new StatusPage(correlation, boot, shortage, groups.MoveToImmutable(), reader.Bool());
@@ -75,6 +79,8 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
             writer.Int64(group.Applied);
             writer.Int64(group.Snapshot);
             writer.String(FrameLimits.Shorten(group.Problem ?? "", MaxReasonBytes));
+            writer.Int32(group.Version);
+            writer.Int32(group.OldestVersion);
         }
 
         writer.Bool(HasMore);
@@ -101,6 +107,6 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
 
     private static string? InvalidGroup(GroupStatus group) =>
         group.Role > GroupRole.Halted ? $"the role {(int)group.Role} is unknown"
-        : group is { Partition: < 0 } or { Decided: < 0 } or { Applied: < 0 } or { Snapshot: < 0 } ? $"a number of group {group.Group} is negative"
+        : group is { Partition: < 0 } or { Decided: < 0 } or { Applied: < 0 } or { Snapshot: < 0 } or { Version: < 0 } or { OldestVersion: < 0 } ? $"a number of group {group.Group} is negative"
         : FrameLimits.InvalidName(group.Ring, "ring name") ?? FrameLimits.InvalidName(group.Durability, "durability") ?? FrameLimits.InvalidName(group.Leader ?? "", "leader's name", mayBeEmpty: true);
 }

@@ -96,6 +96,36 @@ public sealed class UpgradeTests
         Assert.Equal(3, await cluster.Client.OldPurse("k").AddAsync(1));
     }
 
+    [Fact]
+    public async Task MinVersion_OfAQuietGroup_CanBeRaisedOnceTheStatusHasNoOlderOne()
+    {
+        await using TestCluster cluster = await StartAsync();
+        Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
+        await VersionsAreAsync(1);
+        await RollAsync(machines => machines.Add<SecondPurse>());
+
+        await VersionsAreAsync(2);
+        await RollAsync(machines => machines.Add<HastyPurse>());
+
+        await VersionsAreAsync(2);
+        Assert.Equal(1, await cluster.Client.OldPurse("k").ReadAsync());
+
+        async Task RollAsync(Action<StateMachineCollection> build)
+        {
+            foreach (int node in Enumerable.Range(0, 3))
+            {
+                await cluster.StopNodeAsync(node);
+                _builds[node] = build;
+                await cluster.StartAllAsync();
+            }
+        }
+
+        Task VersionsAreAsync(int version) => Eventually.GetAsync(
+            () => cluster.Client.Admin.GetStatusAsync(TestContext.Current.CancellationToken),
+            nodes => nodes.SelectMany(node => node.Groups).Count(group => group is { Ring: "Purse", Problem: null } && (group.Version, group.OldestVersion) == (version, version)) == 3,
+            $"version {version} alone");
+    }
+
     private static async Task AssertNotYetAsync(INewPurse purse)
     {
         // A call that meets the end of a connection may say no more than that its outcome is unknown.

@@ -25,7 +25,7 @@ internal static class SampleFrames
         new OrderSlot(10, 7, 42, SlotAction.Skip, 1000),
         new SlotOrdered(10, CallStatus.Rejected, "cannot-skip", "no command"),
         new GetStatus(11, 7),
-        new StatusPage(11, 3, "full", [new GroupStatus(7, "r", 2, "Synced", GroupRole.Leader, "a", 42, 41, 32, null), new GroupStatus(9, "r", 4, "Memory", GroupRole.Halted, null, 0, 0, 0, "bad")], true),
+        new StatusPage(11, 3, "full", [new GroupStatus(7, "r", 2, "Synced", GroupRole.Leader, "a", 42, 41, 32, null) { Version = 3, OldestVersion = 2 }, new GroupStatus(9, "r", 4, "Memory", GroupRole.Halted, null, 0, 0, 0, "bad")], true),
     ];
 
     public static Frame Of(FrameKind kind) => All.Single(frame => frame.Kind == kind);

@@ -8,11 +8,17 @@ namespace Dike.Node.Groups.Versions;
 /// </summary>
 internal sealed class ActiveVersion(MachineContract contract)
 {
+    // Those that were active since the last restore, each with the last slot under it.
+    private readonly List<(int Number, Slot Until)> _former = [];
+
     /// <summary>The active version; 0 while the log has made none active.</summary>
     public int Number { get; private set; }
 
     /// <summary>Why this build applies nothing any more, or null.</summary>
     public string? StalledReason { get; private set; }
+
+    /// <summary>The oldest version that a start needs if the log begins behind a snapshot of this slot; 0 while none is active.</summary>
+    public int OldestBehind(Slot snapshot) => _former.Where(former => former.Until > snapshot).Select(former => former.Number).FirstOrDefault(Number);
 
     /// <summary>Starts from what a snapshot says; <paramref name="next"/> is the first slot behind it.</summary>
     public void Restore(int number, Slot next)
@@ -26,16 +32,24 @@ internal sealed class ActiveVersion(MachineContract contract)
     }
 
     /// <summary>Applies an entry of the log. With another active version than it expects, or none above it, it changes nothing: another entry came first.</summary>
-    public void Raise(int before, int version, Slot slot)
+    /// <returns>Whether it ends another version.</returns>
+    public bool Raise(int before, int version, Slot entry)
     {
         int previous = Number;
         if (before == Number && version > Number)
         {
             Number = version;
-            Require(version, slot);
+            Require(version, entry + 1);
         }
 
         Invariant.Require(Number >= previous, $"{Number} after {previous}");
+        if (previous == 0 || Number == previous)
+        {
+            return false;
+        }
+
+        _former.Add((previous, entry));
+        return true;
     }
 
     /// <summary>The version of a slot whose batch names <paramref name="named"/>; sets <see cref="StalledReason"/> if this build lacks it.</summary>

@@ -1,4 +1,6 @@
 using Dike.Node.Groups;
+using Dike.Node.Groups.Versions;
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Groups.Versions;
@@ -12,11 +14,11 @@ public sealed class MachineVersionTests
         GroupHarness harness = Harness(3, new LedgerBuild(4, 2));
         HarnessNode leader = harness.ElectLeader();
         harness.Settle();
-        Assert.Equal(0, leader.Core.ActiveVersion);
+        Assert.Equal(0, leader.Core.Version.Number);
 
         Assert.Equal(4, Tell(harness));
 
-        Assert.Equal(4, leader.Core.ActiveVersion);
+        Assert.Equal(4, leader.Core.Version.Number);
     }
 
     [Fact]
@@ -27,7 +29,7 @@ public sealed class MachineVersionTests
 
         Assert.Equal(3, Tell(harness));
         harness.HashOfAll();
-        Assert.All(harness.Nodes, node => Assert.Equal(3, node.Core.ActiveVersion));
+        Assert.All(harness.Nodes, node => Assert.Equal(3, node.Core.Version.Number));
     }
 
     [Fact]
@@ -39,8 +41,8 @@ public sealed class MachineVersionTests
         HarnessNode leader = harness.ElectLeader();
 
         leader.MembersSupport(2, 4);
-        harness.RunUntil(() => leader.Core.ActiveVersion == 4);
-        Dike.Paxos.Slot raised = leader.Core.Applied;
+        harness.RunUntil(() => leader.Core.Version.Number == 4);
+        Slot raised = leader.Core.Applied;
         harness.TickAll();
         harness.Settle();
 
@@ -59,12 +61,12 @@ public sealed class MachineVersionTests
         harness.ElectLeader().MembersSupport(2, 3);
         Tell(harness);
         HarnessNode leader = harness.ElectLeader();
-        Dike.Paxos.Slot applied = leader.Core.Applied;
+        Slot applied = leader.Core.Applied;
 
         leader.MembersSupport(highestMin, lowest, areAllKnown);
         harness.Settle();
 
-        Assert.Equal((3, applied), (leader.Core.ActiveVersion, leader.Core.Applied));
+        Assert.Equal((3, applied), (leader.Core.Version.Number, leader.Core.Applied));
     }
 
     [Fact]
@@ -96,10 +98,9 @@ public sealed class MachineVersionTests
         leader.MembersSupport(2, 4);
         harness.RunUntil(() => old.Core.StalledReason is not null && old.Core.Applied == leader.Core.Applied);
 
-        Assert.Null(leader.TakeSnapshot());
-        Assert.Null(old.TakeSnapshot());
         harness.RunUntil(() => leader.Core.Snapshot is not null && old.Core.Snapshot is not null);
 
+        Assert.Equal(leader.Core.Applied, leader.Core.Snapshot!.Slot);
         Assert.Equal(leader.Core.Snapshot, old.Core.Snapshot);
     }
 
@@ -156,7 +157,7 @@ public sealed class MachineVersionTests
         harness.CallLeader(old);
         HarnessNode node = Restart(harness, harness.Nodes[0], new LedgerBuild(4, 2));
         node.MembersSupport(2, 4);
-        harness.RunUntil(() => node.Core.ActiveVersion == 4);
+        harness.RunUntil(() => node.Core.Version.Number == 4);
         Restart(harness, node, new LedgerBuild(4, 2));
 
         Assert.Equal(3, Calls.Value(harness.CallLeader(old)));
@@ -166,16 +167,16 @@ public sealed class MachineVersionTests
     [Fact]
     public void Raise_ExpectsAnotherActiveVersion_ChangesNothing()
     {
-        var version = new Dike.Node.Groups.Versions.ActiveVersion(LedgerContract.PerKey);
-        version.Raise(0, 2, new Dike.Paxos.Slot(2));
-        version.Raise(0, 3, new Dike.Paxos.Slot(3));
+        var version = new ActiveVersion(LedgerContract.PerKey);
+        version.Raise(0, 2, new Slot(2));
+        version.Raise(0, 3, new Slot(3));
         Assert.Equal(2, version.Number);
 
-        version.Raise(2, 2, new Dike.Paxos.Slot(4));
-        version.Raise(2, 1, new Dike.Paxos.Slot(5));
+        version.Raise(2, 2, new Slot(4));
+        version.Raise(2, 1, new Slot(5));
         Assert.Equal(2, version.Number);
 
-        version.Raise(2, 3, new Dike.Paxos.Slot(6));
+        version.Raise(2, 3, new Slot(6));
         Assert.Equal((3, null), (version.Number, version.StalledReason));
     }
 
@@ -185,8 +186,8 @@ public sealed class MachineVersionTests
     [InlineData(4, false)]
     public void Restore_FromASnapshot_ChecksTheBuild(int number, bool isSupported)
     {
-        var version = new Dike.Node.Groups.Versions.ActiveVersion(LedgerContract.PerKey);
-        version.Restore(number, new Dike.Paxos.Slot(8));
+        var version = new ActiveVersion(LedgerContract.PerKey);
+        version.Restore(number, new Slot(8));
 
         Assert.Equal((number, isSupported), (version.Number, version.StalledReason is null));
     }
@@ -212,6 +213,22 @@ public sealed class MachineVersionTests
 
         // Its successor knows no builds, and would take its own version 4.
         Assert.Equal(3, Tell(harness));
+    }
+
+    /// <summary>A snapshot of the slot that raises a version has the new one.</summary>
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(9, 1)]
+    [InlineData(10, 2)]
+    [InlineData(19, 2)]
+    [InlineData(20, 3)]
+    public void OldestBehind_ASnapshot_IsTheVersionInIt(long snapshot, int oldest)
+    {
+        var version = new ActiveVersion(LedgerContract.PerKey);
+
+        Assert.Equal([false, true, false, true], [version.Raise(0, 1, new Slot(1)), version.Raise(1, 2, new Slot(10)), version.Raise(1, 2, new Slot(11)), version.Raise(2, 3, new Slot(20))]);
+
+        Assert.Equal(oldest, version.OldestBehind(new Slot(snapshot)));
     }
 
     private static GroupHarness Harness(int nodes, MachineType build) => new(nodes, machine: build);
