@@ -1,6 +1,8 @@
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Contracts;
@@ -13,7 +15,7 @@ namespace Dike.Analyzers.Contracts;
 internal sealed class DeclaredFacts(MemberSummary body, Callee callee, HashSet<ISymbol> data, DeterminismEngine engine)
 {
     /// <summary>A generic record can contain ever larger ones.</summary>
-    private const int MostTypes = 64;
+    private const int MostSteps = 1024;
 
     private readonly IOperation[] _code = [.. engine.BodyOf(callee.Member).SelectMany(code => code.DescendantsAndSelf())];
 
@@ -23,8 +25,12 @@ internal sealed class DeclaredFacts(MemberSummary body, Callee callee, HashSet<I
 
     private static ITypeSymbol? TypeOf(ISymbol? member) => (member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type ?? (member as IMethodSymbol)?.ReturnType;
 
-    private static string Spell(ITypeSymbol type, IEnumerable<ISymbol> members) =>
-        type.Name + string.Concat(members.Select(member => FormattableString.Invariant($" {member.Name}{(member as IFieldSymbol)?.ConstantValue}")));
+    private static bool IsException(ITypeSymbol type) => type.Levels().Any(level => level.Is("System.Exception"));
+
+    private static bool IsIn(SyntaxNode[] places, SyntaxNode? site) => site is not null && Array.Exists(places, place => place.Contains(site));
+
+    private static string Spell((ITypeSymbol Type, ISymbol[] Members) found) =>
+        found.Type.Name + string.Concat(found.Members.Select(member => FormattableString.Invariant($" {member.Name}{(member as IFieldSymbol)?.ConstantValue}")));
 
     /// <summary>As they are declared; but the compiler lists those of a partial class in the order of its files, which differs between builds.</summary>
     private static ISymbol[] MembersOf(ITypeSymbol type) =>
@@ -39,31 +45,43 @@ internal sealed class DeclaredFacts(MemberSummary body, Callee callee, HashSet<I
 
     /// <summary>The full name of an exception's type is the result of the command that throws it.</summary>
     private IEnumerable<string> Thrown() =>
-        from type in body.Edges.Where(edge => edge.Call is IObjectCreationOperation).Select(edge => edge.Target.ContainingType).Concat(Asked(Behaviour.Create))
-        where type.Levels().Any(level => level.Is("System.Exception"))
+        from type in body.Edges.Where(edge => edge.Call is IObjectCreationOperation).Select(edge => edge.Target.ContainingType).Concat(Asked(Behaviour.Create, []))
+        where IsException(type)
         select type.ToDisplayString();
 
     /// <summary>The text that the compiler writes for a record has the names of its members, also of one that was appended and never set.</summary>
     private IEnumerable<string> Printed()
     {
-        IEnumerable<ITypeSymbol?> told = Calls.Where(call => call.TargetMethod.Name == nameof(ToString)).Select(call => call.Instance?.Unconverted().Type);
-        IEnumerable<ITypeSymbol?> inserted = _code.OfType<IInterpolationOperation>().Select(hole => hole.Expression.Unconverted().Type);
+        SyntaxNode[] messages = [.. _code.OfType<IArgumentOperation>().Where(IsMessage).Select(argument => argument.Syntax)];
+        IEnumerable<IOperation> values = Calls.Where(call => call.TargetMethod.Name == nameof(ToString)).Select(call => call.Instance).OfType<IOperation>()
+            .Concat(_code.OfType<IInterpolationOperation>().Select(hole => hole.Expression)).Where(value => !IsIn(messages, value.Syntax));
         return Within(
-            Asked(Behaviour.Format).Concat(told).Concat(inserted),
+            Asked(Behaviour.Format, messages).Concat(values.Select(value => value.Unconverted().Type)),
             IsComposed,
-            type => type.TypeKind == TypeKind.Enum || (type.IsRecord && type.Parameterless(nameof(ToString))?.IsImplicitlyDeclared == true) ? PublicOf(type) : null);
+            type => type.TypeKind == TypeKind.Enum || (type.IsRecord && type.Parameterless(nameof(ToString))?.IsImplicitlyDeclared == true) ? PublicOf(type) : null).Select(Spell);
+
+        // Replicas do not compare those.
+        static bool IsMessage(IArgumentOperation argument) => argument is { ArgumentKind: ArgumentKind.Explicit, Parameter: { Name: "message", ContainingSymbol: IMethodSymbol method } }
+            && (method.MethodKind == MethodKind.Constructor ? IsException(method.ContainingType) : method.Name == "Reject" && method.IsOfFramework());
     }
 
     private IEnumerable<string> Serialized() => Within(
-        Calls.Where(call => call.TargetMethod.ContainingType.Is("System.Text.Json.JsonSerializer")).SelectMany(call => call.TargetMethod.TypeArguments), type => type.IsOfFramework() || type.IsAnonymousType, PublicOf);
+        Calls.Where(call => call.TargetMethod.ContainingType.Is("System.Text.Json.JsonSerializer")).SelectMany(call => call.TargetMethod.TypeArguments), type => type.IsOfFramework() || type.IsAnonymousType, PublicOf)
+        .Select(Spell);
 
     /// <summary>A record is found by its content, a class is not; and two records are never equal once each has a list of its own.</summary>
     private IEnumerable<string> Compared()
     {
-        return Within(Asked(Behaviour.Equate), IsComposed, type => type.IsRecord ? Array.FindAll(MembersOf(type), Counts) : null).Select(text => "equal " + text);
+        ITypeSymbol[] asked = [.. Asked(Behaviour.Equate, [.. _code.OfType<IBinaryOperation>().Where(test => test.LeftOperand.IsNull() || test.RightOperand.IsNull()).Select(test => test.Syntax)])];
+        return from record in Within(asked, IsComposed, type => type.IsRecord ? Array.FindAll(MembersOf(type), member => member is IFieldSymbol) : null)
+               let counted = Array.FindAll(record.Members, Counts)
+               where counted.Length > 0 || asked.Contains(record.Type, SymbolEqualityComparer.Default)
+               select "equal " + Spell((record.Type, counted));
 
-        // One that may be null is so in all that older commands make.
-        static bool Counts(ISymbol member) => member is IFieldSymbol { Type: { NullableAnnotation: not NullableAnnotation.Annotated } type } && (type.IsRecord || SameObjects.IsEqualByIdentity(type) || SameObjects.MayBeSharedIfEmpty(type));
+        // One that may be null, and has no initializer, is so in all that older commands make.
+        bool Counts(ISymbol member) => member is IFieldSymbol { Type: var type } field
+            && (type.NullableAnnotation != NullableAnnotation.Annotated || ObjectMember.InitializerOf(field.AssociatedSymbol ?? field) is EqualsValueClauseSyntax { Parent: not ParameterSyntax, Value: not LiteralExpressionSyntax })
+            && (SameObjects.MayBeSharedIfEmpty(type) || SameObjects.IsEqualByIdentity(type, depth: 0));
     }
 
     /// <summary>To add a name to an enum changes what <c>GetValues</c>, <c>IsDefined</c> and <c>Parse</c> make of it.</summary>
@@ -71,43 +89,45 @@ internal sealed class DeclaredFacts(MemberSummary body, Callee callee, HashSet<I
         Calls.Where(call => call.TargetMethod is { IsStatic: true, ContainingType.SpecialType: SpecialType.System_Enum })
             .SelectMany(call => call.TargetMethod.TypeArguments.Concat(call.Descendants().OfType<ITypeOfOperation>().Select(named => named.TypeOperand))),
         _ => false,
-        PublicOf);
+        PublicOf).Select(Spell);
 
     /// <summary>The same tokens divide and overflow in another way.</summary>
     private IEnumerable<string> Numbers() =>
         from member in _code.Select(use => use.Symbol()?.OriginalDefinition)
         where TypeOf(member)?.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_Double && member.IsOf(engine.Compilation)
             && !(data.Contains(member.ContainingType) && !member.IsStatic && member.IsStored())
-        select $"{member.ContainingType.Name}.{member.Name} {TypeOf(member)!.Name}";
+        select $"{member.Name} {TypeOf(member)!.Name}";
 
     /// <summary>A hidden constructor without parameters has no say in what an appended member stands for, so what is made by it may have another value.</summary>
     private IEnumerable<string> LeftBare() =>
         from made in _code.OfType<IObjectCreationOperation>().Select(creation => creation.Constructor)
         where made is { Parameters.IsEmpty: true, DeclaredAccessibility: Accessibility.Private or Accessibility.Protected, ContainingType.InstanceConstructors.Length: > 1 } && data.Contains(made.ContainingType.OriginalDefinition)
-        select Spell(made.ContainingType, MembersOf(made.ContainingType).OfType<IFieldSymbol>());
+        select Spell((made.ContainingType, Array.FindAll(MembersOf(made.ContainingType), member => member is IFieldSymbol)));
 
-    private IEnumerable<ITypeSymbol> Asked(Behaviour behaviour) => body.TypeUses.Where(use => use.Behaviour == behaviour).Select(use => callee.Resolve(use.Type));
+    private IEnumerable<ITypeSymbol> Asked(Behaviour behaviour, SyntaxNode[] except) =>
+        body.TypeUses.Where(use => use.Behaviour == behaviour && !IsIn(except, use.Step.Site)).Select(use => callee.Resolve(use.Type));
 
     /// <summary>Each type of the project that is reached, with the members that count.</summary>
     /// <param name="types">Where it begins.</param>
     /// <param name="handsOn">Whether what is done to a value of a type is done to its parts.</param>
     /// <param name="membersOf">Null for a type that does not count.</param>
-    private IEnumerable<string> Within(IEnumerable<ITypeSymbol?> types, Func<ITypeSymbol, bool> handsOn, Func<ITypeSymbol, ISymbol[]?> membersOf)
+    private IEnumerable<(ITypeSymbol Type, ISymbol[] Members)> Within(IEnumerable<ITypeSymbol?> types, Func<ITypeSymbol, bool> handsOn, Func<ITypeSymbol, ISymbol[]?> membersOf)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
-        for (var open = new Stack<ITypeSymbol>(types.OfType<ITypeSymbol>().Select(callee.Resolve)); open.Count > 0 && seen.Count < MostTypes;)
+        var open = new Queue<ITypeSymbol>(types.OfType<ITypeSymbol>().Select(callee.Resolve));
+        for (int step = 0; open.Count > 0 && step < MostSteps; step++)
         {
-            ITypeSymbol type = open.Pop();
+            ITypeSymbol type = open.Dequeue();
             IEnumerable<ITypeSymbol> inside = handsOn(type) ? type.Parts() : [];
             if (type is INamedTypeSymbol { IsAnonymousType: false } && type.IsOf(engine.Compilation) && seen.Add(type) && membersOf(type) is { } members)
             {
                 inside = members.Select(member => TypeOf(member)!);
-                yield return Spell(type, members);
+                yield return (type, members);
             }
 
             foreach (ITypeSymbol part in inside)
             {
-                open.Push(part);
+                open.Enqueue(part);
             }
         }
     }

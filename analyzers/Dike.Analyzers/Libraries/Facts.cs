@@ -3,6 +3,7 @@ using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Libraries;
 
@@ -83,7 +84,7 @@ internal static class Facts
             from finding in engine.Catalogue.Find(body.Target.Member) is null ? FindingsOf(engine, reached, search) : []
             where !finding.IsInResult
             orderby finding.Verdict
-            group finding by (finding.Fault, Premise: LeftToCallers(finding.Premise, reached)) into ofRule
+            group finding by (finding.Fault, finding.Premise) into ofRule
             select Line(ofRule.Key.Fault, ofRule.Key.Premise?.ToString() ?? "", body.IsDoubtful ? ofRule.First().AtMost(Verdict.Warning) : ofRule.First());
         IEnumerable<string> effects =
             from parameter in ((body.Target.Member as IMethodSymbol)?.Parameters ?? []).Prepend<IParameterSymbol?>(null)
@@ -112,19 +113,17 @@ internal static class Facts
             from link in pair.Node.Links.Where(IsChosen)
             from finding in In(new Exploration(engine, link.Target, CheckOptions.Defaults, next => !next.IsJudged))
             select pair.Visit.Along(link).Lead(finding) with { Premise = finding.Premise is { Role: null } ? finding.Premise : Premise.Of(link, root.Member) };
-        return In(always).Concat(gaps).Concat(chosen);
+        return In(always).Concat(gaps).Concat(chosen).Select(finding => finding.Premise is not { Role: { } role } premise || (premise.IsLeftTo(root.Member) && !HasOwn(role)) ? finding : finding with { Premise = null });
+
+        // Wherever else than from a parameter it gets an object of that type, that may be the one which is asked.
+        bool HasOwn(string role) => always.Visits.SelectMany(pair => pair.Visit.Callee.Member.IsOf(engine.Compilation) ? engine.BodyOf(pair.Visit.Callee.Member) : []).SelectMany(code => code.DescendantsAndSelf())
+            .Any(value => value.Type is { } type && Premise.NameOf(type) == role && !value.IsNull()
+                && value.Unconverted() is not IParameterReferenceOperation { Parameter.ContainingSymbol: not IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } });
 
         bool IsChosen(Link link) => link is { IsJudged: false, Edge.IsReply: false } && Premise.Of(link, root.Member) is not null;
 
         IEnumerable<Finding> In(Exploration part) => part.Findings.Concat(new StaticChanges(engine, CheckOptions.Defaults, search).In(part));
     }
-
-    /// <summary>A member that may get an object of the class by itself leaves nothing to its callers.</summary>
-    private static Premise? LeftToCallers(Premise? premise, Exploration reached) => premise?.IsLeftTo(reached.Visits[0].Visit.Callee.Member) == true
-        && !reached.Visits.Select(pair => pair.Visit).Any(visit =>
-            visit.Link is { Rivals.Length: 0 } && Premise.NameOf(visit.From!.Callee.Member.ContainingType) != premise.Class && premise.IsMetBy(visit.Callee.Member))
-            ? premise
-            : null;
 
     private static bool IsOfCaller(ReachedEffect reached) =>
         reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } });

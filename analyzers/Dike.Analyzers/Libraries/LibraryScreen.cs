@@ -26,23 +26,35 @@ internal sealed class LibraryScreen(Compilation compilation)
             .Select(row => row.Path.Replace('#', '.')),
     ];
 
+    /// <summary>Members that have a milder row than their type.</summary>
+    private static readonly HashSet<string> Mild = [.. CatalogueText.Rows.Values.Where(row => !row.IsType).Select(row => row.Path.Replace('#', '.')).Except(Grave)];
+
     private readonly HashSet<IAssemblySymbol> _seen = new(SymbolEqualityComparer.Default);
 
     /// <summary>Whether the user can have it built anew: a package has its assemblies in <c>lib/net10.0</c> or the like.</summary>
     public bool IsOfUser(IAssemblySymbol assembly) => compilation.GetMetadataReference(assembly) is var reference && (reference is CompilationReference
         || (reference is PortableExecutableReference { FilePath: { } path } && Path.GetFileName(Path.GetDirectoryName(Path.GetDirectoryName(path))) is not ("lib" or "ref")));
 
-    /// <summary>A clock, randomness or I/O that some code of an assembly of the user refers to; null if there is none, or it is a package.</summary>
-    public string? AlarmAbout(IAssemblySymbol assembly)
+    /// <summary>A clock, randomness or I/O that some code refers to, for an assembly and each one behind it, as far as they are the user's.</summary>
+    public List<(string Assembly, string Use)> AlarmsAbout(IAssemblySymbol assembly)
     {
-        if (!IsOfUser(assembly) || compilation.GetMetadataReference(assembly) is not PortableExecutableReference reference)
+        (List<(string, string)> alarms, HashSet<IAssemblySymbol> seen) = ([], new(SymbolEqualityComparer.Default));
+        for (var open = new Queue<IAssemblySymbol>([assembly]); open.Count > 0;)
         {
-            return null;
+            IAssemblySymbol next = open.Dequeue();
+            if (seen.Add(next) && !Symbols.IsFramework(next) && IsOfUser(next) && compilation.GetMetadataReference(next) is PortableExecutableReference reference)
+            {
+                using var metadata = (AssemblyMetadata)reference.GetMetadata();
+                alarms.AddRange(metadata.GetModules().SelectMany(module => UsesIn(module.GetMetadataReader(), Grave)).Where(use => !Mild.Contains(use)).Take(1).Select(use => (next.Name, use)));
+                next.Modules.SelectMany(module => module.ReferencedAssemblySymbols).ToList().ForEach(open.Enqueue);
+            }
         }
 
-        using var metadata = (AssemblyMetadata)reference.GetMetadata();
-        return metadata.GetModules().SelectMany(module => UsesIn(module.GetMetadataReader(), Grave)).Select(use => $"some code of {assembly.Name} uses {use}").FirstOrDefault();
+        return alarms;
     }
+
+    /// <summary>How a doubt begins that a reference assembly has caused.</summary>
+    public static string Unseen(string assembly) => $"the code of {assembly} cannot be seen from here";
 
     /// <summary>Why the library may not be deterministic; null if it is.</summary>
     public string? DoubtAbout(IAssemblySymbol assembly)
@@ -54,7 +66,7 @@ internal sealed class LibraryScreen(Compilation compilation)
 
         if (compilation.GetMetadataReference(assembly) is not PortableExecutableReference reference || SymbolNames.HasAttribute(assembly, "System.Runtime.CompilerServices.ReferenceAssemblyAttribute"))
         {
-            return $"the code of {assembly.Name} cannot be seen from here";
+            return Unseen(assembly.Name);
         }
 
         using var metadata = (AssemblyMetadata)reference.GetMetadata();

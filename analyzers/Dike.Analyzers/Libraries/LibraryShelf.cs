@@ -18,22 +18,30 @@ internal sealed class LibraryShelf(Compilation compilation)
     {
         Library library = _libraries.GetOrAdd(member.ContainingAssembly, assembly => new(() => Open(assembly))).Value;
         string? facts = library.Project is { } project ? OfProject(project.With(cancellation), member) : library.Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault();
-        if (facts is not null)
+        MemberSummary summary = facts is null ? new() : Facts.Read(facts, member);
+        if (facts is null && !IsMadeByCompiler(member) && library.Doubt.Value is { } doubt)
         {
-            return Facts.Read(facts, member);
+            var unknown = new Finding(Fault.Unknown, Verdict.Info, library.IsOfUser ? $"{doubt}; {ToCheck(member.ContainingAssembly.Name)}; or {Vouch()}" : $"{doubt}; {Vouch()}", []);
+            summary.Findings.Add(library.Alarms.Value.Select(alarm => Raised(unknown, alarm)).FirstOrDefault() ?? unknown);
         }
 
-        var summary = new MemberSummary();
-        if (!IsMadeByCompiler(member) && library.Doubt.Value is { } doubt)
+        // A library is compiled against reference assemblies, so its facts may not know what is seen from here.
+        for (int index = 0; facts is not null && index < summary.Findings.Count; index++)
         {
-            string advice = library.IsOfUser
-                ? $"to have it checked, let {member.ContainingAssembly.Name} reference Dike and set DikeFacts to true"
-                : $"if it is deterministic, say so with [assembly: Deterministic(\"{member.GetDocumentationCommentId()}\")]";
-            summary.Findings.Add(new Finding(Fault.Unknown, library.Alarm.Value is null ? Verdict.Info : Verdict.Warning, $"{library.Alarm.Value ?? doubt}; {advice}", []));
+            Finding said = summary.Findings[index];
+            summary.Findings[index] = said.Fault != Fault.Unknown ? said
+                : library.Alarms.Value.Where(alarm => said.Advice.StartsWith(LibraryScreen.Unseen(alarm.Assembly), StringComparison.Ordinal)).Select(alarm => Raised(said, alarm)).FirstOrDefault() ?? said;
         }
 
         return summary;
+
+        string Vouch() => $"if it is deterministic, say so with [assembly: Deterministic(\"{member.GetDocumentationCommentId()}\")]";
+
+        Finding Raised(Finding unknown, (string Assembly, string Use) alarm) =>
+            unknown with { Verdict = Verdict.Warning, Advice = $"some code of {alarm.Assembly} uses {alarm.Use}; {ToCheck(facts is null ? member.ContainingAssembly.Name : alarm.Assembly)}; or {Vouch()}" };
     }
+
+    private static string ToCheck(string project) => $"to have it checked, let {project} reference Dike and set DikeFacts to true";
 
     /// <summary>Automatic accessors, and the constructor of a struct that has none.</summary>
     private static bool IsMadeByCompiler(ISymbol member) =>
@@ -55,8 +63,8 @@ internal sealed class LibraryShelf(Compilation compilation)
             ? new DeterminismEngine(source, types)
             : null;
         var screen = new LibraryScreen(compilation);
-        return new Library(project, Facts.Of(assembly), screen.IsOfUser(assembly), new(() => screen.DoubtAbout(assembly)), new(() => screen.AlarmAbout(assembly)));
+        return new Library(project, Facts.Of(assembly), screen.IsOfUser(assembly), new(() => screen.DoubtAbout(assembly)), new(() => screen.AlarmsAbout(assembly)));
     }
 
-    private sealed record Library(DeterminismEngine? Project, ILookup<string, string> Facts, bool IsOfUser, Lazy<string?> Doubt, Lazy<string?> Alarm);
+    private sealed record Library(DeterminismEngine? Project, ILookup<string, string> Facts, bool IsOfUser, Lazy<string?> Doubt, Lazy<List<(string Assembly, string Use)>> Alarms);
 }

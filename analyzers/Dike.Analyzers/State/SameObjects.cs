@@ -2,6 +2,7 @@ using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Faults;
 using Dike.Analyzers.Libraries;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -37,7 +38,8 @@ internal static class SameObjects
                 AddCall(call, body);
                 break;
             case OperationKind.PropertyReference when operation is IPropertyReferenceOperation { Arguments.Length: 1 } entry
-                && entry.Arguments[0] is { Parameter.OriginalDefinition.Type: ITypeParameterSymbol, Value: var key } && entry.Property.IsOfFramework() && !IsSorted(entry.Instance) && IsEqualByIdentity(key.Type):
+                && entry.Arguments[0] is { Parameter.OriginalDefinition.Type: ITypeParameterSymbol, Value: var key } && entry.Property.IsOfFramework() && !IsSorted(entry.Instance) && IsEqualByIdentity(key.Type)
+                && !MayHaveComparer(entry.Instance, key.Type, body):
                 Compare(entry, key, body.Aliases.Of(entry.Instance).Enter(key.Type), body);
                 break;
         }
@@ -49,16 +51,16 @@ internal static class SameObjects
     private static void AddCall(IInvocationOperation call, BodyCollector body)
     {
         IMethodSymbol method = call.TargetMethod;
-        if (method.Name is nameof(Equals) or nameof(ReferenceEquals) && (method.IsOfFramework() || method.IsImplicitlyDeclared) && call.Arguments.Length == (method.IsStatic ? 2 : 1))
+        if (method.Name is nameof(Equals) or nameof(ReferenceEquals) && (method.IsOfFramework() || IsOfCompiler(method)) && call.Arguments.Length == (method.IsStatic ? 2 : 1))
         {
             if (method.Name == nameof(ReferenceEquals) || IsEqualByIdentity(call.Subject()!.Unconverted().Type))
             {
                 Compare(call, call.Subject()!, call.Arguments.Last().Value, body);
             }
         }
-        else if (Searching.Contains(method.Name) && method.IsOfFramework() && (method.Name is "ContainsValue" or "IndexOfValue" || !IsSorted(call.Subject()))
+        else if ((Searching.Contains(method.Name) || AddsKey(method)) && method.IsOfFramework() && (method.Name is "ContainsValue" or "IndexOfValue" || !IsSorted(call.Subject()))
             && call.Arguments.FirstOrDefault(argument => argument.Parameter is { RefKind: RefKind.None, OriginalDefinition.Type: ITypeParameterSymbol }) is { Value: var sought }
-            && IsEqualByIdentity(sought.Type))
+            && IsEqualByIdentity(sought.Type) && !MayHaveComparer(call.Subject(), sought.Type, body))
         {
             Compare(call, sought, body.Aliases.Of(call.Subject()).Enter(sought.Type), body);
         }
@@ -68,6 +70,8 @@ internal static class SameObjects
             Compare(call, item, [.. body.Aliases.Of(call.Subject()).Enter(item)], [.. body.Aliases.Of(other).Enter(item)], body);
         }
     }
+
+    private static bool AddsKey(IMethodSymbol method) => method.Name == "Add" && method.ContainingType.Name is var name && (name.EndsWith("Set", StringComparison.Ordinal) || name.EndsWith("Dictionary", StringComparison.Ordinal));
 
     /// <summary>Where a value stands, or has stood until it was taken out.</summary>
     private static Alias[] PlacesOf(IOperation value, BodyCollector body) => body.Aliases.Of(value) is { Length: > 0 } places ? places :
@@ -111,13 +115,20 @@ internal static class SameObjects
         _ => false,
     };
 
-    private static bool GoesByArray(ITypeSymbol? type, int depth = RecordDepth) => IsImmutableArray(type) || FieldsCompared(type, depth).Any(field => MayBeSharedIfEmpty(field.Type) || GoesByArray(field.Type, depth - 1));
+    private static bool GoesByArray(ITypeSymbol? type, int depth = RecordDepth) => IsImmutableArray(type) || PartsCompared(type, depth).Any(part => MayBeSharedIfEmpty(part) || GoesByArray(part, depth - 1));
 
-    /// <summary>None unless it is a record whose <c>Equals</c> the compiler writes.</summary>
-    private static IEnumerable<IFieldSymbol> FieldsCompared(ITypeSymbol? type, int depth) =>
-        type is { IsRecord: true } && depth > 0 && type.Methods(nameof(Equals)).All(method => method.IsImplicitlyDeclared || method.IsOfFramework())
-            ? type.Levels().SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic && !field.Type.IsSame(type))
+    /// <summary>None unless it is a record whose <c>Equals</c> the compiler writes. Of a compiled struct only that tells that it is a record.</summary>
+    private static IEnumerable<ITypeSymbol> PartsCompared(ITypeSymbol? type, int depth) =>
+        depth > 0 && type?.IsOfFramework() == false && type.Methods(nameof(Equals)).Where(method => !method.IsOfFramework()).ToArray() is { Length: > 0 } own && own.All(IsOfCompiler)
+            ? type.Levels().SelectMany(level => level.GetMembers()).Select(StateTypes.StoredIn).OfType<ITypeSymbol>().Where(part => !part.IsSame(type))
             : [];
+
+    private static bool IsOfCompiler(IMethodSymbol method) => method.IsImplicitlyDeclared || SymbolNames.HasAttribute(method, KnownNames.CompilerGenerated);
+
+    /// <summary>Whether the class that has a set or dictionary gives any a comparer for such keys.</summary>
+    private static bool MayHaveComparer(IOperation? collection, ITypeSymbol? key, BodyCollector body) => collection?.Unconverted() is IMemberReferenceOperation { Type.Name: not ("List" or "Queue" or "Stack") } held
+        && held.Member.ContainingType.GetMembers().Where(member => member.IsOf(body.Engine.Compilation) && (member.IsSame(held.Member) || member is IMethodSymbol { MethodKind: MethodKind.Constructor }))
+            .SelectMany(member => body.Engine.BodyOf(member)).SelectMany(code => code.Descendants()).Any(made => made.Given("IEqualityComparer")?.Type.Mentions(key) == true);
 
     private static void Compare(IOperation test, ITypeSymbol? type, Alias[] ones, Alias[] rest, BodyCollector body)
     {
@@ -149,7 +160,7 @@ internal static class SameObjects
 
     /// <summary>An immutable array is equal to itself alone, and so is a record that holds one, or an object without an <c>Equals</c>.</summary>
     private static bool IsEqualByParts(ITypeSymbol? type, int depth = RecordDepth) =>
-        IsImmutableArray(type) || FieldsCompared(type, depth).Any(field => MayBeSharedIfEmpty(field.Type) || IsEqualByIdentity(field.Type, depth - 1));
+        IsImmutableArray(type) || PartsCompared(type, depth).Any(part => MayBeSharedIfEmpty(part) || IsEqualByIdentity(part, depth - 1));
 
     public static bool IsEqualByIdentity(ITypeSymbol? type, int depth = RecordDepth) => IsEqualByParts(type, depth)
         || (type is { TypeKind: TypeKind.Class, IsAbstract: false } && !type.AllInterfaces.Any(role => role.Is("System.IEquatable`1")) && !type.Methods(nameof(Equals)).Any(method => method.IsOverride));

@@ -55,11 +55,11 @@ internal sealed class StateTypes(Compilation compilation, KnownTypes types)
         return found;
     }
 
-    /// <summary>Of a compiled class the fields behind properties are not seen.</summary>
-    private static ITypeSymbol? StoredIn(ISymbol member) => member switch
+    /// <summary>The type of what a member holds; null if that is nothing, or transient. Of a compiled class the fields behind properties are not seen.</summary>
+    public static ITypeSymbol? StoredIn(ISymbol member) => member switch
     {
         IFieldSymbol { IsStatic: false } field when !field.IsTransient() => field.Type,
-        IPropertySymbol { IsStatic: false, DeclaringSyntaxReferences.IsEmpty: true, IsImplicitlyDeclared: false } property when property.IsStored() && !property.IsTransient() => property.Type,
+        IPropertySymbol { IsStatic: false, DeclaringSyntaxReferences.IsEmpty: true, IsImplicitlyDeclared: false, Name: not KnownNames.EqualityContract } property when property.IsStored() && !property.IsTransient() => property.Type,
         _ => null,
     };
 

@@ -75,7 +75,7 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
     /// <param name="usual">That default.</param>
     private bool Copies(IMethodSymbol constructor, string? usual) => TakesItsLike(constructor) && new MemberCopy(member.Name, constructor.Parameters[0].Name, usual, values) is var copy && (constructor.IsImplicitlyDeclared
         || (ChangesIn(constructor) is { Length: > 0 } changes
-            ? changes.All(copy.IsMadeAt)
+            ? changes.All(change => copy.IsMadeAt(change, member.Initializer is not EqualsValueClauseSyntax first || values.Of(first.Value) == PlainValues.Null))
             : ArgumentsOf(constructor)?.Arguments.Any(argument => copy.Is(argument.Expression)) == true || (!IsDeclaredBeside(constructor) && calls.Next(constructor) is { } next && Copies(next, usual))));
 
     private bool IsDeclaredBeside(IMethodSymbol constructor) => SymbolEqualityComparer.Default.Equals(constructor.ContainingType, member.Symbol.ContainingType);

@@ -18,8 +18,9 @@ internal sealed class MemberCopy(string member, string original, string? usual, 
     private bool IsNull => usual == values.Final(PlainValues.Null);
 
     /// <param name="change">Where the constructor changes the member.</param>
-    public bool IsMadeAt(SyntaxNode change) => Is(ParameterUses.AlwaysGivenTo(change) ?? (IsEmpty ? FilledFrom(change) : null))
-        || (IsNull && change.FirstAncestorOrSelf<IfStatementSyntax>() is { Else: null } check && HoldsForNull(check.Condition) == false);
+    /// <param name="startsAsNull">Whether no initializer gives it anything else.</param>
+    public bool IsMadeAt(SyntaxNode change, bool startsAsNull) => Is(ParameterUses.AlwaysGivenTo(change) ?? (IsEmpty ? FilledFrom(change) : null))
+        || (IsNull && startsAsNull && change.FirstAncestorOrSelf<IfStatementSyntax>() is { Else: null } check && HoldsForNull(check.Condition) == false);
 
     public bool Is(ExpressionSyntax? value) => value switch
     {
@@ -33,6 +34,7 @@ internal sealed class MemberCopy(string member, string original, string? usual, 
         ConditionalExpressionSyntax choice when HoldsForNull(choice.Condition) is { } isFirst =>
             IsNull ? (isFirst ? choice.WhenTrue : choice.WhenFalse).IsKind(SyntaxKind.NullLiteralExpression) : Is(isFirst ? choice.WhenFalse : choice.WhenTrue),
         BinaryExpressionSyntax { OperatorToken.ValueText: "??" } fallback => IsEmpty && Is(fallback.Left),
+        ParenthesizedExpressionSyntax inner => Is(inner.Expression),
         CastExpressionSyntax cast => Is(cast.Expression),
         WithExpressionSyntax { Initializer.Expressions.Count: 0 } copy => Is(copy.Expression),
         _ => false,
@@ -43,13 +45,13 @@ internal sealed class MemberCopy(string member, string original, string? usual, 
         ?? ((collection.Parent as MemberAccessExpressionSyntax)?.Parent is InvocationExpressionSyntax { ArgumentList.Arguments.Count: 1 } call ? call.ArgumentList.Arguments[0].Expression : null);
 
     private static bool KeepsContent(SimpleNameSyntax method) => method.Identifier.ValueText is var name
-        && (name is "Select" or "ConvertAll" or "Clone" or "Copy" or "DeepClone" or "DeepCopy" || name.StartsWith("To", StringComparison.Ordinal));
+        && (name is "Select" or "Where" or "ConvertAll" or "Clone" or "Copy" or "DeepClone" or "DeepCopy" || name.StartsWith("To", StringComparison.Ordinal));
 
     private static bool? HoldsForNull(PatternSyntax pattern) => pattern switch
     {
         ConstantPatternSyntax constant when constant.Expression.IsKind(SyntaxKind.NullLiteralExpression) => true,
         UnaryPatternSyntax negated => !HoldsForNull(negated.Pattern),
-        RecursivePatternSyntax => false,
+        RecursivePatternSyntax or DeclarationPatternSyntax => false,
         _ => null,
     };
 
@@ -60,7 +62,11 @@ internal sealed class MemberCopy(string member, string original, string? usual, 
     private bool? HoldsForNull(ExpressionSyntax condition) => condition switch
     {
         IsPatternExpressionSyntax test when IsOriginal(test.Expression) => HoldsForNull(test.Pattern),
-        BinaryExpressionSyntax { OperatorToken.ValueText: "==" or "!=" } test when IsOriginal(test.Left) && test.Right.IsKind(SyntaxKind.NullLiteralExpression) => test.IsKind(SyntaxKind.EqualsExpression),
+        ParenthesizedExpressionSyntax inner => HoldsForNull(inner.Expression),
+        BinaryExpressionSyntax { OperatorToken.ValueText: "==" or "!=" } test when IsTested(test.Left, test.Right) || IsTested(test.Right, test.Left) => test.IsKind(SyntaxKind.EqualsExpression),
+        BinaryExpressionSyntax { OperatorToken.ValueText: ">" or "<" or ">=" or "<=", Left: ConditionalAccessExpressionSyntax part } when IsOriginal(part.Expression) => false,
         _ => null,
     };
+
+    private bool IsTested(ExpressionSyntax value, ExpressionSyntax against) => IsOriginal(value) && against.IsKind(SyntaxKind.NullLiteralExpression);
 }

@@ -64,6 +64,8 @@ public sealed class LibraryTests
     [InlineData("Ticket.OpenOr(new Fixed())", "DIKE0001 A → Ticket.OpenOr → Ticket.Open → SystemClock.Now")]
     [InlineData("Ticket.Loud(new Fixed())", "DIKE0001 A → Ticket.Loud → Environment.TickCount")]
     [InlineData("Ticket.Open(new Late())", "DIKE0001 A → Late.Now")]
+    [InlineData("new Stamper().Skew(new Fixed())", "DIKE0001 A → Stamper.Skew → Ticket.Open → SystemClock.Now")]
+    [InlineData("new Fixed().Now() + (Ticket.TryGet(out IClock clock) ? Ticket.Open(clock) : 0)", "DIKE0001 A → Ticket.Open → SystemClock.Now")]
     public async Task ImplementationOfALibrary_CountsForWhoCanGiveIt(string value, string expected)
     {
         CSharpCompilation library = Library("""
@@ -77,7 +79,9 @@ public sealed class LibraryTests
                 public static int OpenOr(IClock? clock) => Open(clock ?? new SystemClock());
                 public static int Loud(IClock clock) => clock.Now() + Environment.TickCount;
                 public static IClock Usual() => new SystemClock();
+                public static bool TryGet(out IClock clock) => (clock = Usual()) != null;
             }
+            public sealed class Stamper { readonly IClock own = Ticket.Usual(); public int Skew(IClock clock) => Ticket.Open(clock) - Ticket.Open(own); }
             """);
         string members = $"[Command] public int A() => {value}; class Fixed : IClock {{ public int Now() => 1; }} class Late : IClock {{ public int Now() => Environment.TickCount; }}";
 
@@ -91,11 +95,15 @@ public sealed class LibraryTests
     [InlineData("readonly List<Invoice> all = []; [Query] public bool A() => all[0].IsOpen;", "DIKE0063 A → Invoice.IsOpen → Status and Open")]
     [InlineData("Book? book; [Query] public bool A() => book!.IsOpen();", "DIKE0063 A → Book.IsOpen → Invoice.IsOpen → Status and Open")]
     [InlineData("[Query] public bool A() => new Invoice(Status.Open).IsOpen;", "")]
+    [InlineData("Tags held; [Query] public bool A(Tags given) => held == given;", "DIKE0063 A → held and a new value")]
+    [InlineData("Sum held; [Query] public bool A(Sum given) => held.Equals(given);", "")]
     public async Task ComparisonByIdentity_InALibrary_CountsIfTheStateHoldsItsClass(string members, string expected)
     {
         CSharpCompilation library = Library("""
             public sealed class Status(int id) { public static readonly Status Open = new(1); public int Id { get; } = id; }
             public sealed record Invoice(Status Status) { public bool IsOpen => Status == Status.Open; }
+            public readonly record struct Tags(int[] All);
+            public readonly record struct Sum(long Cents);
             public sealed record Book(Invoice Last) { public bool IsOpen() => Last.IsOpen; }
             """);
 
@@ -107,6 +115,7 @@ public sealed class LibraryTests
     [InlineData("bin/Release/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Warning, "uses System.DateTime.UtcNow; to have it checked, let Library reference Dike")]
     [InlineData("bin/Release/net10.0", "new ThreadLocal<int>()", DiagnosticSeverity.Info, "; to have it checked, let Library reference Dike")]
     [InlineData("library/1.0.0/lib/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Info, "; if it is deterministic, say so")]
+    [InlineData("bin/Release/net10.0", "Environment.NewLine", DiagnosticSeverity.Info, "; or if it is deterministic, say so")]
     public async Task ProjectWithoutFacts_ThatReadsAClockSomewhere_IsWarnedOf(string folder, string value, DiagnosticSeverity severity, string advice)
     {
         PortableExecutableReference library = Compiled(Library($"public static class Rules {{ public static int One() => 1; static object Other() => {value}; }}"), path: $"{folder}/Library.dll");
@@ -115,6 +124,21 @@ public sealed class LibraryTests
 
         Assert.Equal(("DIKE0007", severity), (said.Id, said.Severity));
         Assert.Contains(advice, said.GetMessage(null), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("DEBUG", "let Outer reference Dike")]
+    [InlineData(FactsGenerator.Always, "let Library reference Dike")]
+    public async Task ProjectWithoutFacts_BehindAnother_IsWarnedOf(string symbol, string advice)
+    {
+        CSharpCompilation inner = Library(Helpers);
+        CSharpCompilation outer = Library("public static class Outer { public static int Of() => Rules.Stamp(); }").WithAssemblyName("Outer").AddReferences(Compiled(inner, isReference: true));
+
+        Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source("[Command] public int A() => Outer.Of();"))
+            .AddReferences(Compiled(inner, path: "bin/Release/net10.0/Library.dll"), Compiled(WithFacts(outer, symbol), path: "bin/Release/net10.0/Outer.dll"))));
+
+        Assert.Equal(("DIKE0007", DiagnosticSeverity.Warning), (said.Id, said.Severity));
+        Assert.Contains($"some code of Library uses System.Environment.TickCount; to have it checked, {advice}", said.GetMessage(null), StringComparison.Ordinal);
     }
 
     [Theory]

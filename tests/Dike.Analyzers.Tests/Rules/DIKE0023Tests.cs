@@ -163,7 +163,7 @@ public sealed class DIKE0023Tests
             [StateMachine] partial class M
             {
                 [Command] public void Fail() => throw new LimitException();
-                [Command] public Reply Print(Line line, Own own) => Reply.Reject("known", $"{line} is listed");
+                [Command] public Reply Print(Line line, Own own) => Reply.Reject($"{line} is listed");
                 [Command] public void Ensure() => Any.Throw<LimitException>();
                 [Command] public string Generic(Sku sku) => Any.Text(sku);
                 [Command] public string Listed(Cart cart) => $"{cart}";
@@ -178,7 +178,8 @@ public sealed class DIKE0023Tests
     }
 
     [Theory]
-    [InlineData("(string Code) {", "(string Code) { public List<int> All { get; init; } = [];", "Anonymous Drop Json Pair")]
+    [InlineData("(string Code) {", "(string Code) { public List<int> All { get; init; } = [];", "Anonymous Drop Json Nested Pair")]
+    [InlineData("(string Code) {", "(string Code) { public List<int>? All { get; init; } = [];", "Anonymous Drop Json Nested Pair")]
     [InlineData("(string Code) {", "(string Code) { public List<int>? All { get; init; }", "Anonymous Json Pair")]
     [InlineData("(string Code) {", "(string Code) { public int Size { get; init; }", "Anonymous Json Pair")]
     [InlineData("(int Width, int Depth)", "(int Depth, int Width)", "Order")]
@@ -192,6 +193,7 @@ public sealed class DIKE0023Tests
         using UserProject project = await UserProject.ShippedAsync("""
             #pragma warning disable DIKE0032, DIKE0047
             public record Sku(string Code) { }
+            public record Line(Sku? Of);
             record Box(int Width, int Depth);
             record Tag;
             enum Tier { Basic, Gold }
@@ -202,6 +204,9 @@ public sealed class DIKE0023Tests
                 List<Sku> all = []; Job? job;
                 [Command] public bool Drop(string code) => all.Remove(new Sku(code));
                 [Command] public void Keep(Sku sku) => all.Add(sku);
+                [Command] public bool Has() => all[0] != null;
+                [Command] public bool Nested(Line one, Line other) => one == other;
+                [Command] public Reply Refuse(int tier) => tier > 0 ? Reply.Reject("no", $"{all[0]} {(Tier)tier}") : throw new FormatException($"{all[0]} {(Tier)tier}");
                 [Command] public string Pair() => $"{KeyValuePair.Create("a", all[0])}";
                 [Command] public string Anonymous() => $"{new { First = all[0] }}";
                 [Command] public string Json() => System.Text.Json.JsonSerializer.Serialize(all);

@@ -45,6 +45,8 @@ public sealed class DIKE0063Tests
     [InlineData("record Key(IReadOnlyList<int> Parts); readonly List<Key> keys = []; [Command] public bool A(int[] parts) => [|keys.Remove(new(parts.ToArray()))|];")]
     [InlineData("[Command] public bool A(ImmutableArray<int> next) => [|before == next|];")]
     [InlineData("public sealed class Stage { public int N { get; private set; } public static readonly Stage Open = new(); } Stage stage = new(); [Command] public bool A() => [|stage == Stage.Open|];")]
+    [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly HashSet<Key> keys = []; [Command] public bool A(int[] parts) => [|keys.Add(new Key(1, [.. parts]))|];")]
+    [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly Dictionary<Key, int> uses = []; [Command] public void A(int[] parts) => [|uses.Add(new Key(1, [.. parts]), 1)|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]
@@ -73,5 +75,8 @@ public sealed class DIKE0063Tests
     [InlineData("record Key(int Id, int[]? Parts = null); readonly List<Key> keys = []; [Command] public bool A(int id) => keys.Remove(new Key(id));")]
     [InlineData("[Command] public bool A(Item given) => given == first || items.Remove(given);")]
     [InlineData("record Key(int[] Parts); readonly List<Key> keys = []; [Command] public void A() { foreach (Key key in keys.ToArray()) keys.Remove(key); }")]
+    [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly List<Key> keys = []; [Command] public void A(int[] parts) => keys.Add(new Key(1, [.. parts]));")]
+    [InlineData("readonly Dictionary<ImmutableArray<int>, int> uses = new(EqualityComparer<ImmutableArray<int>>.Create((a, b) => a.SequenceEqual(b), a => a.Length)); "
+        + "[Command] public int A(ImmutableArray<int> key) => uses.TryAdd(key, 1) ? 0 : uses[key];")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
 }

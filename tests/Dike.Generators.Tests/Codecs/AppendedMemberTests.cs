@@ -50,6 +50,10 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A.ConvertAll(one => one);» } " + Settable + " «public List<int> A = [];» }", "A: []")]
     [InlineData("class T { public T() { } public T(int z«, params int[] a») { Z = z; «A = a;» } " + Settable + " «public int[] A = [];» }", "A: []")]
     [InlineData("class T { public T(int z) «: this(z, default)» { Z = z; } «T(int z, int? a) { Z = z; A = a ?? 5; }» " + Settable + " «public int A;» }", "A: 5")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = (null != other.A) ? [.. other.A] : null;» } " + Settable + " «public List<int>? A;» }", "A: null")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A is T some ? new T(some) : null;» } " + Settable + " «public T? A;» }", "A: null")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A?.Count > 0 ? [.. other.A] : null;» } " + Settable + " «public List<int>? A;» }", "A: null")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A?.Where(one => one > 0).ToList() ?? [];» } " + Settable + " «public List<int> A = [];» }", "A: []")]
     public void Import_MemberThatAConstructorFillsWasAppended_IsAsInAReplayAndNothingIsRefused(string types, string pattern) => AssertAppended(types, pattern);
 
     [Theory]
@@ -115,6 +119,7 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T() { } public T(int z«, params int[] a») { Z = z; «A = a;» } " + Settable + " «public int[]? A;» }")]
     [InlineData("class T { public T(int z) «: this(z, default)» { Z = z; } «T(int z, DateTime a) { Z = z; A = a; }» " + Settable + " «public DateTime? A;» }")]
     [InlineData("record T(int Z«, [System.Runtime.CompilerServices.CallerMemberName] string A = \"\"») { public int Z { get; set; } = Z; }")]
+    [InlineData("class T { public T(int z«, List<int>? a = null») { Z = z; «A = a;» } public T(T other) { Z = other.Z; «if (other.A != null) A = [.. other.A];» } " + Settable + " «public List<int>? A = [];» }")]
     public void Contract_MemberThatAReaderCannotMakeUp_HasNoValueInOldData(string types) =>
         Assert.Matches(@"\nM member \{T\}\.A \| 2 \| [^=\n]+\n", Builds(types, "").Next.Contract.Text);
 
