@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Analyzers.Contracts;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
 using Dike.Analyzers.State;
@@ -22,7 +21,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
-        DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor,
+        DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -40,13 +39,16 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
             if (KnownTypes.IfMachinesIn(start.Compilation) is { } types)
             {
                 var names = new Lazy<MachineNames>(() => new(types, start.Compilation));
-                var unseen = new UnseenMembers(start.Compilation);
-                start.RegisterSymbolAction(symbol => OnType(symbol, types, names, unseen), SymbolKind.NamedType);
+                start.RegisterSymbolAction(symbol => OnType(symbol, types, names), SymbolKind.NamedType);
                 var machines = new Lazy<IReadOnlyList<StateParts>>(() =>
                     [.. types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Select(type => new StateParts(MachineShape.Of(type, types.MachineAttribute(type)!, start.Compilation)))]);
                 var states = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() =>
                     StateTypes.Behind(types.MachinesIn(start.Compilation.Assembly.GlobalNamespace), start.Compilation).OfType<INamedTypeSymbol>().ByFile());
                 start.RegisterSemanticModelAction(file => OnFile(file, states.Value, machines));
+                if (DIKE0069_GeneratedCodeUnseen.MayApply(start.Compilation))
+                {
+                    start.RegisterCompilationEndAction(end => OnEnd(end, types, names));
+                }
             }
         });
     }
@@ -65,7 +67,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    private static void OnType(SymbolAnalysisContext context, KnownTypes types, Lazy<MachineNames> names, UnseenMembers unseen)
+    private static void OnType(SymbolAnalysisContext context, KnownTypes types, Lazy<MachineNames> names)
     {
         var type = (INamedTypeSymbol)context.Symbol;
         if (types.MachineAttribute(type) is not { } attribute)
@@ -74,13 +76,25 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         }
 
         var machine = MachineShape.Of(type, attribute, context.Compilation);
-        foreach (Diagnostic fault in Check(machine, names.Value, unseen, context.CancellationToken))
+        foreach (Diagnostic fault in Check(machine, names.Value))
         {
             context.ReportDiagnostic(fault);
         }
     }
 
-    private static IEnumerable<Diagnostic> Check(MachineShape machine, MachineNames names, UnseenMembers unseen, CancellationToken cancellation)
+    private static void OnEnd(CompilationAnalysisContext context, KnownTypes types, Lazy<MachineNames> names)
+    {
+        foreach (INamedTypeSymbol type in types.MachinesIn(context.Compilation.Assembly.GlobalNamespace))
+        {
+            var machine = MachineShape.Of(type, types.MachineAttribute(type)!, context.Compilation);
+            if (DIKE0069_GeneratedCodeUnseen.Check(machine, context.Compilation, context.CancellationToken) is { } fault && Check(machine, names.Value).All(other => other.DefaultSeverity != DiagnosticSeverity.Error))
+            {
+                context.ReportDiagnostic(fault);
+            }
+        }
+    }
+
+    private static IEnumerable<Diagnostic> Check(MachineShape machine, MachineNames names)
     {
         IEnumerable<Diagnostic> ofClass = DIKE0014_MachineClass.Check(machine, names);
         List<TypePart> parts = TypePart.AllOf(machine);
@@ -92,7 +106,6 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0010_MachineMustBePartial.Check(machine))
                 .Concat(DIKE0011_AsyncHandler.Check(machine))
                 .Concat(DIKE0012_TypeNotSerializable.Check(machine))
-                .Concat(unseen.Of(machine, parts, cancellation).Select(one => DIKE0012_TypeNotSerializable.OfUnseen(one.Member, one.Path, one.Location)))
                 .Concat(DIKE0013_HandlerSignature.Check(machine))
                 .Concat(DIKE0016_StaticState.Check(machine))
                 .Concat(DIKE0019_PrivateStateUnseen.Check(parts))

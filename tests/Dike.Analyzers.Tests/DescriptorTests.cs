@@ -34,7 +34,8 @@ public sealed class DescriptorTests
     }
 
     public static TheoryData<string> RulesOfHandlers { get; } =
-        [.. Descriptors.Where(descriptor => descriptor.Category != RuleCategory.Contract).Select(descriptor => descriptor.Id).Where(id => id is "DIKE0006" or "DIKE0007" or "DIKE0018" || string.CompareOrdinal(id, "DIKE0030") >= 0)];
+        [.. Descriptors.Where(descriptor => descriptor.Category != RuleCategory.Contract).Select(descriptor => descriptor.Id).Where(id => id is "DIKE0006" or "DIKE0007" or "DIKE0018" || string.CompareOrdinal(id, "DIKE0030") >= 0)
+            .Where(id => id != DIKE0069_GeneratedCodeUnseen.Id)];
 
     /// <summary>These pages show members of a machine: the wrong ones are reported on just the lines that say so, the right ones not at all.</summary>
     [Theory]

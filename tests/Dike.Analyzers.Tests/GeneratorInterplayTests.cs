@@ -46,49 +46,14 @@ public sealed class GeneratorInterplayTests
         Assert.Equal("DIKE0014", Assert.Single(diagnostics).Id);
     }
 
-    /// <summary>Our generator takes such a class for empty, and would write nothing of it; of such a struct it makes a stub.</summary>
-    [Theory]
-    [InlineData("public partial class Count; Count? held;", "partial class Count { readonly int value; bool isSet; }", "Member 'isSet' of 'Count' cannot be serialized: held.isSet: another generator")]
-    [InlineData("public partial struct Count; List<Count> held = [];", "partial struct Count { public int Value { get; } }", "Member 'Value' of 'Count'")]
-    [InlineData("public partial struct Count; [Command] public void Put(Count count) { }", "partial struct Count { public int Value; }", "Member 'Value' of 'Count'")]
-    [InlineData("public partial record Count(int Id); [Query] public Count? Read() => null;", "partial record Count { public int Value; }", "Member 'Value' of 'Count'")]
-    [InlineData("public partial class Base; public class Count : Base { public int Value; } Count? held;", "partial class Base { public int Id; }", "Member 'Id' of 'Base'")]
-    [InlineData("int own;", "int added;", "Member 'added' of 'Auction' cannot be serialized: another generator")]
-    [InlineData("public partial record Count(int Id); Count? held;", "partial record Count { [Dike.Transient] int? kept; static int most; public int Twice => 2 * Id; }", "")]
-    public async Task Member_ThatAnotherGeneratorDeclares_IsRefused(string members, string added, string expected)
-    {
-        ImmutableArray<Diagnostic> said = await GenerateAndAnalyzeAsync(members, $"partial class Auction {{ {added} }}");
-
-        Assert.Equal(Math.Sign(expected.Length), said.Length);
-        Assert.All(said, one => Assert.StartsWith("DIKE0012 File0.cs " + expected, $"{one.Id} {one.Location.SourceTree!.FilePath} {one.GetMessage(null)}", StringComparison.Ordinal));
-    }
-
-    /// <summary>An editor runs generators when a file is saved, and analyzers at each key.</summary>
-    [Fact]
-    public async Task Member_ThatWasTypedSinceTheGeneratorRan_IsNotRefused()
-    {
-        CSharpCompilation stale = Generate("public partial record Count(int Id); Count? held;", "");
-        SyntaxTree typed = CSharpSyntaxTree.ParseText("partial class Auction { int more; }", AnalyzerRun.Parse, "More.cs", cancellationToken: TestContext.Current.CancellationToken);
-
-        Assert.Empty(await AnalyzerRun.DiagnosticsAsync(stale.AddSyntaxTrees(typed)));
-    }
-
-    private static Task<ImmutableArray<Diagnostic>> GenerateAndAnalyzeAsync(string members, string ofOther = "") => AnalyzerRun.DiagnosticsAsync(Generate(members, ofOther));
-
-    private static CSharpCompilation Generate(string members, string ofOther)
+    private static async Task<ImmutableArray<Diagnostic>> GenerateAndAnalyzeAsync(string members)
     {
         CSharpCompilation compilation = AnalyzerRun.Compile(Verify.InMachine(members));
-        var options = new GeneratorDriverOptions(baseDirectory: Path.Combine(Path.GetTempPath(), "obj"));
-        CSharpGeneratorDriver.Create([new DikeGenerator().AsSourceGenerator(), new OtherGenerator(ofOther).AsSourceGenerator()], parseOptions: AnalyzerRun.Parse, driverOptions: options)
+        CSharpGeneratorDriver.Create([new DikeGenerator().AsSourceGenerator()], parseOptions: AnalyzerRun.Parse)
             .RunGeneratorsAndUpdateCompilation(compilation, out Compilation generated, out ImmutableArray<Diagnostic> diagnostics, TestContext.Current.CancellationToken);
         Assert.Empty(diagnostics);
-        Assert.True(generated.SyntaxTrees.Count() > 2, "The generator made nothing.");
+        Assert.True(generated.SyntaxTrees.Count() > 1, "The generator made nothing.");
         Assert.Empty(generated.GetDiagnostics(TestContext.Current.CancellationToken).Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error));
-        return (CSharpCompilation)generated;
-    }
-
-    private sealed class OtherGenerator(string text) : IIncrementalGenerator
-    {
-        public void Initialize(IncrementalGeneratorInitializationContext context) => context.RegisterSourceOutput(context.CompilationProvider, (output, _) => output.AddSource("Other.g.cs", text));
+        return await AnalyzerRun.DiagnosticsAsync((CSharpCompilation)generated);
     }
 }

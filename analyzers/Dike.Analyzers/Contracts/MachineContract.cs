@@ -37,6 +37,10 @@ internal sealed class MachineContract
     /// <summary>Whoever records a harmless change must not record a break along with it, so beside one nothing else is said.</summary>
     private bool IsBroken => _changes.Any(change => change.Verdict == ChangeVerdict.Incompatible);
 
+    /// <summary>The contract that the generator has written for a machine; empty for a stub, null if there is none.</summary>
+    public static string? GeneratedFor(MachineModel model, Compilation compilation) =>
+        (compilation.Assembly.GetTypeByMetadataName(model.Interface.Replace("global::", "").Replace("@", ""))?.GetMembers("Contract").FirstOrDefault() as IFieldSymbol)?.ConstantValue as string;
+
     public IEnumerable<Diagnostic> ChangesOfData() => Say(
         IsBroken ? _changes.Where(change => change.Verdict == ChangeVerdict.Incompatible)
         : _changes.Count == 0 && FindLack() is { } lack ? [new ContractChange(ChangeVerdict.Compatible, lack, "")]
@@ -63,7 +67,7 @@ internal sealed class MachineContract
     private static ContractSheet LinesOf(MachineModel model, Compilation compilation)
     {
         ContractSheet own = ContractLines.Of(model);
-        return UnseenMembers.GeneratedFor(model, compilation) is { } text && new ContractSet(text).Find(own.Machine) is { } generated
+        return GeneratedFor(model, compilation) is { } text && new ContractSet(text).Find(own.Machine) is { } generated
             ? new ContractSheet(own.Machine, own.Lines.Where(line => line.Kind != LineKind.Trial).Concat(generated.Lines.Where(line => line.Kind == LineKind.Trial)))
             : own;
     }

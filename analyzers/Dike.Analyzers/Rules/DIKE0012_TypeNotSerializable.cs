@@ -56,14 +56,6 @@ internal static class DIKE0012_TypeNotSerializable
         }
     }
 
-    /// <summary>For a member that another generator declares.</summary>
-    public static Diagnostic OfUnseen(ISymbol member, string path, Location at) => Create(
-        at,
-        $"Member '{member.Name}'",
-        member.ContainingType.Name,
-        path,
-        "another generator declares it, and generators do not see each other's code; declare it yourself, as a record struct around the value does, or keep the plain value");
-
     /// <summary>To leave such a member out of the state would silence the error and lose what is in it.</summary>
     private static bool HoldsData(ITypeSymbol type) => SequenceTypes.IsCollection(type) || (type.IsOfFramework() && Substitutes.For(type.Name) is not null);
 

@@ -84,6 +84,20 @@ internal static class ContractEmitter
             properties.Add("HasOwnSnapshot = true");
         }
 
+        if (FaultOf(machine) is { Length: > 0 } fault)
+        {
+            properties.Add("Fault = " + fault);
+        }
+
         return properties;
     }
+
+    /// <summary>Analyzers can be turned off, and types can be others at run time.</summary>
+    private static string FaultOf(MachineModel machine) => !machine.IsValid
+        ? Text("its class has faults, so only a stub was generated. The analyzers of Dike name them, unless they are turned off or the class stands in a generated file")
+        : string.Join(
+            "\n    ?? ",
+            from codec in machine.Codecs
+            where codec is { MayGrow: true, IsPrivate: false }
+            select $"global::Dike.WrittenFields.FindLack(typeof({codec.Type}){string.Concat(codec.Parts.Select(part => ", " + Text(part.Member.TrimStart('@'))))})");
 }

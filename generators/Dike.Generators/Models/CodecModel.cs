@@ -95,6 +95,9 @@ internal sealed record CodecModel(
     /// <summary>Whether it is a struct whose default a reader makes without the constructor, and only that.</summary>
     public bool SkipsConstructorOfDefault { get; init; }
 
+    /// <summary>Whether the type may have fields when it runs that were not seen: a level of it is partial, or of another assembly.</summary>
+    public bool MayGrow { get; init; }
+
     /// <summary>Whether a member of the state uses it that is refilled behind all others.</summary>
     public bool IsRefilledLast { get; init; }
 

@@ -2,6 +2,8 @@ using System.Globalization;
 using Dike.Generators.Models;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Parsing;
 
@@ -120,10 +122,14 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             CanChange = canChange,
             SkipsConstructor = entry.SkipsConstructor,
             SkipsConstructorOfDefault = members is not null && SkippedConstructors.ForDefault(members, types),
+            MayGrow = members is not null && MayGrow(shape.Type),
             IsRefilledLast = entry.IsRefilledLast,
             IsVisited = canChange && _searched.Contains(entry),
         };
     }
+
+    private bool MayGrow(ITypeSymbol? level) => level is { SpecialType: SpecialType.None, ContainingAssembly.Name: not "Dike" } && (!SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, compilation.Assembly)
+        || level.DeclaringSyntaxReferences.Any(part => part.GetSyntax() is TypeDeclarationSyntax declared && declared.Modifiers.Any(SyntaxKind.PartialKeyword)) || MayGrow(level.BaseType));
 
     private void Search(Entry entry)
     {

@@ -39,9 +39,13 @@ internal static class HiddenFields
         .SelectMany(reference => reference.GetSyntax().FirstAncestorOrSelf<EventFieldDeclarationSyntax>()?.AttributeLists ?? default).SelectMany(list => list.Attributes)
         .Any(attribute => attribute.Name.GetLastToken().ValueText is "Transient" or "TransientAttribute");
 
-    /// <summary>The name of a compiled field, or of the one behind a compiled automatic property; null unless a compiler of C# 11 or later has left its mark on the module.</summary>
-    public static string? CompiledFieldOf(ISymbol member) =>
-        !member.DeclaringSyntaxReferences.IsEmpty || !SymbolNames.HasAttribute(member.ContainingModule, KnownNames.RefSafetyRules) ? null
+    /// <summary>
+    /// The name of a compiled field, or of the one behind a compiled automatic property. A compiler of C# 11 or later has left its mark on the module; of any other the field must be seen, or this is null.
+    /// </summary>
+    public static string? CompiledFieldOf(ISymbol member, Compilation compilation) =>
+        !member.DeclaringSyntaxReferences.IsEmpty ? null
+        : !SymbolNames.HasAttribute(member.ContainingModule, KnownNames.RefSafetyRules)
+            ? Opened(member.ContainingType, compilation)?.GetMembers().OfType<IFieldSymbol>().FirstOrDefault(field => field.Name == (member is IFieldSymbol ? member.Name : "<" + member.Name + Backing))?.Name
         : member is IFieldSymbol ? member.Name
         : "<" + member.Name + Backing;
 

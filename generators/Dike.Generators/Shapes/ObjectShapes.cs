@@ -162,7 +162,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             members.AddRange([.. own.Where(member => !members.Exists(other => other.Name == member.Name)).Select(member => member with
             {
                 RunsCode = member.Field is not null && (ObjectMember.HasAccessorBody(member.Symbol) || IsOverridden(member.Symbol, type)),
-                ForeignField = IsOverridden(member.Symbol, type) ? null : HiddenFields.CompiledFieldOf(member.Symbol),
+                ForeignField = IsOverridden(member.Symbol, type) ? null : HiddenFields.CompiledFieldOf(member.Symbol, compilation),
                 Owner = type,
             })]);
         }

@@ -18,10 +18,11 @@ public sealed class StateMachineCollection
     /// <param name="configure">Changes how this node runs it.</param>
     /// <returns>This collection.</returns>
     /// <exception cref="ArgumentException">Another class of the same wire name is registered already.</exception>
+    /// <exception cref="DikeConfigurationException">The class was built with faults, or one of its types has content here that the build has not seen.</exception>
     public StateMachineCollection Add<T>(Action<StateMachineOptions>? configure = null)
         where T : class, IStateMachine<T>
     {
-        string name = T.Contract.Name;
+        string name = T.Contract.UsableFor(typeof(T)).Name;
         if (_byName.TryGetValue(name, out MachineType? known) && known is not MachineType<T>)
         {
             throw new ArgumentException(

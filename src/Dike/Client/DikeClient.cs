@@ -50,7 +50,7 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
         where TClient : class
     {
         ArgumentNullException.ThrowIfNull(contract);
-        return contract.Create(new KeyChannel(_shell, contract.Machine, key, options));
+        return contract.Create(new KeyChannel(_shell, contract.Machine.UsableFor(typeof(TClient)), key, options));
     }
 
     /// <inheritdoc/>

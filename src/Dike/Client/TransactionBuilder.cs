@@ -17,7 +17,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     {
         ArgumentNullException.ThrowIfNull(contract);
         var own = new DikeCallOptions { Timeout = options?.Timeout, CommandId = options?.CommandId, Ring = ring ?? options?.Ring };
-        return contract.Create(new KeyChannel(shell, contract.Machine, key, own) { Transaction = this });
+        return contract.Create(new KeyChannel(shell, contract.Machine.UsableFor(typeof(TClient)), key, own) { Transaction = this });
     }
 
     /// <exception cref="InvalidOperationException">It is sent already, or has as many commands as it may.</exception>

@@ -93,12 +93,21 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool ExportMayVary { get; init; }
 
+    /// <summary>Why the generated code must not be used, as the second half of a sentence; null if nothing is in the way. Nodes and clients refuse such a machine.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string? Fault { get; init; }
+
     internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
 
     /// <summary>Finds a method by its number on the wire.</summary>
     /// <param name="tag">The number.</param>
     /// <returns>The method, or null if this contract has none with that number.</returns>
     public MethodContract? Find(uint tag) => _byTag.TryGetValue(tag, out MethodContract? method) ? method : null;
+
+    /// <summary>This contract, unless it has a <see cref="Fault"/>.</summary>
+    /// <param name="user">The class or client that is asked for.</param>
+    /// <exception cref="DikeConfigurationException">It has.</exception>
+    internal MachineContract UsableFor(Type user) => Fault is null ? this : throw new DikeConfigurationException($"{user} cannot be used: {Fault}.", CommandId.None);
 
     /// <summary>Whether this build can read the arguments of one of its methods.</summary>
     internal Fit Check(uint tag, ReadOnlySpan<byte> arguments) => Text.Length == 0 ? Fit.Unknown : (_layouts ??= MakeLayouts())[tag].Check(arguments);

@@ -52,6 +52,37 @@ public sealed class OtherProjectTests
         Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
     }
 
+    [Fact]
+    public void Import_LibraryOfAnOldCompilerChangesWhatItIsGiven_HasWhatWasExported() => AssertRestored(MachineProbe.Of(
+        Consumer.LoadWithOldLibrary(MachineOf("new(5)", "t.Net == 500"), "public sealed class T { public T(decimal net) { Net = 100 * net; } public decimal Net { get; } }"), "M"));
+
+    [Theory]
+    [InlineData("record T(int N) { public string Currency { get; init; } = \"\"; }", "Currency")]
+    [InlineData("record T(int N) : B; public record B { private int _hidden; public int Next() => _hidden++; }", "_hidden")]
+    public void Register_LaterVersionOfTheLibraryHasMoreContent_IsRefused(string later, string lost) => Assert.Matches(
+        $"^M cannot be used: its codecs would lose '{lost}' of [TB], .* of Library",
+        Assert.Throws<DikeConfigurationException>(MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf("new(1)", "true"), "public record T(int N);", "public " + later), "M").Register).Message);
+
+    [Fact]
+    public void Import_LaterVersionOfTheLibraryHasMoreThatIsNoContent_IsServed() => AssertRestored(MachineProbe.Of(
+        Consumer.LoadWithLibrary(
+            MachineOf("new(1)", "t.N == 1"),
+            "public record T(int N);",
+            "public record T(int N) { [Transient] public int A; [Transient] public int B { get; set; } public static int C; public event Action? D; public void Tell() => D?.Invoke(); }"),
+        "M"));
+
+    [Fact]
+    public void Register_AnotherGeneratorHasAddedAField_IsRefused() => Assert.Contains(
+        "would lose 'Value' of T",
+        Assert.Throws<DikeConfigurationException>(MachineProbe.Of(Consumer.Of("public partial class T;" + MachineOf("new()", "true")).LoadBeside("partial class T { public int Value; }"), "M").Register).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void Register_AStub_IsRefused() => Assert.StartsWith(
+        "M cannot be used: its class has faults",
+        Assert.Throws<DikeConfigurationException>(MachineProbe.Of(Consumer.Of("[StateMachine] public partial class M { public LinkedList<int> All = []; }").Load(), "M").Register).Message,
+        StringComparison.Ordinal);
+
     private static string MachineOf(string value, string holds) => $"[StateMachine] public partial class M {{ public T t = {value}; public bool Holds() => {holds}; }}";
 
     private static void AssertRestored(MachineProbe probe)

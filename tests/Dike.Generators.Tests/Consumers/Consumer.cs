@@ -130,6 +130,18 @@ internal sealed class Consumer
         return Load(Compile(later ?? library).WithAssemblyName("Library"), project._output);
     }
 
+    /// <summary>As <see cref="Load()"/>, with a library in C# 7.3, as one for .NET Standard is.</summary>
+    public static Assembly LoadWithOldLibrary(string source, string library)
+    {
+        CSharpCompilation old = CSharpCompilation.Create(
+            "Library", [CSharpSyntaxTree.ParseText(library, new CSharpParseOptions(LanguageVersion.CSharp7_3))], References, new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
+        using MemoryStream reference = Emit(old);
+        return Load(old, Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)))._output);
+    }
+
+    /// <summary>As <see cref="Load()"/>, with code that the generator has not seen, as that of another one is.</summary>
+    public Assembly LoadBeside(string unseen) => Load(_output.AddSyntaxTrees(CSharpSyntaxTree.ParseText(unseen, ParseOptions)));
+
     /// <summary>Loads all into one context and gives the last.</summary>
     private static Assembly Load(params CSharpCompilation[] compilations)
     {

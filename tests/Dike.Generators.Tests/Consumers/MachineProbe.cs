@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Reflection;
+using Dike.Node;
 using Dike.Node.Groups;
 using MemoryPack;
 
@@ -18,6 +19,8 @@ internal abstract class MachineProbe
     public abstract MachineType Type { get; }
 
     public abstract object Create();
+
+    public abstract void Register();
 
     public abstract byte[] Export(object machine);
 
@@ -62,8 +65,13 @@ internal sealed class MachineProbe<T> : MachineProbe
 
     public override object Create() => T.Create();
 
-    public override byte[] Export(object machine) =>
-        Encode((T)machine, static (ref MemoryPackWriter<ArrayBufferWriter<byte>> writer, T value) => T.Export(value, ref writer));
+    public override void Register() => new StateMachineCollection().Add<T>();
+
+    public override byte[] Export(object machine)
+    {
+        Assert.Null(Contract.Fault);
+        return Encode((T)machine, static (ref MemoryPackWriter<ArrayBufferWriter<byte>> writer, T value) => T.Export(value, ref writer));
+    }
 
     public override object Import(byte[] bytes) => Decode(bytes, (ref MemoryPackReader reader) =>
     {

@@ -126,6 +126,16 @@ public sealed class UpgradeTests
             $"version {version} alone");
     }
 
+    [Fact]
+    public async Task Client_OfAMachineWithAFault_IsRefused()
+    {
+        await using TestCluster cluster = await StartAsync();
+        var faulty = new ClientContract<object>(new MachineContract("Purse", default, 1, 1, "", "0") { Fault = "it would lose something" }, channel => channel);
+
+        Assert.EndsWith("cannot be used: it would lose something.", Assert.Throws<DikeConfigurationException>(() => cluster.Client.Get(faulty, "k")).Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<DikeConfigurationException>(() => cluster.Client.TransactAsync(transaction => transaction.Get(faulty, "k"), cancellationToken: TestContext.Current.CancellationToken));
+    }
+
     private static async Task AssertNotYetAsync(INewPurse purse)
     {
         // A call that meets the end of a connection may say no more than that its outcome is unknown.
