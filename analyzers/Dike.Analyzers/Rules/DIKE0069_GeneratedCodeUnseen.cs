@@ -50,7 +50,7 @@ internal static class DIKE0069_GeneratedCodeUnseen
         ContractSheet? written = new ContractSet(text).Find(machine.WireName);
 
         // Whether an import is tried depends on code that other generators may add to a type, and nothing is lost by that.
-        ContractLine[] lost = [.. ContractLines.Of(model).Lines.Where(line => line.Kind != LineKind.Trial && written?.Find(line.Kind, line.Name) is null)];
+        ContractLine[] lost = [.. ContractLines.Of(model).Lines.Where(line => line.Kind != LineKind.Trial && written?.Find(line.Key.Kind, line.Name) is null)];
         string? lack = written is null ? "is only a stub, as something in its state was not there yet"
             : lost.Length == 0 ? null
             : "lacks its " + (Array.Find(lost, line => line.IsMember) ?? lost[0]).Title;

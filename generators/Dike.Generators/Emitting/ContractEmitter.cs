@@ -84,20 +84,16 @@ internal static class ContractEmitter
             properties.Add("HasOwnSnapshot = true");
         }
 
-        if (FaultOf(machine) is { Length: > 0 } fault)
-        {
-            properties.Add("Fault = " + fault);
-        }
-
+        properties.AddRange(FaultsOf(machine));
         return properties;
     }
 
     /// <summary>Analyzers can be turned off, and types can be others at run time.</summary>
-    private static string FaultOf(MachineModel machine) => !machine.IsValid
-        ? Text("its class has faults, so only a stub was generated. The analyzers of Dike name them, unless they are turned off or the class stands in a generated file")
-        : string.Join(
-            "\n    ?? ",
-            from codec in machine.Codecs
-            where codec is { MayGrow: true, IsPrivate: false }
-            select $"global::Dike.WrittenFields.FindLack(typeof({codec.Type}){string.Concat(codec.Parts.Select(part => ", " + Text(part.Member.TrimStart('@'))))})");
+    private static IEnumerable<string> FaultsOf(MachineModel machine) => !machine.IsValid
+        ? ["Fault = " + Text("its class has faults, so only a stub was generated. The analyzers of Dike name them, unless they are turned off or the class stands in a generated file")]
+        : from codec in machine.Codecs
+          where codec is { MayGrow: true, IsPrivate: false }
+          let names = codec.Parts.Select(part => part.Member.TrimStart('@')).Concat(codec.Transients)
+          group $"global::Dike.WrittenFields.FindLack(typeof({codec.Type}){string.Concat(names.Select(name => ", " + Text(name)))})" by codec.Travels into checks
+          select (checks.Key ? "Fault = " : "FindFaultOfState = static () => ") + string.Join("\n    ?? ", checks);
 }

@@ -98,6 +98,12 @@ internal sealed record CodecModel(
     /// <summary>Whether the type may have fields when it runs that were not seen: a level of it is partial, or of another assembly.</summary>
     public bool MayGrow { get; init; }
 
+    /// <summary>The names of the transient members of a type that <see cref="MayGrow"/>.</summary>
+    public EquatableArray<string> Transients { get; init; }
+
+    /// <summary>Whether it is such a type, and arguments or results can hold it.</summary>
+    public bool Travels { get; init; }
+
     /// <summary>Whether a member of the state uses it that is refilled behind all others.</summary>
     public bool IsRefilledLast { get; init; }
 

@@ -97,6 +97,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         TypeShape shape = entry.Shape;
         ObjectShape? members = shape.Object;
         bool canChange = CanChange(entry, new HashSet<Entry>());
+        bool mayGrow = members is not null && MayGrow(shape.Type);
         return new CodecModel(
             entry.Name,
             entry.Key,
@@ -122,7 +123,9 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             CanChange = canChange,
             SkipsConstructor = entry.SkipsConstructor,
             SkipsConstructorOfDefault = members is not null && SkippedConstructors.ForDefault(members, types),
-            MayGrow = members is not null && MayGrow(shape.Type),
+            MayGrow = mayGrow,
+            Transients = new(mayGrow ? HiddenFields.TransientsOf((INamedTypeSymbol)shape.Type, compilation) : []),
+            Travels = mayGrow && IsReachable(entry, _entries.Values.Where(other => other.NeedsDelegates), []),
             IsRefilledLast = entry.IsRefilledLast,
             IsVisited = canChange && _searched.Contains(entry),
         };

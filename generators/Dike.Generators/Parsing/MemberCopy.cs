@@ -47,24 +47,25 @@ internal sealed class MemberCopy(string member, string original, string? usual, 
     private static bool KeepsContent(SimpleNameSyntax method) => method.Identifier.ValueText is var name
         && (name is "Select" or "Where" or "ConvertAll" or "Clone" or "Copy" or "DeepClone" or "DeepCopy" || name.StartsWith("To", StringComparison.Ordinal));
 
-    private static bool? HoldsForNull(PatternSyntax pattern) => pattern switch
+    private bool? HoldsForNull(PatternSyntax pattern) => pattern switch
     {
         ConstantPatternSyntax constant when constant.Expression.IsKind(SyntaxKind.NullLiteralExpression) => true,
         UnaryPatternSyntax negated => !HoldsForNull(negated.Pattern),
-        RecursivePatternSyntax or DeclarationPatternSyntax => false,
+        RecursivePatternSyntax { PropertyPatternClause.Subpatterns.Count: 0 } => false,
+        RecursivePatternSyntax or DeclarationPatternSyntax when IsNull => false,
         _ => null,
     };
 
     private bool IsOriginal(ExpressionSyntax? value) =>
         value is MemberAccessExpressionSyntax { Expression: IdentifierNameSyntax owner } access && owner.Identifier.ValueText == original && access.Name.Identifier.ValueText == member;
 
-    /// <summary>What a condition is if the original's member is null; not known for one that asks something else.</summary>
+    /// <summary>What a condition is if the original's member is null; not known for one that asks something else, or more where the default is not null.</summary>
     private bool? HoldsForNull(ExpressionSyntax condition) => condition switch
     {
         IsPatternExpressionSyntax test when IsOriginal(test.Expression) => HoldsForNull(test.Pattern),
         ParenthesizedExpressionSyntax inner => HoldsForNull(inner.Expression),
         BinaryExpressionSyntax { OperatorToken.ValueText: "==" or "!=" } test when IsTested(test.Left, test.Right) || IsTested(test.Right, test.Left) => test.IsKind(SyntaxKind.EqualsExpression),
-        BinaryExpressionSyntax { OperatorToken.ValueText: ">" or "<" or ">=" or "<=", Left: ConditionalAccessExpressionSyntax part } when IsOriginal(part.Expression) => false,
+        BinaryExpressionSyntax { OperatorToken.ValueText: ">" or "<" or ">=" or "<=", Left: ConditionalAccessExpressionSyntax part } when IsNull && IsOriginal(part.Expression) => false,
         _ => null,
     };
 

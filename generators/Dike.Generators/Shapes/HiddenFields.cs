@@ -27,6 +27,11 @@ internal static class HiddenFields
             .FirstOrDefault(hidden => !whole.GetMembers(hidden.Name).Append(hidden.Field).Any(IsNoContent)).Name;
     }
 
+    /// <summary>The names of the transient members of a type and its base classes, also of private ones, in ordinal order.</summary>
+    public static IEnumerable<string> TransientsOf(INamedTypeSymbol? type, Compilation compilation) => type is not { SpecialType: SpecialType.None } ? []
+        : (Opened(type, compilation) ?? type).GetMembers().Where(member => member.CanBeReferencedByName && SymbolNames.HasAttribute(member, KnownNames.TransientAttribute)).Select(member => member.Name)
+            .Concat(TransientsOf(type.BaseType, compilation)).OrderBy(name => name, StringComparer.Ordinal);
+
     /// <summary>The events of a type and its base classes that have a field.</summary>
     public static IEnumerable<IEventSymbol> EventsOf(INamedTypeSymbol? type) => type is null ? [] : type.GetMembers().OfType<IEventSymbol>().Where(HasField).Concat(EventsOf(type.BaseType));
 

@@ -22,7 +22,7 @@ public sealed class StateMachineCollection
     public StateMachineCollection Add<T>(Action<StateMachineOptions>? configure = null)
         where T : class, IStateMachine<T>
     {
-        string name = T.Contract.UsableFor(typeof(T)).Name;
+        string name = T.Contract.UsableFor(typeof(T), hasState: true).Name;
         if (_byName.TryGetValue(name, out MachineType? known) && known is not MachineType<T>)
         {
             throw new ArgumentException(

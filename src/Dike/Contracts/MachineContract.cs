@@ -97,6 +97,10 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? Fault { get; init; }
 
+    /// <summary>Finds the same for the types that only the state has. Clients do not ask: they may have other versions of those, or none.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Func<string?>? FindFaultOfState { get; init; }
+
     internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
 
     /// <summary>Finds a method by its number on the wire.</summary>
@@ -106,8 +110,10 @@ public sealed class MachineContract
 
     /// <summary>This contract, unless it has a <see cref="Fault"/>.</summary>
     /// <param name="user">The class or client that is asked for.</param>
+    /// <param name="hasState">Whether it is for a node.</param>
     /// <exception cref="DikeConfigurationException">It has.</exception>
-    internal MachineContract UsableFor(Type user) => Fault is null ? this : throw new DikeConfigurationException($"{user} cannot be used: {Fault}.", CommandId.None);
+    internal MachineContract UsableFor(Type user, bool hasState = false) =>
+        (Fault ?? (hasState ? FindFaultOfState?.Invoke() : null)) is { } fault ? throw new DikeConfigurationException($"{user} cannot be used: {fault}.", CommandId.None) : this;
 
     /// <summary>Whether this build can read the arguments of one of its methods.</summary>
     internal Fit Check(uint tag, ReadOnlySpan<byte> arguments) => Text.Length == 0 ? Fit.Unknown : (_layouts ??= MakeLayouts())[tag].Check(arguments);

@@ -29,6 +29,7 @@ public sealed class DIKE0069Tests
     [Theory]
     [InlineData("public partial record Count(int Id); Count? held;", "partial record Count { [Dike.Transient] int? kept; static int most; public int Twice => 2 * Id; }")]
     [InlineData("public partial class Count { public int Id; } Count? held; [Command] public int Read() => Twice(1);", "static int Twice(int n) => 2 * n; partial class Count { static Count() { } }")]
+    [InlineData("Dictionary<string, (int Id, DayOfWeek Day)> all = []; [Command] public void Put(string key, int id = 1) => all[key] = (id, 0); [Query] public int Read() => all.Count;", "")]
     public async Task NearMiss_IsQuiet(string members, string added) => Assert.Empty(await DiagnosticsAsync(members, added));
 
     [Fact]

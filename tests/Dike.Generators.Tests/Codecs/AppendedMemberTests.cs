@@ -120,6 +120,8 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z) «: this(z, default)» { Z = z; } «T(int z, DateTime a) { Z = z; A = a; }» " + Settable + " «public DateTime? A;» }")]
     [InlineData("record T(int Z«, [System.Runtime.CompilerServices.CallerMemberName] string A = \"\"») { public int Z { get; set; } = Z; }")]
     [InlineData("class T { public T(int z«, List<int>? a = null») { Z = z; «A = a;» } public T(T other) { Z = other.Z; «if (other.A != null) A = [.. other.A];» } " + Settable + " «public List<int>? A = [];» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A?.Count > 0 ? [.. other.A] : null;» } " + Settable + " «public List<int>? A = [];» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A is { Count: > 0 } ? [.. other.A] : null;» } " + Settable + " «public List<int>? A = [];» }")]
     public void Contract_MemberThatAReaderCannotMakeUp_HasNoValueInOldData(string types) =>
         Assert.Matches(@"\nM member \{T\}\.A \| 2 \| [^=\n]+\n", Builds(types, "").Next.Contract.Text);
 

@@ -68,7 +68,22 @@ public sealed class OtherProjectTests
         Consumer.LoadWithLibrary(
             MachineOf("new(1)", "t.N == 1"),
             "public record T(int N);",
-            "public record T(int N) { [Transient] public int A; [Transient] public int B { get; set; } public static int C; public event Action? D; public void Tell() => D?.Invoke(); }"),
+            "public record T(int N) { [Transient] public int A; [field: Transient] public int B { get; set; } public static int C; public event Action? D; public void Tell() => D?.Invoke(); }"),
+        "M"));
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("[Command] public void Put(List<T> all) { }", true)]
+    [InlineData("[Query] public (int, T) Read() => (1, t);", true)]
+    public void Contract_LaterVersionOfTheLibraryHasMoreContent_IsRefusedByClientsIfThatTravels(string handler, bool isRefused) => Assert.Equal(
+        isRefused,
+        MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf("new(1)", "true") + $"partial class M {{ {handler} }}", "public record T(int N);", "public record T(int N) { public int More; }"), "M").Contract.Fault is not null);
+
+    [Fact]
+    public void Import_LibraryHasAPrivateTransientProperty_IsServed() => AssertRestored(MachineProbe.Of(
+        Consumer.LoadWithOldLibrary(
+            MachineOf("new() { N = 1 }", "t.N == 1"),
+            "namespace Dike { class TransientAttribute : System.Attribute { } } public class B { [Dike.Transient] int Kept { get; set; } } public class T : B { public int N; }"),
         "M"));
 
     [Fact]

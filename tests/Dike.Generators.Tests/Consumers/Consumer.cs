@@ -134,7 +134,7 @@ internal sealed class Consumer
     public static Assembly LoadWithOldLibrary(string source, string library)
     {
         CSharpCompilation old = CSharpCompilation.Create(
-            "Library", [CSharpSyntaxTree.ParseText(library, new CSharpParseOptions(LanguageVersion.CSharp7_3))], References, new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
+            "Library", [CSharpSyntaxTree.ParseText(library, new CSharpParseOptions(LanguageVersion.CSharp7_3))], Net100.References.All, new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
         using MemoryStream reference = Emit(old);
         return Load(old, Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)))._output);
     }

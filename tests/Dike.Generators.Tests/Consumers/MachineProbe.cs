@@ -69,7 +69,7 @@ internal sealed class MachineProbe<T> : MachineProbe
 
     public override byte[] Export(object machine)
     {
-        Assert.Null(Contract.Fault);
+        Assert.Null(Contract.Fault ?? Contract.FindFaultOfState?.Invoke());
         return Encode((T)machine, static (ref MemoryPackWriter<ArrayBufferWriter<byte>> writer, T value) => T.Export(value, ref writer));
     }
 
