@@ -29,7 +29,7 @@ internal static class HiddenFields
 
     /// <summary>The names of the transient members of a type and its base classes, also of private ones, in ordinal order.</summary>
     public static IEnumerable<string> TransientsOf(INamedTypeSymbol? type, Compilation compilation) => type is not { SpecialType: SpecialType.None } ? []
-        : (Opened(type, compilation) ?? type).GetMembers().Where(member => member.CanBeReferencedByName && SymbolNames.HasAttribute(member, KnownNames.TransientAttribute)).Select(member => member.Name)
+        : (Opened(type, compilation) ?? type).GetMembers().Where(member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute)).Select(member => member is IFieldSymbol field ? SourceNameOf(field) : member.Name)
             .Concat(TransientsOf(type.BaseType, compilation)).OrderBy(name => name, StringComparer.Ordinal);
 
     /// <summary>The events of a type and its base classes that have a field.</summary>

@@ -83,7 +83,8 @@ public sealed class OtherProjectTests
     public void Import_LibraryHasAPrivateTransientProperty_IsServed() => AssertRestored(MachineProbe.Of(
         Consumer.LoadWithOldLibrary(
             MachineOf("new() { N = 1 }", "t.N == 1"),
-            "namespace Dike { class TransientAttribute : System.Attribute { } } public class B { [Dike.Transient] int Kept { get; set; } } public class T : B { public int N; }"),
+            "namespace Dike { class TransientAttribute : System.Attribute { } } public class B { [Dike.Transient] int Kept { get; set; } } public class T : B, I<int> { public int N; [Dike.Transient] int I<int>.H { get; set; } }"
+                + " interface I<X> { X H { get; set; } }"),
         "M"));
 
     [Fact]
