@@ -23,8 +23,6 @@ internal sealed class DeclaredFacts(MemberSummary body, Callee callee, HashSet<I
 
     public IEnumerable<string> All() => [.. Thrown(), .. Printed(), .. Serialized(), .. Compared(), .. Listed(), .. Numbers(), .. LeftBare()];
 
-    private static ITypeSymbol? TypeOf(ISymbol? member) => (member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type ?? (member as IMethodSymbol)?.ReturnType;
-
     private static bool IsException(ITypeSymbol type) => type.Levels().Any(level => level.Is("System.Exception"));
 
     private static bool IsIn(SyntaxNode[] places, SyntaxNode? site) => site is not null && Array.Exists(places, place => place.Contains(site));
@@ -94,9 +92,9 @@ internal sealed class DeclaredFacts(MemberSummary body, Callee callee, HashSet<I
     /// <summary>The same tokens divide and overflow in another way.</summary>
     private IEnumerable<string> Numbers() =>
         from member in _code.Select(use => use.Symbol()?.OriginalDefinition)
-        where TypeOf(member)?.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_Double && member.IsOf(engine.Compilation)
+        where member.TypeOfValue()?.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_Double && member.IsOf(engine.Compilation)
             && !(data.Contains(member.ContainingType) && !member.IsStatic && member.IsStored())
-        select $"{member.Name} {TypeOf(member)!.Name}";
+        select $"{member.Name} {member.TypeOfValue()!.Name}";
 
     /// <summary>A hidden constructor without parameters has no say in what an appended member stands for, so what is made by it may have another value.</summary>
     private IEnumerable<string> LeftBare() =>
@@ -121,7 +119,7 @@ internal sealed class DeclaredFacts(MemberSummary body, Callee callee, HashSet<I
             IEnumerable<ITypeSymbol> inside = handsOn(type) ? type.Parts() : [];
             if (type is INamedTypeSymbol { IsAnonymousType: false } && type.IsOf(engine.Compilation) && seen.Add(type) && membersOf(type) is { } members)
             {
-                inside = members.Select(member => TypeOf(member)!);
+                inside = members.Select(member => member.TypeOfValue()!);
                 yield return (type, members);
             }
 

@@ -31,6 +31,9 @@ internal static class Symbols
     public static ISymbol Definition(this ISymbol member) =>
         member is IMethodSymbol method && (method.ReducedFrom ?? method).OriginalDefinition is var definition ? definition.PartialImplementationPart ?? definition : member.OriginalDefinition;
 
+    /// <summary>The type of what a field or property holds, or a method returns; null for anything else.</summary>
+    public static ITypeSymbol? TypeOfValue(this ISymbol? member) => (member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type ?? (member as IMethodSymbol)?.ReturnType;
+
     public static bool CanBeOverridden(this ISymbol member) => member.IsVirtual || member.IsAbstract || (member.IsOverride && !member.IsSealed);
 
     public static bool IsNestedFunction(this ISymbol member) => member is IMethodSymbol { MethodKind: MethodKind.LocalFunction or MethodKind.AnonymousFunction };

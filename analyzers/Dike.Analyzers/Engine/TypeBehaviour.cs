@@ -111,7 +111,7 @@ internal sealed class TypeBehaviour(DeterminismEngine engine, Callee callee)
             if (use.Behaviour == Behaviour.Format ? member.DeclaredAccessibility == Accessibility.Public : member.IsStored())
             {
                 AddCall(member.IsStored() ? null : ((IPropertySymbol)member).GetMethod, record, use);
-                yield return (member as IFieldSymbol)?.Type ?? ((IPropertySymbol)member).Type;
+                yield return member.TypeOfValue()!;
             }
         }
     }

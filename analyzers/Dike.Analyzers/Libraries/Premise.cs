@@ -28,7 +28,7 @@ internal sealed record Premise(string Class, string? Role = null)
     /// <summary>Whether code that runs this member may get an object of the class by it.</summary>
     public bool IsMetBy(ISymbol member) => Role is not null
         && (NameOf(member.ContainingType) == Class
-            || (((member as IMethodSymbol)?.ReturnType ?? (member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type) is { } result && MayBe(result))
+            || (member.TypeOfValue() is { } result && MayBe(result))
             || (member as IMethodSymbol)?.Parameters.Any(parameter => (parameter.RefKind is RefKind.Out or RefKind.Ref || NameOf(parameter.Type) != Role) && MayBe(parameter.Type)) == true);
 
     /// <summary>Whether it is another class for the role.</summary>

@@ -54,7 +54,7 @@ internal static class DIKE0066_HashCodeIsStored
 
     private static bool IsWrittenNumber(ISymbol? member, INamedTypeSymbol type) =>
         member is { IsStatic: false } && member.IsStored() && !member.IsTransient() && type.Levels().Any(level => level.OriginalDefinition.IsSame(member.ContainingType.OriginalDefinition))
-        && !IsIgnored(member) && ((member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type) is { IsValueType: true } value
+        && !IsIgnored(member) && member.TypeOfValue() is { IsValueType: true } value
         && (value.Parts().FirstOrDefault() ?? value).SpecialType is >= SpecialType.System_Int32 and <= SpecialType.System_UInt64;
 
     /// <summary>MemoryPack writes a private member only if it is told to.</summary>

@@ -57,6 +57,6 @@ internal static class Mutability
 
         return type is IArrayTypeSymbol ? doArraysCount : type.IsOfFramework() ? IsChangedInPlace(type) : seen.Add(type.OriginalDefinition) && type.Levels().SelectMany(level => level.GetMembers()).Any(member =>
             member is { IsStatic: false } and (IFieldSymbol or IPropertySymbol) && member.IsStored()
-            && ((type.IsReferenceType && !member.IsFixed()) || CanChange((member as IFieldSymbol)?.Type ?? ((IPropertySymbol)member).Type, seen, doArraysCount)));
+            && ((type.IsReferenceType && !member.IsFixed()) || CanChange(member.TypeOfValue()!, seen, doArraysCount)));
     }
 }

@@ -55,7 +55,8 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
 
     private static string? Number(decimal? value) => value?.ToString(CultureInfo.InvariantCulture);
 
-    private static string? VersionsOf(GroupStatus replica) =>
+    /// <summary>Null for a group that has had no command.</summary>
+    internal static string? VersionsOf(GroupStatus replica) =>
         replica.Version == 0 ? null : replica.OldestVersion == replica.Version ? Number(replica.Version) : $"{Number(replica.OldestVersion)} to {Number(replica.Version)}";
 
     private void Write(StatusDocument status)

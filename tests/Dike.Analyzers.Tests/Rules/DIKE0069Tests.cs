@@ -11,7 +11,7 @@ public sealed class DIKE0069Tests
     [Theory]
     [InlineData("public partial class Count; Count? held;", "partial class Count { readonly int value; }", "lacks its member {Auction.Count}.value")]
     [InlineData("public partial struct Count; List<Count> held = [];", "partial struct Count { public int Value { get; } }", "is only a stub")]
-    [InlineData("public partial struct Count; [Command] public void Put(Count count) { }", "partial struct Count { public int Value; }", "")]
+    [InlineData("public partial struct Count; [Command] public void Put(Count count) { }", "partial struct Count { public int Value; }", "lacks its member {Auction.Count}.Value")]
     [InlineData("public partial record Count(int Id); [Query] public Count? Read() => null;", "partial record Count { public int Value; }", "lacks its member {Auction.Count}.Value")]
     [InlineData("public class Base { public int Id; } public partial class Count { public int Value; } Count? held;", "partial class Count : Base;", "lacks its member {Auction.Count}.Id")]
     [InlineData("Status held;", "public enum Status { Open }", "is only a stub")]

@@ -58,6 +58,13 @@ public sealed class StatusCommandTests
             status);
     }
 
+    [Theory]
+    [InlineData(0, 0, null)]
+    [InlineData(2, 2, "2")]
+    [InlineData(1, 3, "1 to 3")]
+    public void Versions_OfAReplica_AreARangeWhileItsLogHasAnOlderOne(int oldest, int active, string? shown) =>
+        Assert.Equal(shown, StatusJob.VersionsOf(Directory with { OldestVersion = oldest, Version = active }));
+
     [Fact]
     public void Findings_BrokenCluster_NameEachTrouble()
     {

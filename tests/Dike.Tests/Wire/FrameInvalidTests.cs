@@ -70,6 +70,8 @@ public sealed class FrameInvalidTests
         (new StatusPage(1, 1, null, [new GroupStatus(-1, "r", 0, "Synced", GroupRole.Leader, null, 0, 0, 0, null)], HasMore: false), "group -1 comes behind"),
         (new StatusPage(1, 1, null, [new GroupStatus(1, "r", 0, "Synced", (GroupRole)5, null, 0, 0, 0, null)], HasMore: false), "role 5 is unknown"),
         (new StatusPage(1, 1, null, [new GroupStatus(1, "r", 0, "Synced", GroupRole.Leader, null, -1, 0, 0, null)], HasMore: false), "a number of group 1 is negative"),
+        (new StatusPage(1, 1, null, [new GroupStatus(2, "r", 0, "Synced", GroupRole.Leader, null, 0, 0, 0, null) { Version = -1 }], HasMore: false), "a number of group 2 is negative"),
+        (new StatusPage(1, 1, null, [new GroupStatus(3, "r", 0, "Synced", GroupRole.Leader, null, 0, 0, 0, null) { OldestVersion = -1 }], HasMore: false), "a number of group 3 is negative"),
     ];
 
     [Theory]
