@@ -15,7 +15,11 @@ internal static class Eventually
         T last = await get();
         while (!isExpected(last))
         {
-            Assert.False(bound.IsCancellationRequested, $"{what} did not come within {TestCluster.Bound.TotalSeconds} s; last seen: {last}");
+            if (bound.IsCancellationRequested)
+            {
+                Assert.Fail($"{what} did not come within {TestCluster.Bound.TotalSeconds} s; last seen: {(last is IEnumerable<object> items ? string.Join("; ", items) : last)}");
+            }
+
             await timer.WaitForNextTickAsync(CancellationToken.None);
             last = await get();
         }
