@@ -361,7 +361,7 @@ internal sealed class GroupCore
             _progress.Absorb(now, outputs);
         }
 
-        _snapshots.EndTurn(_leadership, outputs);
+        _progress.EndTurn(outputs);
         Leave();
     }
 

@@ -55,6 +55,19 @@ internal sealed class Progress(
         }
     }
 
+    /// <summary>A turn ends: snapshots go on. The one behind a new version is made up for if it was left out, since a quiet group has no next one.</summary>
+    public void EndTurn(GroupOutputs outputs)
+    {
+        ActiveVersion version = loop.Applier.Version;
+        if (!outputs.AppliesLater && version.OwesSnapshot(replica.Snapshot?.Slot ?? Slot.None) && snapshots.Obstacle(isForced: false) is null)
+        {
+            version.MadeUp();
+            snapshots.TakeNow(outputs);
+        }
+
+        snapshots.EndTurn(leadership, outputs);
+    }
+
     /// <summary>A message of another replica's surroundings, to whom it concerns. What follows from it is taken over by <see cref="Absorb"/>.</summary>
     /// <exception cref="GroupHaltedException">It shows that this replica differs from the others.</exception>
     public void Receive(ReplicaId from, GroupMessage message, GroupOutputs outputs)

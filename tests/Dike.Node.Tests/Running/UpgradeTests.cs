@@ -121,8 +121,8 @@ public sealed class UpgradeTests
         }
 
         Task VersionsAreAsync(int version) => Eventually.GetAsync(
-            () => cluster.Client.Admin.GetStatusAsync(TestContext.Current.CancellationToken),
-            nodes => nodes.SelectMany(node => node.Groups).Count(group => group is { Ring: "Purse", Problem: null } && (group.Version, group.OldestVersion) == (version, version)) == 3,
+            async () => (await cluster.Client.Admin.GetStatusAsync(TestContext.Current.CancellationToken)).SelectMany(node => node.Groups).Where(group => group.Ring == "Purse").ToList(),
+            replicas => replicas.Count(replica => replica.Problem is null && (replica.Version, replica.OldestVersion) == (version, version)) == 3,
             $"version {version} alone");
     }
 

@@ -11,6 +11,9 @@ internal sealed class ActiveVersion(MachineContract contract)
     // Those that were active since the last restore, each with the last slot under it.
     private readonly List<(int Number, Slot Until)> _former = [];
 
+    // Once for each version: a state that cannot be written, or a full disk, would have it tried in every turn.
+    private int _madeUpFor;
+
     /// <summary>The active version; 0 while the log has made none active.</summary>
     public int Number { get; private set; }
 
@@ -19,6 +22,16 @@ internal sealed class ActiveVersion(MachineContract contract)
 
     /// <summary>The oldest version that a start needs if the log begins behind a snapshot of this slot; 0 while none is active.</summary>
     public int OldestBehind(Slot snapshot) => _former.Where(former => former.Until > snapshot).Select(former => former.Number).FirstOrDefault(Number);
+
+    /// <summary>Whether the log behind a snapshot of this slot holds a former version, and nothing has been done about it besides what was due.</summary>
+    public bool OwesSnapshot(Slot snapshot) => _madeUpFor < Number && _former is [.., var last] && last.Until > snapshot;
+
+    /// <summary>The snapshot that was owed is being taken.</summary>
+    public void MadeUp()
+    {
+        Invariant.Require(_madeUpFor < Number, $"made up for version {_madeUpFor}, active is {Number}");
+        _madeUpFor = Number;
+    }
 
     /// <summary>Starts from what a snapshot says; <paramref name="next"/> is the first slot behind it.</summary>
     public void Restore(int number, Slot next)

@@ -1,3 +1,4 @@
+using Dike.Node.Tests.Groups.Versions;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -84,6 +85,24 @@ public sealed class SnapshotLaggardTests
         Assert.Equal(first, leader.Recovered.Snapshot);
         Assert.Null(leader.TakeSnapshot(isForced: true));
         harness.RunUntil(() => leader.Recovered.Snapshot!.Slot > first.Slot);
+    }
+
+    [Fact]
+    public void Take_LeftOutBehindANewVersion_IsMadeUpForWithoutAnyCommand()
+    {
+        var harness = new GroupHarness(3, options: GroupSnapshotsTests.Options, machine: new LedgerBuild(4, 2));
+        Array.ForEach(harness.Nodes, node => node.MembersSupport(2, 3));
+        (HarnessNode leader, HarnessNode laggard, _) = BringUpToDate(harness);
+        SnapshotInfo first = leader.Recovered.Snapshot!;
+
+        leader.MembersSupport(2, 4);
+        harness.RunUntil(() => leader.Core.Version.Number == 4);
+        harness.Settle();
+        Assert.Equal(first, leader.Recovered.Snapshot);
+
+        laggard.HoldsSnapshotSaves = false;
+        harness.RunUntil(() => harness.Nodes.All(node => node.Recovered.Snapshot?.Slot == leader.Core.Applied));
+        Assert.Empty(leader.SnapshotNotices);
     }
 
     /// <summary>A member that was away has fetched the leader's snapshot, and its disk is not done with it.</summary>

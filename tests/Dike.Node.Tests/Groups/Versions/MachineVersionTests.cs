@@ -1,6 +1,7 @@
 using Dike.Node.Groups;
 using Dike.Node.Groups.Versions;
 using Dike.Paxos;
+using Dike.Storage;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Groups.Versions;
@@ -229,6 +230,22 @@ public sealed class MachineVersionTests
         Assert.Equal([false, true, false, true], [version.Raise(0, 1, new Slot(1)), version.Raise(1, 2, new Slot(10)), version.Raise(1, 2, new Slot(11)), version.Raise(2, 3, new Slot(20))]);
 
         Assert.Equal(oldest, version.OldestBehind(new Slot(snapshot)));
+    }
+
+    [Fact]
+    public void Snapshot_BehindANewVersionFindsNoSpace_IsTriedOnceMore()
+    {
+        GroupHarness harness = Harness(1, new LedgerBuild(4, 2));
+        HarnessNode node = harness.ElectLeader();
+        node.MembersSupport(2, 3);
+        Tell(harness);
+        node.Snapshots.Writing = () => throw new DiskFullException("no space");
+
+        node.MembersSupport(2, 4);
+        harness.RunUntil(() => node.Core.Version.Number == 4 && node.Core.IsQuiet && !node.Core.IsTakingSnapshot);
+
+        Assert.Equal(4, Tell(harness));
+        Assert.Equal(["no space", "no space"], node.SnapshotNotices);
     }
 
     private static GroupHarness Harness(int nodes, MachineType build) => new(nodes, machine: build);
