@@ -58,7 +58,7 @@ public sealed class ProofTests
     }
 
     [Fact]
-    public async Task WrongProof_HasHaltedAllReplicas_ABuildWithoutProofsGoesOnWithoutThatCommand()
+    public async Task WrongProof_HasHaltedTheGroup_ABuildWithoutProofsGoesOnWithoutThatCommand()
     {
         bool isProven = true;
         await using TestCluster cluster = await StartAsync(3, _ => isProven);
@@ -71,7 +71,9 @@ public sealed class ProofTests
         Assert.Equal(2, await racks.CountAsync());
 
         await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.CheckedRacks("k", TestCluster.Unanswered).FailAsync());
-        await Eventually.TrueAsync(() => cluster.Logs.All(log => log.Count(Halted) > 0), "the end of all replicas");
+
+        // A third replica that has missed the decision has nobody left to tell it.
+        await Eventually.TrueAsync(() => cluster.Logs.Count(log => log.Count(Halted) > 0) >= 2, "the end of a majority");
         for (int node = 0; node < 3; node++)
         {
             await cluster.StopNodeAsync(node);
