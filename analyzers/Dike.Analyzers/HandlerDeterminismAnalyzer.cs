@@ -12,7 +12,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Dike.Analyzers;
 
 /// <summary>
-/// Hosts the rules about what handlers do: one engine per compilation, every handler, constructor and initializer of a machine explored from its own line.
+/// Hosts the rules about what handlers do: one engine per compilation, every handler, constructor and initializer of a machine, and every converter, explored from its own line.
 /// Findings are reported with the file that they are in, never at the end of the compilation, so editors show them while one types.
 /// Generated files are followed but not reported in, for nobody could fix them; but a command that is marked as proven must be, wherever it stands.
 /// </summary>
@@ -41,7 +41,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         {
             var engine = new DeterminismEngine(context.Compilation, types);
             ILookup<SyntaxTree, INamedTypeSymbol> machines = context.Compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine).ByFile();
-            var data = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() => engine.States.Written.ByFile());
+            var data = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() => engine.States.Written.Where(type => types.Converters.Find(type) is null).ByFile());
             context.RegisterSemanticModelAction(file => OnFile(file, machines[file.SemanticModel.SyntaxTree], data.Value[file.SemanticModel.SyntaxTree], engine));
 
             // An action of its own, which runs also if the other one fails.
@@ -67,7 +67,10 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         SyntaxTree file = context.SemanticModel.SyntaxTree;
         engine = engine.With(context.CancellationToken);
         IEnumerable<Diagnostic> ofData = data.SelectMany(type => DIKE0065_ViewIsStored.Check(type, engine).Concat(DIKE0066_HashCodeIsStored.Check(type, engine))).Where(fault => fault.Location.SourceTree == file).Distinct();
-        foreach (Diagnostic fault in machines.SelectMany(machine => Check(machine, file, engine, context.Options.AnalyzerConfigOptionsProvider)).Concat(ofData))
+        AnalyzerConfigOptionsProvider settings = context.Options.AnalyzerConfigOptionsProvider;
+        IEnumerable<Diagnostic> ofConverters = engine.Types.ConvertingMethods.Where(method => method.Locations[0].SourceTree == file)
+            .SelectMany(method => Check(method, new RootCheck(engine, method, new CheckOptions(settings.GetOptions(file))), new(() => false)));
+        foreach (Diagnostic fault in machines.SelectMany(machine => Check(machine, file, engine, settings)).Concat(ofData).Concat(ofConverters))
         {
             context.ReportDiagnostic(fault);
         }

@@ -19,14 +19,21 @@ internal sealed class KnownTypes
     private readonly INamedTypeSymbol _command;
     private readonly INamedTypeSymbol _query;
     private readonly INamedTypeSymbol _replyContext;
+    private readonly Lazy<Converters> _converters;
 
-    private KnownTypes(INamedTypeSymbol[] required)
+    private KnownTypes(INamedTypeSymbol[] required, Compilation compilation)
     {
+        _converters = new(() => new(compilation));
         _stateMachine = required[0];
         _command = required[1];
         _query = required[2];
         _replyContext = required[3];
     }
+
+    public Converters Converters => _converters.Value;
+
+    /// <summary>The methods of all converters. Replicas run them by themselves, as they do a machine's export.</summary>
+    public IEnumerable<ISymbol> ConvertingMethods => Converters.All.SelectMany(converter => converter.Methods).Select(method => method.Definition()).Distinct(SymbolEqualityComparer.Default);
 
     public static KnownTypes? TryCreate(Compilation compilation)
     {
@@ -35,7 +42,7 @@ internal sealed class KnownTypes
             KnownNames.StateMachineAttribute, KnownNames.CommandAttribute, KnownNames.QueryAttribute, ReplyContextName,
         ];
         INamedTypeSymbol[] found = names.Select(compilation.GetTypeByMetadataName).OfType<INamedTypeSymbol>().ToArray();
-        return found.Length == names.Length ? new KnownTypes(found) : null;
+        return found.Length == names.Length ? new KnownTypes(found, compilation) : null;
     }
 
     /// <summary>Null also where Dike is referenced only to call machines or to host them.</summary>

@@ -21,7 +21,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
-        DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor,
+        DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -45,6 +45,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 var states = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() =>
                     StateTypes.Behind(types.MachinesIn(start.Compilation.Assembly.GlobalNamespace), start.Compilation).OfType<INamedTypeSymbol>().ByFile());
                 start.RegisterSemanticModelAction(file => OnFile(file, states.Value, machines));
+                start.RegisterSemanticModelAction(file => DIKE0072_ConverterFaulty.Check(types.Converters, file.SemanticModel.SyntaxTree).ToList().ForEach(file.ReportDiagnostic));
                 if (DIKE0069_GeneratedCodeUnseen.MayApply(start.Compilation))
                 {
                     start.RegisterCompilationEndAction(end => OnEnd(end, types, names));

@@ -37,14 +37,15 @@ public sealed class DescriptorTests
         [.. Descriptors.Where(descriptor => descriptor.Category != RuleCategory.Contract).Select(descriptor => descriptor.Id).Where(id => id is "DIKE0006" or "DIKE0007" or "DIKE0018" || string.CompareOrdinal(id, "DIKE0030") >= 0)
             .Where(id => id != DIKE0069_GeneratedCodeUnseen.Id)];
 
-    /// <summary>These pages show members of a machine: the wrong ones are reported on just the lines that say so, the right ones not at all.</summary>
+    /// <summary>These pages show members of a machine, or converters beside one: the wrong ones are reported on just the lines that say so, the right ones not at all.</summary>
     [Theory]
     [MemberData(nameof(RulesOfHandlers))]
     public async Task Page_ItsExamples_AreTrue(string id)
     {
         string page = await File.ReadAllTextAsync(Repository.PathOf($"analyzers/rules/{id}.md"), TestContext.Current.CancellationToken);
         const string Generated = "partial void OnRestored();";
-        foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => Verify.InMachine(Generated + block.Split("```")[0])))
+        foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => block.Split("```")[0])
+            .Select(code => code.Contains("[assembly: S", StringComparison.Ordinal) ? Verify.WithUsings(code + "[StateMachine] partial class M;") : Verify.InMachine(Generated + code)))
         {
             Assert.Empty(AnalyzerRun.Compile(example).GetDiagnostics(TestContext.Current.CancellationToken).Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error));
             Assert.Equal(

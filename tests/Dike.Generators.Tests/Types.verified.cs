@@ -20,94 +20,101 @@ public interface IAll
         "All state Value08 | 9 | Int64\n" +
         "All state Value09 | 10 | UInt64\n" +
         "All state Value10 | 11 | Int128\n" +
-        "All state Value11 | 12 | UInt128\n" +
-        "All state Value12 | 13 | Half\n" +
-        "All state Value13 | 14 | Single\n" +
-        "All state Value14 | 15 | Double\n" +
-        "All state Value15 | 16 | Decimal\n" +
-        "All state Value16 | 17 | String\n" +
-        "All state Value17 | 18 | String\n" +
-        "All state Value18 | 19 | Guid\n" +
-        "All state Value19 | 20 | DateTime\n" +
-        "All state Value20 | 21 | DateTimeOffset\n" +
-        "All state Value21 | 22 | TimeSpan\n" +
-        "All state Value22 | 23 | DateOnly\n" +
-        "All state Value23 | 24 | TimeOnly\n" +
-        "All state Value24 | 25 | BigInteger\n" +
-        "All state Value25 | 26 | Uri\n" +
-        "All state Value26 | 27 | Version\n" +
-        "All state Value27 | 28 | nullable<Int32>\n" +
-        "All state Value28 | 29 | nullable<DateTimeOffset>\n" +
-        "All state Value29 | 30 | {Shapes.Small}\n" +
-        "All state Value30 | 31 | {Shapes.Wide}\n" +
-        "All state Value31 | 32 | nullable<{Shapes.Small}>\n" +
-        "All state Value32 | 33 | list<Byte>\n" +
-        "All state Value33 | 34 | list<Byte>\n" +
-        "All state Value34 | 35 | list<Int64>\n" +
-        "All state Value35 | 36 | list<Char>\n" +
-        "All state Value36 | 37 | memory<Byte>\n" +
-        "All state Value37 | 38 | memory<Byte>\n" +
-        "All state Value38 | 39 | nullable<memory<Int32>>\n" +
-        "All state Value39 | 40 | list<Double>\n" +
-        "All state Value40 | 41 | list<String>\n" +
-        "All state Value41 | 42 | list<list<Int32>>\n" +
-        "All state Value42 | 43 | list<Int32>\n" +
-        "All state Value43 | 44 | list<String>\n" +
-        "All state Value44 | 45 | list<Int16>\n" +
-        "All state Value45 | 46 | stack<Int16>\n" +
-        "All state Value46 | 47 | set<Int32>\n" +
-        "All state Value47 | 48 | set<String>\n" +
-        "All state Value48 | 49 | map<String, Int32>\n" +
-        "All state Value49 | 50 | map<Int32, list<String>>\n" +
-        "All state Value50 | 51 | map<Int32, Boolean>\n" +
-        "All state Value51 | 52 | list<Int32>\n" +
-        "All state Value52 | 53 | list<String>\n" +
-        "All state Value53 | 54 | set<String>\n" +
-        "All state Value54 | 55 | set<Int32>\n" +
-        "All state Value55 | 56 | map<String, Int32>\n" +
-        "All state Value56 | 57 | map<Int32, String>\n" +
-        "All state Value57 | 58 | set<Int32>\n" +
-        "All state Value58 | 59 | set<String>\n" +
-        "All state Value59 | 60 | map<String, Int32>\n" +
-        "All state Value60 | 61 | list<Byte>\n" +
-        "All state Value61 | 62 | stack<Byte>\n" +
-        "All state Value62 | 63 | list<{Shapes.Cell}>\n" +
-        "All state Value63 | 64 | list<Int32>\n" +
-        "All state Value64 | 65 | tuple<Int32, String>\n" +
-        "All state Value65 | 66 | tuple<Int32, String>\n" +
-        "All state Value66 | 67 | tuple<Byte, tuple<Byte, Byte>>\n" +
-        "All state Value67 | 68 | tuple<Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte>\n" +
-        "All state Value68 | 69 | tuple<Int32>\n" +
-        "All state Value69 | 70 | list<nullable<tuple<String, list<Int32>>>>\n" +
-        "All state Value70 | 71 | map<Guid, set<tuple<Int32, String>>>\n" +
-        "All state Value71 | 72 | map<DateOnly, nullable<Decimal>>\n" +
-        "All state Value72 | 73 | ordered<String, Int32>\n" +
-        "All state Value73 | 74 | map<Int16, Boolean>\n" +
-        "All state Value74 | 75 | {Shapes.Person}\n" +
-        "All state Value75 | 76 | {Shapes.Person}\n" +
-        "All state Value76 | 77 | {Shapes.Wife}\n" +
-        "All state Value77 | 78 | {Shapes.Point}\n" +
-        "All state Value78 | 79 | nullable<{Shapes.Point}>\n" +
-        "All state Value79 | 80 | {Shapes.Padded}\n" +
-        "All state Value80 | 81 | {Shapes.Settable}\n" +
-        "All state Value81 | 82 | {Shapes.ReadOnly}\n" +
-        "All state Value82 | 83 | {Shapes.Closed}\n" +
-        "All state Value83 | 84 | {Shapes.Cents}\n" +
-        "All state Value84 | 85 | {Shapes.Holder}\n" +
-        "All state Value85 | 86 | list<{Shapes.Cell}>\n" +
-        "All state Value86 | 87 | {Shapes.Derived}\n" +
-        "All state Value87 | 88 | {Shapes.Tree}\n" +
-        "All state Value88 | 89 | {Shapes.Forest}\n" +
-        "All state Value89 | 90 | {Shapes.Box<Shapes.Box<int>>}\n" +
-        "All state Value90 | 91 | {Shapes.Box<Shapes.Outer.Person>}\n" +
-        "All state Value91 | 92 | {Shapes.@class}\n" +
-        "All state Value92 | 93 | {Shapes.Figure}\n" +
-        "All state Value93 | 94 | {Shapes.Figure}\n" +
-        "All state Value94 | 95 | list<{Shapes.IRound}>\n" +
-        "All state Value95 | 96 | map<Int32, {Shapes.Figure}>\n" +
-        "All state Value96 | 97 | set<{Shapes.Circle}>\n" +
-        "All state Value97 | 98 | list<list<{Shapes.Point}>>\n" +
-        "All state Value98 | 99 | map<{Shapes.Point}, {Shapes.Person}>\n" +
+        "All state Value100 | 12 | {Shapes.Term}\n" +
+        "All state Value101 | 13 | {System.Net.IPAddress}\n" +
+        "All state Value102 | 14 | {System.Net.IPAddress}\n" +
+        "All state Value103 | 15 | list<list<{Shapes.Point}>>\n" +
+        "All state Value104 | 16 | map<{Shapes.Point}, {Shapes.Person}>\n" +
+        "All state Value11 | 17 | UInt128\n" +
+        "All state Value12 | 18 | Half\n" +
+        "All state Value13 | 19 | Single\n" +
+        "All state Value14 | 20 | Double\n" +
+        "All state Value15 | 21 | Decimal\n" +
+        "All state Value16 | 22 | String\n" +
+        "All state Value17 | 23 | String\n" +
+        "All state Value18 | 24 | Guid\n" +
+        "All state Value19 | 25 | DateTime\n" +
+        "All state Value20 | 26 | DateTimeOffset\n" +
+        "All state Value21 | 27 | TimeSpan\n" +
+        "All state Value22 | 28 | DateOnly\n" +
+        "All state Value23 | 29 | TimeOnly\n" +
+        "All state Value24 | 30 | BigInteger\n" +
+        "All state Value25 | 31 | Uri\n" +
+        "All state Value26 | 32 | Version\n" +
+        "All state Value27 | 33 | nullable<Int32>\n" +
+        "All state Value28 | 34 | nullable<DateTimeOffset>\n" +
+        "All state Value29 | 35 | {Shapes.Small}\n" +
+        "All state Value30 | 36 | {Shapes.Wide}\n" +
+        "All state Value31 | 37 | nullable<{Shapes.Small}>\n" +
+        "All state Value32 | 38 | list<Byte>\n" +
+        "All state Value33 | 39 | list<Byte>\n" +
+        "All state Value34 | 40 | list<Int64>\n" +
+        "All state Value35 | 41 | list<Char>\n" +
+        "All state Value36 | 42 | memory<Byte>\n" +
+        "All state Value37 | 43 | memory<Byte>\n" +
+        "All state Value38 | 44 | nullable<memory<Int32>>\n" +
+        "All state Value39 | 45 | list<Double>\n" +
+        "All state Value40 | 46 | list<String>\n" +
+        "All state Value41 | 47 | list<list<Int32>>\n" +
+        "All state Value42 | 48 | list<Int32>\n" +
+        "All state Value43 | 49 | list<String>\n" +
+        "All state Value44 | 50 | list<Int16>\n" +
+        "All state Value45 | 51 | stack<Int16>\n" +
+        "All state Value46 | 52 | set<Int32>\n" +
+        "All state Value47 | 53 | set<String>\n" +
+        "All state Value48 | 54 | map<String, Int32>\n" +
+        "All state Value49 | 55 | map<Int32, list<String>>\n" +
+        "All state Value50 | 56 | map<Int32, Boolean>\n" +
+        "All state Value51 | 57 | list<Int32>\n" +
+        "All state Value52 | 58 | list<String>\n" +
+        "All state Value53 | 59 | set<String>\n" +
+        "All state Value54 | 60 | set<Int32>\n" +
+        "All state Value55 | 61 | map<String, Int32>\n" +
+        "All state Value56 | 62 | map<Int32, String>\n" +
+        "All state Value57 | 63 | set<Int32>\n" +
+        "All state Value58 | 64 | set<String>\n" +
+        "All state Value59 | 65 | map<String, Int32>\n" +
+        "All state Value60 | 66 | list<Byte>\n" +
+        "All state Value61 | 67 | stack<Byte>\n" +
+        "All state Value62 | 68 | list<{Shapes.Cell}>\n" +
+        "All state Value63 | 69 | list<Int32>\n" +
+        "All state Value64 | 70 | tuple<Int32, String>\n" +
+        "All state Value65 | 71 | tuple<Int32, String>\n" +
+        "All state Value66 | 72 | tuple<Byte, tuple<Byte, Byte>>\n" +
+        "All state Value67 | 73 | tuple<Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte>\n" +
+        "All state Value68 | 74 | tuple<Int32>\n" +
+        "All state Value69 | 75 | list<nullable<tuple<String, list<Int32>>>>\n" +
+        "All state Value70 | 76 | map<Guid, set<tuple<Int32, String>>>\n" +
+        "All state Value71 | 77 | map<DateOnly, nullable<Decimal>>\n" +
+        "All state Value72 | 78 | ordered<String, Int32>\n" +
+        "All state Value73 | 79 | map<Int16, Boolean>\n" +
+        "All state Value74 | 80 | {Shapes.Person}\n" +
+        "All state Value75 | 81 | {Shapes.Person}\n" +
+        "All state Value76 | 82 | {Shapes.Wife}\n" +
+        "All state Value77 | 83 | {Shapes.Point}\n" +
+        "All state Value78 | 84 | nullable<{Shapes.Point}>\n" +
+        "All state Value79 | 85 | {Shapes.Padded}\n" +
+        "All state Value80 | 86 | {Shapes.Settable}\n" +
+        "All state Value81 | 87 | {Shapes.ReadOnly}\n" +
+        "All state Value82 | 88 | {Shapes.Closed}\n" +
+        "All state Value83 | 89 | {Shapes.Cents}\n" +
+        "All state Value84 | 90 | {Shapes.Holder}\n" +
+        "All state Value85 | 91 | list<{Shapes.Cell}>\n" +
+        "All state Value86 | 92 | {Shapes.Derived}\n" +
+        "All state Value87 | 93 | {Shapes.Tree}\n" +
+        "All state Value88 | 94 | {Shapes.Forest}\n" +
+        "All state Value89 | 95 | {Shapes.Box<Shapes.Box<int>>}\n" +
+        "All state Value90 | 96 | {Shapes.Box<Shapes.Outer.Person>}\n" +
+        "All state Value91 | 97 | {Shapes.@class}\n" +
+        "All state Value92 | 98 | {Shapes.Figure}\n" +
+        "All state Value93 | 99 | {Shapes.Figure}\n" +
+        "All state Value94 | 100 | list<{Shapes.IRound}>\n" +
+        "All state Value95 | 101 | map<Int32, {Shapes.Figure}>\n" +
+        "All state Value96 | 102 | set<{Shapes.Circle}>\n" +
+        "All state Value97 | 103 | {Shapes.Tick}\n" +
+        "All state Value98 | 104 | map<{Shapes.Tick}, nullable<{Shapes.Tick}>>\n" +
+        "All state Value99 | 105 | {Shapes.Maybe<Shapes.Maybe<byte>>}\n" +
+        "All trial | imported\n" +
         "All type {Shapes.@class} | class\n" +
         "All member {Shapes.@class}.event | 1 | Int32\n" +
         "All member {Shapes.@class}.int | 2 | String\n" +
@@ -136,6 +143,10 @@ public interface IAll
         "All member {Shapes.Holder}.Cell | 1 | {Shapes.Cell}\n" +
         "All type {Shapes.IRound} | union\n" +
         "All member {Shapes.IRound}.7 | 7 | {Shapes.Circle}\n" +
+        "All type {Shapes.Maybe<Shapes.Maybe<byte>>} | struct\n" +
+        "All member {Shapes.Maybe<Shapes.Maybe<byte>>}.Surrogate | 1 | list<{Shapes.Maybe<byte>}>\n" +
+        "All type {Shapes.Maybe<byte>} | struct\n" +
+        "All member {Shapes.Maybe<byte>}.Surrogate | 1 | list<Byte>\n" +
         "All type {Shapes.Outer.Person} | class\n" +
         "All member {Shapes.Outer.Person}.Weight | 1 | Double\n" +
         "All type {Shapes.Padded} | struct\n" +
@@ -159,6 +170,10 @@ public interface IAll
         "All member {Shapes.Small}.One | 1 | value\n" +
         "All member {Shapes.Small}.Two | 2 | value\n" +
         "All type {Shapes.Square} | packable\n" +
+        "All type {Shapes.Term} | class\n" +
+        "All member {Shapes.Term}.Surrogate | 1 | list<{Shapes.Term}>\n" +
+        "All type {Shapes.Tick} | struct\n" +
+        "All member {Shapes.Tick}.Surrogate | 1 | Int16\n" +
         "All type {Shapes.Tree} | class\n" +
         "All member {Shapes.Tree}.Left | 1 | {Shapes.Tree}\n" +
         "All member {Shapes.Tree}.Right | 2 | {Shapes.Tree}\n" +
@@ -169,10 +184,12 @@ public interface IAll
         "All member {Shapes.Wife}.Age | 1 | Int32\n" +
         "All member {Shapes.Wife}.Kind | 2 | {Shapes.Small}\n" +
         "All member {Shapes.Wife}.Name | 3 | String\n" +
-        "All member {Shapes.Wife}.Spouse | 4 | {Shapes.Person}\n";
+        "All member {Shapes.Wife}.Spouse | 4 | {Shapes.Person}\n" +
+        "All type {System.Net.IPAddress} | class\n" +
+        "All member {System.Net.IPAddress}.Surrogate | 1 | UInt32\n";
 
     /// <summary>The SHA-256 of <see cref="Contract"/>, in hexadecimal.</summary>
-    const string ContractHash = "55b379e2e3f3e043563172d664cb405630a9a91889259120cefd46333143a8f3";
+    const string ContractHash = "4d9a77eac78e09bbf09b37a88fdf7813a7ff82a16d07d9bee6c8a6878b2176fc";
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>All</c>.</summary>
@@ -279,6 +296,11 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.WriteInt64(ref writer, machine.Value08);
         global::AllCodec.WriteUInt64(ref writer, machine.Value09);
         global::AllCodec.WriteInt128(ref writer, machine.Value10);
+        global::AllCodec.WriteTerm(ref writer, machine.Value100, 0);
+        global::AllCodec.WriteIPAddress(ref writer, machine.Value101);
+        global::AllCodec.WriteIPAddress(ref writer, machine.Value102);
+        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value103);
+        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value104, DikeState.Initial.Value104);
         global::AllCodec.WriteUInt128(ref writer, machine.Value11);
         global::AllCodec.WriteHalf(ref writer, machine.Value12);
         global::AllCodec.WriteSingle(ref writer, machine.Value13);
@@ -365,8 +387,9 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.WriteListOfIRound(ref writer, machine.Value94);
         global::AllCodec.ExportDictionaryOfInt32AndFigure(ref writer, machine.Value95, DikeState.Initial.Value95);
         global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value96, DikeState.Initial.Value96);
-        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value97);
-        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value98, DikeState.Initial.Value98);
+        global::AllCodec.WriteTick(ref writer, machine.Value97);
+        global::AllCodec.ExportDictionaryOfTickAndNullableOfTick(ref writer, machine.Value98, DikeState.Initial.Value98);
+        global::AllCodec.WriteMaybeOfMaybeOfByte(ref writer, machine.Value99);
     }
 
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
@@ -390,6 +413,11 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value08 = global::AllCodec.ReadInt64(ref reader);
         machine.Value09 = global::AllCodec.ReadUInt64(ref reader);
         machine.Value10 = global::AllCodec.ReadInt128(ref reader);
+        machine.Value100 = global::AllCodec.ReadTerm(ref reader, 0);
+        machine.Value101 = global::AllCodec.ReadIPAddress(ref reader);
+        machine.Value102 = global::AllCodec.ReadIPAddress(ref reader);
+        machine.Value103 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
+        machine.Value104 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value104);
         machine.Value11 = global::AllCodec.ReadUInt128(ref reader);
         machine.Value12 = global::AllCodec.ReadHalf(ref reader);
         machine.Value13 = global::AllCodec.ReadSingle(ref reader);
@@ -476,8 +504,9 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value94 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value94);
         machine.Value95 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value95);
         machine.Value96 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value96);
-        machine.Value97 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
-        machine.Value98 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value98);
+        machine.Value97 = global::AllCodec.ReadTick(ref reader);
+        machine.Value98 = global::AllCodec.RestoreDictionaryOfTickAndNullableOfTick(ref reader, machine.Value98);
+        machine.Value99 = global::AllCodec.ReadMaybeOfMaybeOfByte(ref reader);
         machine.OnRestored();
     }
 
@@ -485,6 +514,16 @@ partial class All : global::Dike.IStateMachine<global::All>
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::All>.Visit(global::All machine, global::Dike.SharedObjects shared)
     {
+        shared.Enter("Value100");
+        global::AllCodec.VisitTerm(shared, machine.Value100);
+        shared.Enter("Value101");
+        global::AllCodec.VisitIPAddress(shared, machine.Value101);
+        shared.Enter("Value102");
+        global::AllCodec.VisitIPAddress(shared, machine.Value102);
+        shared.Enter("Value103");
+        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value103);
+        shared.Enter("Value104");
+        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value104);
         shared.Enter("Value32");
         global::AllCodec.VisitArrayOfByte(shared, machine.Value32);
         shared.Enter("Value33");
@@ -562,9 +601,11 @@ partial class All : global::Dike.IStateMachine<global::All>
         shared.Enter("Value96");
         global::AllCodec.VisitHashSetOfCircle(shared, machine.Value96);
         shared.Enter("Value97");
-        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value97);
+        global::AllCodec.VisitTick(shared, machine.Value97);
         shared.Enter("Value98");
-        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value98);
+        global::AllCodec.VisitDictionaryOfTickAndNullableOfTick(shared, machine.Value98);
+        shared.Enter("Value99");
+        global::AllCodec.VisitMaybeOfMaybeOfByte(shared, machine.Value99);
     }
 
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
@@ -579,6 +620,11 @@ partial class All : global::Dike.IStateMachine<global::All>
         /// <summary>Gives each member a collection of its own, with the same comparer, where the constructor gave it one that others have, too.</summary>
         internal static void Separate(global::All machine)
         {
+            if (machine.Value104 is not null && (global::System.Object.ReferenceEquals(machine.Value104, DikeState.Initial.Value104)))
+            {
+                machine.Value104 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value104, machine.Value104.Comparer);
+            }
+
             if (machine.Value42 is not null && (global::System.Object.ReferenceEquals(machine.Value42, DikeState.Initial.Value42)))
             {
                 machine.Value42 = new global::System.Collections.Generic.List<int>(machine.Value42);
@@ -666,7 +712,7 @@ partial class All : global::Dike.IStateMachine<global::All>
 
             if (machine.Value98 is not null && (global::System.Object.ReferenceEquals(machine.Value98, DikeState.Initial.Value98)))
             {
-                machine.Value98 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value98, machine.Value98.Comparer);
+                machine.Value98 = new global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?>(machine.Value98, machine.Value98.Comparer);
             }
         }
     }
@@ -681,13 +727,15 @@ file static class AllContract
         (global::Dike.StateScope)0,
         1,
         1,
-        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:double[]; Value40:string[]; Value41:int[][]; Value42:System.Collections.Generic.List<int>; Value43:System.Collections.Generic.List<string>; Value44:System.Collections.Generic.Queue<short>; Value45:System.Collections.Generic.Stack<short>; Value46:System.Collections.Generic.HashSet<int>; Value47:System.Collections.Generic.SortedSet<string>; Value48:System.Collections.Generic.Dictionary<string, int>; Value49:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value50:System.Collections.Generic.SortedDictionary<int, bool>; Value51:System.Collections.Immutable.ImmutableArray<int>; Value52:System.Collections.Immutable.ImmutableList<string>; Value53:System.Collections.Immutable.ImmutableHashSet<string>; Value54:System.Collections.Immutable.ImmutableSortedSet<int>; Value55:System.Collections.Immutable.ImmutableDictionary<string, int>; Value56:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value57:System.Collections.Frozen.FrozenSet<int>; Value58:System.Collections.Frozen.FrozenSet<string>; Value59:System.Collections.Frozen.FrozenDictionary<string, int>; Value60:System.Collections.Immutable.ImmutableQueue<byte>; Value61:System.Collections.Immutable.ImmutableStack<byte>; Value62:System.Collections.Immutable.ImmutableQueue<Shapes.Cell>; Value63:System.Collections.Generic.IReadOnlyList<int>; Value64:System.Collections.Generic.KeyValuePair<int, string>; Value65:System.ValueTuple<int, string>; Value66:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value67:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value68:System.ValueTuple<int>; Value69:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value70:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value71:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value72:System.Collections.Generic.OrderedDictionary<string, int>; Value73:System.Collections.Generic.SortedList<short, bool>; Value74:Shapes.Person; Value75:Shapes.Person; Value76:Shapes.Wife; Value77:Shapes.Point; Value78:Shapes.Point?; Value79:Shapes.Padded; Value80:Shapes.Settable; Value81:Shapes.ReadOnly; Value82:Shapes.Closed; Value83:Shapes.Cents; Value84:Shapes.Holder; Value85:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value86:Shapes.Derived; Value87:Shapes.Tree; Value88:Shapes.Forest; Value89:Shapes.Box<Shapes.Box<int>>; Value90:Shapes.Box<Shapes.Outer.Person>; Value91:Shapes.@class; Value92:Shapes.Figure; Value93:Shapes.Figure; Value94:System.Collections.Generic.List<Shapes.IRound>; Value95:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value96:System.Collections.Generic.HashSet<Shapes.Circle>; Value97:System.Collections.Generic.List<Shapes.Point>[]; Value98:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>",
+        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value100:Shapes.Term; Value101:System.Net.IPAddress; Value102:System.Net.IPAddress; Value103:System.Collections.Generic.List<Shapes.Point>[]; Value104:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:double[]; Value40:string[]; Value41:int[][]; Value42:System.Collections.Generic.List<int>; Value43:System.Collections.Generic.List<string>; Value44:System.Collections.Generic.Queue<short>; Value45:System.Collections.Generic.Stack<short>; Value46:System.Collections.Generic.HashSet<int>; Value47:System.Collections.Generic.SortedSet<string>; Value48:System.Collections.Generic.Dictionary<string, int>; Value49:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value50:System.Collections.Generic.SortedDictionary<int, bool>; Value51:System.Collections.Immutable.ImmutableArray<int>; Value52:System.Collections.Immutable.ImmutableList<string>; Value53:System.Collections.Immutable.ImmutableHashSet<string>; Value54:System.Collections.Immutable.ImmutableSortedSet<int>; Value55:System.Collections.Immutable.ImmutableDictionary<string, int>; Value56:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value57:System.Collections.Frozen.FrozenSet<int>; Value58:System.Collections.Frozen.FrozenSet<string>; Value59:System.Collections.Frozen.FrozenDictionary<string, int>; Value60:System.Collections.Immutable.ImmutableQueue<byte>; Value61:System.Collections.Immutable.ImmutableStack<byte>; Value62:System.Collections.Immutable.ImmutableQueue<Shapes.Cell>; Value63:System.Collections.Generic.IReadOnlyList<int>; Value64:System.Collections.Generic.KeyValuePair<int, string>; Value65:System.ValueTuple<int, string>; Value66:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value67:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value68:System.ValueTuple<int>; Value69:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value70:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value71:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value72:System.Collections.Generic.OrderedDictionary<string, int>; Value73:System.Collections.Generic.SortedList<short, bool>; Value74:Shapes.Person; Value75:Shapes.Person; Value76:Shapes.Wife; Value77:Shapes.Point; Value78:Shapes.Point?; Value79:Shapes.Padded; Value80:Shapes.Settable; Value81:Shapes.ReadOnly; Value82:Shapes.Closed; Value83:Shapes.Cents; Value84:Shapes.Holder; Value85:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value86:Shapes.Derived; Value87:Shapes.Tree; Value88:Shapes.Forest; Value89:Shapes.Box<Shapes.Box<int>>; Value90:Shapes.Box<Shapes.Outer.Person>; Value91:Shapes.@class; Value92:Shapes.Figure; Value93:Shapes.Figure; Value94:System.Collections.Generic.List<Shapes.IRound>; Value95:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value96:System.Collections.Generic.HashSet<Shapes.Circle>; Value97:Shapes.Tick; Value98:System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>; Value99:Shapes.Maybe<Shapes.Maybe<byte>>",
         global::IAll.ContractHash,
         global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>())
     {
         Text = global::IAll.Contract,
         Undo = global::Dike.UndoKind.Export,
         HasPackables = true,
+        NeedsTrialImport = true,
+        ExportMayVary = true,
     };
 
     internal static readonly global::Dike.ClientContract<global::IAll> Client = new(
@@ -979,6 +1027,37 @@ file static class AllCodec
         }
     }
 
+    internal static void WriteArrayOfMaybeOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Maybe<byte>[] value)
+    {
+        if (value is null)
+        {
+            WriteNumber(ref writer, -1);
+            return;
+        }
+
+        WriteNumber(ref writer, value.Length);
+        foreach (global::Shapes.Maybe<byte> item in value)
+        {
+            WriteMaybeOfByte(ref writer, item);
+        }
+    }
+
+    internal static global::Shapes.Maybe<byte>[] ReadArrayOfMaybeOfByte(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        if (!TryReadLength(ref reader, 4, out int length))
+        {
+            return null;
+        }
+
+        global::Shapes.Maybe<byte>[] items = length == 0 ? global::System.Array.Empty<global::Shapes.Maybe<byte>>() : new global::Shapes.Maybe<byte>[length];
+        for (int index = 0; index < length; index++)
+        {
+            items[index] = ReadMaybeOfByte(ref reader);
+        }
+
+        return items;
+    }
+
     internal static void WriteArrayOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, string[] value)
     {
         if (value is null)
@@ -1018,6 +1097,37 @@ file static class AllCodec
         }
 
         shared.Copy(value);
+    }
+
+    internal static void WriteArrayOfTerm(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Term[] value, int depth)
+    {
+        if (value is null)
+        {
+            WriteNumber(ref writer, -1);
+            return;
+        }
+
+        WriteNumber(ref writer, value.Length);
+        foreach (global::Shapes.Term item in value)
+        {
+            WriteTerm(ref writer, item, depth);
+        }
+    }
+
+    internal static global::Shapes.Term[] ReadArrayOfTerm(ref global::MemoryPack.MemoryPackReader reader, int depth)
+    {
+        if (!TryReadLength(ref reader, 1, out int length))
+        {
+            return null;
+        }
+
+        global::Shapes.Term[] items = length == 0 ? global::System.Array.Empty<global::Shapes.Term>() : new global::Shapes.Term[length];
+        for (int index = 0; index < length; index++)
+        {
+            items[index] = ReadTerm(ref reader, depth);
+        }
+
+        return items;
     }
 
     internal static void WriteBigInteger(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Numerics.BigInteger value)
@@ -1896,6 +2006,96 @@ file static class AllCodec
         shared.Refuse(value, "System.Collections.Generic.Dictionary<string, int>");
     }
 
+    internal static void WriteEntriesOfDictionaryOfTickAndNullableOfTick(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?> value)
+    {
+        if (value is null)
+        {
+            WriteNumber(ref writer, -1);
+            return;
+        }
+
+        RequireKeysFound<global::Shapes.Tick>(value.Keys, value.Comparer, value.ContainsKey, "System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>");
+        using var sorted = global::Dike.SortedEntries.Rent();
+        var entries = new global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>>(ref sorted.Buffer, writer.OptionalState);
+        foreach (global::System.Collections.Generic.KeyValuePair<global::Shapes.Tick, global::Shapes.Tick?> item in value)
+        {
+            WriteTick(ref entries, item.Key);
+            WriteNullableOfTick(ref entries, item.Value);
+            sorted.End(entries.WrittenCount);
+        }
+
+        entries.Flush();
+        sorted.Sort();
+        WriteNumber(ref writer, sorted.Count);
+        for (int rank = 0; rank < sorted.Count; rank++)
+        {
+            WriteBytes(ref writer, sorted.BytesAt(rank));
+        }
+    }
+
+    internal static void WriteDictionaryOfTickAndNullableOfTick(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?> value)
+    {
+        if (value is not null)
+        {
+            RequireComparer(value.Comparer, (object)global::System.Collections.Generic.EqualityComparer<global::Shapes.Tick>.Default, "System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>");
+        }
+
+        WriteEntriesOfDictionaryOfTickAndNullableOfTick(ref writer, value);
+    }
+
+    internal static void ExportDictionaryOfTickAndNullableOfTick(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?> value, global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?> initial)
+    {
+        if (value is not null)
+        {
+            RequireComparer(value.Comparer, initial is null ? (object)global::System.Collections.Generic.EqualityComparer<global::Shapes.Tick>.Default : initial.Comparer, "System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>");
+        }
+
+        WriteEntriesOfDictionaryOfTickAndNullableOfTick(ref writer, value);
+    }
+
+    internal static global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?> RestoreDictionaryOfTickAndNullableOfTick(ref global::MemoryPack.MemoryPackReader reader, global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?> existing)
+    {
+        if (!TryReadLength(ref reader, 3, out int length))
+        {
+            return null;
+        }
+
+        var items = existing ?? new global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?>();
+        items.Clear();
+        for (int index = 0; index < length; index++)
+        {
+            global::Shapes.Tick key = ReadTick(ref reader);
+            if (items.ContainsKey(key))
+            {
+                throw Malformed("System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>");
+            }
+
+            items.Add(key, ReadNullableOfTick(ref reader));
+        }
+
+        return items;
+    }
+
+    internal static global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?> ReadDictionaryOfTickAndNullableOfTick(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        return RestoreDictionaryOfTickAndNullableOfTick(ref reader, null);
+    }
+
+    internal static void VisitDictionaryOfTickAndNullableOfTick(global::Dike.SharedObjects shared, global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?> value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.Refuse(value, "System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>");
+        foreach (var item in value)
+        {
+            VisitTick(shared, item.Key);
+            VisitNullableOfTick(shared, item.Value);
+        }
+    }
+
     internal static void WriteDouble(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, double value)
     {
         WriteNumber(ref writer, double.IsNaN(value) ? double.NaN : value);
@@ -2511,6 +2711,39 @@ file static class AllCodec
         }
 
         VisitCell(shared, value.Cell);
+    }
+
+    internal static void WriteIPAddress(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Net.IPAddress value)
+    {
+        if (value is null)
+        {
+            writer.WriteNullObjectHeader();
+            return;
+        }
+
+        writer.WriteObjectHeader(1);
+        WriteUInt32(ref writer, global::Dike.Surrogates.Of<global::Shapes.Foreign, global::System.Net.IPAddress, uint>(value));
+    }
+
+    internal static global::System.Net.IPAddress ReadIPAddress(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        if (!TryReadMembers(ref reader, 1, 1, "System.Net.IPAddress", out int count))
+        {
+            return null;
+        }
+
+        uint member0 = ReadUInt32(ref reader);
+        return global::Dike.Surrogates.ValueOf<global::Shapes.Foreign, global::System.Net.IPAddress, uint>(member0);
+    }
+
+    internal static void VisitIPAddress(global::Dike.SharedObjects shared, global::System.Net.IPAddress value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.CopyUnseen();
     }
 
     internal static void WriteIReadOnlyListOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.IReadOnlyList<int> value)
@@ -3494,6 +3727,33 @@ file static class AllCodec
         shared.Refuse(value, "System.Collections.Generic.List<string>");
     }
 
+    internal static void WriteMaybeOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Maybe<byte> value)
+    {
+        WriteArrayOfByte(ref writer, global::Dike.Surrogates.Of<global::Shapes.MaybeConverter<byte>, global::Shapes.Maybe<byte>, byte[]>(value));
+    }
+
+    internal static global::Shapes.Maybe<byte> ReadMaybeOfByte(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        byte[] member0 = ReadArrayOfByte(ref reader);
+        return global::Dike.Surrogates.ValueOf<global::Shapes.MaybeConverter<byte>, global::Shapes.Maybe<byte>, byte[]>(member0);
+    }
+
+    internal static void WriteMaybeOfMaybeOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Maybe<global::Shapes.Maybe<byte>> value)
+    {
+        WriteArrayOfMaybeOfByte(ref writer, global::Dike.Surrogates.Of<global::Shapes.MaybeConverter<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<byte>[]>(value));
+    }
+
+    internal static global::Shapes.Maybe<global::Shapes.Maybe<byte>> ReadMaybeOfMaybeOfByte(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        global::Shapes.Maybe<byte>[] member0 = ReadArrayOfMaybeOfByte(ref reader);
+        return global::Dike.Surrogates.ValueOf<global::Shapes.MaybeConverter<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<byte>[]>(member0);
+    }
+
+    internal static void VisitMaybeOfMaybeOfByte(global::Dike.SharedObjects shared, global::Shapes.Maybe<global::Shapes.Maybe<byte>> value)
+    {
+        shared.CopyUnseen();
+    }
+
     internal static void WriteMemoryOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Memory<byte> value)
     {
         WriteRaw<byte>(ref writer, value.Length, value.Span);
@@ -3630,6 +3890,30 @@ file static class AllCodec
     internal static global::Shapes.Small? ReadNullableOfSmall(ref global::MemoryPack.MemoryPackReader reader)
     {
         return ReadFlag(ref reader) ? ReadSmall(ref reader) : default(global::Shapes.Small?);
+    }
+
+    internal static void WriteNullableOfTick(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Tick? value)
+    {
+        writer.WriteUnmanaged(value.HasValue ? (byte)1 : (byte)0);
+        if (value.HasValue)
+        {
+            WriteTick(ref writer, value.GetValueOrDefault());
+        }
+    }
+
+    internal static global::Shapes.Tick? ReadNullableOfTick(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        return ReadFlag(ref reader) ? ReadTick(ref reader) : default(global::Shapes.Tick?);
+    }
+
+    internal static void VisitNullableOfTick(global::Dike.SharedObjects shared, global::Shapes.Tick? value)
+    {
+        if (!value.HasValue)
+        {
+            return;
+        }
+
+        VisitTick(shared, value.GetValueOrDefault());
     }
 
     internal static void WriteNullableOfTupleOfStringAndArrayOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ValueTuple<string, int[]>? value)
@@ -4334,6 +4618,57 @@ file static class AllCodec
     internal static string ReadString(ref global::MemoryPack.MemoryPackReader reader)
     {
         return ReadText(ref reader);
+    }
+
+    internal static void WriteTerm(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Term value, int depth)
+    {
+        if (value is null)
+        {
+            writer.WriteNullObjectHeader();
+            return;
+        }
+
+        RequireDepth(depth, "Shapes.Term");
+        writer.WriteObjectHeader(1);
+        WriteArrayOfTerm(ref writer, global::Dike.Surrogates.Of<global::Shapes.Foreign, global::Shapes.Term, global::Shapes.Term[]>(value), depth + 1);
+    }
+
+    internal static global::Shapes.Term ReadTerm(ref global::MemoryPack.MemoryPackReader reader, int depth)
+    {
+        if (!TryReadMembers(ref reader, 1, 1, "Shapes.Term", out int count))
+        {
+            return null;
+        }
+
+        RequireDepth(depth, "Shapes.Term");
+        global::Shapes.Term[] member0 = ReadArrayOfTerm(ref reader, depth + 1);
+        return global::Dike.Surrogates.ValueOf<global::Shapes.Foreign, global::Shapes.Term, global::Shapes.Term[]>(member0);
+    }
+
+    internal static void VisitTerm(global::Dike.SharedObjects shared, global::Shapes.Term value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        shared.CopyUnseen();
+    }
+
+    internal static void WriteTick(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Tick value)
+    {
+        WriteInt16(ref writer, global::Dike.Surrogates.Of<global::Shapes.Foreign, global::Shapes.Tick, short>(value));
+    }
+
+    internal static global::Shapes.Tick ReadTick(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        short member0 = ReadInt16(ref reader);
+        return global::Dike.Surrogates.ValueOf<global::Shapes.Foreign, global::Shapes.Tick, short>(member0);
+    }
+
+    internal static void VisitTick(global::Dike.SharedObjects shared, global::Shapes.Tick value)
+    {
+        shared.CopyUnseen();
     }
 
     internal static void WriteTimeOnly(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.TimeOnly value)

@@ -33,12 +33,9 @@ internal sealed class BodyHashes
 
     public BodyHashes(MachineShape machine, DeterminismEngine engine)
     {
-        INamedTypeSymbol[] written =
-        [
-            .. TypePart.AllOf(machine).Where(part => part.IsCompared).Concat(TypePart.OfArguments(machine)).Select(part => part.Shape.Type.OriginalDefinition).OfType<INamedTypeSymbol>()
-                .Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default),
-        ];
-        (_machine, _engine, _reached) = (machine, engine, new ReachedCode(machine.Type, written, engine));
+        TypeShape[] shapes = [.. TypePart.AllOf(machine).Where(part => part.IsCompared).Concat(TypePart.OfArguments(machine)).Select(part => part.Shape)];
+        INamedTypeSymbol[] written = [.. shapes.Select(shape => shape.Type.OriginalDefinition).OfType<INamedTypeSymbol>().Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default)];
+        (_machine, _engine, _reached) = (machine, engine, new ReachedCode(machine.Type, written, [.. shapes.SelectMany(shape => shape.Converter?.Methods ?? [])], engine));
         _bodies = BodiesOf(MachineLevels.Of(machine.Type)).ToLookup(body => body.Name, body => body.Code, StringComparer.Ordinal);
         _ofTypes = written.Where(type => type.TypeKind != TypeKind.Enum).SelectMany(type => CodeOf(type, machine.Type.ContainingAssembly)).Distinct()
             .ToLookup(body => OfType + body.Name, body => body.Code, StringComparer.Ordinal);

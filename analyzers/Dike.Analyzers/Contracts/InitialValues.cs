@@ -133,7 +133,7 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
     }
 
     /// <summary>Editors turn these spellings into each other unasked. A capacity or comparer is no content.</summary>
-    private bool IsEmpty(IOperation? value, ITypeSymbol? type) => type is not null && machine.Types.Classify(type) is { Object: null, Form: not (TypeForm.Packable or TypeForm.Union or TypeForm.Scalar) } && value switch
+    private bool IsEmpty(IOperation? value, ITypeSymbol? type) => type is not null && machine.Types.Classify(type) is { Object: null, Form: not (TypeForm.Packable or TypeForm.Union or TypeForm.Converted or TypeForm.Scalar) } && value switch
     {
         ICollectionExpressionOperation collection => collection.Elements.IsEmpty,
         IObjectCreationOperation { Type: { IsReferenceType: true } kind } made => IsCollection(kind) && made.Initializer?.Initializers.IsEmpty != false

@@ -9,8 +9,9 @@ namespace Dike.Analyzers.Contracts;
 /// <summary>The source of the project that a handler runs, as the determinism rules follow it: helpers of any class, operators, overrides, and the constants that these use. Not what only reply delegates call.</summary>
 /// <param name="machine">The handler's machine.</param>
 /// <param name="written">The types that the machine writes.</param>
+/// <param name="converting">The methods of their converters, which have a say in what any command starts from.</param>
 /// <param name="engine">The engine.</param>
-internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTypeSymbol> written, DeterminismEngine engine)
+internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTypeSymbol> written, IMethodSymbol[] converting, DeterminismEngine engine)
 {
     private readonly HashSet<ISymbol> _data = new(written.Append(machine).SelectMany(MachineLevels.Of).Select(level => level.OriginalDefinition), SymbolEqualityComparer.Default);
 
@@ -19,7 +20,7 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
     public Reach From(IMethodSymbol handler, HashSet<string> names)
     {
         (Visit Visit, CallNode Node)[] visits =
-            [.. machine.InstanceConstructors.Prepend(handler).SelectMany(root => new Exploration(engine, Callee.Of(root), CheckOptions.Defaults, link => Follows(link, names)).Visits)];
+            [.. machine.InstanceConstructors.Prepend(handler).Concat(converting).SelectMany(root => new Exploration(engine, Callee.Of(root), CheckOptions.Defaults, link => Follows(link, names)).Visits)];
         var members = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
         for (var open = new Stack<ISymbol>(visits.Select(pair => pair.Visit.Callee.Member)); open.Count > 0;)
         {

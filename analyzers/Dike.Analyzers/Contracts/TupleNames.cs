@@ -22,6 +22,9 @@ internal static class TupleNames
         .. machine.State.Select(member => (contract.Find(LineKind.State, member.Name), Only(member.Field.Type))),
         .. machine.Snapshots.Select(snapshot => (contract.Find(LineKind.Snapshot, ""), Only(snapshot.Type))),
         .. from part in TypePart.AllOf(machine)
+           where part.Shape.Converter is not null
+           select (contract.Find(LineKind.Member, $"{ContractLines.NameOf(part.Shape.Type)}.{ConverterShape.Member}"), Only(part.Shape.Arguments[0])),
+        .. from part in TypePart.AllOf(machine)
            from member in part.Shape.Object?.Members ?? []
            let declared = member.Symbol.OriginalDefinition
            select (contract.Find(LineKind.Member, $"{ContractLines.NameOf(part.Shape.Type)}.{member.Name}"), Only((declared as IPropertySymbol)?.Type ?? ((IFieldSymbol)declared).Type)),

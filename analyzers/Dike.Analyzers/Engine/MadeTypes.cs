@@ -34,7 +34,7 @@ internal static class MadeTypes
         Exploration[] reached =
         [
             .. from heir in engine.Types.MachinesIn(engine.Compilation.Assembly.GlobalNamespace).Where(one => Implementations.IsBelow(one, machine)).Prepend(machine)
-               from root in MachineLevels.Of(heir).SelectMany(level => level.GetMembers()).Where(engine.Types.IsRoot)
+               from root in MachineLevels.Of(heir).SelectMany(level => level.GetMembers()).Where(engine.Types.IsRoot).Concat(engine.Types.ConvertingMethods)
                select new Exploration(engine, Callee.Of(root), CheckOptions.Defaults, _ => true),
         ];
         ISymbol[] members = [.. reached.SelectMany(one => one.Visits).Select(pair => pair.Visit.Callee.Member)];

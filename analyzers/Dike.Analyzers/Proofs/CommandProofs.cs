@@ -36,6 +36,7 @@ internal static class CommandProofs
             .Where(method => method is { MethodKind: MethodKind.Constructor, Parameters.IsEmpty: true } || KnownTypes.IsOnRestored(method))
             .Concat(state.Shapes.Select(ConstructorOf).OfType<IMethodSymbol>().Where(setUp.HasBody));
         Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport))
+            : HoldsConverted(state.Shapes) ? Say(new Flaw(null, Flaws.Converted))
             : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque))
             : state.RanksWhatCanChange ? Say(new Flaw(null, Flaws.Ranking))
             : FindInAny(restoring, setUp, setUp);
@@ -51,6 +52,8 @@ internal static class CommandProofs
     private static Exploration Reach(ISymbol root, DeterminismEngine engine) => new(
         engine, Callee.Of(root), CheckOptions.Defaults, link => link.Target.Member is var member && member.IsOf(engine.Compilation) && (member.IsNestedFunction() || BodyProofs.HasBody(member, engine.Compilation)));
 
+    private static bool HoldsConverted(TypeShape[] shapes) => Array.Exists(shapes, shape => shape.Problem == Flaws.Converted);
+
     private static Finding Say(Flaw flaw) => new(Fault.Unknown, Verdict.Info, flaw.Why, [new Step(null, flaw.Site)]);
 
     /// <summary>Arguments were just read, so they are owned and can be written, as far as the constructors that have made them are proven, too.</summary>
@@ -58,8 +61,9 @@ internal static class CommandProofs
     {
         StateGraph state = bodies.State;
         IParameterSymbol[] stored = [.. method.Parameters.Where(parameter => bodies.Of(method).Stored.Needs(parameter))];
-        TypeShape[] made = [.. state.Below(method.Parameters.Where(parameter => !HandlerShape.IsContext(parameter)).Select(parameter => parameter.Type)).Where(shape => !shape.Type.IsOfFramework())];
-        bool isUnseen = stored.Any(parameter => state.HoldsOpaque(parameter.Type))
+        TypeShape[] read = state.Below(method.Parameters.Where(parameter => !HandlerShape.IsContext(parameter)).Select(parameter => parameter.Type));
+        TypeShape[] made = Array.FindAll(read, shape => !shape.Type.IsOfFramework());
+        bool isUnseen = HoldsConverted(read) || stored.Any(parameter => state.HoldsOpaque(parameter.Type))
             || state.Below(stored.Select(parameter => parameter.Type)).Any(shape => shape.Object is not null && !bodies.HasBody(shape.Type) && shape.Arguments.Any(state.IsUnique))
             || (state.WatchesAny && made.Any(shape => shape.Form is TypeForm.Packable or TypeForm.Union || (shape.Object is { } members
                 && (bodies.HasBody(shape.Type) ? !UndoKinds.IsAllSeen((INamedTypeSymbol)shape.Type, members) : shape.Arguments.Any(state.HoldsWatched)))));

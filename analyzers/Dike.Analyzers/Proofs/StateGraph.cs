@@ -48,7 +48,8 @@ internal sealed class StateGraph
 
     public bool WatchesAny => _watched.Count > 0;
 
-    public TypeShape ShapeOf(ITypeSymbol type) => _machine.Types.Classify(type);
+    /// <summary>Of a type that is converted no more is known than of one that is no data.</summary>
+    public TypeShape ShapeOf(ITypeSymbol type) => _machine.Types.Classify(type) is { Converter: null } shape ? shape : TypeShape.Unsupported(type, Flaws.Converted);
 
     public bool HasComparer(ITypeSymbol type) => CollectionForms.HasComparer(ShapeOf(type).Form);
 

@@ -21,7 +21,7 @@ internal static class DIKE0069_GeneratedCodeUnseen
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "State machine depends on what another generator declares",
-        "The code of '{0}' {1}, for generators do not see each other's code; declare that yourself, as a record struct around a value does, or keep the plain value",
+        "The code of '{0}' {1}, for generators do not see each other's code; declare that yourself, as a record struct around a value does, keep the plain value, or give its type an ISurrogateConverter",
         RuleCategory.Shape,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,

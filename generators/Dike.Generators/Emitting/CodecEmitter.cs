@@ -79,7 +79,7 @@ internal sealed class CodecEmitter
             case TypeForm.Union:
                 UnionCodecs.Emit(codec, this);
                 break;
-            case TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair or TypeForm.Object:
+            case TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair or TypeForm.Object or TypeForm.Converted:
                 new ObjectCodecs(this).Emit(codec);
                 break;
             default:
@@ -134,7 +134,7 @@ internal sealed class CodecEmitter
     /// <summary>A call of a method that all codecs share.</summary>
     public string Shared(CodecModel from, string call) => from.IsPrivate ? $"{_sharedClass}.{call}" : call;
 
-    /// <summary>Only objects count as a level: every cycle of types goes through one.</summary>
+    /// <summary>Only objects and converted values count as a level: every cycle of types goes through one.</summary>
     private static string DepthArgument(CodecModel from, CodecModel to)
     {
         if (!to.IsRecursive)
@@ -145,7 +145,7 @@ internal sealed class CodecEmitter
         return from switch
         {
             { IsRecursive: false } => ", 0",
-            { Form: TypeForm.Object } => ", depth + 1",
+            { Form: TypeForm.Object or TypeForm.Converted } => ", depth + 1",
             _ => ", depth",
         };
     }

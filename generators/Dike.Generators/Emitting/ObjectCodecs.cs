@@ -22,6 +22,9 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             case TypeForm.KeyValuePair:
                 EmitValue(codec, ["Key", "Value"], locals => $"new {codec.Type}({string.Join(", ", locals)})");
                 break;
+            case TypeForm.Converted:
+                EmitConverted(codec);
+                break;
             default:
                 EmitObject(codec);
                 break;
@@ -38,7 +41,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
 
     private static void EmitClassCheck(CodeWriter write, CodecModel codec, string unlessNull = "")
     {
-        if (!codec.IsSealed)
+        if (codec is { IsSealed: false, Form: not TypeForm.Converted })
         {
             write.Open($"if ({unlessNull}((object)value).GetType() != typeof({codec.Type}))");
             string message = $"A value of a class derived from {codec.ContractType} would lose what the derived class adds.";
@@ -65,7 +68,16 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
     }
 
-    private void EmitObject(CodecModel codec)
+    private void EmitConverted(CodecModel codec)
+    {
+        (CodeWriter write, CodeWriter read) = Begin(codec);
+        string types = $"<{codec.Converter}, {codec.Type}, {emitter.Part(codec, 0).Type}>";
+        EmitMembers(codec, [$"global::Dike.Surrogates.Of{types}(value)"], write, read);
+        emitter.EmitPair(codec, write.ToBody(), read.Line($"return global::Dike.Surrogates.ValueOf{types}({LocalsOf(codec)[0]});").ToBody());
+    }
+
+    /// <summary>What stands in front of the members: null, and the limit of depth.</summary>
+    private (CodeWriter Write, CodeWriter Read) Begin(CodecModel codec)
     {
         var write = new CodeWriter();
         var read = new CodeWriter();
@@ -86,6 +98,12 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             read.Line(check);
         }
 
+        return (write, read);
+    }
+
+    private void EmitObject(CodecModel codec)
+    {
+        (CodeWriter write, CodeWriter read) = Begin(codec);
         if (codec.Parts.Any(part => part.Field?.Comparer == ComparerSource.Constructor))
         {
             write.Line($"{codec.Type} initial = new {codec.Type}();");

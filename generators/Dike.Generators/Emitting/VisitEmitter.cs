@@ -23,7 +23,7 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
             body.Line(Note());
         }
 
-        if (codec.Parts.Any(part => emitter.Find(part.Codec).IsVisited))
+        if (codec.Form != TypeForm.Converted && codec.Parts.Any(part => emitter.Find(part.Codec).IsVisited))
         {
             EmitParts(body);
         }
@@ -53,6 +53,7 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
     private string Note() => codec switch
     {
         { Sharing: Sharing.Refused } => $"shared.Refuse(value, {Text(codec.ContractType)});",
+        { Form: TypeForm.Converted } => "shared.CopyUnseen();",
         { Form: TypeForm.RawMemory } => $"shared.CopyMemory<{emitter.Part(codec, 0).Type}>(value);",
         { Form: TypeForm.ReadOnlyList } => $"shared.CopyList<{emitter.Part(codec, 0).Type}>(value);",
         _ => "shared.Copy(value);",

@@ -86,6 +86,9 @@ internal sealed record CodecModel(
     /// <summary>See <see cref="CollectionForms.ConversionTo"/>.</summary>
     public string Conversion { get; init; } = "";
 
+    /// <summary>The class that converts a type which is <see cref="TypeForm.Converted"/>; empty for others.</summary>
+    public string Converter { get; init; } = "";
+
     /// <summary>Whether a value can change, or holds what can.</summary>
     public bool CanChange { get; init; }
 

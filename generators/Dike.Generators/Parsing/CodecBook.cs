@@ -120,6 +120,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         {
             Sharing = SharingRules.Of(shape, types),
             Conversion = CollectionForms.ConversionTo(shape.Type.Name),
+            Converter = shape.Converter is null ? "" : TypeNames.ForCodec(shape.Converter.Class),
             CanChange = canChange,
             SkipsConstructor = entry.SkipsConstructor,
             SkipsConstructorOfDefault = members is not null && SkippedConstructors.ForDefault(members, types),
@@ -136,7 +137,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 
     private void Search(Entry entry)
     {
-        if (_searched.Add(entry))
+        if (_searched.Add(entry) && entry.Shape.Form != TypeForm.Converted)
         {
             entry.Parts.ForEach(Search);
         }
@@ -156,6 +157,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             Correction = members.CorrectedMembers.Contains(index) ? ToModel(members.Members[index], ComparerSource.Default) : null,
         },
         { Form: TypeForm.Union } shape => new(codec, shape.Tags[index].ToString(CultureInfo.InvariantCulture), shape.Tags[index]),
+        { Form: TypeForm.Converted } => new(codec, ConverterShape.Member, 1),
         _ => new(codec, "", index + 1),
     };
 
@@ -187,14 +189,15 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private static bool IsReachable(Entry target, IEnumerable<Entry> from, HashSet<Entry> visited) =>
         from.Any(entry => entry == target || (visited.Add(entry) && IsReachable(target, entry.Parts, visited)));
 
-    /// <summary>References and collections count with their header alone, which also ends the recursion: a struct cannot contain itself otherwise.</summary>
+    /// <summary>References and collections count with their header alone, which also ends the recursion: a struct cannot contain itself otherwise, but for its surrogate.</summary>
     private static int MinimumSizeOf(Entry entry) => entry.Shape.Form switch
     {
         TypeForm.Scalar => ScalarTypes.MinimumSizeOf(entry.Shape.Scalar),
         TypeForm.Enum => MinimumSizeOf(entry.Parts[0]),
         TypeForm.Nullable or TypeForm.Packable or TypeForm.Union => 1,
-        TypeForm.Object when entry.Shape.Type.IsReferenceType => 1,
-        TypeForm.Object or TypeForm.Tuple or TypeForm.KeyValuePair => entry.Parts.Sum(MinimumSizeOf),
+        TypeForm.Object or TypeForm.Converted when entry.Shape.Type.IsReferenceType => 1,
+        TypeForm.Converted when IsReachable(entry, entry.Parts, []) => 1,
+        TypeForm.Object or TypeForm.Converted or TypeForm.Tuple or TypeForm.KeyValuePair => entry.Parts.Sum(MinimumSizeOf),
         _ => 4,
     };
 

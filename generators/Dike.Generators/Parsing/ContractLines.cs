@@ -69,7 +69,7 @@ internal sealed class ContractLines
 
     private string? FormOf(CodecModel codec) => codec.Form switch
     {
-        TypeForm.Object => codec.IsReference ? "class" : "struct",
+        TypeForm.Object or TypeForm.Converted => codec.IsReference ? "class" : "struct",
         TypeForm.Enum => "enum " + Spell(codec.Parts[0].Codec),
         TypeForm.Union => "union",
         TypeForm.Packable => "packable",

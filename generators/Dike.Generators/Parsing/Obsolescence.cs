@@ -18,7 +18,7 @@ internal static class Obsolescence
         || IsError(machine.Type)
         || machine.Type.InstanceConstructors.Any(IsError)
         || machine.State.Any(member => IsError(member.Field))
-        || written.Any(shape => shape.Form is TypeForm.Object or TypeForm.Enum or TypeForm.Packable or TypeForm.Union && HasError(shape));
+        || written.Any(shape => shape.Form is TypeForm.Object or TypeForm.Enum or TypeForm.Packable or TypeForm.Union or TypeForm.Converted && HasError(shape));
 
     private static AttributeData? Nearest(INamedTypeSymbol? type, string attribute) => type is null ? null : SymbolNames.FindAttribute(type, attribute) ?? Nearest(type.ContainingType, attribute);
 
@@ -36,7 +36,8 @@ internal static class Obsolescence
         return $"[global::{SymbolNames.MetadataNameOf(attribute.AttributeClass!)}({string.Join(", ", positional.Concat(named))})]";
     }
 
-    private static bool HasError(TypeShape shape) => IsError(shape.Type) || (shape.Object is { } parts && (IsError(parts.Constructor) || parts.Members.Any(member => IsError(member.Symbol))));
+    private static bool HasError(TypeShape shape) => IsError(shape.Type) || IsError(shape.Converter?.Class)
+        || (shape.Object is { } parts && (IsError(parts.Constructor) || parts.Members.Any(member => IsError(member.Symbol))));
 
     private static bool IsError(ISymbol? symbol) => symbol is not null && (IsError(SymbolNames.FindAttribute(symbol, KnownNames.Obsolete)) || symbol switch
     {

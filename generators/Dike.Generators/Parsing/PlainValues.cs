@@ -21,7 +21,7 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
     public bool IsOfScalar => Form is TypeForm.Scalar or TypeForm.Enum;
 
     /// <summary>Whether a value is one of a class or struct of the user.</summary>
-    public bool IsOfObject => Form is TypeForm.Object or TypeForm.Packable or TypeForm.Union;
+    public bool IsOfObject => Form is TypeForm.Object or TypeForm.Packable or TypeForm.Union or TypeForm.Converted;
 
     /// <summary>Whether <see cref="Empty"/> is a value.</summary>
     private bool IsOfCollection => !IsOfObject && Form is not (TypeForm.Scalar or TypeForm.RawMemory or TypeForm.SetInterface or TypeForm.DictionaryInterface);

@@ -23,7 +23,7 @@ internal static class SkippedConstructors
         shape.Constructor.ContainingType is { IsValueType: true } type
         && (shape.ConstructorRunsCode || shape.InitializerMembers.Any(index => shape.Members[index].RunsCode))
         && UndoKinds.FieldsOf(type).Count() == shape.Members.Length && !HiddenFields.EventsOf(type).Any()
-        && Below(shape.Members.Select(member => member.Type), types).All(part => part.Type.IsReferenceType || (part.Object is { } members ? UndoKinds.IsAllSeen((INamedTypeSymbol)part.Type, members) : part.Form != TypeForm.Packable))
+        && Below(shape.Members.Select(member => member.Type), types).All(part => part.Type.IsReferenceType || (part.Object is { } members ? UndoKinds.IsAllSeen((INamedTypeSymbol)part.Type, members) : part.Form is not (TypeForm.Packable or TypeForm.Converted)))
         && !Always(shape, types);
 
     /// <summary>Whether what a reader gives the constructor here is what that was given when the object was made. A base class is asked by the name of the parameter.</summary>

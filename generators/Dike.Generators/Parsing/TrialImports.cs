@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis;
 namespace Dike.Generators.Parsing;
 
 /// <summary>
-/// Finds the types whose reader runs a constructor or setter that may refuse what its object has become, where that <see cref="SkippedConstructors">cannot be left out</see>. Whether it will depends on values,
+/// Finds the types whose reader runs a converter, or a constructor or setter that may refuse what its object has become, where that <see cref="SkippedConstructors">cannot be left out</see>. Whether it will depends on values,
 /// and a state that cannot be imported halts its group, so a node tries the import behind each command.
 /// </summary>
 internal static class TrialImports
@@ -19,7 +19,7 @@ internal static class TrialImports
         { Object: { } members } => !SkippedConstructors.Always(members, types) && (IsOwn(shape.Type, own) ? MayRefuse(members, types, own) : MayRefuseUnseen(members, types, own)),
         { Form: TypeForm.Packable } => PackableParts.Below(shape.Type, "", new(SymbolEqualityComparer.Default)).Select(part => part.Type).OfType<INamedTypeSymbol>()
             .Any(type => IsOwn(type, own) && !type.IsUnmanagedType && PackableParts.MembersOf(type).Any(member => IsRunByMemoryPack(member, own))),
-        _ => false,
+        _ => shape.Form == TypeForm.Converted,
     };
 
     private static IEnumerable<TypeShape> PartsOf(MachineShape machine) =>

@@ -50,7 +50,7 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
         TypeForm.Enum or TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair => UndoKind.Fields,
         _ when CollectionForms.IsImmutableSequence(shape.Form) => UndoKind.Fields,
         TypeForm.Object => OfObject((INamedTypeSymbol)shape.Type, shape.Object!),
-        TypeForm.Packable or TypeForm.Union => UndoKind.Export,
+        TypeForm.Packable or TypeForm.Union or TypeForm.Converted => UndoKind.Export,
         _ => UndoKind.Replay,
     };
 

@@ -8,6 +8,8 @@ internal static class KnownNames
     public const string QueryAttribute = "Dike.QueryAttribute";
     public const string TransientAttribute = "Dike.TransientAttribute";
     public const string SnapshotStateOfT = "Dike.ISnapshotState`1";
+    public const string SurrogateConverterAttribute = "Dike.SurrogateConverterAttribute";
+    public const string SurrogateConverterOfT = "Dike.ISurrogateConverter`2";
     public const string CommandContext = "Dike.CommandContext";
     public const string ScheduleOfT = "Dike.Schedule`1";
     public const string Reply = "Dike.Reply";

@@ -56,6 +56,11 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
 
     private readonly ObjectShapes _objects = new(compilation, machine);
     private readonly Dictionary<ITypeSymbol, TypeShape> _shapes = new(SymbolEqualityComparer.Default);
+    private Converters? _converters;
+
+    /// <summary>Whether it is a scalar, an enum, a nullable, a tuple or a collection, which no converter can have written otherwise.</summary>
+    public static bool HasCodec(INamedTypeSymbol type) => ScalarTypes.NameOf(type) is not null || type.EnumUnderlyingType is not null || type.IsTupleType
+        || type.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T || Collections.ContainsKey(SymbolNames.MetadataNameOf(type.OriginalDefinition));
 
     /// <summary>Whether a property has a setter that <see cref="SymbolNames.IsSeenByBuilds">every build sees</see>.</summary>
     public bool HasSetter(ISymbol member) => member is IPropertySymbol { SetMethod: { } setter } && SymbolNames.IsSeenByBuilds(setter, machine.ContainingAssembly);
@@ -127,7 +132,7 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
 
     private static bool IsUnknownInState(TypeShape shape) =>
         shape.Form is TypeForm.ListInterface or TypeForm.SetInterface or TypeForm.DictionaryInterface
-        || (shape is { Type.TypeKind: TypeKind.Interface, Form: not (TypeForm.Union or TypeForm.Packable) } && shape.Type.Name != "IReadOnlyList");
+        || (shape is { Type.TypeKind: TypeKind.Interface, Form: not (TypeForm.Union or TypeForm.Packable or TypeForm.Converted) } && shape.Type.Name != "IReadOnlyList");
 
     private TypeShape ClassifyOnce(ITypeSymbol type) => type switch
     {
@@ -168,6 +173,14 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
                 : TypeShape.Of(type, form, type.TypeArguments);
         }
 
-        return PackableShapes.Find(type) ?? _objects.Classify(type);
+        return (_converters ??= new(compilation)).Find(type) is { } converter ? TypeShape.OfConverted(type, converter) : PackableShapes.Find(type) ?? ClassifyObject(type);
+    }
+
+    /// <summary>Interfaces and what belongs to the base library are mostly services, and for the data there the message names a substitute.</summary>
+    private TypeShape ClassifyObject(INamedTypeSymbol type)
+    {
+        TypeShape shape = _objects.Classify(type);
+        return shape.Problem is null || type.TypeKind == TypeKind.Interface || ObjectShapes.IsOfBaseLibrary(type) ? shape
+            : TypeShape.Unsupported(type, shape.Problem + "; or, if it is data, give it an ISurrogateConverter");
     }
 }

@@ -57,4 +57,7 @@ internal enum TypeForm
 
     /// <summary>An abstract class or interface that lists its classes for MemoryPack: a tag, then the value by its class.</summary>
     Union,
+
+    /// <summary>A type for which a converter of the project gives a surrogate: as a class or struct with that one member.</summary>
+    Converted,
 }

@@ -31,6 +31,9 @@ internal sealed class TypeShape
     /// <summary>Members and construction of a user type; otherwise null.</summary>
     public ObjectShape? Object { get; private set; }
 
+    /// <summary>The converter of a type that is <see cref="TypeForm.Converted"/>; otherwise null.</summary>
+    public ConverterShape? Converter { get; private set; }
+
     /// <summary>Why the type is not serializable; null if it is, as far as this level is concerned.</summary>
     public string? Problem { get; private set; }
 
@@ -43,6 +46,8 @@ internal sealed class TypeShape
 
     public static TypeShape OfObject(ITypeSymbol type, ObjectShape shape) =>
         new(type, TypeForm.Object) { Object = shape, Arguments = [.. shape.Members.Select(member => member.Type)] };
+
+    public static TypeShape OfConverted(ITypeSymbol type, ConverterShape converter) => new(type, TypeForm.Converted) { Converter = converter, Arguments = [converter.Surrogate] };
 
     public static TypeShape Unsupported(ITypeSymbol type, string problem) => new(type, TypeForm.Unsupported) { Problem = problem };
 }

@@ -39,6 +39,9 @@ public sealed class SharedObjects
     /// <exception cref="InvalidOperationException">It is also in a place that must have it alone.</exception>
     public void Copy(object value) => Add(value, null);
 
+    /// <summary>Notes a value that nobody can look into. It may share anything with any place, and only its import is surely what a restored replica has.</summary>
+    public void CopyUnseen() => NeedsCopies = true;
+
     /// <summary>Notes the whole array under a memory: its pieces may overlap.</summary>
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="value">The memory.</param>

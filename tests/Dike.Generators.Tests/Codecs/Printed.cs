@@ -21,7 +21,7 @@ internal static class Printed
                 return Convert.ToString(value, CultureInfo.InvariantCulture)!;
             case IFormattable scalar when value.GetType().Namespace is "System" or "System.Numerics" && !value.GetType().Name.StartsWith("ValueTuple", StringComparison.Ordinal):
                 return scalar.ToString(null, CultureInfo.InvariantCulture);
-            case Enum or bool or Uri or Version or char:
+            case Enum or bool or Uri or Version or char or System.Net.IPAddress:
                 return value.ToString()!;
         }
 

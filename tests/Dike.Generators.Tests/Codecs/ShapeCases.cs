@@ -5,7 +5,31 @@ internal static class ShapeCases
 {
     /// <summary>The user types that the cases mention.</summary>
     public const string Types = """
+        [assembly: SurrogateConverter(typeof(Shapes.Foreign))]
+        [assembly: SurrogateConverter(typeof(Shapes.MaybeConverter<>))]
+
         namespace Shapes;
+
+        public readonly struct Tick(short count) { public short Count => count; }
+        public readonly struct Maybe<T>(T[] items) { public T[] Items => items ?? []; }
+        public abstract record Term { public sealed record One : Term; public sealed record Twice(Term Of) : Term; }
+
+        internal sealed class Foreign : ISurrogateConverter<Tick, short>, ISurrogateConverter<Term, Term?[]>, ISurrogateConverter<System.Net.IPAddress, uint>
+        {
+            public static short ToSurrogate(Tick value) => value.Count;
+            public static Tick FromSurrogate(short surrogate) => new(surrogate);
+            public static Term?[] ToSurrogate(Term value) => value is Term.Twice twice ? [twice.Of] : [];
+            public static Term FromSurrogate(Term?[] surrogate) => surrogate is [{ } of] ? new Term.Twice(of) : new Term.One();
+            static uint ISurrogateConverter<System.Net.IPAddress, uint>.ToSurrogate(System.Net.IPAddress value) => System.Buffers.Binary.BinaryPrimitives.ReadUInt32LittleEndian(value.GetAddressBytes());
+            static System.Net.IPAddress ISurrogateConverter<System.Net.IPAddress, uint>.FromSurrogate(uint surrogate) => new(surrogate);
+        }
+
+        internal sealed class MaybeConverter<T> : ISurrogateConverter<Maybe<T>, T[]>
+        {
+            public static T[] ToSurrogate(Maybe<T> value) => value.Items;
+            public static Maybe<T> FromSurrogate(T[] surrogate) => new(surrogate);
+            public static bool AreEqual(Maybe<T> value, Maybe<T> converted) => value.Items.SequenceEqual(converted.Items);
+        }
 
         public enum Small : byte { One = 1, Two = 2 }
         public enum Wide : long { Far = 1L << 40 }
@@ -176,6 +200,12 @@ internal static class ShapeCases
         new("List<Shapes.IRound?>", "[new Shapes.Circle(1), null]", "02000000070100FF"),
         new("Dictionary<int, Shapes.Figure>", "new() { [2] = new Shapes.Circle(1), [1] = new Shapes.Square(3) }", "0200000001000000FA2C010302000000000100"),
         new("HashSet<Shapes.Circle>", "[new(2), new(1)]", "0200000001000200"),
+        new("Shapes.Tick", "new(258)", "0201"),
+        new("Dictionary<Shapes.Tick, Shapes.Tick?>", "new() { [new(2)] = null, [new(1)] = new Shapes.Tick(3) }", "020000000100010300020000"),
+        new("Shapes.Maybe<Shapes.Maybe<byte>>", "new([new([7])])", "010000000100000007"),
+        new("Shapes.Term", "new Shapes.Term.Twice(new Shapes.Term.One())", "01010000000100000000"),
+        new("System.Net.IPAddress", "System.Net.IPAddress.Parse(\"10.0.0.1\")", "010A000001"),
+        new("System.Net.IPAddress?", "null", "FF"),
         new("List<Shapes.Point>[]", "[[new(1, 2)], []]"),
         new("Dictionary<Shapes.Point, Shapes.Person>", "new() { [new(2, 1)] = new(\"b\", 1), [new(1, 2)] = new(\"a\", 2) }"),
     ];
