@@ -92,8 +92,8 @@ internal static class ContractEmitter
     private static IEnumerable<string> FaultsOf(MachineModel machine) => !machine.IsValid
         ? ["Fault = " + Text("its class has faults, so only a stub was generated. The analyzers of Dike name them, unless they are turned off or the class stands in a generated file")]
         : from codec in machine.Codecs
-          where codec is { MayGrow: true, IsPrivate: false }
-          let names = codec.Parts.Select(part => part.Member.TrimStart('@')).Concat(codec.Transients)
-          group $"global::Dike.WrittenFields.FindLack(typeof({codec.Type}){string.Concat(names.Select(name => ", " + Text(name)))})" by codec.Travels into checks
+          where codec.Growing is not null
+          let members = string.Join(", ", codec.Parts.Select(part => Text(part.Member.TrimStart('@'))))
+          group $"global::Dike.WrittenFields.FindLack(typeof({codec.Growing}), new string[] {{ {members} }}{string.Concat(codec.Transients.Select(name => ", " + Text(name)))})" by codec.Travels into checks
           select (checks.Key ? "Fault = " : "FindFaultOfState = static () => ") + string.Join("\n    ?? ", checks);
 }

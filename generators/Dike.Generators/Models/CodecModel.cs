@@ -98,10 +98,12 @@ internal sealed record CodecModel(
     /// <summary>Whether it is a struct whose default a reader makes without the constructor, and only that.</summary>
     public bool SkipsConstructorOfDefault { get; init; }
 
-    /// <summary>Whether the type may have fields when it runs that were not seen: a level of it is partial, or of another assembly.</summary>
-    public bool MayGrow { get; init; }
+    /// <summary>
+    /// If the type may have fields when it runs that were not seen, because a level of it is partial or of another assembly: as much of it as <c>typeof</c> can name outside the machine. Otherwise null.
+    /// </summary>
+    public string? Growing { get; init; }
 
-    /// <summary>The names of the transient members of a type that <see cref="MayGrow"/>.</summary>
+    /// <summary>The names of the transient properties of such a type.</summary>
     public EquatableArray<string> Transients { get; init; }
 
     /// <summary>Whether it is such a type, and arguments or results can hold it.</summary>

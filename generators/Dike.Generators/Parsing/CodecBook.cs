@@ -23,10 +23,11 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private readonly HashSet<Entry> _searched = [];
 
     /// <summary>Adds a type and all it is made of. The type must be free of problems.</summary>
-    public void Add(ITypeSymbol type, bool needsDelegates = false, bool isReplaceable = false, bool isRefilledLast = false)
+    public void Add(ITypeSymbol type, bool needsDelegates = false, bool isArgument = false, bool isReplaceable = false, bool isRefilledLast = false)
     {
         Entry entry = AddEntry(type);
         entry.NeedsDelegates |= needsDelegates;
+        entry.IsArgument |= isArgument;
         entry.IsReplaceable |= isReplaceable;
         entry.IsRefilledLast |= isRefilledLast;
     }
@@ -97,7 +98,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         TypeShape shape = entry.Shape;
         ObjectShape? members = shape.Object;
         bool canChange = CanChange(entry, new HashSet<Entry>());
-        bool mayGrow = members is not null && MayGrow(shape.Type);
+        string? growing = members is null ? null : GrowingOf((INamedTypeSymbol)shape.Type);
         return new CodecModel(
             entry.Name,
             entry.Key,
@@ -124,13 +125,18 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             CanChange = canChange,
             SkipsConstructor = entry.SkipsConstructor,
             SkipsConstructorOfDefault = members is not null && SkippedConstructors.ForDefault(members, types),
-            MayGrow = mayGrow,
-            Transients = new(mayGrow ? HiddenFields.TransientsOf((INamedTypeSymbol)shape.Type, compilation) : []),
-            Travels = mayGrow && IsReachable(entry, _entries.Values.Where(other => other.NeedsDelegates), []),
+            Growing = growing,
+            Transients = new(growing is null ? [] : HiddenFields.TransientsOf((INamedTypeSymbol)shape.Type, compilation)),
+            Travels = growing is not null && IsReachable(entry, _entries.Values.Where(other => other.NeedsDelegates || other.IsArgument), []),
             IsRefilledLast = entry.IsRefilledLast,
             IsVisited = canChange && _searched.Contains(entry),
         };
     }
+
+    private string? GrowingOf(INamedTypeSymbol? level) => level is null || !MayGrow(level) ? null
+        : SymbolNames.IsVisibleIn(compilation, level) ? TypeNames.ForCodec(level)
+        : SymbolNames.IsVisibleIn(compilation, level.OriginalDefinition) ? TypeNames.ForCodec(level.ConstructUnboundGenericType())
+        : GrowingOf(level.BaseType);
 
     private bool MayGrow(ITypeSymbol? level) => level is { SpecialType: SpecialType.None, ContainingAssembly.Name: not "Dike" } && (!SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, compilation.Assembly)
         || level.DeclaringSyntaxReferences.Any(part => part.GetSyntax() is TypeDeclarationSyntax declared && declared.Modifiers.Any(SyntaxKind.PartialKeyword)) || MayGrow(level.BaseType));
@@ -216,6 +222,8 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         public List<Entry> Parts { get; set; } = [];
 
         public bool NeedsDelegates { get; set; }
+
+        public bool IsArgument { get; set; }
 
         public bool IsReplaceable { get; set; }
 

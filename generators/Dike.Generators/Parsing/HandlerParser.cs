@@ -16,7 +16,7 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
         {
             foreach (IParameterSymbol parameter in handler.WireParameters)
             {
-                codecs.Add(parameter.Type, needsDelegates: handler.WireParameters.Length == 1);
+                codecs.Add(parameter.Type, needsDelegates: handler.WireParameters.Length == 1, isArgument: true);
             }
 
             if (handler.Result is { } result)

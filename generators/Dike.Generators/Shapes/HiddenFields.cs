@@ -27,17 +27,21 @@ internal static class HiddenFields
             .FirstOrDefault(hidden => !whole.GetMembers(hidden.Name).Append(hidden.Field).Any(IsNoContent)).Name;
     }
 
-    /// <summary>The names of the transient members of a type and its base classes, also of private ones, in ordinal order.</summary>
+    /// <summary>The names of the transient properties of a type and its base classes, also of private ones, in ordinal order.</summary>
     public static IEnumerable<string> TransientsOf(INamedTypeSymbol? type, Compilation compilation) => type is not { SpecialType: SpecialType.None } ? []
-        : (Opened(type, compilation) ?? type).GetMembers().Where(member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute)).Select(member => member is IFieldSymbol field ? SourceNameOf(field) : member.Name)
+        : (Opened(type, compilation) ?? type).GetMembers().OfType<IPropertySymbol>().Where(IsNoContent).Select(member => member.Name)
             .Concat(TransientsOf(type.BaseType, compilation)).OrderBy(name => name, StringComparer.Ordinal);
+
+    /// <summary>The names of the automatic properties that a compiled type declares with <c>[field: Transient]</c>.</summary>
+    public static string[] WithTransientFields(INamedTypeSymbol level, Compilation compilation) =>
+        [.. Opened(level, compilation)?.GetMembers().OfType<IFieldSymbol>().Where(field => field.Name.EndsWith(Backing, StringComparison.Ordinal) && IsNoContent(field)).Select(SourceNameOf) ?? []];
 
     /// <summary>The events of a type and its base classes that have a field.</summary>
     public static IEnumerable<IEventSymbol> EventsOf(INamedTypeSymbol? type) => type is null ? [] : type.GetMembers().OfType<IEventSymbol>().Where(HasField).Concat(EventsOf(type.BaseType));
 
     /// <summary>An event without accessors of its own keeps its subscribers in a field of the compiler's, which is not among the members.</summary>
     public static bool HasField(IEventSymbol candidate) =>
-        candidate is { IsStatic: false, IsAbstract: false, AddMethod: { } add } && (add.IsImplicitlyDeclared || SymbolNames.HasAttribute(add, KnownNames.CompilerGenerated));
+        candidate is { IsStatic: false, IsAbstract: false, IsPartialDefinition: false, AddMethod: { } add } && (add.IsImplicitlyDeclared || SymbolNames.HasAttribute(add, KnownNames.CompilerGenerated));
 
     /// <summary>Whether that field has the attribute; the compiler shows it in the source alone.</summary>
     public static bool IsTransient(IEventSymbol subscribed) => subscribed.DeclaringSyntaxReferences

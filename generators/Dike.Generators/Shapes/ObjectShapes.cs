@@ -143,7 +143,8 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             }
 
             var own = new List<ObjectMember>();
-            if (level.GetMembers().Select(member => FindMember(member, own)).FirstOrDefault(found => found is not null) is { } problem)
+            string[] transient = HiddenFields.WithTransientFields(level, compilation);
+            if (level.GetMembers().Where(member => !transient.Contains(member.Name)).Select(member => FindMember(member, own)).FirstOrDefault(found => found is not null) is { } problem)
             {
                 return problem;
             }

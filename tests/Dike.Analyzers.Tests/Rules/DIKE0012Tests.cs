@@ -40,6 +40,7 @@ public sealed class DIKE0012Tests
     [InlineData("public class D { public int X; public event Action? Opened; } [Command] public int Do(D door) => door.X;")]
     [InlineData("public class D { public int X; [Transient] private Action? opened; public event Action Opened { add => opened += value; remove => opened -= value; } } private D? held;")]
     [InlineData("public class D { public int X; [field: Transient] public event Action? Opened; } private D? held;")]
+    [InlineData("public partial class D { public int X; public partial event Action E; public partial event Action E { add { } remove { } } } private D? held;")]
     public Task Data_IsQuiet(string members) => Verify.MachineAsync(members);
 
     [Theory]

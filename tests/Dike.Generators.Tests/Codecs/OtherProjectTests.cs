@@ -63,17 +63,51 @@ public sealed class OtherProjectTests
         $"^M cannot be used: its codecs would lose '{lost}' of [TB], .* of Library",
         Assert.Throws<DikeConfigurationException>(MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf("new(1)", "true"), "public record T(int N);", "public " + later), "M").Register).Message);
 
+    [Theory]
+    [InlineData("[Transient] public int Total { get; set; }", "public int Total { get; set; }")]
+    [InlineData("[Transient] public int Total;", "public int Total;")]
+    [InlineData("[Transient] public int _total;", "[Transient] public int _total; public int Total { get; set; }")]
+    public void Register_LaterVersionOfTheLibraryKeepsWhatWasTransient_IsRefused(string first, string later) => Assert.Contains(
+        "would lose 'Total'",
+        Assert.Throws<DikeConfigurationException>(MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf("new(1)", "true"), $"public record T(int N) {{ {first} }}", $"public record T(int N) {{ {later} }}"), "M").Register).Message,
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("sealed class Row : B<int> { public int X = 1; } readonly Row row = new();")]
+    [InlineData("sealed record Row; readonly B<Row> row = new();")]
+    [InlineData("sealed class Row : B<Row>; readonly Row row = new();")]
+    public void Register_LaterVersionOfTheLibraryHasMoreBehindAPrivateType_IsRefused(string members)
+    {
+        const string Library = "public class B<T> { public T? Value; }";
+        string machine = $"[StateMachine] public partial class M {{ {members} public object Held => row; }}";
+        MachineProbe.Of(Consumer.LoadWithLibrary(machine, Library), "M").Register();
+
+        Action register = MachineProbe.Of(Consumer.LoadWithLibrary(machine, Library, Library.Replace("}", "public int Revision; }", StringComparison.Ordinal)), "M").Register;
+
+        Assert.Contains("would lose 'Revision'", Assert.Throws<DikeConfigurationException>(register).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("class")]
+    [InlineData("struct")]
+    public void Import_LibraryHasPropertiesWithTransientFields_LeavesThemOut(string kind) => AssertRestored(MachineProbe.Of(
+        Consumer.LoadWithOldLibrary(
+            MachineOf("new() { N = 1, Hits = 2 }", "t is { N: 1, Hits: 0 }"),
+            $"namespace Dike {{ class TransientAttribute : System.Attribute {{ }} }} public {kind} T {{ public int N; [field: Dike.Transient] public int Hits {{ get; set; }} [field: Dike.Transient] public object Kept {{ get; }} }}"),
+        "M"));
+
     [Fact]
     public void Import_LaterVersionOfTheLibraryHasMoreThatIsNoContent_IsServed() => AssertRestored(MachineProbe.Of(
         Consumer.LoadWithLibrary(
             MachineOf("new(1)", "t.N == 1"),
             "public record T(int N);",
-            "public record T(int N) { [Transient] public int A; [field: Transient] public int B { get; set; } public static int C; public event Action? D; public void Tell() => D?.Invoke(); }"),
+            "public record T(int N) { [Transient] public int A; [field: Transient] public int B { get; set; } [Transient] int E { get; set; } public static int C; public event Action? D; public void Tell() => D?.Invoke(); }"),
         "M"));
 
     [Theory]
     [InlineData("", false)]
     [InlineData("[Command] public void Put(List<T> all) { }", true)]
+    [InlineData("[Command] public void Put(int id, T one) { }", true)]
     [InlineData("[Query] public (int, T) Read() => (1, t);", true)]
     public void Contract_LaterVersionOfTheLibraryHasMoreContent_IsRefusedByClientsIfThatTravels(string handler, bool isRefused) => Assert.Equal(
         isRefused,
