@@ -14,6 +14,7 @@ public sealed class MachineSuppressor : DiagnosticSuppressor
 {
     private const string ConfigureAwait = "CA2007";
     private const string NullCheck = "CA1062";
+    private const string NeverMade = "CA1812";
 
     /// <inheritdoc/>
     public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions { get; } =
@@ -23,6 +24,7 @@ public sealed class MachineSuppressor : DiagnosticSuppressor
         new("DIKES003", "CA1030", "A handler cannot be an event."),
         new("DIKES004", ConfigureAwait, "A reply delegate runs without a synchronization context."),
         new("DIKES005", NullCheck, "A node refuses null for a parameter that is not nullable, and always gives a context."),
+        new("DIKES006", NeverMade, "A converter has static members alone, but cannot be static: it implements an interface."),
     ];
 
     /// <inheritdoc/>
@@ -38,7 +40,8 @@ public sealed class MachineSuppressor : DiagnosticSuppressor
             SemanticModel model = context.GetSemanticModel(diagnostic.Location.SourceTree!);
             SyntaxNode node = model.SyntaxTree.GetRoot(context.CancellationToken).FindNode(diagnostic.Location.SourceSpan);
             ISymbol? member = node is MethodDeclarationSyntax ? model.GetDeclaredSymbol(node, context.CancellationToken) : model.GetEnclosingSymbol(node.SpanStart, context.CancellationToken);
-            if (member is IMethodSymbol method && types.IsPartOfMachine(method.ContainingType)
+            if (diagnostic.Id == NeverMade ? types.Converters.All.Any(converter => converter.Class.OriginalDefinition.IsSame(model.GetDeclaredSymbol(node, context.CancellationToken)))
+                : member is IMethodSymbol method && types.IsPartOfMachine(method.ContainingType)
                 && (diagnostic.Id == ConfigureAwait ? DocumentationIds.Scopes(method).OfType<IMethodSymbol>().Any(types.IsReplyCode)
                     : diagnostic.Id == NullCheck ? types.IsHandler(method) && IsNeverNull(node, model, context.CancellationToken)
                     : types.IsRoot(method)))

@@ -17,9 +17,20 @@ public sealed class MachineSuppressorTests
     [InlineData("CA2007", "[Command] public Reply A() => Reply.Done.Then(async reply => await Task.Delay(1));", "public async Task B() => await Task.Delay(1);")]
     [InlineData("CA1062", "[Command] public int A(string name) => name.Length;", "[Command] public int B(string? name) => name!.Length;")]
     [InlineData("CA1062", "[Command] public string A(CommandContext context) => context.Key;", "public string B(CommandContext context) => context.Key;")]
-    public async Task Advice_IsSuppressedOnHandlersOfMachinesAlone(string id, string handler, string helper)
+    public Task Advice_IsSuppressedOnHandlersOfMachinesAlone(string id, string handler, string helper) =>
+        AssertFirstOfThreeAsync(id, Verify.InMachine(handler + helper) + $"public class Plain {{ {handler} }}");
+
+    [Fact]
+    public Task NeverInstantiated_IsSuppressedOnConvertersAlone() => AssertFirstOfThreeAsync("CA1812", Verify.WithUsings("""
+        [assembly: SurrogateConverter(typeof(Named))]
+        sealed class Named : ISurrogateConverter<Random, int> { public static int ToSurrogate(Random value) => 1; public static Random FromSurrogate(int seed) => new(seed); }
+        sealed class Forgotten : ISurrogateConverter<Random, int> { public static int ToSurrogate(Random value) => 1; public static Random FromSurrogate(int seed) => new(seed); }
+        sealed class Plain;
+        """));
+
+    private static async Task AssertFirstOfThreeAsync(string id, string source)
     {
-        CSharpCompilation compilation = AnalyzerRun.Compile(Verify.InMachine(handler + helper) + $"public class Plain {{ {handler} }}");
+        CSharpCompilation compilation = AnalyzerRun.Compile(source);
         compilation = compilation.WithOptions(compilation.Options.WithSpecificDiagnosticOptions([KeyValuePair.Create(id, ReportDiagnostic.Warn)]));
         var options = new CompilationWithAnalyzersOptions(new AnalyzerOptions([]), null, concurrentAnalysis: false, logAnalyzerExecutionTime: false, reportSuppressedDiagnostics: true);
 
@@ -31,9 +42,9 @@ public sealed class MachineSuppressorTests
     private static DiagnosticAnalyzer AnalyzerOf(string id)
     {
         string folder = typeof(MachineSuppressorTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(one => one.Key == "NetAnalyzers").Value!;
-        return Assembly.LoadFrom(Path.Combine(folder, "Microsoft.CodeAnalysis.NetAnalyzers.dll")).GetExportedTypes()
+        return ((string[])["NetAnalyzers", "CSharp.NetAnalyzers"]).SelectMany(name => Assembly.LoadFrom(Path.Combine(folder, $"Microsoft.CodeAnalysis.{name}.dll")).GetExportedTypes())
             .Where(type => !type.IsAbstract && type.IsDefined(typeof(DiagnosticAnalyzerAttribute)))
             .Select(type => (DiagnosticAnalyzer)Activator.CreateInstance(type)!)
-            .Single(analyzer => analyzer.SupportedDiagnostics.Any(rule => rule.Id == id));
+            .First(analyzer => analyzer.SupportedDiagnostics.Any(rule => rule.Id == id));
     }
 }

@@ -2721,8 +2721,10 @@ file static class AllCodec
             return;
         }
 
+        uint surrogate = global::Dike.Surrogates.Of<global::Shapes.Foreign, global::System.Net.IPAddress, uint>(value);
         writer.WriteObjectHeader(1);
-        WriteUInt32(ref writer, global::Dike.Surrogates.Of<global::Shapes.Foreign, global::System.Net.IPAddress, uint>(value));
+        WriteUInt32(ref writer, surrogate);
+        global::Dike.Surrogates.Require<global::Shapes.Foreign, global::System.Net.IPAddress, uint>(value, surrogate);
     }
 
     internal static global::System.Net.IPAddress ReadIPAddress(ref global::MemoryPack.MemoryPackReader reader)
@@ -3729,7 +3731,9 @@ file static class AllCodec
 
     internal static void WriteMaybeOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Maybe<byte> value)
     {
-        WriteArrayOfByte(ref writer, global::Dike.Surrogates.Of<global::Shapes.MaybeConverter<byte>, global::Shapes.Maybe<byte>, byte[]>(value));
+        byte[] surrogate = global::Dike.Surrogates.Of<global::Shapes.MaybeConverter<byte>, global::Shapes.Maybe<byte>, byte[]>(value);
+        WriteArrayOfByte(ref writer, surrogate);
+        global::Dike.Surrogates.Require<global::Shapes.MaybeConverter<byte>, global::Shapes.Maybe<byte>, byte[]>(value, surrogate);
     }
 
     internal static global::Shapes.Maybe<byte> ReadMaybeOfByte(ref global::MemoryPack.MemoryPackReader reader)
@@ -3740,7 +3744,9 @@ file static class AllCodec
 
     internal static void WriteMaybeOfMaybeOfByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Maybe<global::Shapes.Maybe<byte>> value)
     {
-        WriteArrayOfMaybeOfByte(ref writer, global::Dike.Surrogates.Of<global::Shapes.MaybeConverter<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<byte>[]>(value));
+        global::Shapes.Maybe<byte>[] surrogate = global::Dike.Surrogates.Of<global::Shapes.MaybeConverter<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<byte>[]>(value);
+        WriteArrayOfMaybeOfByte(ref writer, surrogate);
+        global::Dike.Surrogates.Require<global::Shapes.MaybeConverter<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<global::Shapes.Maybe<byte>>, global::Shapes.Maybe<byte>[]>(value, surrogate);
     }
 
     internal static global::Shapes.Maybe<global::Shapes.Maybe<byte>> ReadMaybeOfMaybeOfByte(ref global::MemoryPack.MemoryPackReader reader)
@@ -4629,8 +4635,10 @@ file static class AllCodec
         }
 
         RequireDepth(depth, "Shapes.Term");
+        global::Shapes.Term[] surrogate = global::Dike.Surrogates.Of<global::Shapes.Foreign, global::Shapes.Term, global::Shapes.Term[]>(value);
         writer.WriteObjectHeader(1);
-        WriteArrayOfTerm(ref writer, global::Dike.Surrogates.Of<global::Shapes.Foreign, global::Shapes.Term, global::Shapes.Term[]>(value), depth + 1);
+        WriteArrayOfTerm(ref writer, surrogate, depth + 1);
+        global::Dike.Surrogates.Require<global::Shapes.Foreign, global::Shapes.Term, global::Shapes.Term[]>(value, surrogate);
     }
 
     internal static global::Shapes.Term ReadTerm(ref global::MemoryPack.MemoryPackReader reader, int depth)
@@ -4657,7 +4665,9 @@ file static class AllCodec
 
     internal static void WriteTick(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Shapes.Tick value)
     {
-        WriteInt16(ref writer, global::Dike.Surrogates.Of<global::Shapes.Foreign, global::Shapes.Tick, short>(value));
+        short surrogate = global::Dike.Surrogates.Of<global::Shapes.Foreign, global::Shapes.Tick, short>(value);
+        WriteInt16(ref writer, surrogate);
+        global::Dike.Surrogates.Require<global::Shapes.Foreign, global::Shapes.Tick, short>(value, surrogate);
     }
 
     internal static global::Shapes.Tick ReadTick(ref global::MemoryPack.MemoryPackReader reader)

@@ -17,10 +17,14 @@ internal sealed class RootCheck
     private readonly bool _isQuery;
     private readonly EffectSearch _search;
 
+    // What a converter is given, which may be or hold a part of the state.
+    private readonly IParameterSymbol? _converted;
+
     public RootCheck(DeterminismEngine engine, ISymbol root, CheckOptions options)
     {
         (_engine, _root, _options, _isQuery) = (engine, root, options, engine.Types.IsQuery(root));
         _search = new EffectSearch(engine, options);
+        _converted = root is IMethodSymbol { IsStatic: true, Parameters.IsEmpty: false } method && engine.Types.ConvertingMethods.Contains(root, SymbolEqualityComparer.Default) ? method.Parameters[0] : null;
         Reached = new Exploration(
             engine, Callee.Of(root), options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && MadeTypes.Allow(link, root.ContainingType, engine));
     }
@@ -33,7 +37,7 @@ internal sealed class RootCheck
     /// <param name="isUndoCostly">Asked only of a command that rejects after a change.</param>
     public IEnumerable<Finding> Findings(Lazy<bool> isUndoCostly)
     {
-        ReachedEffect[] effects = _root is IMethodSymbol { MethodKind: not MethodKind.Constructor } ? [.. _search.Of(Reached.Visits[0].Visit, null)] : [];
+        ReachedEffect[] effects = _root is IMethodSymbol { MethodKind: not MethodKind.Constructor } ? [.. _search.Of(Reached.Visits[0].Visit, _converted)] : [];
         IEnumerable<Finding> late = _engine.Types.IsCommand(_root) ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value) : [];
 
         return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
@@ -84,6 +88,7 @@ internal sealed class RootCheck
     {
         (EffectKind.Write, _) when reached.IsTransient => null,
         (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
+        (EffectKind.Write, false) when _converted is not null => reached.As(Fault.SnapshotWrite, Verdict.Warning, "what a converter is given may be a part of the state, so work on a copy"),
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
         (EffectKind.Write, false) when _engine.Types.MustKeepState(_root) && !IsPutOff(reached) =>
             reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),

@@ -68,11 +68,18 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
     }
 
+    /// <summary>
+    /// The value is held against the surrogate itself, not against its bytes: a wrapper compares the list in it by identity, and that has a codec of its own to answer for it.
+    /// Behind the writing, which nothing that the converter does to the surrogate can change then.
+    /// </summary>
     private void EmitConverted(CodecModel codec)
     {
         (CodeWriter write, CodeWriter read) = Begin(codec);
-        string types = $"<{codec.Converter}, {codec.Type}, {emitter.Part(codec, 0).Type}>";
-        EmitMembers(codec, [$"global::Dike.Surrogates.Of{types}(value)"], write, read);
+        string surrogate = emitter.Part(codec, 0).Type;
+        string types = $"<{codec.Converter}, {codec.Type}, {surrogate}>";
+        write.Line($"{surrogate} surrogate = global::Dike.Surrogates.Of{types}(value);");
+        EmitMembers(codec, ["surrogate"], write, read);
+        write.Line($"global::Dike.Surrogates.Require{types}(value, surrogate);");
         emitter.EmitPair(codec, write.ToBody(), read.Line($"return global::Dike.Surrogates.ValueOf{types}({LocalsOf(codec)[0]});").ToBody());
     }
 

@@ -118,13 +118,19 @@ internal static class StateEmitter
     private static void EmitVisit(CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs)
     {
         StateMemberModel[] visited = [.. machine.State.Where(member => codecs[member.Codec].IsVisited)];
-        if (visited.Length == 0)
+        bool isUnseen = machine.Snapshot is { HoldsConverted: true };
+        if (visited.Length == 0 && !isUnseen)
         {
             return;
         }
 
         writer.Line(MarksOf(machine)).Line(HiddenFromEditor);
         writer.Open($"static void {self}.Visit({machine.Type} machine, {SharedObjects} shared)");
+        if (isUnseen)
+        {
+            writer.Line("shared.CopyUnseen();");
+        }
+
         foreach (StateMemberModel member in visited)
         {
             writer.Line($"shared.Enter({Text(member.Name)});");

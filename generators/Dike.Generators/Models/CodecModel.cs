@@ -89,6 +89,9 @@ internal sealed record CodecModel(
     /// <summary>The class that converts a type which is <see cref="TypeForm.Converted"/>; empty for others.</summary>
     public string Converter { get; init; } = "";
 
+    /// <summary>Whether its <c>default</c> is given to a converter. That may refuse it, and old commands, which leave a new member as it is, would all fail when they run again.</summary>
+    public bool ConvertsDefault { get; init; }
+
     /// <summary>Whether a value can change, or holds what can.</summary>
     public bool CanChange { get; init; }
 

@@ -42,7 +42,8 @@ internal enum UndoKind
 /// <summary>What a machine exports and imports itself, instead of its fields.</summary>
 /// <param name="Codec">The codec's name.</param>
 /// <param name="RefusesNull">Whether the declared type excludes null.</param>
-internal sealed record SnapshotModel(string Codec, bool RefusesNull);
+/// <param name="HoldsConverted">Whether a converter writes a part of it.</param>
+internal sealed record SnapshotModel(string Codec, bool RefusesNull, bool HoldsConverted);
 
 /// <summary>The names of what is generated beside a machine.</summary>
 /// <param name="Namespace">The namespace, escaped; empty for the global one.</param>

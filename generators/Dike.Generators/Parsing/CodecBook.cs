@@ -122,6 +122,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             Sharing = SharingRules.Of(shape, types),
             Conversion = CollectionForms.ConversionTo(shape.Type.Name),
             Converter = shape.Converter is null ? "" : TypeNames.ForCodec(shape.Converter.Class),
+            ConvertsDefault = ConvertsDefault(entry),
             CanChange = canChange,
             SkipsConstructor = entry.SkipsConstructor,
             SkipsConstructorOfDefault = members is not null && SkippedConstructors.ForDefault(members, types),
@@ -191,6 +192,9 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     /// <summary>What a type's own code writes is not known, so each may have such objects.</summary>
     private static bool HoldsReferences(Entry entry, HashSet<Entry> visited) =>
         entry.Shape.Form == TypeForm.Packable || entry.Parts.Any(part => visited.Add(part) && HoldsReferences(part, visited));
+
+    private static bool ConvertsDefault(Entry entry) => entry.Shape.Type.IsValueType
+        && (entry.Shape.Form == TypeForm.Converted || (entry.Shape.Form is TypeForm.Object or TypeForm.Tuple or TypeForm.KeyValuePair && entry.Parts.Exists(ConvertsDefault)));
 
     private static bool IsReachable(Entry target, IEnumerable<Entry> from, HashSet<Entry> visited) =>
         from.Any(entry => entry == target || (visited.Add(entry) && IsReachable(target, entry.Parts, visited)));

@@ -52,7 +52,7 @@ internal static class MachineParser
             undo,
             handlers,
             new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1, Ranking = Array.IndexOf(ranked, member) + 1 })),
-            snapshot is null ? null : new SnapshotModel(book.NameOf(snapshot.Type), TypeNames.ExcludesNull(snapshot.Type)),
+            snapshot is null ? null : ToModel(snapshot, machine.Types, book),
             codecs,
             new(book.Deferred),
             machine.CanBeExtended,
@@ -119,6 +119,9 @@ internal static class MachineParser
             }
         }
     }
+
+    private static SnapshotModel ToModel(SnapshotShape snapshot, TypeClassifier types, CodecBook book) =>
+        new(book.NameOf(snapshot.Type), TypeNames.ExcludesNull(snapshot.Type), SkippedConstructors.Below([snapshot.Type], types).Any(part => part.Form == TypeForm.Converted));
 
     private static StateMemberModel ToModel(StateMember member, INamedTypeSymbol machine, CodecBook book) => new(
         TypeNames.Identifier(member.Name),

@@ -22,12 +22,13 @@ internal static class RecordedIds
             return machine;
         }
 
-        Place[] state = Arrange([.. machine.State.Select(member => (member.Name, true))], recorded, "");
+        HashSet<string> required = [.. machine.Codecs.Where(codec => codec.ConvertsDefault).Select(codec => codec.Name)];
+        Place[] state = Arrange([.. machine.State.Select(member => (member.Name, !required.Contains(member.Codec)))], recorded, "");
         return machine with
         {
             State = new(state.Select(place => machine.State[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),
             Handlers = new(machine.Handlers.Select(handler => Apply(handler, recorded))),
-            Codecs = new(machine.Codecs.Select(codec => Apply(codec, recorded))),
+            Codecs = new(machine.Codecs.Select(codec => Apply(codec, recorded, required))),
         };
     }
 
@@ -42,14 +43,14 @@ internal static class RecordedIds
         return handler with { Parameters = new(handler.Parameters.Select(parameter => parameter with { IsAppended = appended.Contains(parameter) })) };
     }
 
-    private static CodecModel Apply(CodecModel codec, ContractSheet recorded)
+    private static CodecModel Apply(CodecModel codec, ContractSheet recorded, HashSet<string> required)
     {
         if (codec.Form != TypeForm.Object || recorded.Find(LineKind.Type, ContractLines.NameOf(codec)) is not { } type)
         {
             return codec;
         }
 
-        Place[] places = Arrange([.. codec.Parts.Select(part => (part.Member, part.Absent is not null))], recorded, type.Name);
+        Place[] places = Arrange([.. codec.Parts.Select(part => (part.Member, part.Absent is not null && !required.Contains(part.Codec)))], recorded, type.Name);
         return codec with
         {
             Parts = new(places.Select(place => codec.Parts[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),

@@ -19,9 +19,17 @@ internal sealed record ConverterShape(INamedTypeSymbol Class, INamedTypeSymbol R
     /// <summary>The type by which it is looked up.</summary>
     public ITypeSymbol Served => IsOpen ? Value.OriginalDefinition : Value;
 
-    /// <summary>What runs for a value, as far as the project has written it.</summary>
-    public IEnumerable<IMethodSymbol> Methods =>
+    /// <summary>Those of the converter and its base classes.</summary>
+    public IEnumerable<IMethodSymbol> OwnMethods =>
         Role.GetMembers().Select(Class.FindImplementationForInterfaceMember).OfType<IMethodSymbol>().Where(method => !SymbolNames.Is(method.ContainingType, KnownNames.SurrogateConverterOfT));
+
+    /// <summary>What runs for a value, as far as the project has written it: without an <c>AreEqual</c> also the value's <c>Equals</c>.</summary>
+    public IEnumerable<IMethodSymbol> Methods => OwnMethods.Concat(
+        from level in Value is INamedTypeSymbol named && OwnMethods.Count() < Role.GetMembers().Length ? MachineLevels.Of(named) : []
+        where SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, Class.ContainingAssembly)
+        from method in level.GetMembers().OfType<IMethodSymbol>()
+        where method is { IsStatic: false, IsImplicitlyDeclared: false, IsAbstract: false, Parameters.Length: 1 } && method.Name.Split('.').Last() == nameof(Equals)
+        select method);
 
     public static IEnumerable<ConverterShape> AllOf(INamedTypeSymbol converter) =>
         converter.AllInterfaces.Where(role => SymbolNames.Is(role, KnownNames.SurrogateConverterOfT)).Select(role => new ConverterShape(converter, role));

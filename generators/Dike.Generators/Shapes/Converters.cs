@@ -33,6 +33,7 @@ internal sealed class Converters
 
     /// <summary>It cannot ask for less, or it would not compile.</summary>
     private static bool AsksForMore(ITypeParameterSymbol own, ITypeParameterSymbol other) => own.ConstraintTypes.Length > other.ConstraintTypes.Length
+        || own.ConstraintTypes.Any(asked => !other.ConstraintTypes.Any(given => given.MetadataName == asked.MetadataName))
         || (own.HasValueTypeConstraint, own.HasReferenceTypeConstraint, own.HasUnmanagedTypeConstraint, own.HasConstructorConstraint)
             != (other.HasValueTypeConstraint, other.HasReferenceTypeConstraint, other.HasUnmanagedTypeConstraint, other.HasConstructorConstraint);
 
@@ -42,8 +43,9 @@ internal sealed class Converters
     private void Add(AttributeData attribute, INamedTypeSymbol converter)
     {
         ConverterShape[] served = [.. ConverterShape.AllOf(converter)];
-        string? problem = converter.TypeKind == TypeKind.Interface || served.Length == 0 ? "it is no class that implements ISurrogateConverter<TValue, TSurrogate>"
-            : !IsSame(converter.ContainingAssembly, _compilation.Assembly) ? "it is of another project, where its code is not checked; write one here that calls it"
+        string? problem = converter.TypeKind == TypeKind.Interface || converter.IsRefLikeType || served.Length == 0 ? "it is no class that implements ISurrogateConverter<TValue, TSurrogate>"
+            : served.SelectMany(one => one.OwnMethods).Append<ISymbol>(converter).Any(part => !IsSame(part.ContainingAssembly, _compilation.Assembly))
+                ? "its code is in another project, where it is not checked; write a converter here that calls it"
             : !IsVisible(converter) ? "generated code cannot name it; make it internal"
             : served.Select(one => FindProblem(one, served)).FirstOrDefault(found => found is not null);
         if (problem is null)
@@ -59,6 +61,7 @@ internal sealed class Converters
     private string? FindProblem(ConverterShape shape, ConverterShape[] beside) => shape.Value switch
     {
         INamedTypeSymbol value when TypeClassifier.HasCodec(value) => $"{value.ToDisplayString()} has a codec of its own; convert a type around it",
+        { TypeKind: TypeKind.Delegate or TypeKind.Dynamic } value => $"{value.ToDisplayString()} is no data",
         IArrayTypeSymbol value => $"{value.ToDisplayString()} is an array; convert its items, or a type around it",
         var value when shape.IsOpen && !(value is INamedTypeSymbol named && HasParametersOf(shape.Class, named)) =>
             $"a generic converter must have just the type parameters and constraints of the type that it serves, here {value.ToDisplayString()}; or name it with its type arguments",

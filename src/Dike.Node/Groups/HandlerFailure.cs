@@ -9,16 +9,5 @@ internal static class HandlerFailure
     /// a query, which stores nothing, stops the replica.
     /// (A stack overflow ends the process by itself.)
     /// </summary>
-    public static bool IsOfTheProcess(Exception exception) => exception
-        is OutOfMemoryException
-        or InsufficientExecutionStackException
-        or AccessViolationException
-        or ThreadInterruptedException
-        or TypeInitializationException
-        or TypeLoadException
-        or MissingMemberException
-        or BadImageFormatException
-        or InvalidProgramException
-        or FileLoadException
-        or GroupHaltedException;
+    public static bool IsOfTheProcess(Exception exception) => exception is GroupHaltedException || ProcessFailure.Is(exception);
 }

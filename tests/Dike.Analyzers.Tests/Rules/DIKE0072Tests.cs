@@ -23,6 +23,9 @@ public sealed class DIKE0072Tests
     [InlineData("C<>", "class C<T> : Base<Maybe<T[]>>;")]
     [InlineData("C<>", "class C<T> : Base<Maybe<T>> where T : struct;")]
     [InlineData("C<>", "class C<T> : Base<Maybe<T>> where T : IDisposable;")]
+    [InlineData("C<>", "class C<T> : Base<Box<T>> where T : ICollection<int>; class Box<T> where T : IEnumerable<int>;")]
+    [InlineData("C", "class C : Base<Action>;")]
+    [InlineData("C", "ref struct C : ISurrogateConverter<Time, int> { public static int ToSurrogate(Time time) => 0; public static Time FromSurrogate(int number) => new Day(1); }")]
     [InlineData("O<>.C", "class O<T> { public class C : Base<Maybe<T>>; }")]
     [InlineData("O.C", "class O { private class P; public class C : ISurrogateConverter<Time, P> { static P ISurrogateConverter<Time, P>.ToSurrogate(Time t) => new(); static Time ISurrogateConverter<Time, P>.FromSurrogate(P p) => new Day(1); } }")]
     [InlineData("C", "class C : Base<Time>, ISurrogateConverter<Time, long> { public new static long ToSurrogate(Time time) => 0; public static Time FromSurrogate(long number) => new Day(1); }")]
@@ -33,6 +36,7 @@ public sealed class DIKE0072Tests
     [InlineData("C", "class C : Base<Time>;")]
     [InlineData("C", "class C : Base<Time>;", "[assembly: SurrogateConverter(typeof(C))]")]
     [InlineData("C<>", "class C<T> : Base<Maybe<T>>;")]
+    [InlineData("C<>", "class C<U> : Base<Box<U>> where U : IComparable<U>; class Box<T> where T : IComparable<T>;")]
     [InlineData("C<Guid>", "class C<T> : Base<Maybe<T>> where T : struct;")]
     [InlineData("Base<Time>", "")]
     [InlineData("O.C", "class O { internal sealed class C : Base<System.Net.IPAddress>; }")]
@@ -47,6 +51,57 @@ public sealed class DIKE0072Tests
         {{Types}} {{Keeper}}
         class C : ISurrogateConverter<Time, int> { public static int ToSurrogate(Time time) => {{to}}; static Time ISurrogateConverter<Time, int>.FromSurrogate(int number) => {{from}}; }
         """);
+
+    [Theory]
+    [InlineData("Text == other.Text", "[.. box.Items]", "")]
+    [InlineData("string.Equals(Text, other.Text, {|DIKE0032:StringComparison.CurrentCulture|})", "[.. box.Items]", "")]
+    [InlineData("string.Equals(Text, other.Text, StringComparison.CurrentCulture)", "[.. box.Items]", "public static bool AreEqual(Box one, Box other) => one.Items.SequenceEqual(other.Items);")]
+    [InlineData("Text == other.Text", "{|DIKE0062:box.Drain()|}", "")]
+    public Task Converter_AsksItsValue_IsFollowed(string equals, string to, string more) => Verify.SourceAsync($$"""
+        [assembly: SurrogateConverter(typeof(C))]
+        sealed class Box(List<int> items) : IEquatable<Box>
+        {
+            public string Text => "";
+            public List<int> Items { get; } = items;
+            public List<int> Drain() { List<int> all = [.. Items]; Items.Clear(); return all; }
+            public bool Equals(Box? other) => other is not null && (ReferenceEquals(this, other) || {{equals}});
+        }
+        class C : ISurrogateConverter<Box, List<int>> { public static List<int> ToSurrogate(Box box) => {{to}}; public static Box FromSurrogate(List<int> all) => new(all); {{more}} }
+        [StateMachine] partial class M { private Box? box; [Command] public void Set(Box next) => box = next; }
+        """);
+
+    [Theory]
+    [InlineData("List<int>", "{ {|DIKE0062:all.Sort()|}; return new([.. all]); }")]
+    [InlineData("List<int>", "{ List<int> copy = [.. all]; copy.Sort(); return new([.. copy]); }")]
+    [InlineData("HashSet<int>", "=> {|DIKE0005:new([.. all])|};")]
+    [InlineData("HashSet<int>", "=> new([.. all.Order()]);")]
+    public Task Converter_UsesItsSurrogate_IsFollowed(string surrogate, string from) => Verify.SourceAsync($$"""
+        [assembly: SurrogateConverter(typeof(C))]
+        sealed record Row(int[] Items);
+        class C : ISurrogateConverter<Row, {{surrogate}}> { public static {{surrogate}} ToSurrogate(Row row) => [.. row.Items]; public static Row FromSurrogate({{surrogate}} all) {{from}} }
+        [StateMachine] partial class M { [Command] public void Take(Row row) { } }
+        """);
+
+    [Theory]
+    [InlineData("/*state*/", "public Id Last;", "DIKE0021")]
+    [InlineData("/*state*/", "public (int, Id) Last;", "DIKE0021")]
+    [InlineData("/*member*/", "public Id Parent { get; init; }", "DIKE0021")]
+    [InlineData("/*state*/", "public Id? Last; public List<Id> Others = [];", "DIKE0022")]
+    [InlineData("/*member*/", "public Id? Parent { get; init; }", "DIKE0022")]
+    public async Task Append_AConvertedStruct_MustBeNullable(string place, string member, string expected)
+    {
+        using UserProject project = await UserProject.ShippedAsync("""
+            [assembly: SurrogateConverter(typeof(C))]
+            readonly record struct Id(int Number);
+            sealed record Order(Id Id) { /*member*/ }
+            class C : ISurrogateConverter<Id, int> { public static int ToSurrogate(Id id) => id.Number; public static Id FromSurrogate(int number) => new(number); }
+            [StateMachine] partial class M { public readonly List<Order> All = []; /*state*/ }
+            """);
+
+        await project.EditAsync(place, member);
+
+        Assert.Equal([expected], (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Distinct());
+    }
 
     [Fact]
     public Task Handler_CallsIntoAClassThatOnlyAConverterMakes_IsFollowed() => Verify.SourceAsync("""

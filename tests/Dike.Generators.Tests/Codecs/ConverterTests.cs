@@ -27,7 +27,10 @@ public sealed class ConverterTests
 
     [Theory]
     [InlineData(ByTens + "}", "A value of Time comes back from C as one that is not equal")]
-    [InlineData("class C : ISurrogateConverter<Time, long> { public static long ToSurrogate(Time value) => value.Nanoseconds; public static Time FromSurrogate(long n) => n == 25 ? throw new FormatException(\"odd\") : new(n); }", "odd")]
+    [InlineData("class C : ISurrogateConverter<Time, long> { public static long ToSurrogate(Time value) => value.Nanoseconds; public static Time FromSurrogate(long n) => n == 25 ? throw new FormatException(\"odd\") : new(n); }", "C cannot make a value of Time: System.FormatException: odd")]
+    [InlineData(
+        "class C : ISurrogateConverter<Time, long> { public static long ToSurrogate(Time value) => value.Nanoseconds == 25 ? throw new FormatException() : value.Nanoseconds; public static Time FromSurrogate(long n) => new(n); }",
+        "C cannot write a value of Time, perhaps one that was never assigned")]
     [InlineData(
         "class C : ISurrogateConverter<Time, long> { public static long ToSurrogate(Time value) => value.Nanoseconds; public static Time FromSurrogate(long n) => new(n == 25 ? 26 : n); public static bool AreEqual(Time a, Time b) => true; }",
         "would come back from a restore as another one")]
@@ -44,9 +47,30 @@ public sealed class ConverterTests
     }
 
     [Fact]
-    public void Apply_ConverterCallsALossEqual_LiveReplicaHasLostItToo()
+    public void Apply_ConverterRunsOutOfMemory_HaltsInsteadOfFailingTheCommand() => Assert.Throws<GroupHaltedException>(() => ReplicaOf(Named + Time + Keeper + """
+        class C : ISurrogateConverter<Time, long> { public static long ToSurrogate(Time value) => throw new OutOfMemoryException(); public static Time FromSurrogate(long n) => new(n); }
+        """).Apply("Set", [1]));
+
+    [Fact]
+    public void Export_ConverterChangesTheSurrogateThatItGets_HasWhatThatWas()
     {
-        LoneReplica replica = ReplicaOf(Named + Time + Keeper + ByTens + "public static bool AreEqual(Time a, Time b) => a.Nanoseconds / 10 == b.Nanoseconds / 10; }");
+        MachineProbe probe = MachineProbe.Of(
+            Consumer.Of(Named + """
+                public readonly record struct Pair(byte A, byte B);
+                class C : ISurrogateConverter<Pair, byte[]> { public static byte[] ToSurrogate(Pair two) => [two.B, two.A]; public static Pair FromSurrogate(byte[] all) { Array.Reverse(all); return new(all[0], all[1]); } }
+                [StateMachine] public partial class M { public Pair Two = new(1, 2); }
+                """).Load(),
+            "M");
+
+        Assert.Equal("01020000000201", Convert.ToHexString(probe.Export(probe.Create())));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("partial class M : ISnapshotState<(int, Time)> { public (int, Time) Export() => (0, At); public void Import((int, Time) all) => At = all.Item2; }")]
+    public void Apply_ConverterCallsALossEqual_LiveReplicaHasLostItToo(string export)
+    {
+        LoneReplica replica = ReplicaOf(Named + Time + Keeper + export + ByTens + "public static bool AreEqual(Time a, Time b) => a.Nanoseconds / 10 == b.Nanoseconds / 10; }");
 
         Assert.Equal(CallStatus.Done, replica.Apply("Set", [25]).Status);
 

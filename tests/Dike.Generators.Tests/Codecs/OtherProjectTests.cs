@@ -127,6 +127,17 @@ public sealed class OtherProjectTests
         Assert.Throws<DikeConfigurationException>(MachineProbe.Of(Consumer.Of("public partial class T;" + MachineOf("new()", "true")).LoadBeside("partial class T { public int Value; }"), "M").Register).Message,
         StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("Given")]
+    [InlineData("Heir")]
+    public void Export_ConverterHasItsCodeInTheLibrary_IsNotUsed(string converter)
+    {
+        const string Library = "public readonly record struct T(byte N); public class Given : ISurrogateConverter<T, long> { public static long ToSurrogate(T t) => t.N; public static T FromSurrogate(long n) => new((byte)n); }";
+        MachineProbe probe = MachineProbe.Of(Consumer.LoadWithLibrary($"[assembly: SurrogateConverter(typeof({converter}))] class Heir : Given;" + MachineOf("new(7)", "true"), Library), "M");
+
+        Assert.Equal([1, 7], probe.Export(probe.Create()));
+    }
+
     [Fact]
     public void Register_AStub_IsRefused() => Assert.StartsWith(
         "M cannot be used: its class has faults",
