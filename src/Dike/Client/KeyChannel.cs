@@ -57,6 +57,19 @@ internal sealed class KeyChannel : ICallChannel
 
     public IRingChannel Ring => new RingChannel(_shell, this);
 
+    /// <exception cref="ArgumentException">A codec refuses a value.</exception>
+    public static byte[] EncodeArguments<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode, bool hasPackables = true)
+    {
+        try
+        {
+            return EncodedArguments.Of(arguments, encode, hasPackables);
+        }
+        catch (MemoryPackSerializationException e)
+        {
+            throw Fail.BadArguments(method, e);
+        }
+    }
+
     /// <exception cref="ContractMismatchException">The bytes are no such value.</exception>
     public static TResult DecodeValue<TResult>(MethodContract method, ReadOnlySpan<byte> value, Decode<TResult> decode, bool hasPackables = true)
     {
@@ -106,7 +119,7 @@ internal sealed class KeyChannel : ICallChannel
         byte[] encoded;
         try
         {
-            encoded = EncodedArguments.Of(arguments, encode, _machine.HasPackables);
+            encoded = EncodeArguments(method, arguments, encode, _machine.HasPackables);
         }
 #pragma warning disable CA1031 // What a codec or a getter of the user's throws belongs to who awaits the call, like every other end of it.
         catch (Exception error)

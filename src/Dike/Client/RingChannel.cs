@@ -104,7 +104,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
         return result.Error is null;
     }
 
-    private KeyedRequest RequestOf<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode) => channel.RequestOf(method, EncodedArguments.Of(arguments, encode));
+    private KeyedRequest RequestOf<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode) => channel.RequestOf(method, KeyChannel.EncodeArguments(method, arguments, encode));
 
     private KeyedRequest ListingRequest() => channel.RequestOf(Listing, []) with { Contract = null };
 

@@ -41,6 +41,8 @@ internal static class Fail
 
     public static ArgumentException BadKey(string reason, string parameter) => new(reason, parameter);
 
+    public static ArgumentException BadArguments(MethodContract method, Exception cause) => new($"The arguments of {method.Name} cannot be sent: {cause.Message} {Words(Outcome.NotApplied)}", cause);
+
     public static ArgumentException BadCommandId(CommandId id, string parameter) => new(
         $"{id} is not an id under which a command can be sent: take one from a DikeException, or make one with a start of 0 or more "
         + "and a sequence of 1 or more.",

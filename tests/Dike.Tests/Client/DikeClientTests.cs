@@ -24,6 +24,24 @@ public sealed class DikeClientTests
     }
 
     [Fact]
+    public async Task Call_CodecRefusesAnArgument_SaysThatNothingWasApplied()
+    {
+        await using ScriptedNode node = Single();
+        await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
+        MachineContract machine = CounterContract.Contract.Machine;
+        ICallChannel channel = client.Get(new ClientContract<ICallChannel>(machine, bare => bare), "somekey");
+        Encode<int> refuse = static (ref _, _) => throw new MemoryPack.MemoryPackSerializationException("It is odd.");
+
+        ArgumentException[] errors =
+        [
+            await Assert.ThrowsAsync<ArgumentException>(() => channel.CallAsync(machine.Methods[0], 1, refuse, CancellationToken.None)),
+            Assert.Throws<ArgumentException>(() => channel.Ring.SendOneWay(machine.Methods[0], 1, refuse)),
+        ];
+
+        Assert.All(errors, error => Assert.Equal("The arguments of Add cannot be sent: It is odd. It was not applied and never will be.", error.Message));
+    }
+
+    [Fact]
     public async Task Call_WithoutValue_EndsWithTheAnswer()
     {
         await using ScriptedNode node = Single();
