@@ -6,6 +6,8 @@ using Dike.Node.Groups.Timers;
 using Dike.Node.Shards;
 using Dike.Paxos;
 
+[assembly: Dike.SurrogateConverter(typeof(Dike.Benchmarks.Generated.ConvertedSum.Converter))]
+
 namespace Dike.Benchmarks.Generated;
 
 /// <summary>Undone by its dispatch table.</summary>
@@ -83,6 +85,25 @@ internal sealed partial class CheckedSum
     }
 }
 
+/// <summary>The same with values that have a converter: the state goes on as its import, which is tried.</summary>
+[StateMachine]
+internal sealed partial class ConvertedSum
+{
+    public Dictionary<long, Money> Accounts { get; } = [];
+
+    [Command]
+    public long Add(long n) => (Accounts[n] = new(Accounts.GetValueOrDefault(n).Cents + n)).Cents;
+
+    internal readonly record struct Money(long Cents);
+
+    internal sealed class Converter : ISurrogateConverter<Money, long>
+    {
+        public static long ToSurrogate(Money value) => value.Cents;
+
+        public static Money FromSurrogate(long surrogate) => new(surrogate);
+    }
+}
+
 /// <summary>What a command that succeeds pays for each <see cref="UndoKind"/>: dispatch of a batch with the steps that a group adds to it, against dispatch alone.</summary>
 internal static class UndoRuns
 {
@@ -107,6 +128,7 @@ internal static class UndoRuns
         .. Compare(options, "undo_export", 100, load => load.WithExport),
         .. Compare(options, "undo_export_accounts", 10, load => load.WithExport, AccountsOf(10)),
         .. Compare(options, "undo_export_trial", 10, load => load.WithExport, CheckedOf(10)),
+        .. Compare(options, "undo_export_converted", 10, load => load.WithExport, ConvertedOf(10)),
     ];
 
     /// <summary>Both sides use the same objects: where those lie in memory makes more of a difference than what is measured.</summary>
@@ -128,6 +150,13 @@ internal static class UndoRuns
         (var type, var machine) = (new MachineType<CheckedSum>(), new CheckedSum());
         Enumerable.Range(0, accounts).ToList().ForEach(account => machine.Add(account));
         return type.Contract.NeedsTrialImport ? new Load(type, machine, Plain, isInLog: true) : throw new BenchmarkException($"This build makes no trial import of {nameof(CheckedSum)}.");
+    }
+
+    private static Load ConvertedOf(int accounts)
+    {
+        var machine = new ConvertedSum();
+        Enumerable.Range(0, accounts).ToList().ForEach(account => machine.Add(account));
+        return new Load(new MachineType<ConvertedSum>(), machine, Plain, isInLog: true);
     }
 
     private static Load LoadOf(int items, string command = Plain, bool isInLog = true, int batchSlots = BatchSlots)
