@@ -29,6 +29,7 @@ internal sealed record ConverterShape(INamedTypeSymbol Class, INamedTypeSymbol R
         where SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, Class.ContainingAssembly)
         from method in level.GetMembers().OfType<IMethodSymbol>()
         where method is { IsStatic: false, IsImplicitlyDeclared: false, IsAbstract: false, Parameters.Length: 1 } && method.Name.Split('.').Last() == nameof(Equals)
+            && (method.IsOverride || SymbolEqualityComparer.Default.Equals(method.Parameters[0].Type, level))
         select method);
 
     public static IEnumerable<ConverterShape> AllOf(INamedTypeSymbol converter) =>

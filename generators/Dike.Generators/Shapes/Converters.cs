@@ -33,7 +33,7 @@ internal sealed class Converters
 
     /// <summary>It cannot ask for less, or it would not compile.</summary>
     private static bool AsksForMore(ITypeParameterSymbol own, ITypeParameterSymbol other) => own.ConstraintTypes.Length > other.ConstraintTypes.Length
-        || own.ConstraintTypes.Any(asked => !other.ConstraintTypes.Any(given => given.MetadataName == asked.MetadataName))
+        || own.ConstraintTypes.Any(asked => !other.ConstraintTypes.Any(given => (given as ITypeParameterSymbol)?.Ordinal == (asked as ITypeParameterSymbol)?.Ordinal && (asked is ITypeParameterSymbol || given.MetadataName == asked.MetadataName)))
         || (own.HasValueTypeConstraint, own.HasReferenceTypeConstraint, own.HasUnmanagedTypeConstraint, own.HasConstructorConstraint)
             != (other.HasValueTypeConstraint, other.HasReferenceTypeConstraint, other.HasUnmanagedTypeConstraint, other.HasConstructorConstraint);
 

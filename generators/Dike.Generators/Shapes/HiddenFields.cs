@@ -32,9 +32,13 @@ internal static class HiddenFields
         : (Opened(type, compilation) ?? type).GetMembers().OfType<IPropertySymbol>().Where(IsNoContent).Select(member => member.Name)
             .Concat(TransientsOf(type.BaseType, compilation)).OrderBy(name => name, StringComparer.Ordinal);
 
-    /// <summary>The names of the automatic properties that a compiled type declares with <c>[field: Transient]</c>.</summary>
-    public static string[] WithTransientFields(INamedTypeSymbol level, Compilation compilation) =>
-        [.. Opened(level, compilation)?.GetMembers().OfType<IFieldSymbol>().Where(field => field.Name.EndsWith(Backing, StringComparison.Ordinal) && IsNoContent(field)).Select(SourceNameOf) ?? []];
+    /// <summary>
+    /// The name of an automatic property that a type of another project declares with <c>[field: Transient]</c> alone; null if there is none. The compiler shows analyzers no such field,
+    /// so they would take for state what is not.
+    /// </summary>
+    public static string? FindWithTransientField(INamedTypeSymbol level, Compilation compilation) => SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, compilation.Assembly) ? null
+        : (Opened(level, compilation) ?? level).GetMembers().OfType<IFieldSymbol>().Where(field => !field.IsStatic && field.Name.EndsWith(Backing, StringComparison.Ordinal) && IsNoContent(field)).Select(SourceNameOf)
+            .FirstOrDefault(name => level.GetMembers(name).Any(member => SymbolNames.IsSeenByBuilds(member, compilation.Assembly) && !IsNoContent(member)));
 
     /// <summary>The events of a type and its base classes that have a field.</summary>
     public static IEnumerable<IEventSymbol> EventsOf(INamedTypeSymbol? type) => type is null ? [] : type.GetMembers().OfType<IEventSymbol>().Where(HasField).Concat(EventsOf(type.BaseType));

@@ -142,9 +142,13 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
                 return $"its part {level.Name} belongs to the base library and hides its content{(Substitutes.For(level.Name) is { } other ? "; use " + other : "")}";
             }
 
+            if (HiddenFields.FindWithTransientField(level, compilation) is { } marked)
+            {
+                return $"in another project [Transient] must stand on the property {marked}, not on its field";
+            }
+
             var own = new List<ObjectMember>();
-            string[] transient = HiddenFields.WithTransientFields(level, compilation);
-            if (level.GetMembers().Where(member => !transient.Contains(member.Name)).Select(member => FindMember(member, own)).FirstOrDefault(found => found is not null) is { } problem)
+            if (level.GetMembers().Select(member => FindMember(member, own)).FirstOrDefault(found => found is not null) is { } problem)
             {
                 return problem;
             }

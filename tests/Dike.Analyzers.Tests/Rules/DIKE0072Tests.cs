@@ -37,6 +37,7 @@ public sealed class DIKE0072Tests
     [InlineData("C", "class C : Base<Time>;", "[assembly: SurrogateConverter(typeof(C))]")]
     [InlineData("C<>", "class C<T> : Base<Maybe<T>>;")]
     [InlineData("C<>", "class C<U> : Base<Box<U>> where U : IComparable<U>; class Box<T> where T : IComparable<T>;")]
+    [InlineData("C<,>", "class C<A, B> : Base<Box<A, B>> where B : A; class Box<T, U> where U : T;")]
     [InlineData("C<Guid>", "class C<T> : Base<Maybe<T>> where T : struct;")]
     [InlineData("Base<Time>", "")]
     [InlineData("O.C", "class O { internal sealed class C : Base<System.Net.IPAddress>; }")]
@@ -64,6 +65,7 @@ public sealed class DIKE0072Tests
             public string Text => "";
             public List<int> Items { get; } = items;
             public List<int> Drain() { List<int> all = [.. Items]; Items.Clear(); return all; }
+            public bool Equals(string typed) => string.Equals(Text, typed, StringComparison.CurrentCulture);
             public bool Equals(Box? other) => other is not null && (ReferenceEquals(this, other) || {{equals}});
         }
         class C : ISurrogateConverter<Box, List<int>> { public static List<int> ToSurrogate(Box box) => {{to}}; public static Box FromSurrogate(List<int> all) => new(all); {{more}} }

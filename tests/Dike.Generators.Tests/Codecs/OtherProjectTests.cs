@@ -88,13 +88,13 @@ public sealed class OtherProjectTests
     }
 
     [Theory]
-    [InlineData("class")]
-    [InlineData("struct")]
-    public void Import_LibraryHasPropertiesWithTransientFields_LeavesThemOut(string kind) => AssertRestored(MachineProbe.Of(
-        Consumer.LoadWithOldLibrary(
-            MachineOf("new() { N = 1, Hits = 2 }", "t is { N: 1, Hits: 0 }"),
-            $"namespace Dike {{ class TransientAttribute : System.Attribute {{ }} }} public {kind} T {{ public int N; [field: Dike.Transient] public int Hits {{ get; set; }} [field: Dike.Transient] public object Kept {{ get; }} }}"),
-        "M"));
+    [InlineData("class", "[field: Dike.Transient] public", true)]
+    [InlineData("struct", "[field: Dike.Transient] public", true)]
+    [InlineData("class", "[Dike.Transient] [field: Dike.Transient] public", false)]
+    [InlineData("class", "[field: Dike.Transient] private", false)]
+    public void Contract_LibraryHasAPropertyOfWhichOnlyTheFieldIsTransient_IsAStub(string kind, string marks, bool isStub) => Assert.Equal(isStub, MachineProbe.Of(
+        Consumer.LoadWithOldLibrary(MachineOf("new()", "true"), $"namespace Dike {{ class TransientAttribute : System.Attribute {{ }} }} public {kind} T {{ public int N; {marks} int Hits {{ get; set; }} }}"),
+        "M").Contract.Fault is not null);
 
     [Fact]
     public void Import_LaterVersionOfTheLibraryHasMoreThatIsNoContent_IsServed() => AssertRestored(MachineProbe.Of(
