@@ -144,9 +144,9 @@ public interface IAll
         "All type {Shapes.IRound} | union\n" +
         "All member {Shapes.IRound}.7 | 7 | {Shapes.Circle}\n" +
         "All type {Shapes.Maybe<Shapes.Maybe<byte>>} | struct\n" +
-        "All member {Shapes.Maybe<Shapes.Maybe<byte>>}.Surrogate | 1 | list<{Shapes.Maybe<byte>}>\n" +
+        "All member {Shapes.Maybe<Shapes.Maybe<byte>>}.Surrogate | 0 | list<{Shapes.Maybe<byte>}>\n" +
         "All type {Shapes.Maybe<byte>} | struct\n" +
-        "All member {Shapes.Maybe<byte>}.Surrogate | 1 | list<Byte>\n" +
+        "All member {Shapes.Maybe<byte>}.Surrogate | 0 | list<Byte>\n" +
         "All type {Shapes.Outer.Person} | class\n" +
         "All member {Shapes.Outer.Person}.Weight | 1 | Double\n" +
         "All type {Shapes.Padded} | struct\n" +
@@ -171,9 +171,9 @@ public interface IAll
         "All member {Shapes.Small}.Two | 2 | value\n" +
         "All type {Shapes.Square} | packable\n" +
         "All type {Shapes.Term} | class\n" +
-        "All member {Shapes.Term}.Surrogate | 1 | list<{Shapes.Term}>\n" +
+        "All member {Shapes.Term}.Surrogate | 0 | list<{Shapes.Term}>\n" +
         "All type {Shapes.Tick} | struct\n" +
-        "All member {Shapes.Tick}.Surrogate | 1 | Int16\n" +
+        "All member {Shapes.Tick}.Surrogate | 0 | Int16\n" +
         "All type {Shapes.Tree} | class\n" +
         "All member {Shapes.Tree}.Left | 1 | {Shapes.Tree}\n" +
         "All member {Shapes.Tree}.Right | 2 | {Shapes.Tree}\n" +
@@ -186,10 +186,10 @@ public interface IAll
         "All member {Shapes.Wife}.Name | 3 | String\n" +
         "All member {Shapes.Wife}.Spouse | 4 | {Shapes.Person}\n" +
         "All type {System.Net.IPAddress} | class\n" +
-        "All member {System.Net.IPAddress}.Surrogate | 1 | UInt32\n";
+        "All member {System.Net.IPAddress}.Surrogate | 0 | UInt32\n";
 
     /// <summary>The SHA-256 of <see cref="Contract"/>, in hexadecimal.</summary>
-    const string ContractHash = "4d9a77eac78e09bbf09b37a88fdf7813a7ff82a16d07d9bee6c8a6878b2176fc";
+    const string ContractHash = "3a13b7cf0d5ae472cc3076ab40332fd46adbe311126fc6ad5eff0297b78de86c";
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>All</c>.</summary>

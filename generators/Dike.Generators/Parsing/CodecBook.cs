@@ -164,7 +164,9 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             Correction = members.CorrectedMembers.Contains(index) ? ToModel(members.Members[index], ComparerSource.Default) : null,
         },
         { Form: TypeForm.Union } shape => new(codec, shape.Tags[index].ToString(CultureInfo.InvariantCulture), shape.Tags[index]),
-        { Form: TypeForm.Converted } => new(codec, ConverterShape.Member, 1),
+
+        // An id that no member has, or to give a converter to a type with one member would pass for a renaming of that.
+        { Form: TypeForm.Converted } => new(codec, ConverterShape.Member, 0),
         _ => new(codec, "", index + 1),
     };
 

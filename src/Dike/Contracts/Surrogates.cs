@@ -60,7 +60,18 @@ public static class Surrogates
     public static void Require<TConverter, TValue, TSurrogate>(TValue value, TSurrogate surrogate)
         where TConverter : ISurrogateConverter<TValue, TSurrogate>
     {
-        if (!TConverter.AreEqual(value, ValueOf<TConverter, TValue, TSurrogate>(surrogate)))
+        TValue converted = ValueOf<TConverter, TValue, TSurrogate>(surrogate);
+        bool areEqual;
+        try
+        {
+            areEqual = TConverter.AreEqual(value, converted);
+        }
+        catch (Exception failure) when (!ProcessFailure.Is(failure))
+        {
+            throw Failed<TConverter>($"cannot compare two values of {typeof(TValue).Name}", failure);
+        }
+
+        if (!areEqual)
         {
             throw new MemoryPackSerializationException(
                 $"A value of {typeof(TValue).Name} comes back from {typeof(TConverter).Name} as one that is not equal. Have the surrogate hold all of it, or, if Equals cannot tell, give the converter an AreEqual.");

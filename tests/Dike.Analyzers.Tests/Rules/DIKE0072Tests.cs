@@ -150,6 +150,22 @@ public sealed class DIKE0072Tests
         Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Distinct()));
     }
 
+    [Theory]
+    [InlineData("/*named*/", "[assembly: SurrogateConverter(typeof(C))]")]
+    [InlineData("[assembly: SurrogateConverter(typeof(C))]", "")]
+    public async Task Edit_AddsOrRemovesAConverterWithTheSameBytes_IsIncompatible(string before, string after)
+    {
+        using UserProject project = await UserProject.ShippedAsync(before + """
+            readonly record struct Id(int Number);
+            class C : ISurrogateConverter<Id, int> { public static int ToSurrogate(Id id) => -id.Number; public static Id FromSurrogate(int number) => new(-number); }
+            [StateMachine] partial class M { public readonly List<Id> All = []; }
+            """);
+
+        await project.EditAsync(before, after);
+
+        Assert.Equal(["DIKE0021"], (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Distinct());
+    }
+
     private static Task WithBaseAsync(string source) => Verify.SourceAsync($$"""
         {{source}}
         {{Types}}

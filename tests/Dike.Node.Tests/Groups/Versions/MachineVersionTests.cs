@@ -229,7 +229,7 @@ public sealed class MachineVersionTests
 
         Assert.Equal([false, true, false, true], [version.Raise(0, 1, new Slot(1)), version.Raise(1, 2, new Slot(10)), version.Raise(1, 2, new Slot(11)), version.Raise(2, 3, new Slot(20))]);
 
-        Assert.Equal(oldest, version.OldestBehind(new Slot(snapshot)));
+        Assert.Equal((oldest, oldest < 3), (version.OldestBehind(new Slot(snapshot)), version.OwesSnapshot(new Slot(snapshot))));
     }
 
     [Fact]
