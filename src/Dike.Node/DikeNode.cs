@@ -42,6 +42,9 @@ public sealed class DikeNode : IAsyncDisposable
     /// <inheritdoc cref="NodeRuntime.StalledReason"/>
     internal string? StalledReason => _runtime.StalledReason;
 
+    /// <inheritdoc cref="NodeRuntime.Isolation"/>
+    internal string? Isolation => _runtime.Isolation;
+
     /// <summary>
     /// Starts a node. It listens and has opened its data when this returns; a cluster that does not exist yet is founded in the background, once all seeds
     /// are there (see <see cref="Ready"/>), so nodes may be started one after the other.

@@ -58,6 +58,12 @@ internal static partial class NodeLog
     [LoggerMessage(2116, LogLevel.Information, "Node {Node} may lead again: its clock is not found to be off any more")]
     public static partial void ClockIsAccepted(ILogger logger, string node);
 
+    [LoggerMessage(2117, LogLevel.Warning, "Node {Node} starts with a contract of {Machine} that does not fit its data, because AcceptedContract says so: since that was written, {Conflict}. The setting can be removed now")]
+    public static partial void BreakAccepted(ILogger logger, string node, string machine, string conflict);
+
+    [LoggerMessage(2118, LogLevel.Warning, "Node {Node} cannot check that its build fits its data: '{File}' is damaged, and is made anew. Check the disk")]
+    public static partial void ContractsLost(ILogger logger, string node, string file);
+
     [LoggerMessage(2113, LogLevel.Information, "Node {Node} has got back slots {First} to {Last} of group {Group}, which its disk had lost")]
     public static partial void EntriesRepaired(ILogger logger, string node, long first, long last, int group);
 

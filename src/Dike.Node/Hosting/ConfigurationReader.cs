@@ -71,7 +71,11 @@ internal static class ConfigurationReader
         foreach (IConfigurationSection machine in section.GetChildren())
         {
             StateMachineOptions options = machines.OptionsOf(machine.Key);
-            ReadSettings(machine, new() { ["Durability"] = value => options.Durability = Choice<Durability>(value) });
+            ReadSettings(machine, new()
+            {
+                ["Durability"] = value => options.Durability = Choice<Durability>(value),
+                ["AcceptedContract"] = value => options.AcceptedContract = Text(value),
+            });
         }
     }
 

@@ -23,6 +23,7 @@ internal sealed class ReadyHealthCheck(HostedNode hosted) : IHealthCheck
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(hosted.Node switch
     {
         { StalledReason: { } reason } => HealthCheckResult.Unhealthy($"A replica of the Dike node serves nobody. {reason}"),
+        { Isolation: { } reason } => HealthCheckResult.Unhealthy($"Most members refuse the Dike node, because {reason}."),
         { Ready.IsCompletedSuccessfully: true, Completion.IsCompleted: false } => HealthCheckResult.Healthy(),
         _ => HealthCheckResult.Unhealthy("The Dike node does not belong to a cluster yet: it waits for its seeds, or was refused; its log says which."),
     });

@@ -28,6 +28,8 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
 
     public LocalNode Local => local;
 
+    public Misfits Misfits { get; } = new(local);
+
     public ShardQueue Queue => queue;
 
     public Router Router => router;
@@ -63,6 +65,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     {
         link = null;
         string? refusal = HandshakeRule.Refuse(hello, local);
+        Misfits.Note(hello, isRefused: refusal is not null);
         if (refusal is null && hello.Role == ConnectionRole.Peer && !HandshakeRule.IsOwn(hello, local))
         {
             refusal = Open(hello.NodeName, hello.Incarnation, () => boots.Refuse(hello.NodeName, hello.Incarnation, hello.Boot, hello.StartId, connected, hello.EarlierStarts), cut, out link);

@@ -68,7 +68,7 @@ internal static class HandshakeRule
     }
 
     /// <summary>Two builds that read the same bytes differently would each apply the log in its own way.</summary>
-    private static string? RefuseContracts(Hello hello, LocalNode local)
+    public static string? RefuseContracts(Hello hello, LocalNode local)
     {
         if (hello.Role != ConnectionRole.Peer || hello.Contracts == local.Contracts)
         {

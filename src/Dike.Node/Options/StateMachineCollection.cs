@@ -63,5 +63,7 @@ public sealed class StateMachineCollection
 
     internal Durability DurabilityOf(string name) => _options.TryGetValue(name, out StateMachineOptions? options) ? options.Durability : Durability.Synced;
 
+    internal string? AcceptedContractOf(string name) => _options.GetValueOrDefault(name)?.AcceptedContract;
+
     internal MachineType? Find(string name) => _byName.GetValueOrDefault(name);
 }

@@ -56,6 +56,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
     /// <summary>Opens the journal, recovers every group's state from it, and makes the shard; nothing runs yet.</summary>
     /// <exception cref="DikeStorageException">The journal is damaged, belongs to another node, or cannot be read.</exception>
+    /// <exception cref="DikeConfigurationException">This build would misread the data.</exception>
     public static MemberRuntime Open(NodeParts parts, ClusterMembership membership, Action<Exception, bool> onFailed)
     {
         var identity = new StoreIdentity(membership.FoundedAs, parts.Files.Identity.Name, parts.Files.Identity.Incarnation);
@@ -80,6 +81,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
                 SnapshotCheck.Run(snapshots, recovered);
             }
 
+            new StoredContracts(parts.Files.Directory, identity.NodeName, parts.Options.StateMachines, machine => SnapshotCheck.MayHaveOneOf(machine, snapshots, recovered), parts.Logger).Admit();
             store.Start(records, position => parts.Queue.Post(new PositionSynced(position)), error => onFailed(error, true));
             return Make(parts, membership, store, snapshots, recovered, onFailed);
         }
@@ -87,6 +89,11 @@ internal sealed class MemberRuntime : IAsyncDisposable
         {
             store?.Abandon();
             throw Refusal.Storage($"The data in '{parts.Files.Directory.Location}' cannot be used: {error.Message}", error);
+        }
+        catch (DikeConfigurationException)
+        {
+            store?.Abandon();
+            throw;
         }
     }
 

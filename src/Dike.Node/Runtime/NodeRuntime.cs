@@ -59,6 +59,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
     /// <summary>Why one of its replicas applies nothing until another build is started, or null.</summary>
     public string? StalledReason { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
+    /// <inheritdoc cref="Network.Misfits.Isolation"/>
+    public string? Isolation => Volatile.Read(ref _parts).Acceptor.Misfits.Isolation;
+
     /// <summary>Brings a node up; what was begun is undone if it cannot.</summary>
     public static async Task<NodeRuntime> StartAsync(DikeNodeOptions options, CancellationToken cancellationToken)
     {

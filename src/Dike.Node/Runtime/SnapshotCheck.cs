@@ -1,6 +1,8 @@
+using Dike.Node.Groups.Snapshots;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Storage.Files;
+using Dike.Transport;
 
 namespace Dike.Node.Runtime;
 
@@ -41,6 +43,24 @@ internal static class SnapshotCheck
                     Affected = [new LostSlots(group, Slot.First, snapshot.Slot)],
                 };
             }
+        }
+    }
+
+    /// <summary>Whether a log starts behind a snapshot of this machine, or behind one that cannot be read: its file may be put back.</summary>
+    public static bool MayHaveOneOf(string machine, SnapshotFiles store, IReadOnlyDictionary<GroupId, RecoveredState> recovered) =>
+        recovered.Any(group => group.Value.Snapshot is { } snapshot && (MachineOf(store, group.Key, snapshot) ?? machine) == machine);
+
+    private static string? MachineOf(SnapshotFiles store, GroupId group, SnapshotInfo snapshot)
+    {
+        try
+        {
+            using ISnapshotReader? found = store.Find(group, snapshot.Slot, snapshot.ContentHash);
+            return found is null ? null : SnapshotLoader.MachineOf(SnapshotContent.Of(found));
+        }
+        catch (Exception error) when (error is LogDamagedException or InvalidFrameException)
+        {
+            // Said when its group is opened.
+            return null;
         }
     }
 }

@@ -45,8 +45,20 @@ internal sealed class ContractDiff
 
     /// <summary>Why two builds cannot be members of one group, whichever is the newer; null if they can. Versions have rules of their own, and queries are in no log.</summary>
     public static string? FindConflict(ContractSheet one, ContractSheet other) =>
-        FindConflict(one, other, diff => diff.CompareState())
-        ?? one.Methods.Concat(other.Methods).Where(line => line.Kind == LineKind.Command).Select(line => FindConflict(one, other, line.Name)).FirstOrDefault(conflict => conflict is not null);
+        FindConflictOfState(one, other) ?? one.Commands.Concat(other.Commands).Select(line => FindConflict(one, other, line.Name)).FirstOrDefault(conflict => conflict is not null);
+
+    /// <summary>Why a snapshot of one build means something else to the other, whichever is the newer; null if it does not.</summary>
+    public static string? FindConflictOfState(ContractSheet one, ContractSheet other) => FindConflict(one, other, diff => diff.CompareState());
+
+    /// <summary>The same for the commands that one build has written to a log. One that the other lacks is no conflict: that cannot be mistaken.</summary>
+    public static string? FindConflictOfLog(ContractSheet writer, ContractSheet reader) =>
+        FindConflict(writer, reader, diff => diff.CompareScope())
+        ?? writer.Commands.Select(line => FindConflict(writer, reader, diff => diff.CompareMethod(line.Name, withResult: false))).FirstOrDefault(conflict => conflict is not null);
+
+    /// <summary>Whether a build can read every state and every command of another.</summary>
+    public static bool ReadsAllOf(ContractSheet writer, ContractSheet reader) =>
+        writer.Commands.All(line => reader.Find(LineKind.Command, line.Name) is not null)
+        && Run(writer, reader, diff => diff.CompareState()).Concat(writer.Commands.SelectMany(line => OfArguments(writer, reader, line.Name))).All(change => change.Verdict != Incompatible);
 
     private static string? FindConflict(ContractSheet one, ContractSheet other, Action<ContractDiff> compare) =>
         Run(other, one, compare).Exists(change => change.Verdict == Incompatible) ? Run(one, other, compare).Find(change => change.Verdict == Incompatible)?.Text : null;
@@ -137,13 +149,17 @@ internal sealed class ContractDiff
         static string TrialOf(ContractSheet sheet) => sheet.Find(LineKind.Trial, "")?.Fields[0] ?? "none";
     }
 
-    private void CompareState()
+    private void CompareScope()
     {
         if (_older.Head?.Scope != _newer.Head?.Scope)
         {
             Note(Incompatible, $"the scope changes from {_older.Head?.Scope} to {_newer.Head?.Scope}");
         }
+    }
 
+    private void CompareState()
+    {
+        CompareScope();
         (string? was, string? now) = (_older.Find(LineKind.Snapshot, "")?.Fields[0], _newer.Find(LineKind.Snapshot, "")?.Fields[0]);
         if (was is null && now is null)
         {

@@ -34,6 +34,8 @@ internal sealed class ContractSheet
 
     public IEnumerable<ContractLine> Methods => Lines.Where(line => line.IsMethod && !line.IsRetired);
 
+    public IEnumerable<ContractLine> Commands => Methods.Where(line => line.Kind == LineKind.Command);
+
     /// <summary>Null if there is none, or it is retired. Queries are found as commands.</summary>
     public ContractLine? Find(LineKind kind, string name) => _byKey.TryGetValue((kind, name), out ContractLine? line) && !line.IsRetired ? line : null;
 

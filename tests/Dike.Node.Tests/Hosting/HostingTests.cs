@@ -55,6 +55,52 @@ public sealed class HostingTests
     }
 
     [Fact]
+    public async Task AddDike_BuildThatDoesNotFitItsData_StartsOnlyWithTheSettingThatItsRefusalNames()
+    {
+        using var directory = new TemporaryDirectory();
+        using (IHost first = Build<OldPurse>(directory.Path, null))
+        {
+            await first.StartAsync();
+            await first.StopAsync();
+        }
+
+        using IHost refused = Build<BrokenPurse>(directory.Path, null);
+        string[] words = (await Assert.ThrowsAsync<DikeConfigurationException>(() => refused.StartAsync())).Message.TrimEnd('.').Split(' ');
+
+        using var log = new RecordingLoggers();
+        using IHost host = Build<BrokenPurse>(directory.Path, log, (words[^3], words[^1]));
+        await host.StartAsync();
+        await host.StopAsync();
+        Assert.Equal(1, log.Count(2117));
+    }
+
+    [Fact]
+    public async Task AddDike_ContractThatTheOthersRefuse_IsNotReadyUntilOneOfThemHasIt()
+    {
+        bool isRolled = false;
+        await using TestCluster cluster = await TestCluster.StartAsync(3, (node, options) =>
+            _ = isRolled ? options.StateMachines.Add<FloatingPurse>() : options.StateMachines.Add<OldPurse>());
+        await cluster.StopNodeAsync(2);
+        using IHost host = Build<FloatingPurse>(
+            cluster.DirectoryOf(2),
+            null,
+            [("Dike:Node:Name", TestCluster.NameOf(2)), ("Dike:Node:Listen", cluster.Addresses[2]), .. cluster.Addresses.Select((seed, place) => ($"Dike:Cluster:Seeds:{place}", seed))]);
+        await host.StartAsync();
+
+        HealthReportEntry refused = await ReadinessAsync(HealthStatus.Unhealthy);
+        Assert.Contains("state member _sum changes from Double to Int64", refused.Description, StringComparison.Ordinal);
+
+        await cluster.StopNodeAsync(1);
+        isRolled = true;
+        await cluster.StartNodeAsync(1);
+        await ReadinessAsync(HealthStatus.Healthy);
+        await host.StopAsync();
+
+        Task<HealthReportEntry> ReadinessAsync(HealthStatus status) => Eventually.GetAsync(
+            async () => (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["dike_ready"], entry => entry.Status == status, $"{status}");
+    }
+
+    [Fact]
     public async Task AddDike_UnknownSetting_RefusedWithItsPath()
     {
         using var directory = new TemporaryDirectory();

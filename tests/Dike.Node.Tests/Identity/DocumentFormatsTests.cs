@@ -9,6 +9,7 @@ using Dike.Node.Tests.Wire;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Storage.Files;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dike.Node.Tests.Identity;
 
@@ -35,6 +36,7 @@ public sealed class DocumentFormatsTests : IDisposable
     [InlineData("recovering")]
     [InlineData("log-store")]
     [InlineData("store")]
+    [InlineData("contracts")]
     [InlineData("set-aside")]
     public void Write_EachDocument_GivesTheGoldenBytes(string name)
     {
@@ -63,6 +65,7 @@ public sealed class DocumentFormatsTests : IDisposable
         marks.Stopped();
         new RecoveryMark(new Guid("11121314-1516-4718-991a-1b1c1d1e1f20"), BeginsLostAnew: true).Write(_directory);
         new StoreWitness(_directory).Recovered("MyStore", records: 1);
+        new StoredContracts(_directory, "a", new StateMachineCollection().Add<OldPurse>(), _ => false, NullLogger.Instance).Admit();
         SettingAside.Begin(_directory, "damaged-11");
         var output = new System.Buffers.ArrayBufferWriter<byte>();
         Cluster.Write(new Dike.Wire.WireWriter(output));

@@ -47,6 +47,19 @@ internal sealed partial class BrokenPurse
     public long Read() => _sum;
 }
 
+/// <summary>The same of the state.</summary>
+[StateMachine("Purse")]
+internal sealed partial class FloatingPurse
+{
+    private double _sum;
+
+    [Command]
+    public long Add(long n) => (long)(_sum += n);
+
+    [Query]
+    public long Read() => (long)_sum;
+}
+
 /// <summary>A build that tells by its answers under which version it runs.</summary>
 [StateMachine("Purse", Version = 2, MinVersion = 1)]
 internal sealed partial class SecondPurse

@@ -40,12 +40,68 @@ public sealed class UpgradeTests
         Assert.Equal(0, await cluster.Client.BrokenPurse("k").ReadAsync());
 
         await cluster.StopNodeAsync(2);
-        _builds[2] = machines => machines.Add<BrokenPurse>();
+        _builds[2] = machines => machines.Add<BrokenPurse>(purse => purse.AcceptedContract = IBrokenPurse.ContractHash);
         await cluster.StartNodeAsync(2);
 
         const string Words = "from node 'node-0' to node 'node-2', parameter n of Add changes from Int64 to Double";
         await Eventually.TrueAsync(() => cluster.Logs[0].Lines.Any(line => line.Text.Contains(Words, StringComparison.Ordinal)), "the refusal");
         Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
+
+        await Eventually.TrueAsync(() => cluster.Nodes[2]!.Isolation is not null, "that the third node knows");
+        Assert.Null(cluster.Nodes[0]!.Isolation);
+    }
+
+    [Fact]
+    public async Task Incompatible_OnAllNodesAtOnce_NoneStartsAndNothingIsLost()
+    {
+        await using TestCluster cluster = await StartAsync();
+        Assert.Equal(7, await cluster.Client.OldPurse("k").AddAsync(7));
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.StopNodeAsync));
+
+        Array.Fill(_builds, machines => machines.Add<BrokenPurse>());
+        for (int node = 0; node < 3; node++)
+        {
+            DikeConfigurationException refused = await Assert.ThrowsAsync<DikeConfigurationException>(() => cluster.StartNodeAsync(node));
+            Assert.Contains("parameter n of Add changes from Int64 to Double", refused.Message, StringComparison.Ordinal);
+        }
+
+        Array.Fill(_builds, machines => machines.Add<OldPurse>());
+        await cluster.StartAllAsync();
+        Assert.Equal(7, await cluster.Client.OldPurse("k").ReadAsync());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task StateRetyped_OnALoneNode_IsRefusedOnlyIfThatMachineHasASnapshot(bool hasSnapshot)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1, (node, options) =>
+        {
+            _builds[node](options.StateMachines);
+            options.SnapshotEverySlots = 16;
+        });
+        await cluster.Client.Admin.CreateRingAsync("Purse", 1, 1);
+        await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
+        await cluster.Client.OldPurse("k").AddAsync(7);
+        for (int add = 0; add < 16; add++)
+        {
+            await (hasSnapshot ? cluster.Client.OldPurse("k").AddAsync(0) : cluster.Client.Tally("k").AddAsync(0));
+        }
+
+        await Eventually.GetAsync(
+            () => cluster.Client.Admin.GetStatusAsync(TestContext.Current.CancellationToken), nodes => nodes[0].Groups.Any(group => group.Snapshot > 0), "a snapshot");
+        await cluster.StopNodeAsync(0);
+        _builds[0] = machines => machines.Add<FloatingPurse>();
+
+        if (hasSnapshot)
+        {
+            DikeConfigurationException refused = await Assert.ThrowsAsync<DikeConfigurationException>(cluster.StartAllAsync);
+            Assert.Contains("state member _sum changes from Int64 to Double", refused.Message, StringComparison.Ordinal);
+            _builds[0] = machines => machines.Add<OldPurse>();
+        }
+
+        await cluster.StartAllAsync();
+        Assert.Equal(7, await cluster.Client.OldPurse("k").ReadAsync());
     }
 
     /// <summary>The newer node leads some of the groups, and has never heard of the third.</summary>

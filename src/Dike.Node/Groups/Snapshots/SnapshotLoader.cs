@@ -36,6 +36,15 @@ internal static class SnapshotLoader
         return state is not null && reader.IsIntact() ? state : throw new InvalidFrameException("the hash of its content does not fit");
     }
 
+    /// <summary>The wire name of the machine whose states it has. Only its beginning is read.</summary>
+    /// <exception cref="InvalidFrameException">That cannot be used.</exception>
+    public static string MachineOf(SnapshotContent content)
+    {
+        var reader = new ContentReader(content);
+        reader.Begin();
+        return Header.Read(reader.Single(SnapshotSection.Header)).Machine;
+    }
+
     private static RestoredState Read(ContentReader reader, SnapshotInfo info, int group, MachineType type)
     {
         reader.Begin();
@@ -54,15 +63,8 @@ internal static class SnapshotLoader
 
     private static (LogConfiguration Configuration, long LogTime, long BytesSinceDue) ReadHeader(ReadOnlySpan<byte> item, SnapshotInfo info, int group, MachineType type)
     {
-        var reader = new WireReader(item);
-        int itsGroup = reader.Int32();
-        long slot = reader.Int64();
-        var configuration = new ConfigurationId(reader.UInt32());
-        string? fault = MemberFormat.TryRead(reader.Bytes(MaxMembersBytes), out ImmutableArray<Member> members);
-        string machine = reader.String(item.Length);
-        long logTime = reader.Int64();
-        long bytesSinceDue = reader.Int64();
-        reader.End();
+        (int itsGroup, long slot, ConfigurationId configuration, byte[] list, string machine, long logTime, long bytesSinceDue) = Header.Read(item);
+        string? fault = MemberFormat.TryRead(list, out ImmutableArray<Member> members);
         fault ??= itsGroup != group ? $"it is of group {itsGroup}, expected {group}"
             : machine != type.Contract.Name ? $"it is of machine {machine}, expected {type.Contract.Name}"
             : slot != info.Slot.Value || configuration != info.Configuration || !members.AsSpan().SequenceEqual(info.Members.AsSpan())
@@ -201,5 +203,16 @@ internal static class SnapshotLoader
         }
 
         return states;
+    }
+
+    private readonly record struct Header(int Group, long Slot, ConfigurationId Configuration, byte[] Members, string Machine, long LogTime, long BytesSinceDue)
+    {
+        public static Header Read(ReadOnlySpan<byte> item)
+        {
+            var reader = new WireReader(item);
+            var header = new Header(reader.Int32(), reader.Int64(), new ConfigurationId(reader.UInt32()), reader.Bytes(MaxMembersBytes), reader.String(item.Length), reader.Int64(), reader.Int64());
+            reader.End();
+            return header;
+        }
     }
 }

@@ -1,0 +1,102 @@
+using Dike.Compatibility;
+using Dike.Node.Diagnostics;
+using Dike.Node.Identity;
+using Dike.Storage;
+using Dike.Wire;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Node.Runtime;
+
+/// <summary>
+/// Keeps a build from data that it would misread. A document has the contracts of the builds that ran on the directory, and each start compares its own with them: the handshake does not
+/// help a node that is alone, or a cluster whose nodes all get the new build. Used by who starts the node, before anything is written under the new contracts.
+/// </summary>
+/// <param name="directory">The node's directory.</param>
+/// <param name="node">Its name.</param>
+/// <param name="machines">The machines of this build.</param>
+/// <param name="hasSnapshotOf">Whether the directory has a snapshot of a machine, by its wire name. Without one no state is stored: it is made anew from the commands.</param>
+/// <param name="logger">Told of what goes unchecked.</param>
+internal sealed class StoredContracts(DataDirectory directory, string node, StateMachineCollection machines, Predicate<string> hasSnapshotOf, ILogger logger)
+{
+    /// <summary>The name of the document.</summary>
+    public const string DocumentName = "contracts";
+
+    private const byte Format = 1;
+
+    /// <summary>Notes the contracts of this build, durably, unless one of them does not fit.</summary>
+    /// <exception cref="DikeConfigurationException">One does not fit; the document is as it was.</exception>
+    /// <exception cref="IOException">The document cannot be read or written.</exception>
+    public void Admit()
+    {
+        string[]? stored = Read();
+        string[] own = [.. machines.Names.Select(name => machines.Find(name)!.Contract.Text).Where(text => text.Length > 0)];
+        string[] next = [.. (stored ?? []).Except(own).Where(IsStillNeeded), .. own];
+        if (stored is null || !stored.SequenceEqual(next))
+        {
+            NodeFiles.Write(directory, DocumentName, writer =>
+            {
+                writer.Byte(Format);
+                writer.Int32(next.Length);
+                Array.ForEach(next, writer.String);
+            });
+        }
+    }
+
+    /// <summary>Whether an earlier contract may tell of data that the one of this build does not: behind a build that was taken back, the next one must still fit what that has written.</summary>
+    private bool IsStillNeeded(string text)
+    {
+        ContractSheet earlier = new ContractSet(text).Sheets.Single();
+        if (machines.Find(earlier.Machine)?.Contract is not { Sheet: { } own } contract)
+        {
+            return true;
+        }
+
+        string? ofState = ContractDiff.FindConflictOfState(earlier, own);
+        if ((ContractDiff.FindConflictOfLog(earlier, own) ?? (ofState is not null && hasSnapshotOf(contract.Name) ? ofState : null)) is not { } conflict)
+        {
+            return ofState is null && !ContractDiff.ReadsAllOf(earlier, own);
+        }
+
+        if (!contract.Hash.Equals(machines.AcceptedContractOf(contract.Name), StringComparison.OrdinalIgnoreCase))
+        {
+            throw Refusal.Configuration(
+                $"The data in '{directory.Location}' was written under a contract of {contract.Name} that does not fit this build, which would misread it: since then, {conflict}. "
+                + "Start the earlier build, or take the change back; to append a member, record the contract of the earlier source first (DIKE0020). If nobody needs the data, start with an empty directory. "
+                + $"If you know that nothing stored is affected, set Dike:StateMachines:{contract.Name}:AcceptedContract to {contract.Hash}.");
+        }
+
+        NodeLog.BreakAccepted(logger, node, contract.Name, conflict);
+        return false;
+    }
+
+    private string[]? Read()
+    {
+        byte[]? document;
+        try
+        {
+            document = directory.ReadDocument(DocumentName);
+        }
+        catch (LogDamagedException damage) when (damage.IsLoss)
+        {
+            // No vote depends on it, and most starts are of the build that ran before.
+            NodeLog.ContractsLost(logger, node, damage.Path);
+            return null;
+        }
+
+        if (document is null)
+        {
+            return null;
+        }
+
+        var reader = new WireReader(document);
+        ClusterMembership.RequireFormat(reader.Byte(), Format, "list of contracts");
+        string[] texts = new string[reader.Count(sizeof(int))];
+        for (int index = 0; index < texts.Length; index++)
+        {
+            texts[index] = reader.String(int.MaxValue);
+        }
+
+        reader.End();
+        return texts;
+    }
+}
