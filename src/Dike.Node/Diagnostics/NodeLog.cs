@@ -62,7 +62,7 @@ internal static partial class NodeLog
     public static partial void BreakAccepted(ILogger logger, string node, string machine, string conflict);
 
     [LoggerMessage(2118, LogLevel.Warning, "Node {Node} cannot check that its build fits its data: '{File}' is damaged, and is made anew. Check the disk")]
-    public static partial void ContractsLost(ILogger logger, string node, string file);
+    public static partial void CheckLost(ILogger logger, string node, string file);
 
     [LoggerMessage(2113, LogLevel.Information, "Node {Node} has got back slots {First} to {Last} of group {Group}, which its disk had lost")]
     public static partial void EntriesRepaired(ILogger logger, string node, long first, long last, int group);

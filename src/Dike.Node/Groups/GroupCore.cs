@@ -57,14 +57,12 @@ internal sealed class GroupCore
         _options = options;
         _replica = new Replica(description.Here, description.CoreMembers, recovered, options.Paxos, 1 + (long)holder.Boot);
         Members = new GroupMembers(_replica, description);
-        LogConfiguration founding = LogConfiguration.Founding(_replica);
-        _applier = new Applier(description, machine, holder, options.CheckpointEverySlots, new SnapshotSchedule(options.SnapshotEverySlots, options.SnapshotEveryBytes), founding, notes);
+        _applier = new Applier(description, machine, holder, options.CheckpointEverySlots, new SnapshotSchedule(options.SnapshotEverySlots, options.SnapshotEveryBytes), LogConfiguration.Founding(_replica), notes);
         Invariant.Require(state?.Slot == recovered.Snapshot?.Slot, $"a state of slot {state?.Slot} for a log behind {recovered.Snapshot}");
         SnapshotRecovery.Restore(_applier, state);
         Log = new StoredLog(_replica, options, read);
-        _loop = new ApplyLoop(_replica, Log, _applier, new ApplyGuard(start, recovered.Last), new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation));
-        _snapshots = new GroupSnapshots(_replica, _loop, recovered.Snapshot, description.Group, machine, options);
-        _loop.Snapshots = _snapshots;
+        _loop = new ApplyLoop(_replica, Log, _applier, new ApplyGuard(start, recovered.Last), new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation), start.CheckOf(recovered));
+        _loop.Snapshots = _snapshots = new GroupSnapshots(_replica, _loop, recovered.Snapshot, description.Group, machine, options);
         _commands = new PendingCommands(options, node ?? InFlightBudget.Unlimited);
         _versions = new VersionPlan(machine.Contract);
         _proposer = new Proposer(_replica, _commands, _applier, _versions, holder, options);
@@ -154,6 +152,9 @@ internal sealed class GroupCore
     /// <summary>The live machine of a key (of any key for partition-scoped machines), or null. For the node's own use on the shard's thread: the directory is read so.</summary>
     public object? Peek(string key) => _applier.States.Find(key);
 
+    /// <inheritdoc cref="ApplyLoop.MakeCheck"/>
+    public ReplayCheck? MakeReplayCheck(ref long budget) => _loop.MakeCheck(ref budget);
+
     /// <summary>Applies what recovery decided. Call once, first.</summary>
     /// <exception cref="GroupHaltedException">This replica was found to differ from the others before.</exception>
     public void Start(Moment now, GroupOutputs outputs)
@@ -195,8 +196,7 @@ internal sealed class GroupCore
     public void SnapshotAnswered(SnapshotAnswer answer, Moment now, GroupOutputs outputs)
     {
         Enter(now);
-        bool wasReplaced = _snapshots.Receive(answer, outputs);
-        Leave(now, outputs, wasReplaced);
+        Leave(now, outputs, wasReplaced: _snapshots.Receive(answer, outputs));
     }
 
     /// <summary>A command or query from a client. Commands are gathered and proposed as one batch by <see cref="EndTurn"/>.</summary>

@@ -99,7 +99,7 @@ internal sealed class ApplyMarks : IMarkStore
         }
     }
 
-    /// <summary>Notes that the node stops by itself. The last thing that it writes.</summary>
+    /// <summary>Notes that the node stops by itself. Its journal is closed by then.</summary>
     public void Stopped()
     {
         var output = new ArrayBufferWriter<byte>();

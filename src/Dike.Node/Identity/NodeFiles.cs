@@ -81,6 +81,21 @@ internal sealed class NodeFiles : IDisposable
             : null;
     }
 
+    /// <summary>Reads a document on which no vote depends; one that is damaged counts as one that is not there.</summary>
+    /// <exception cref="LogDamagedException">It is of another release.</exception>
+    public static byte[]? ReadUnlessLost(DataDirectory directory, string name, Action<string> onLost)
+    {
+        try
+        {
+            return directory.ReadDocument(name);
+        }
+        catch (LogDamagedException damage) when (damage.IsLoss)
+        {
+            onLost(damage.Path);
+            return null;
+        }
+    }
+
     /// <summary>Writes a document, durably.</summary>
     /// <exception cref="IOException">It could not be written.</exception>
     public static void Write(DataDirectory directory, string name, Action<WireWriter> write)

@@ -28,6 +28,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private readonly CancellationTokenSource _dialing = new();
     private readonly CancellationTokenSource _replies;
     private readonly ApplyMarks _marks;
+    private readonly ReplayChecks _checks;
     private readonly SnapshotRunner _snapshots;
     private readonly EntryReads _reads;
     private readonly DiskProbe _probe;
@@ -36,12 +37,13 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private readonly GroupCaller _caller;
     private Task _links = Task.CompletedTask;
 
-    private MemberRuntime(NodeStore store, ApplyMarks marks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupCaller caller, ImmutableArray<PeerDialer> dialers, CancellationTokenSource replies)
+    private MemberRuntime(NodeStore store, ApplyMarks marks, ReplayChecks checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupCaller caller, ImmutableArray<PeerDialer> dialers, CancellationTokenSource replies)
     {
         _patrol = patrol;
         _caller = caller;
         _store = store;
         _marks = marks;
+        _checks = checks;
         _snapshots = snapshots;
         _reads = reads;
         _probe = probe;
@@ -167,6 +169,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
             // A group that a command has halted is searched for that command at the next start, as if the process had died of it.
             _marks.Stopped();
         }
+
+        _checks.Save(Shard.MakeReplayChecks());
     }
 
     private async Task EndLinksAsync()
@@ -187,6 +191,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         string name = parts.Files.Identity.Name;
         var replies = new CancellationTokenSource();
         var marks = new ApplyMarks(parts.Files.Directory, parts.Files.Identity, parts.Queue, file => NodeLog.DocumentIgnored(parts.Logger, name, file));
+        var checks = new ReplayChecks(parts.Files.Directory, options.StateMachines, file => NodeLog.CheckLost(parts.Logger, name, file));
         var snapshots = new SnapshotRunner(name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException));
         var probe = new DiskProbe(name, parts.Files.Directory, parts.Queue, error => onFailed(error, error is IOException));
         var reads = new EntryReads(parts.Queue, error => onFailed(error, false));
@@ -213,6 +218,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             DiskProbeInterval = membership.Members.Length == 1 ? TimeSpan.Zero : options.DiskProbeInterval ?? options.ElectionTimeout / 2,
             ProbeDisk = probe.Write,
             Marks = marks,
+            FindReplayCheck = checks.Find,
             Running = running,
             Snapshots = snapshots,
             Replies = new ReplyRunner(name, options.Services, parts.Loggers, parts.Logger, parts.Queue, replies.Token),
@@ -233,7 +239,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         ImmutableArray<PeerDialer> dialers =
             [.. parts.Local.Seeds.Select(seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger))];
         var patrol = new HandlerPatrol(name, running, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);
-        return new MemberRuntime(store, marks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies);
+        return new MemberRuntime(store, marks, checks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies);
     }
 
     private static GroupOptions GroupOptionsOf(DikeNodeOptions options) => new()

@@ -71,19 +71,7 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
 
     private string[]? Read()
     {
-        byte[]? document;
-        try
-        {
-            document = directory.ReadDocument(DocumentName);
-        }
-        catch (LogDamagedException damage) when (damage.IsLoss)
-        {
-            // No vote depends on it, and most starts are of the build that ran before.
-            NodeLog.ContractsLost(logger, node, damage.Path);
-            return null;
-        }
-
-        if (document is null)
+        if (NodeFiles.ReadUnlessLost(directory, DocumentName, path => NodeLog.CheckLost(logger, node, path)) is not { } document)
         {
             return null;
         }

@@ -1,8 +1,10 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
+using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Paxos;
+using Dike.Storage;
 using Dike.Wire;
 
 namespace Dike.Node.Shards;
@@ -113,6 +115,9 @@ internal sealed class Shard
             _journal.End(_groups.All, 0);
         }
     }
+
+    /// <summary>What the next start is to check, behind <see cref="End"/>.</summary>
+    public IReadOnlyList<(GroupId Group, ReplayCheck Check, string Machine)> MakeReplayChecks() => _isWhole ? _groups.MakeReplayChecks() : [];
 
     /// <summary>The node has ended, however: its groups are not here any more.</summary>
     public void Close()

@@ -223,6 +223,7 @@ internal sealed class SimulatedNode
 
         if (IsAlive)
         {
+            Marks.Keep(Shard.MakeReplayChecks());
             End("stopped", losesUnsynced: false);
         }
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Identity;
 using Dike.Node.Recovery;
@@ -37,6 +38,7 @@ public sealed class DocumentFormatsTests : IDisposable
     [InlineData("log-store")]
     [InlineData("store")]
     [InlineData("contracts")]
+    [InlineData("replay")]
     [InlineData("set-aside")]
     public void Write_EachDocument_GivesTheGoldenBytes(string name)
     {
@@ -65,7 +67,9 @@ public sealed class DocumentFormatsTests : IDisposable
         marks.Stopped();
         new RecoveryMark(new Guid("11121314-1516-4718-991a-1b1c1d1e1f20"), BeginsLostAnew: true).Write(_directory);
         new StoreWitness(_directory).Recovered("MyStore", records: 1);
-        new StoredContracts(_directory, "a", new StateMachineCollection().Add<OldPurse>(), _ => false, NullLogger.Instance).Admit();
+        StateMachineCollection machines = new StateMachineCollection().Add<OldPurse>();
+        new StoredContracts(_directory, "a", machines, _ => false, NullLogger.Instance).Admit();
+        new ReplayChecks(_directory, machines, Assert.Fail).Save([(Group, new ReplayCheck(new Slot(9), 0x77, 1, new UInt128(0xA1, 0xA2)), "Purse")]);
         SettingAside.Begin(_directory, "damaged-11");
         var output = new System.Buffers.ArrayBufferWriter<byte>();
         Cluster.Write(new Dike.Wire.WireWriter(output));

@@ -60,6 +60,19 @@ internal sealed partial class FloatingPurse
     public long Read() => (long)_sum;
 }
 
+/// <summary>A build that keeps a fee without a new version, and answers as before.</summary>
+[StateMachine("Purse")]
+internal sealed partial class GreedyPurse
+{
+    private long _sum;
+
+    [Command]
+    public long Add(long n) => (_sum += n - 1) + 1;
+
+    [Query]
+    public long Read() => _sum;
+}
+
 /// <summary>A build that tells by its answers under which version it runs.</summary>
 [StateMachine("Purse", Version = 2, MinVersion = 1)]
 internal sealed partial class SecondPurse
