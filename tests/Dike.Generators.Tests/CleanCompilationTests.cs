@@ -37,12 +37,23 @@ public sealed class CleanCompilationTests
     [InlineData("[Obsolete(\"No.\", true)] public enum Old { One } [StateMachine] public partial class M { [Command, Obsolete] public Old F(Old a, Old b) => a; }")]
     [InlineData("[StateMachine] public partial class M { [Obsolete(\"For Dike.\", true)] public M() { } }")]
     [InlineData("[StateMachine, Obsolete(\"No.\", true)] public partial class M { private readonly List<int> all = []; [Command] public void F(int n) => all.Add(n); }")]
+    [InlineData("public record Text(int A); public record Text_2(int B); [StateMachine] public partial class M { public Text? A; public Text_2? B; }")]
+    [InlineData("public class Box<T> where T : allows ref struct { public int N { get; } } [StateMachine] public partial class M { public Box<Span<int>>? Held; }")]
     public void Generate_EachMachine_NoWarning(string source)
     {
         var consumer = Consumer.Of(source);
         consumer.AssertClean();
         Assert.NotEmpty(consumer.Files);
     }
+
+    [Fact]
+    public void Generate_ManyTypesThatReferToEachOther_AreNotTakenForEndlessOnes() => Assert.Contains("type {R99}", MachineProbe.Of(
+        Consumer.Of(string.Concat(Enumerable.Range(0, 100).Select(n => $"public sealed class R{n} {{ public List<R{(n + 1) % 100}> Next = []; }}")) + "[StateMachine] public partial class M { public R0? First; }").Load(),
+        "M").Contract.Text, StringComparison.Ordinal);
+
+    [Fact]
+    public void Generate_TypeWithAVeryLongName_CanBeEmitted() => Assert.NotNull(
+        Consumer.Of($"[StateMachine] public partial class M {{ public ({string.Join(", ", Enumerable.Repeat("SortedDictionary<DateTimeOffset, List<DateTimeOffset>>?", 25))}) Held; }}").Load());
 
     [Fact]
     public void Generate_FilesWithClashingUsings_NoWarning() => Consumer.Of("""

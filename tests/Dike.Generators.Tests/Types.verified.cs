@@ -3774,7 +3774,7 @@ file static class AllCodec
 
         byte[] items = length == 0 ? global::System.Array.Empty<byte>() : new byte[length];
         ReadRaw<byte>(ref reader, items);
-        return items;
+        return length == 0 ? default(global::System.Memory<byte>) : items;
     }
 
     internal static void VisitMemoryOfByte(global::Dike.SharedObjects shared, global::System.Memory<byte> value)
@@ -3796,7 +3796,7 @@ file static class AllCodec
 
         int[] items = length == 0 ? global::System.Array.Empty<int>() : new int[length];
         ReadRaw<int>(ref reader, items);
-        return items;
+        return length == 0 ? default(global::System.Memory<int>) : items;
     }
 
     internal static void VisitMemoryOfInt32(global::Dike.SharedObjects shared, global::System.Memory<int> value)
@@ -4202,7 +4202,7 @@ file static class AllCodec
 
         byte[] items = length == 0 ? global::System.Array.Empty<byte>() : new byte[length];
         ReadRaw<byte>(ref reader, items);
-        return items;
+        return length == 0 ? default(global::System.ReadOnlyMemory<byte>) : items;
     }
 
     internal static void VisitReadOnlyMemoryOfByte(global::Dike.SharedObjects shared, global::System.ReadOnlyMemory<byte> value)
@@ -4868,8 +4868,14 @@ file static class AllCodec
 
     internal static void WriteUri(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Uri value)
     {
-        // The path of a file would be read as a relative address.
-        WriteText(ref writer, value is { IsAbsoluteUri: true, OriginalString: ['/', ..] } ? value.AbsoluteUri : value?.OriginalString);
+        // The path of a file would be read as a relative address, and a relative one that looks like such a path as absolute: that gets a NUL in front.
+        WriteText(ref writer, value switch
+        {
+            { IsAbsoluteUri: true, OriginalString: var text } => char.IsAsciiLetter(text[0]) ? text : value.AbsoluteUri,
+            { OriginalString: ['/', not ('/' or '\\'), ..] text } => text,
+            { OriginalString: var text } => global::System.MemoryExtensions.IndexOfAny<char>(text, ":|\\\0") < 0 ? text : "\0" + text,
+            null => null,
+        });
     }
 
     internal static global::System.Uri ReadUri(ref global::MemoryPack.MemoryPackReader reader)
@@ -4880,7 +4886,8 @@ file static class AllCodec
             return null;
         }
 
-        return global::System.Uri.TryCreate(text, global::System.UriKind.RelativeOrAbsolute, out global::System.Uri value) ? value : throw Malformed("Uri");
+        var kind = text is ['\0', ..] ? global::System.UriKind.Relative : global::System.UriKind.RelativeOrAbsolute;
+        return global::System.Uri.TryCreate(kind == global::System.UriKind.Relative ? text[1..] : text, kind, out global::System.Uri value) ? value : throw Malformed("Uri");
     }
 
     internal static void WriteVersion(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Version value)

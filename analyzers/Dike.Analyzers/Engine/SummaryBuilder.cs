@@ -33,6 +33,7 @@ internal sealed class SummaryBuilder
         }
 
         ConstructorSteps.Add(_body);
+        SortedArguments.Add(_body);
 
         // An explicit stack: a sum of ten thousand terms is a tree ten thousand levels deep.
         var pending = new Stack<IOperation>(_engine.BodyOf(_body.Member));

@@ -34,14 +34,14 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
         bool mayHaveItems = operation.Kind is OperationKind.Invocation
             || (operation.Kind is OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.LocalReference or OperationKind.ParameterReference or OperationKind.ArrayElementReference
                 && !Mutability.IsPlain(operation.Type));
-        if (!mayHaveItems || operation.Type is not { } declared || IsOnlyLookedUp(operation) || IsFollowedFromItsOrigin(operation))
+        if (!mayHaveItems || operation.Type is not { } declared || IsOnlyLookedUp(operation))
         {
             return [];
         }
 
         // A read-only face does not change what is behind it.
         ITypeSymbol? type = SequenceTypes.PromisesNoOrder(declared) ? aliases.Of(operation).FirstOrDefault(alias => alias.IsItself)?.Hops.LastOrDefault()?.Type : declared;
-        if (engine.Catalogue.OfType(type) is { } row && SequenceTypes.OrderOf(type!, row.Condition) is { } order)
+        if (!IsFollowedFromItsOrigin(operation) && engine.Catalogue.OfType(type) is { } row && SequenceTypes.OrderOf(type!, row.Condition) is { } order)
         {
             return OfCollection(operation, row, order);
         }

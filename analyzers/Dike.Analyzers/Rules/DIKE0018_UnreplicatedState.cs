@@ -3,6 +3,7 @@ using Dike.Analyzers.State;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Analyzers.Rules;
 
@@ -42,7 +43,7 @@ internal static class DIKE0018_UnreplicatedState
             }
         }
 
-        foreach ((ISymbol member, string fault) in CutTies(machine, transient, uses))
+        foreach ((ISymbol member, string fault) in CutTies(machine, transient, uses).Concat(InKeys(members, transient)))
         {
             yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), DiagnosticSeverity.Warning, null, null, NameOf(member), machine.Name, fault);
         }
@@ -64,6 +65,20 @@ internal static class DIKE0018_UnreplicatedState
             where fault is not null
             select (member, "is transient, yet " + fault));
     }
+
+    /// <summary>An <c>Equals</c> that nobody has written compares all fields. One that only constructors assign is made again by them.</summary>
+    private static IEnumerable<(ISymbol Member, string Fault)> InKeys(ISymbol[] members, ISymbol[] transient) =>
+        from field in transient.OfType<IFieldSymbol>()
+        where !field.IsReadOnly && !field.IsStatic && SameObjects.ComparesAllFields(field.ContainingType)
+        let holder = members.OfType<IFieldSymbol>().FirstOrDefault(held => !held.IsStatic && !held.IsTransient() && HasKey(held.Type, field.ContainingType, MayHaveComparer(held)))
+        where holder is not null
+        select ((ISymbol)holder, $"has keys whose Equals compares the transient {field.ContainingType.Name}.{NameOf(field)}, so a restored replica finds others; write an Equals and a GetHashCode that leave it out");
+
+    private static bool MayHaveComparer(IFieldSymbol field) => !(ObjectMember.InitializerOf(field.AssociatedSymbol ?? field) is EqualsValueClauseSyntax initializer && Rankings.HasNoComparer(initializer.Value));
+
+    private static bool HasKey(ITypeSymbol type, ITypeSymbol key, bool mayHaveComparer) => (type is IArrayTypeSymbol || type.IsOfFramework())
+        && ((!mayHaveComparer && type.Name is "HashSet" or "Dictionary" or "OrderedDictionary" or "ImmutableHashSet" or "ImmutableDictionary" && type.Parts().FirstOrDefault()?.OriginalDefinition.IsSame(key) == true)
+            || type.Parts().Any(part => HasKey(part, key, mayHaveComparer: false)));
 
     private static string NameOf(ISymbol member) => ((member as IFieldSymbol)?.AssociatedSymbol ?? member).Name;
 }

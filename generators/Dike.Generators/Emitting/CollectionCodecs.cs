@@ -48,7 +48,9 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
         read.Line(isMemory ? $"throw Malformed({Text(codec.ContractType)});" : "return null;").Close().Line();
         read.Line($"{element}[] items = length == 0 ? global::System.Array.Empty<{element}>() : new {element}[length];");
         read.Line($"ReadRaw<{element}>(ref reader, items);");
-        read.Line("return items;");
+
+        // Memory is equal by its array, and the usual empty one has none.
+        read.Line(isMemory ? $"return length == 0 ? default({codec.Type}) : items;" : "return items;");
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
     }
 

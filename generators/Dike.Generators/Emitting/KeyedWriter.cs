@@ -83,6 +83,12 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
 
         write.Line("sorted.Sort();").Line(emitter.WriteNumber(codec, "sorted.Count"));
         write.Open("for (int rank = 0; rank < sorted.Count; rank++)").Line(emitter.Shared(codec, "WriteBytes(ref writer, sorted.BytesAt(rank));"));
+        if (isValueLate && _key.Form is not (TypeForm.Scalar or TypeForm.Enum))
+        {
+            string message = $"Two keys of {codec.ContractType} have the same content, so nothing puts their values in order. Give the keys an Equals.";
+            write.Open("if (rank > 0 && global::System.MemoryExtensions.SequenceEqual(sorted.BytesAt(rank), sorted.BytesAt(rank - 1)))").Line($"throw new {Malformed}({Text(message)});").Close().Line();
+        }
+
         if (isValueLate)
         {
             write.Line(emitter.WritePart(codec, 1, "values[sorted.IndexAt(rank)]"));

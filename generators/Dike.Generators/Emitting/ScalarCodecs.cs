@@ -149,8 +149,14 @@ internal static class ScalarCodecs
         """;
 
     private const string WriteUri = """
-        // The path of a file would be read as a relative address.
-        WriteText(ref writer, value is { IsAbsoluteUri: true, OriginalString: ['/', ..] } ? value.AbsoluteUri : value?.OriginalString);
+        // The path of a file would be read as a relative address, and a relative one that looks like such a path as absolute: that gets a NUL in front.
+        WriteText(ref writer, value switch
+        {
+            { IsAbsoluteUri: true, OriginalString: var text } => char.IsAsciiLetter(text[0]) ? text : value.AbsoluteUri,
+            { OriginalString: ['/', not ('/' or '\\'), ..] text } => text,
+            { OriginalString: var text } => global::System.MemoryExtensions.IndexOfAny<char>(text, ":|\\\0") < 0 ? text : "\0" + text,
+            null => null,
+        });
         """;
 
     private const string ReadUri = """
@@ -160,7 +166,8 @@ internal static class ScalarCodecs
             return null;
         }
 
-        return global::System.Uri.TryCreate(text, global::System.UriKind.RelativeOrAbsolute, out global::System.Uri value) ? value : throw Malformed("Uri");
+        var kind = text is ['\0', ..] ? global::System.UriKind.Relative : global::System.UriKind.RelativeOrAbsolute;
+        return global::System.Uri.TryCreate(kind == global::System.UriKind.Relative ? text[1..] : text, kind, out global::System.Uri value) ? value : throw Malformed("Uri");
         """;
 
     private const string ReadVersion = """

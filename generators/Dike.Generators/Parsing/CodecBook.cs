@@ -13,6 +13,9 @@ namespace Dike.Generators.Parsing;
 /// </summary>
 internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 {
+    /// <summary>A name in metadata has at most 1,023 bytes, of which a letter may take three, and that of an accessor has the member's too.</summary>
+    private const int LongestName = 200;
+
     /// <summary>What the methods that all codecs share read and write: a type of such a name gets a number.</summary>
     private static readonly HashSet<string> SharedNames = new(StringComparer.Ordinal) { "Text", "Bytes", "Number", "Raw", "Flag", "Sorted" };
 
@@ -48,13 +51,18 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     /// <summary>Assigns names: types whose readable names coincide are told apart by number, in the order of their full names.</summary>
     public EquatableArray<CodecModel> Complete()
     {
+        var taken = new HashSet<string>(_entries.Values.Select(entry => entry.ReadableName), StringComparer.Ordinal);
         foreach (IGrouping<string, Entry> group in _entries.Values.OrderBy(entry => entry.Key, StringComparer.Ordinal).GroupBy(entry => entry.ReadableName))
         {
             int number = SharedNames.Contains(group.Key) ? 1 : 0;
             foreach (Entry entry in group)
             {
-                number++;
-                entry.Name = number == 1 ? entry.ReadableName : $"{entry.ReadableName}_{number}";
+                do
+                {
+                    number++;
+                    entry.Name = number == 1 ? entry.ReadableName : $"{entry.ReadableName}_{number}";
+                }
+                while (number > 1 && !taken.Add(entry.Name));
             }
         }
 
@@ -221,7 +229,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 
         public TypeShape Shape { get; } = shape;
 
-        public string ReadableName { get; } = TypeNames.ForMethod(shape.Type);
+        public string ReadableName { get; } = TypeNames.ForMethod(shape.Type) is var name && name.Length > LongestName ? name.Remove(LongestName) : name;
 
         public string Name { get; set; } = "";
 

@@ -39,6 +39,7 @@ internal static class DefaultValues
         double number when double.IsInfinity(number) => number > 0 ? "double.PositiveInfinity" : "double.NegativeInfinity",
         float number => number.ToString("R", CultureInfo.InvariantCulture) + "f",
         double number => number.ToString("R", CultureInfo.InvariantCulture) + "d",
+        decimal number when number == 0 && decimal.GetBits(number)[3] < 0 => $"-{Literal(Math.Abs(number))}",
         decimal number => number.ToString(CultureInfo.InvariantCulture) + "m",
         string or char or bool => SymbolDisplay.FormatPrimitive(value, quoteStrings: true, useHexadecimalNumbers: false)!,
         IFormattable number => number.ToString(null, CultureInfo.InvariantCulture),

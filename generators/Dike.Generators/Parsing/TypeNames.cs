@@ -52,7 +52,7 @@ internal static class TypeNames
             { HasNotNullConstraint: true } => ["notnull"],
             _ => [],
         };
-        string[] all = [.. kind, .. parameter.ConstraintTypes.Select(ForClient), .. parameter.HasConstructorConstraint ? ["new()"] : Array.Empty<string>()];
+        string[] all = [.. kind, .. parameter.ConstraintTypes.Select(ForClient), .. parameter.HasConstructorConstraint ? ["new()"] : Array.Empty<string>(), .. parameter.AllowsRefLikeType ? ["allows ref struct"] : Array.Empty<string>()];
         return all.Length == 0 ? "" : $" where {ForCodec(parameter)} : {string.Join(", ", all)}";
     }
 }

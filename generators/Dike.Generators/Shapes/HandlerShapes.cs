@@ -136,7 +136,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
         _ => false,
     };
 
-    private static int PriorityOf(ISymbol method) =>
+    public static int PriorityOf(ISymbol method) =>
         SymbolNames.FindAttribute(method, "System.Runtime.CompilerServices.OverloadResolutionPriorityAttribute")?.ConstructorArguments.FirstOrDefault().Value as int? ?? 0;
 
     private (HandlerProblem Problem, string Detail) CheckTypes(HandlerShape handler)

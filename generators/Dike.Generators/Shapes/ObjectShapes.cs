@@ -249,6 +249,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return null;
         }
 
+        constructors = constructors.RemoveAll(IsOutranked);
         IMethodSymbol? empty = constructors.FirstOrDefault(constructor => constructor.Parameters.IsEmpty);
         if (empty is not null && IsAccessible(empty) && members.All(member => member.IsSettable))
         {
@@ -265,9 +266,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         var indices = new List<int>();
         foreach (IParameterSymbol parameter in constructor.Parameters)
         {
-            int index = members.FindIndex(member =>
-                string.Equals(member.Name, parameter.Name, StringComparison.OrdinalIgnoreCase)
-                && SymbolEqualityComparer.Default.Equals(member.Type, parameter.Type));
+            int index = IndexOf(parameter, members, StringComparison.Ordinal) is >= 0 and int exact ? exact : IndexOf(parameter, members, StringComparison.OrdinalIgnoreCase);
             if (index < 0 || indices.Contains(index) || parameter.RefKind is not (RefKind.None or RefKind.In))
             {
                 return null;
@@ -282,6 +281,15 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             ? new ObjectShape(constructor, [.. members], [.. indices], [.. bySetter[true].OrderBy(index => members[index].RunsCode)], [.. bySetter[false]])
             : null;
     }
+
+    private static int IndexOf(IParameterSymbol parameter, List<ObjectMember> members, StringComparison comparison) =>
+        members.FindIndex(member => string.Equals(member.Name, parameter.Name, comparison) && SymbolEqualityComparer.Default.Equals(member.Type, parameter.Type));
+
+    /// <summary>Whether a call of the constructor may go to another one, by <c>[OverloadResolutionPriority]</c>.</summary>
+    private static bool IsOutranked(IMethodSymbol constructor) => constructor.ContainingType.InstanceConstructors is { Length: > 1 } all && all.Any(other =>
+        HandlerShapes.PriorityOf(other) > HandlerShapes.PriorityOf(constructor)
+        && other.Parameters.Count(parameter => !parameter.IsOptional && !parameter.IsParams) <= constructor.Parameters.Length
+        && (other.Parameters.Length >= constructor.Parameters.Length || other.Parameters.Any(parameter => parameter.IsParams)));
 
     /// <summary>A primary constructor's parameter that is no member may be captured: content that nobody can read from outside.</summary>
     private static bool IsPrimaryOfClass(IMethodSymbol constructor, INamedTypeSymbol type) =>

@@ -11,6 +11,9 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
     /// <summary>How many types may contain each other, as deep as values may be nested at run time.</summary>
     public const int MaxTypeDepth = 64;
 
+    /// <summary>How long a way from type to type may be. Those of a large model that refer to each other make long ones, although no value is deep.</summary>
+    private const int MaxPath = 256;
+
     private static readonly Dictionary<string, TypeForm> Collections = new(StringComparer.Ordinal)
     {
         ["System.Collections.Generic.List`1"] = TypeForm.List,
@@ -85,27 +88,28 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
     /// State must come back as it was: behind an interface a collection's comparer and order are unknown, so state members name the collection's class.
     /// </param>
     public string? FindProblem(ITypeSymbol type, bool inState) =>
-        Classify(type).Form == TypeForm.Scalar ? null : FindProblem(type, inState, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default));
+        Classify(type).Form == TypeForm.Scalar ? null : FindProblem(type, inState, new Search(), path: 0, generics: 0);
 
     /// <summary>The T of a <c>Deferred&lt;T&gt;</c>, or null for other types.</summary>
     public static ITypeSymbol? DeferredValueOf(ITypeSymbol type) =>
         type is INamedTypeSymbol { Arity: 1 } named && SymbolNames.Is(type, KnownNames.DeferredOfT) ? named.TypeArguments[0] : null;
 
-    private string? FindProblem(ITypeSymbol type, bool inState, HashSet<ITypeSymbol> visited, int depth = 0)
+    private string? FindProblem(ITypeSymbol type, bool inState, Search search, int path, int generics)
     {
-        if (!visited.Add(type))
+        if (!(inState ? search.InState : search.Sent).Add(type))
         {
             return null;
         }
 
         // A generic type whose member is made of more of itself never ends: without this the compiler would run out of stack on it.
-        if (depth > MaxTypeDepth)
+        if (generics > MaxTypeDepth || path > MaxPath)
         {
-            return $"{type.OriginalDefinition.ToDisplayString()} is not serializable: it is nested more than {MaxTypeDepth} types deep, perhaps without end";
+            return $"{type.OriginalDefinition.ToDisplayString()} is not serializable: it is nested more than {(path > MaxPath ? MaxPath : MaxTypeDepth)} types deep, perhaps without end";
         }
 
         TypeShape shape = Classify(type);
-        string? problem = shape.Problem;
+        generics += type is INamedTypeSymbol { IsGenericType: true } && shape.Form is TypeForm.Object or TypeForm.Converted or TypeForm.Union ? 1 : 0;
+        string? problem = shape.Problem ?? FindPrivatePart(shape);
         if (problem is null && inState && IsUnknownInState(shape))
         {
             problem = type.TypeKind == TypeKind.Interface
@@ -122,13 +126,20 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         // A ticket is a value whatever it waits for, but the value that comes later must be one that a caller can get.
         if (problem is null && DeferredValueOf(type) is { } value)
         {
-            problem = FindProblem(value, inState: false, visited, depth + 1) ?? (IsVisibleToCallers(value) ? null : $"{value.ToDisplayString()} is not accessible to callers");
+            problem = FindProblem(value, inState: false, search, path + 1, generics) ?? (IsVisibleToCallers(value) ? null : $"{value.ToDisplayString()} is not accessible to callers");
         }
 
         return problem is not null
             ? $"{type.ToDisplayString()} is not serializable: {problem}"
-            : shape.Arguments.Select(argument => FindProblem(argument, inState, visited, depth + 1)).FirstOrDefault(found => found is not null);
+            : shape.Arguments.Select(argument => FindProblem(argument, inState, search, path + 1, generics)).FirstOrDefault(found => found is not null);
     }
+
+    /// <summary>The codec of a type that callers can name stands outside the machine.</summary>
+    private string? FindPrivatePart(TypeShape shape) =>
+        shape is { Object: not null, Type.ContainingType: not null } && shape.Arguments.FirstOrDefault(part => part.TypeKind != TypeKind.Error && Classify(part).Problem is null && !IsVisibleToCallers(part)) is { } hidden
+        && IsVisibleToCallers(shape.Type)
+            ? $"it holds a {hidden.ToDisplayString()}, which is private to the machine; make that internal, or this type private too"
+            : null;
 
     private static bool IsUnknownInState(TypeShape shape) =>
         shape.Form is TypeForm.ListInterface or TypeForm.SetInterface or TypeForm.DictionaryInterface
@@ -182,5 +193,13 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         TypeShape shape = _objects.Classify(type);
         return shape.Problem is null || type.TypeKind == TypeKind.Interface || ObjectShapes.IsOfBaseLibrary(type) ? shape
             : TypeShape.Unsupported(type, shape.Problem + "; or, if it is data, give it an ISurrogateConverter");
+    }
+
+    /// <summary>The types that a search has met. What may be sent, as the value of a ticket is, need not be fit for the state.</summary>
+    private sealed class Search
+    {
+        public HashSet<ITypeSymbol> InState { get; } = new(SymbolEqualityComparer.Default);
+
+        public HashSet<ITypeSymbol> Sent { get; } = new(SymbolEqualityComparer.Default);
     }
 }

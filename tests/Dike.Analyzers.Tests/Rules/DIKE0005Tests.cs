@@ -48,6 +48,7 @@ public sealed class DIKE0005Tests
         + "public sealed class Basket { public HashSet<string> Things { get; set; } = []; public List<string> Names() => Things.ToList(); }")]
     [InlineData("private ImmutableHashSet<long> ids = []; private long[] all = []; [Command] public void A() => all = {|DIKE0005:ids.ToArray()|};")]
     [InlineData("[Transient] private List<string> index = []; private void OnRestored() => index = {|DIKE0005:names.ToList()|};")]
+    [InlineData("private ImmutableHashSet<string> held = []; private IImmutableSet<string> All() => held; [Command] public void A() => list = {|DIKE0005:All().ToList()|};")]
     public Task Order_ComesThrough_IsFlagged(string members) => FlagsAsync(members);
 
     [Theory]
@@ -77,6 +78,7 @@ public sealed class DIKE0005Tests
     [InlineData("[Query] public List<string> A() => names.ToList();")]
     [InlineData("public Auction() { names.Add(\"a\"); list = names.ToList(); }")]
     [InlineData("private static readonly Dictionary<string, int> Prices = new() { [\"a\"] = 1 }; [Command] public string[] A() => Prices.Keys.ToArray();")]
+    [InlineData("[Command] public Reply<IImmutableSet<string>> A(IImmutableSet<string> given) => Reply.With(given); [Command] public IImmutableSet<string> B(ImmutableHashSet<string> given) => given;")]
     public Task Order_DoesNotMatter_IsQuiet(string members) => FlagsAsync(members);
 
     /// <summary>An error, but for the search of an item that may be the only one. Order by hash codes differs between any two processes, so there an argument is as bad as the state.</summary>

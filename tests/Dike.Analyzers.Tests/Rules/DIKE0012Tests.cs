@@ -27,6 +27,8 @@ public sealed class DIKE0012Tests
     [InlineData("public class B(int n) { public int Next() => n++; } public class D() : B(1) { public int X { get; set; } } private D? {|DIKE0012:held|};")]
     [InlineData("public class B { public event Action? Opened; } public class D : B { public int X; } private List<D> {|DIKE0012:held|} = [];")]
     [InlineData("private ValueTuple {|DIKE0012:nothing|};")]
+    [InlineData("private (Deferred<ISet<string>> Waiter, ISet<string>? Names) {|DIKE0012:job|};")]
+    [InlineData("private enum Kind { A } internal sealed class Open { private List<Kind> kinds = []; } private Open? {|DIKE0012:held|};")]
     public Task Type_WithoutContent_IsFlaggedOnce(string members) => Verify.MachineAsync(members);
 
     [Theory]

@@ -54,6 +54,8 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] readonly Dictionary<int, int> [|score|] = []; readonly SortedSet<int> board; void OnRestored() => numbers.ForEach(n => score[n] = n); public Auction() => board = new(Comparer<int>.Create(By)); int By(int a, int b) => score[a] - score[b];")]
     [InlineData("[Transient] readonly Dictionary<int, int> [|score|] = []; readonly SortedSet<int> board; void OnRestored() => numbers.ForEach(n => score[n] = n); public Auction() { var by = Comparer<int>.Create((a, b) => score[a] - score[b]); board = new(by); }")]
     [InlineData("sealed class By(int[] held) : IComparer<int> { public int Compare(int a, int b) => held[a] - held[b]; } readonly SortedSet<int> [|board|]; public Auction() => board = new(new By(slots));")]
+    [InlineData("public sealed record Key(int N) { [Transient] private string? text; public string Text => text ??= \"k\"; } private readonly HashSet<Key> [|keys|] = [];")]
+    [InlineData("public struct Key { public int N; [Transient] public int Seen; } private readonly List<Dictionary<Key, int>> [|tables|] = [];")]
     public Task Member_WhoseTieToTheStateARestoreCuts_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
 
     [Theory]
@@ -90,6 +92,9 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] private int? sum; [Command] public void A(int n) { numbers.Add(n); sum = null; } [Command] public int B() => sum ??= numbers.Sum();")]
     [InlineData("[Transient] private int upTo, sum; int Sum() { while (upTo < numbers.Count) sum += numbers[upTo++]; return sum; } void OnRestored() => Sum(); "
         + "[Query] public int A() => Sum(); [Command] public int B() => Sum();")]
+    [InlineData("public sealed record Key(int N) { [Transient] public string? Text; } private readonly Dictionary<int, Key> values = []; private readonly HashSet<Key> keys = new(EqualityComparer<Key>.Create((a, b) => a!.N == b!.N, a => a.N));")]
+    [InlineData("public sealed record Key(int N) { [Transient] private readonly int twice = 2 * N; } private readonly HashSet<Key> keys = [];")]
+    [InlineData("public sealed record Key(int N) { [Transient] public string? Text; public bool Equals(Key? other) => N == other?.N; public override int GetHashCode() => N; } private readonly HashSet<Key> keys = [];")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Fact]

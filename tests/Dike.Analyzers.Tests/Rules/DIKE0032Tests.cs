@@ -51,6 +51,9 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public void A(List<decimal> prices) => prices.ForEach([|new StringWriter().Write|]);""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public void A(decimal price, bool plain) => (plain ? new StringWriter(CultureInfo.InvariantCulture) : new StringWriter()).Write([|price|]);""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public void A(double share) => new StreamWriter(new MemoryStream()).Write("{0} {1:F1}", name, [|share|]);""", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public int A([|SortedSet<(string, int)> all|]) => all.Min.Item2;")]
+    [InlineData("public sealed record Name(string Text) : IComparable<Name> { public int CompareTo(Name? other) => Text.CompareTo(other!.Text); } [Command] public void A([|List<SortedDictionary<Name, int>> all|]) { }")]
+    [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = []; } [Query] public int A([|Batch batch|]) => batch.All.Min.Item2;")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
 
     [Theory]
@@ -96,6 +99,8 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public void A(decimal price) => new System.CodeDom.Compiler.IndentedTextWriter(new StringWriter()).Write(price);""")]
     [InlineData("""[Command] public void A(char[] letters, int from, int many) { var text = new StringWriter(); text.Write(letters, from, many); text.Write(letters); text.Write(numbers.Count); text.Write(true); }""")]
     [InlineData("[Command] public int A() { var all = ImmutableSortedSet.CreateBuilder<string>(); all.KeyComparer = StringComparer.Ordinal; return all.Count; }")]
+    [InlineData("[Command] public int A(SortedSet<string> names, SortedSet<(long, int)> pairs, HashSet<(string, int)> loose) => pairs.Min.Item2;")]
+    [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = new(Comparer<(string, int)>.Create((a, b) => a.Item2 - b.Item2)); } [Query] public int A(Batch batch) => batch.All.Count;")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

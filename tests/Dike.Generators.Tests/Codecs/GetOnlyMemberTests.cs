@@ -113,10 +113,26 @@ public sealed class GetOnlyMemberTests
     public void Import_NullOfAValueThatAReferenceConvertsTo_IsNull(string types) => AssertRestored(types, "new()", "t.A = null;", "!t.A.HasValue");
 
     [Theory]
-    [InlineData("Absolute", "true")]
-    [InlineData("Relative", "false")]
-    public void Import_UriThatBeginsWithASlash_KeepsItsKind(string kind, string isAbsolute) =>
-        AssertRestored("record T(Uri A);", $"new(new(\"//host/a\", UriKind.{kind}))", "", $"t.A.IsAbsoluteUri == {isAbsolute}");
+    [InlineData("//host/a", "Absolute")]
+    [InlineData("//host/a", "Relative")]
+    [InlineData(" /a/b", "Absolute")]
+    [InlineData(" https://host/a", "Absolute")]
+    [InlineData("c:/x", "Absolute")]
+    [InlineData("c:/x", "Relative")]
+    [InlineData(@"\\\\host\\x", "Relative")]
+    [InlineData(@"\0a", "Relative")]
+    [InlineData("a?at=1:2", "Relative")]
+    [InlineData("", "Relative")]
+    public void Import_UriWhoseTextMayBeOfEitherKind_KeepsItsKind(string text, string kind) =>
+        AssertRestored("record T(Uri A);", $"new(new(\"{text}\", UriKind.{kind}))", "", $"t.A.IsAbsoluteUri == {(kind == "Absolute" ? "true" : "false")} && t.A == new Uri(\"{text}\", UriKind.{kind})");
+
+    [Theory]
+    [InlineData("record T(List<int> items) { public List<int>? Items { get; set; } [Transient] public int Memo { get; set; } }", "new([1]) { Items = [2] }", "t.items is [1] && t.Items is [2]")]
+    [InlineData("record T(int Euros) { [System.Runtime.CompilerServices.OverloadResolutionPriority(1)] public T(long cents) : this(Euros: (int)(cents / 100)) { } }", "new(50_000L)", "t.Euros == 500")]
+    public void Import_ConstructorOrMemberHasALookalike_IsNotTakenForIt(string types, string value, string holds) => AssertRestored(types, value, "", holds);
+
+    [Fact]
+    public void Import_MemoryThatNobodyHasAssigned_IsStillTheDefault() => AssertRestored("record struct T(int Id, ReadOnlyMemory<byte> Salt);", "new(1, default)", "", "t == new T(1, default)");
 
     [Theory]
     [InlineData($"class T {{ public HashSet<string> A {{ get; private set; }} = new({IgnoreCase}); public void Up() => A = []; }}", "new()", "t.Up();")]

@@ -147,5 +147,10 @@ public sealed class KeyTests
         static SortedSet<int> SetOf(object machine) => (SortedSet<int>)machine.GetType().GetField("A")!.GetValue(machine)!;
     }
 
+    [Fact]
+    public void Apply_DictionaryWithAKeyThatIsNull_IsMalformed() => Assert.Equal(
+        typeof(MemoryPack.MemoryPackSerializationException).ToString(),
+        ReplicaOf("\n#pragma warning disable CS8714\n[Command] public void Take(Dictionary<int?, byte> all) { }").Apply("Take", [1, 0, 0, 0, 0, 5]).Code);
+
     private static LoneReplica ReplicaOf(string members) => new(MachineProbe.Of(Consumer.Of($"{Seat} [StateMachine] public sealed partial class M {{ {members} }}").Load(), "M"));
 }

@@ -128,6 +128,19 @@ public sealed class ReferenceTests
         Assert.Contains("objects that refer to each other", refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Export_SuchObjectsUnderKeysOfOneContent_Refused()
+    {
+        MachineProbe probe = MachineProbe.Of(
+            Consumer.Of(Node, "[StateMachine] public sealed partial class Holder { private readonly Dictionary<byte[], Node> held = []; [Command] public void Add() => held.Add([1], new()); }").Load(), "Holder");
+        object machine = probe.Create();
+        Call(machine, "Add");
+        Assert.NotEmpty(probe.Export(machine));
+        Call(machine, "Add");
+
+        Assert.Contains("have the same content", Assert.Throws<MemoryPackSerializationException>(() => probe.Export(machine)).Message, StringComparison.Ordinal);
+    }
+
     private static object Filled(MachineProbe probe, params string[] names)
     {
         object machine = probe.Create();
