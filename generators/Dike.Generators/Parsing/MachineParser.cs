@@ -61,7 +61,7 @@ internal static class MachineParser
         {
             HasOrdinaryOnRestored = machine.HasOrdinaryOnRestored,
             NeedsTrialImport = isTried,
-            ExportMayVary = (isTried || codecs.Any(codec => codec.HoldsReferences)) && TrialImports.MayVary(machine),
+            ExportMayVary = isTried && TrialImports.MayVary(machine),
         };
     }
 

@@ -64,6 +64,9 @@ internal static partial class NodeLog
     [LoggerMessage(2118, LogLevel.Warning, "Node {Node} cannot check that its build fits its data: '{File}' is damaged, and is made anew. Check the disk")]
     public static partial void CheckLost(ILogger logger, string node, string file);
 
+    [LoggerMessage(2119, LogLevel.Information, "Node {Node} has a new build of {Machine}, and first tries whether the logs of {Groups} groups come to the same with it")]
+    public static partial void CheckingReplay(ILogger logger, string node, string machine, int groups);
+
     [LoggerMessage(2113, LogLevel.Information, "Node {Node} has got back slots {First} to {Last} of group {Group}, which its disk had lost")]
     public static partial void EntriesRepaired(ILogger logger, string node, long first, long last, int group);
 

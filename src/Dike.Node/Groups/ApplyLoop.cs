@@ -9,15 +9,14 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// Brings decided batches to the <see cref="Applier"/>, as far as they may be applied: not while a mark is being written, not past a slot that kills the process, not
-/// under a version that this build lacks, not past a failed <see cref="ReplayCheck"/>, and after an unclean start not before it is on disk. What may not be applied waits here; the replica goes on accepting and voting. Owned by the <see cref="GroupCore"/>.
+/// under a version that this build lacks, and after an unclean start not before it is on disk. What may not be applied waits here; the replica goes on accepting and voting. Owned by the <see cref="GroupCore"/>.
 /// </summary>
-internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier, ApplyGuard guard, DivergenceWatch watch, ReplayCheck? check)
+internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier, ApplyGuard guard, DivergenceWatch watch)
 {
     private readonly Queue<EntryBatch> _waiting = new();
     private readonly StateRebuild _rebuild = new(replica, log, applier);
     private readonly List<ReplicaId> _silent = [];
     private Slot _taken = applier.Applied;
-    private string? _failedCheck;
 
     public Applier Applier => applier;
 
@@ -33,15 +32,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     public Slot Taken => _taken;
 
     /// <summary>Why this build applies nothing any more, or null.</summary>
-    public string? StalledReason => _failedCheck ?? applier.Version.StalledReason;
-
-    /// <summary>Why the state may be wrong, or null. A snapshot of it would take the place of the log, which is the way back.</summary>
-    public string? Doubt => _rebuild.IsWaiting ? "The state holds a command that was skipped and is being made anew."
-        : IsUnchecked ? "The log has not come to the state that it had before the last stop."
-        : null;
-
-    /// <summary>Whether the check of the last stop has failed or is still to come: the journal may not know that the last slots before it were decided.</summary>
-    public bool IsUnchecked => _failedCheck is not null || applier.Applied < check?.Slot;
+    public string? StalledReason => applier.Version.StalledReason;
 
     /// <summary>The slot that is not applied because it kills the process, or <see cref="Slot.None"/>.</summary>
     public Slot Quarantined => guard.Quarantined;
@@ -54,6 +45,9 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
 
     /// <summary>Whether members differ and nobody knows yet which of them are right: ticks are needed.</summary>
     public bool IsComparing => watch.IsOpen;
+
+    /// <summary>Whether the state waits to be thrown away and made anew.</summary>
+    public bool IsRebuilding => _rebuild.IsWaiting;
 
     /// <summary>Why this replica serves nobody although it takes part in the group, or null.</summary>
     public string? StoppedReason => StalledReason ?? QuarantineReason ?? _rebuild.Reason;
@@ -102,13 +96,6 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
             }
 
             applier.Apply(batch, limit < batch.Last ? limit : batch.Last, applied, outputs);
-            if (applier.Applied == check?.Slot && applier.Applied >= next && (_failedCheck = check.Judge(applier)) is not null)
-            {
-                Snapshots?.Abandon(outputs);
-                _waiting.Clear();
-                break;
-            }
-
             if (StalledReason is not null)
             {
                 // What it cannot follow may be the last entry of the batch: that one is applied, and counts for the next snapshot like any other.
@@ -179,10 +166,12 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
         QuarantineReason = null;
     }
 
-    /// <summary>The check for the next start; null if that applies nothing again, or this replica cannot vouch for its state.</summary>
+    /// <summary>
+    /// The check for the next build; null if that applies nothing again, or the state is not what the log comes to. MemoryPack may write one state as different bytes, and does so once a type has a member more.
+    /// </summary>
     /// <param name="budget">See <see cref="ReplayCheck.Of"/>.</param>
     public ReplayCheck? MakeCheck(ref long budget) =>
-        applier.Applied > (replica.Snapshot?.Slot ?? Slot.None) && applier.IsBetweenBatches && Doubt is null && !applier.Contract.ExportMayVary && budget > (replica.Snapshot?.Bytes ?? 0)
+        applier.Applied > (replica.Snapshot?.Slot ?? Slot.None) && applier.IsBetweenBatches && !IsRebuilding && !applier.Contract.HasPackables && budget > (replica.Snapshot?.Bytes ?? 0)
             ? ReplayCheck.Of(applier, ref budget)
             : null;
 
@@ -293,8 +282,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
 
     private void CompareCheckpoints(GroupOutputs outputs)
     {
-        // A replica that the others have outvoted stays stopped, also when it has the earlier build again.
-        if (applier.Passed.Count == 0 || IsUnchecked)
+        if (applier.Passed.Count == 0)
         {
             return;
         }

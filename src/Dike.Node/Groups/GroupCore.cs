@@ -61,7 +61,7 @@ internal sealed class GroupCore
         Invariant.Require(state?.Slot == recovered.Snapshot?.Slot, $"a state of slot {state?.Slot} for a log behind {recovered.Snapshot}");
         SnapshotRecovery.Restore(_applier, state);
         Log = new StoredLog(_replica, options, read);
-        _loop = new ApplyLoop(_replica, Log, _applier, new ApplyGuard(start, recovered.Last), new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation), start.CheckOf(recovered));
+        _loop = new ApplyLoop(_replica, Log, _applier, new ApplyGuard(start, recovered.Last), new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation));
         _loop.Snapshots = _snapshots = new GroupSnapshots(_replica, _loop, recovered.Snapshot, description.Group, machine, options);
         _commands = new PendingCommands(options, node ?? InFlightBudget.Unlimited);
         _versions = new VersionPlan(machine.Contract);

@@ -12,6 +12,9 @@ internal abstract class MachineType
 
     public abstract MachineContract Contract { get; }
 
+    /// <summary>Tells its code from that of other builds, as far as it stands in the machine's assembly or that was compiled against it.</summary>
+    public virtual string Build => "";
+
     /// <summary>Whether some command is undone by running others again.</summary>
     public bool Replays => Contract.Undo == UndoKind.Replay || ProvenCommands.Length > 0;
 
@@ -103,6 +106,8 @@ internal sealed class MachineType<T> : MachineType
     where T : class, IStateMachine<T>
 {
     public override MachineContract Contract { get; } = T.Contract;
+
+    public override string Build { get; } = $"{typeof(T).Module.ModuleVersionId} {typeof(T)}";
 
     protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
 

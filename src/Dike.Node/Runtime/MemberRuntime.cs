@@ -58,7 +58,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
     /// <summary>Opens the journal, recovers every group's state from it, and makes the shard; nothing runs yet.</summary>
     /// <exception cref="DikeStorageException">The journal is damaged, belongs to another node, or cannot be read.</exception>
-    /// <exception cref="DikeConfigurationException">This build would misread the data.</exception>
+    /// <exception cref="DikeConfigurationException">This build would misread the data, or change what its commands came to.</exception>
     public static MemberRuntime Open(NodeParts parts, ClusterMembership membership, Action<Exception, bool> onFailed)
     {
         var identity = new StoreIdentity(membership.FoundedAs, parts.Files.Identity.Name, parts.Files.Identity.Incarnation);
@@ -83,9 +83,12 @@ internal sealed class MemberRuntime : IAsyncDisposable
                 SnapshotCheck.Run(snapshots, recovered);
             }
 
+            // First what notes nothing: a build that is refused leaves no trace.
+            var checks = new ReplayChecks(parts.Files.Directory, identity.NodeName, parts.Options.StateMachines, parts.Logger);
+            checks.Admit(recovered, snapshots);
             new StoredContracts(parts.Files.Directory, identity.NodeName, parts.Options.StateMachines, machine => SnapshotCheck.MayHaveOneOf(machine, snapshots, recovered), parts.Logger).Admit();
             store.Start(records, position => parts.Queue.Post(new PositionSynced(position)), error => onFailed(error, true));
-            return Make(parts, membership, store, snapshots, recovered, onFailed);
+            return Make(parts, membership, store, snapshots, checks, recovered, onFailed);
         }
         catch (Exception error) when (error is IOException or LogReplayException or InvalidFrameException)
         {
@@ -185,13 +188,12 @@ internal sealed class MemberRuntime : IAsyncDisposable
     }
 
     private static MemberRuntime Make(
-        NodeParts parts, ClusterMembership membership, NodeStore store, SnapshotFiles files, Dictionary<GroupId, RecoveredState> recovered, Action<Exception, bool> onFailed)
+        NodeParts parts, ClusterMembership membership, NodeStore store, SnapshotFiles files, ReplayChecks checks, Dictionary<GroupId, RecoveredState> recovered, Action<Exception, bool> onFailed)
     {
         DikeNodeOptions options = parts.Options;
         string name = parts.Files.Identity.Name;
         var replies = new CancellationTokenSource();
         var marks = new ApplyMarks(parts.Files.Directory, parts.Files.Identity, parts.Queue, file => NodeLog.DocumentIgnored(parts.Logger, name, file));
-        var checks = new ReplayChecks(parts.Files.Directory, options.StateMachines, file => NodeLog.CheckLost(parts.Logger, name, file));
         var snapshots = new SnapshotRunner(name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException));
         var probe = new DiskProbe(name, parts.Files.Directory, parts.Queue, error => onFailed(error, error is IOException));
         var reads = new EntryReads(parts.Queue, error => onFailed(error, false));
@@ -218,7 +220,6 @@ internal sealed class MemberRuntime : IAsyncDisposable
             DiskProbeInterval = membership.Members.Length == 1 ? TimeSpan.Zero : options.DiskProbeInterval ?? options.ElectionTimeout / 2,
             ProbeDisk = probe.Write,
             Marks = marks,
-            FindReplayCheck = checks.Find,
             Running = running,
             Snapshots = snapshots,
             Replies = new ReplyRunner(name, options.Services, parts.Loggers, parts.Logger, parts.Queue, replies.Token),

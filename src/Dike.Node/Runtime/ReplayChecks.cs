@@ -1,86 +1,102 @@
 using Dike.Compatibility;
+using Dike.Node.Diagnostics;
+using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
+using Dike.Node.Groups.Snapshots;
 using Dike.Node.Identity;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Runtime;
 
 /// <summary>
-/// Keeps the <see cref="ReplayCheck"/> of each group from a planned stop to the starts behind it, with the contract under which it was made. Used by who starts the node, by the shard, and by who stops it,
-/// one after the other.
+/// Keeps the <see cref="ReplayCheck"/> of each group from a planned stop to the starts behind it, and refuses a build that fails one. That is found out before the node takes part, at the price of applying
+/// the logs twice: whatever such a build did in any group, a version, a snapshot or a command, would bar the way back. Used by who starts the node, then by who stops it.
 /// </summary>
 internal sealed class ReplayChecks
 {
+    /// <summary>The name of the document.</summary>
+    public const string DocumentName = "replay";
+
     private const byte Format = 1;
-    private const int CheckBytes = 4 + 8 + 8 + 4 + 16;
+    private const int CheckBytes = 4 + 4 + 8 + 8 + 16;
 
     private readonly DataDirectory _directory;
+    private readonly string _node;
     private readonly StateMachineCollection _machines;
-    private readonly SortedDictionary<int, (string Contract, ReplayCheck Check)> _byGroup = [];
-    private readonly Dictionary<string, bool> _fits = [];
+    private readonly ILogger _logger;
+    private readonly SortedDictionary<int, (Maker Maker, ReplayCheck Check)> _byGroup = [];
 
     /// <param name="directory">Where the document is.</param>
+    /// <param name="node">The node's name.</param>
     /// <param name="machines">The machines of this build.</param>
-    /// <param name="onLost">Told its path if it is damaged.</param>
+    /// <param name="logger">Told what is checked, and if the document is damaged.</param>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public ReplayChecks(DataDirectory directory, StateMachineCollection machines, Action<string> onLost)
+    public ReplayChecks(DataDirectory directory, string node, StateMachineCollection machines, ILogger logger)
     {
-        (_directory, _machines) = (directory, machines);
-        if (NodeFiles.ReadUnlessLost(directory, ReplayCheck.DocumentName, onLost) is not { } document)
+        (_directory, _node, _machines, _logger) = (directory, node, machines, logger);
+        if (NodeFiles.ReadUnlessLost(directory, DocumentName, path => NodeLog.CheckLost(logger, node, path)) is not { } document)
         {
             return;
         }
 
         var reader = new WireReader(document);
         ClusterMembership.RequireFormat(reader.Byte(), Format, "list of replay checks");
-        for (int contracts = reader.Count(2 * sizeof(int)); contracts > 0; contracts--)
+        for (int makers = reader.Count(3 * sizeof(int)); makers > 0; makers--)
         {
-            string contract = reader.String(int.MaxValue);
+            var maker = new Maker(reader.String(int.MaxValue), reader.String(int.MaxValue));
             for (int groups = reader.Count(CheckBytes); groups > 0; groups--)
             {
-                _byGroup[reader.Int32()] = (contract, new ReplayCheck(new Slot(reader.Int64()), reader.Int64(), reader.Int32(), new UInt128(reader.UInt64(), reader.UInt64())));
+                var check = new ReplayCheck(new GroupId(reader.Int32()), reader.Int32(), new Slot(reader.Int64()), reader.Int64(), new UInt128(reader.UInt64(), reader.UInt64()));
+                _byGroup[check.Group.Value] = (maker, check);
             }
         }
 
         reader.End();
     }
 
-    /// <summary>Null if there is none, or if this build writes states or timers in another way: whether it may is the business of <see cref="StoredContracts"/>.</summary>
-    public ReplayCheck? Find(GroupId group, MachineContract own)
+    /// <summary>Tries the checks that another build has made. The same one is never refused: a restart must not depend on that.</summary>
+    /// <exception cref="DikeConfigurationException">One fails.</exception>
+    public void Admit(IReadOnlyDictionary<GroupId, RecoveredState> logs, ISnapshotStore snapshots)
     {
-        if (!_byGroup.TryGetValue(group.Value, out (string Contract, ReplayCheck Check) kept) || own.Sheet is not { } sheet)
+        foreach (IGrouping<Maker, ReplayCheck> made in ByMaker())
         {
-            return null;
-        }
+            if (FindSuccessor(made.Key) is not { } type || made.Where(check => logs.TryGetValue(check.Group, out RecoveredState? log) && check.CanReplay(log)).ToArray() is not { Length: > 0 } checks)
+            {
+                continue;
+            }
 
-        if (!_fits.TryGetValue(kept.Contract, out bool fits))
-        {
-            _fits[kept.Contract] = fits = new ContractSet(kept.Contract).Find(own.Name) is { } earlier
-                && (ContractDiff.FindConflictOfState(earlier, sheet) ?? ContractDiff.FindConflictOfLog(earlier, sheet)) is null;
+            NodeLog.CheckingReplay(_logger, _node, type.Contract.Name, checks.Length);
+            if (Array.Find(checks, check => Fails(check, type, logs[check.Group], snapshots)) is { } failed)
+            {
+                throw Refusal.Configuration(
+                    $"With this build the commands of {type.Contract.Name} in '{_directory.Location}' come to another state than they did before the node was stopped (group {failed.Group}, through slot {failed.Slot}): "
+                    + "a command, an initial value or the way in which the state is written is not the same. Nothing was changed. Start the build that ran before, and keep its behaviour for the old commands: "
+                    + $"raise the machine's Version and ask context.Version. If nobody needs the data, start with an empty directory. If this build is the right one, delete '{_directory.DocumentPath(DocumentName)}'.");
+            }
         }
-
-        return fits && !own.ExportMayVary ? kept.Check : null;
     }
 
-    /// <summary>Writes the document. A group without a new check keeps its old one, as that which has failed must.</summary>
+    /// <summary>Writes the document. A group without a new check keeps its old one.</summary>
     /// <exception cref="IOException">It could not be written, for another reason than a full disk.</exception>
-    public void Save(IReadOnlyList<(GroupId Group, ReplayCheck Check, string Machine)> made)
+    public void Save(IReadOnlyList<(string Machine, ReplayCheck Check)> made)
     {
         if (made.Count == 0)
         {
             return;
         }
 
-        foreach ((GroupId group, ReplayCheck check, string machine) in made)
+        foreach ((string machine, ReplayCheck check) in made)
         {
-            _byGroup[group.Value] = (_machines.Find(machine)!.Contract.Text, check);
+            MachineType type = _machines.Find(machine)!;
+            _byGroup[check.Group.Value] = (new Maker(type.Build, type.Contract.Text), check);
         }
 
         try
         {
-            NodeFiles.Write(_directory, ReplayCheck.DocumentName, Write);
+            NodeFiles.Write(_directory, DocumentName, Write);
         }
         catch (DiskFullException)
         {
@@ -88,24 +104,52 @@ internal sealed class ReplayChecks
         }
     }
 
+    private static bool Fails(ReplayCheck check, MachineType type, RecoveredState log, ISnapshotStore snapshots)
+    {
+        try
+        {
+            return check.Fails(type, log, SnapshotRecovery.Load(snapshots, check.Group, log.Snapshot, type));
+        }
+        catch (Exception error) when (error is GroupHaltedException or LogDamagedException)
+        {
+            // The replica meets the same when it is opened, says so, and serves nobody.
+            return false;
+        }
+    }
+
+    /// <summary>The machine of this build, if that is another one and must write equal states and timers alike. Whether it may do otherwise is the business of <see cref="StoredContracts"/>.</summary>
+    private MachineType? FindSuccessor(Maker maker) =>
+        new ContractSet(maker.Contract).Sheets.FirstOrDefault() is { } earlier
+        && _machines.Find(earlier.Machine) is { Contract: { Sheet: { } own, HasPackables: false } } type
+        && type.Build != maker.Build
+        && (ContractDiff.FindConflictOfState(earlier, own) ?? ContractDiff.FindConflictOfLog(earlier, own)) is null
+            ? type
+            : null;
+
+    private ILookup<Maker, ReplayCheck> ByMaker() => _byGroup.Values.ToLookup(kept => kept.Maker, kept => kept.Check);
+
     private void Write(WireWriter writer)
     {
-        ILookup<string, (int Group, ReplayCheck Check)> byContract = _byGroup.ToLookup(kept => kept.Value.Contract, kept => (kept.Key, kept.Value.Check));
+        ILookup<Maker, ReplayCheck> byMaker = ByMaker();
         writer.Byte(Format);
-        writer.Int32(byContract.Count);
-        foreach (IGrouping<string, (int Group, ReplayCheck Check)> checks in byContract)
+        writer.Int32(byMaker.Count);
+        foreach (IGrouping<Maker, ReplayCheck> checks in byMaker)
         {
-            writer.String(checks.Key);
+            writer.String(checks.Key.Build);
+            writer.String(checks.Key.Contract);
             writer.Int32(checks.Count());
-            foreach ((int group, ReplayCheck check) in checks)
+            foreach (ReplayCheck check in checks)
             {
-                writer.Int32(group);
+                writer.Int32(check.Group.Value);
+                writer.Int32(check.Partition);
                 writer.Int64(check.Slot.Value);
                 writer.Int64(check.LogTime);
-                writer.Int32(check.Skips);
                 writer.UInt64((ulong)(check.Hash >> 64));
                 writer.UInt64((ulong)check.Hash);
             }
         }
     }
+
+    /// <summary>The machine that has made a check: its <see cref="MachineType.Build"/>, and the text of its contract.</summary>
+    private sealed record Maker(string Build, string Contract);
 }

@@ -28,48 +28,53 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
     /// <exception cref="IOException">The document cannot be read or written.</exception>
     public void Admit()
     {
-        string[]? stored = Read();
-        string[] own = [.. machines.Names.Select(name => machines.Find(name)!.Contract.Text).Where(text => text.Length > 0)];
-        string[] next = [.. (stored ?? []).Except(own).Where(IsStillNeeded), .. own];
+        Stored[]? stored = Read();
+        Stored[] own = [.. machines.Names.Select(name => new Stored(machines.Find(name)!.Contract.Text, HasStates: true)).Where(one => one.Text.Length > 0)];
+        Stored[] next = [.. (stored ?? []).Except(own).Select(WhatIsLeftOf).OfType<Stored>().Distinct(), .. own];
         if (stored is null || !stored.SequenceEqual(next))
         {
             NodeFiles.Write(directory, DocumentName, writer =>
             {
                 writer.Byte(Format);
                 writer.Int32(next.Length);
-                Array.ForEach(next, writer.String);
+                foreach (Stored one in next)
+                {
+                    writer.String(one.Text);
+                    writer.Bool(one.HasStates);
+                }
             });
         }
     }
 
-    /// <summary>Whether an earlier contract may tell of data that the one of this build does not: behind a build that was taken back, the next one must still fit what that has written.</summary>
-    private bool IsStillNeeded(string text)
+    /// <summary>Null unless an earlier contract may tell of data that the one of this build does not: behind a build that was taken back, the next one must still fit what that has written.</summary>
+    private Stored? WhatIsLeftOf(Stored stored)
     {
-        ContractSheet earlier = new ContractSet(text).Sheets.Single();
+        ContractSheet earlier = new ContractSet(stored.Text).Sheets.Single();
         if (machines.Find(earlier.Machine)?.Contract is not { Sheet: { } own } contract)
         {
-            return true;
+            return stored;
         }
 
-        string? ofState = ContractDiff.FindConflictOfState(earlier, own);
+        string? ofState = stored.HasStates ? ContractDiff.FindConflictOfState(earlier, own) : null;
         if ((ContractDiff.FindConflictOfLog(earlier, own) ?? (ofState is not null && hasSnapshotOf(contract.Name) ? ofState : null)) is not { } conflict)
         {
-            return ofState is null && !ContractDiff.ReadsAllOf(earlier, own);
+            Stored left = stored with { HasStates = stored.HasStates && ofState is null && !ContractDiff.ReadsStatesOf(earlier, own) };
+            return left.HasStates || !ContractDiff.ReadsLogOf(earlier, own) ? left : null;
         }
 
         if (!contract.Hash.Equals(machines.AcceptedContractOf(contract.Name), StringComparison.OrdinalIgnoreCase))
         {
             throw Refusal.Configuration(
-                $"The data in '{directory.Location}' was written under a contract of {contract.Name} that does not fit this build, which would misread it: since then, {conflict}. "
-                + "Start the earlier build, or take the change back; to append a member, record the contract of the earlier source first (DIKE0020). If nobody needs the data, start with an empty directory. "
+                $"The data in '{directory.Location}' was used by a build whose contract of {contract.Name} does not fit this one, which would misread what that has written: since then, {conflict}. "
+                + "Start that build, or take the change back; to append a member, record the contract of the earlier source first (DIKE0020). If nobody needs the data, start with an empty directory. "
                 + $"If you know that nothing stored is affected, set Dike:StateMachines:{contract.Name}:AcceptedContract to {contract.Hash}.");
         }
 
         NodeLog.BreakAccepted(logger, node, contract.Name, conflict);
-        return false;
+        return null;
     }
 
-    private string[]? Read()
+    private Stored[]? Read()
     {
         if (NodeFiles.ReadUnlessLost(directory, DocumentName, path => NodeLog.CheckLost(logger, node, path)) is not { } document)
         {
@@ -78,13 +83,17 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
 
         var reader = new WireReader(document);
         ClusterMembership.RequireFormat(reader.Byte(), Format, "list of contracts");
-        string[] texts = new string[reader.Count(sizeof(int))];
-        for (int index = 0; index < texts.Length; index++)
+        var all = new Stored[reader.Count(sizeof(int) + 1)];
+        for (int index = 0; index < all.Length; index++)
         {
-            texts[index] = reader.String(int.MaxValue);
+            all[index] = new Stored(reader.String(int.MaxValue), reader.Bool());
         }
 
         reader.End();
-        return texts;
+        return all;
     }
+
+    /// <param name="Text">The lines of one machine.</param>
+    /// <param name="HasStates">Whether what they say of the state counts. What they say of commands always does.</param>
+    private sealed record Stored(string Text, bool HasStates);
 }

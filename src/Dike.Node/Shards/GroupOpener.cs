@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Paxos;
 using Dike.Storage;
@@ -151,9 +150,8 @@ internal sealed class GroupOpener
         try
         {
             RestoredState? state = _setup.Snapshots.Load(description.Group, recovered.Snapshot, machine);
-            GroupStart start = _setup.Marks.Read(description.Group) with { Check = _setup.FindReplayCheck(description.Group, machine.Contract) };
             var core = new GroupCore(
-                description, machine, _holder, recovered, _setup.GroupOptions, start, state, _setup.Running, InFlight, (first, last) => _setup.Store.Read(description.Group, first, last));
+                description, machine, _holder, recovered, _setup.GroupOptions, _setup.Marks.Read(description.Group), state, _setup.Running, InFlight, (first, last) => _setup.Store.Read(description.Group, first, last));
 
             // Or the log that it started with would stay in memory for as long as the process lives.
             _setup.Recovered.Remove(description.Group);

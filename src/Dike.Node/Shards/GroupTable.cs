@@ -72,15 +72,15 @@ internal sealed class GroupTable
         _touched.Sum(static host => host.IsHalted || host.Core.StalledReason is not null || host.Core.QuarantineReason is not null ? 0 : host.Core.Decided.Value - host.Core.Applied.Value);
 
     /// <summary>Of as many groups as a stop has time for, those with small snapshots first. The directory has no code of the user's.</summary>
-    public List<(GroupId Group, ReplayCheck Check, string Machine)> MakeReplayChecks()
+    public List<(string Machine, ReplayCheck Check)> MakeReplayChecks()
     {
         long budget = ReplayCheck.MostBytes;
-        List<(GroupId, ReplayCheck, string)> made = [];
+        List<(string, ReplayCheck)> made = [];
         foreach (GroupHost host in All.Where(host => !host.IsHalted && host.Description.Group != GroupId.Directory).OrderBy(host => host.Core.Snapshot?.Bytes ?? 0))
         {
             if (host.Core.MakeReplayCheck(ref budget) is { } check)
             {
-                made.Add((host.Description.Group, check, host.Core.Machine));
+                made.Add((host.Core.Machine, check));
             }
         }
 

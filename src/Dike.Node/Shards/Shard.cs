@@ -4,7 +4,6 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Paxos;
-using Dike.Storage;
 using Dike.Wire;
 
 namespace Dike.Node.Shards;
@@ -117,7 +116,7 @@ internal sealed class Shard
     }
 
     /// <summary>What the next start is to check, behind <see cref="End"/>.</summary>
-    public IReadOnlyList<(GroupId Group, ReplayCheck Check, string Machine)> MakeReplayChecks() => _isWhole ? _groups.MakeReplayChecks() : [];
+    public IReadOnlyList<(string Machine, ReplayCheck Check)> MakeReplayChecks() => _isWhole ? _groups.MakeReplayChecks() : [];
 
     /// <summary>The node has ended, however: its groups are not here any more.</summary>
     public void Close()

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Identity;
 using Dike.Node.Replies;
@@ -55,9 +54,6 @@ internal sealed record ShardSetup
 
     /// <summary>Where marks of what is being applied are kept.</summary>
     public required IMarkStore Marks { get; init; }
-
-    /// <summary>What the log of a group must come to once more under this contract, or null.</summary>
-    public Func<GroupId, MachineContract, ReplayCheck?> FindReplayCheck { get; init; } = static (_, _) => null;
 
     /// <summary>Says which handler runs, for whoever looks on from another thread.</summary>
     public RunningHandler Running { get; init; } = new();

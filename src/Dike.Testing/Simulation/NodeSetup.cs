@@ -31,7 +31,6 @@ internal static class NodeSetup
         DiskProbeInterval = SimulatedWorld.ElectionTimeout / 2,
         ProbeDisk = probeDisk,
         Marks = node.Marks,
-        FindReplayCheck = (group, _) => node.Marks.FindCheck(group),
         Snapshots = new SimulatedSnapshots(world, node, node.Snapshots, node.StartId),
         Replies = new SimulatedReplies(world, node, node.StartId),
         OnMembersDecided = node.Peers.Roster.Decided,

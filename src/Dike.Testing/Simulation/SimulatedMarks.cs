@@ -1,4 +1,3 @@
-using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Shards;
 using Dike.Storage;
@@ -10,7 +9,6 @@ internal sealed class SimulatedMarks : IMarkStore
 {
     private readonly SortedDictionary<int, ApplyMark> _marks = [];
     private readonly SortedDictionary<int, string> _refutations = [];
-    private readonly SortedDictionary<int, ReplayCheck> _checks = [];
     private Action<GroupId, ApplyMark> _onSaved = static (_, _) => { };
     private bool _isFirst = true;
     private bool _isClean;
@@ -27,18 +25,6 @@ internal sealed class SimulatedMarks : IMarkStore
 
     /// <summary>The node stops by itself.</summary>
     public void StopClean() => _isClean = true;
-
-    /// <summary>What the next starts must come to.</summary>
-    public void Keep(IEnumerable<(GroupId Group, ReplayCheck Check, string Machine)> checks)
-    {
-        foreach ((GroupId group, ReplayCheck check, _) in checks)
-        {
-            _checks[group.Value] = check;
-        }
-    }
-
-    /// <summary>What was kept of a group, or null.</summary>
-    public ReplayCheck? FindCheck(GroupId group) => _checks.GetValueOrDefault(group.Value);
 
     /// <inheritdoc/>
     public GroupStart Read(GroupId group) => new(_isUnclean, _marks.GetValueOrDefault(group.Value)) { Refutation = _refutations.GetValueOrDefault(group.Value) };

@@ -223,7 +223,6 @@ internal sealed class SimulatedNode
 
         if (IsAlive)
         {
-            Marks.Keep(Shard.MakeReplayChecks());
             End("stopped", losesUnsynced: false);
         }
     }

@@ -55,10 +55,12 @@ internal sealed class ContractDiff
         FindConflict(writer, reader, diff => diff.CompareScope())
         ?? writer.Commands.Select(line => FindConflict(writer, reader, diff => diff.CompareMethod(line.Name, withResult: false))).FirstOrDefault(conflict => conflict is not null);
 
-    /// <summary>Whether a build can read every state and every command of another.</summary>
-    public static bool ReadsAllOf(ContractSheet writer, ContractSheet reader) =>
-        writer.Commands.All(line => reader.Find(LineKind.Command, line.Name) is not null)
-        && Run(writer, reader, diff => diff.CompareState()).Concat(writer.Commands.SelectMany(line => OfArguments(writer, reader, line.Name))).All(change => change.Verdict != Incompatible);
+    /// <summary>Whether a build can read every state of another.</summary>
+    public static bool ReadsStatesOf(ContractSheet writer, ContractSheet reader) => Run(writer, reader, diff => diff.CompareState()).TrueForAll(change => change.Verdict != Incompatible);
+
+    /// <summary>The same for every command.</summary>
+    public static bool ReadsLogOf(ContractSheet writer, ContractSheet reader) =>
+        writer.Commands.All(line => reader.Find(LineKind.Command, line.Name) is not null && OfArguments(writer, reader, line.Name).All(change => change.Verdict != Incompatible));
 
     private static string? FindConflict(ContractSheet one, ContractSheet other, Action<ContractDiff> compare) =>
         Run(other, one, compare).Exists(change => change.Verdict == Incompatible) ? Run(one, other, compare).Find(change => change.Verdict == Incompatible)?.Text : null;

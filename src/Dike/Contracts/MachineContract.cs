@@ -88,7 +88,7 @@ public sealed class MachineContract
 
     /// <summary>
     /// Whether MemoryPack may write one state as different bytes, by padding or the order of a hash collection. A <see cref="NeedsTrialImport">trial import</see> then has to succeed, but is not
-    /// compared; nor is the state behind a restart with that before it. Default: false.
+    /// compared. Default: false.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool ExportMayVary { get; init; }

@@ -122,15 +122,6 @@ public sealed class TrialImportTests
         Consumer.Of($"[MemoryPack.MemoryPackable] public partial class P {{ public int N {{ get; set => field = Math.Abs(value); }} {members} }} [StateMachine] public partial class M {{ public P? Held; }}")
             .Files.Values.Any(file => file.Contains("ExportMayVary = true", StringComparison.Ordinal)));
 
-    /// <summary>A node would take other bytes behind a restart for another state.</summary>
-    [Theory]
-    [InlineData("public P? Held;", true)]
-    [InlineData("[Command] public void Take(P given) { }", false)]
-    public void Contract_PackableTypeWithoutATrial_SaysThatTheStateMayVary(string member, bool mayVary) => Assert.Equal(
-        mayVary,
-        Consumer.Of($"[MemoryPack.MemoryPackable] public partial class P {{ public int? Most; }} [StateMachine] public partial class M {{ {member} }}")
-            .Files.Values.Any(file => file.Contains("ExportMayVary = true", StringComparison.Ordinal)));
-
     [Fact]
     public void Contract_PackableTypeHasMorePartsThanAreSearched_IsNotCompared() =>
         Contract_PackableType_IsComparedOnlyIfItsBytesCannotDifferByChance(

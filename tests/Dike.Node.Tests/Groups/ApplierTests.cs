@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
@@ -280,52 +279,6 @@ public sealed class ApplierTests
         Apply(Self, _caller.Command(Ledger.AddThenThrow, 1));
 
         Assert.Empty(_outputs.Replies);
-    }
-
-    [Theory]
-    [InlineData(Ledger.Add, 5, "somekey", true)]
-    [InlineData(Ledger.Add, 6, "somekey", false)]
-    [InlineData(Ledger.Add, 5, "somekez", false)]
-    public void ReplayCheck_OfAnotherStateOrKey_Fails(uint method, long argument, string key, bool isAlike) =>
-        Assert.Equal(isAlike, CheckBehind(_caller.Command(Ledger.Add, 5)).Judge(Behind(_caller.Command(method, argument, key))) is null);
-
-    [Fact]
-    public void ReplayCheck_OfAnotherTimer_Fails() =>
-        Assert.NotNull(CheckBehind(_caller.Command(Ledger.AppendLater, 5)).Judge(Behind(_caller.Command(Ledger.AppendLater, 6))));
-
-    [Fact]
-    public void ReplayCheck_OfAnotherLogOrBehindALaterSkip_SaysNothing()
-    {
-        ReplayCheck check = CheckBehind(_caller.Command(Ledger.Add, 5));
-        _applier.Skipped.Learn(Slot.First, new Slot(2), Slot.None);
-        Apply(_caller.Command(Ledger.Add, 5));
-
-        Assert.Null(check.Judge(_applier));
-        Assert.Null((check with { LogTime = Now - 1 }).Judge(Behind(_caller.Command(Ledger.Add, 6))));
-    }
-
-    [Fact]
-    public void ReplayCheck_OfMoreThanTheBudget_IsGivenUpBehindTheKeyThatUsesItUp()
-    {
-        Apply(_caller.Command(Ledger.Add, 1, "a"), _caller.Command(Ledger.Add, 1, "b"));
-        (long ample, long scarce) = (1000, 1);
-
-        Assert.NotNull(ReplayCheck.Of(_applier, ref ample));
-        Assert.Null(ReplayCheck.Of(_applier, ref scarce));
-        Assert.Equal(1000 - ample, 2 * (1 - scarce));
-    }
-
-    private static ReplayCheck CheckBehind(Call call)
-    {
-        long budget = ReplayCheck.MostBytes;
-        return ReplayCheck.Of(Behind(call), ref budget)!;
-    }
-
-    private static Applier Behind(Call call)
-    {
-        Applier applier = Make();
-        applier.Apply(Batch(1, call), [], new GroupOutputs());
-        return applier;
     }
 
     private static Applier Make(MachineType? machine = null) => new(

@@ -3,71 +3,45 @@ namespace Dike.Node.Tests.Running;
 /// <summary>A node is stopped, and started with a build whose command has changed without a new version.</summary>
 public sealed class ReplayCheckTests
 {
-    private const int IsStalled = 2413;
     private const int IsUnchecked = 2118;
+    private const int IsChecked = 2119;
 
-    private bool _isGreedy;
+    private Action<StateMachineCollection> _build = machines => machines.Add<OldPurse>();
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public async Task Start_ChangedCommand_ServesNothingUntilTheEarlierBuildIsBack(int nodes)
+    [InlineData(1, 0)]
+    [InlineData(3, 0)]
+    [InlineData(1, 20)]
+    public async Task Start_ChangedCommand_IsRefusedAndTheEarlierBuildGoesOn(int nodes, int beforeASnapshot)
     {
-        await using TestCluster cluster = await StartAsync(nodes);
+        await using TestCluster cluster = await StartAsync(nodes, beforeASnapshot);
+        await StopAsync(cluster, machines => machines.Add<GreedyPurse>());
 
-        // Twice: the stop of a node that has failed the check must not make its state the one to come to.
-        for (int start = 1; start <= 2; start++)
+        for (int node = 0; node < nodes; node++)
         {
-            await RestartAsync(cluster, isGreedy: true);
-            await Eventually.TrueAsync(() => cluster.Logs.All(log => log.Count(IsStalled) == start), "the stalls");
+            DikeConfigurationException refused = await Assert.ThrowsAsync<DikeConfigurationException>(() => cluster.StartNodeAsync(node));
+            Assert.Contains($"the commands of Purse in '{cluster.DirectoryOf(node)}' come to another state", refused.Message, StringComparison.Ordinal);
         }
 
-        DikeException refused = await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.OldPurse("k", TestCluster.InVain).ReadAsync());
-        Assert.Equal(Outcome.NotApplied, refused.Outcome);
-        Assert.All(cluster.Nodes, node => Assert.Contains("the log of Purse comes to another state", node!.StalledReason, StringComparison.Ordinal));
-
-        await RestartAsync(cluster, isGreedy: false);
+        _build = machines => machines.Add<OldPurse>();
+        await cluster.StartAllAsync();
         Assert.Equal(8, await cluster.Client.OldPurse("k").AddAsync(1));
     }
 
-    [Fact]
-    public async Task Start_ChangedCommandOnOneOfThree_TheOthersGoOnWithItsVoteAndItComesBack()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(20)]
+    public async Task Start_ChangeThatAsksTheVersion_IsCheckedOnceAndServes(int beforeASnapshot)
     {
-        await using TestCluster cluster = await StartAsync(3);
-        await cluster.StopNodeAsync(0);
-        _isGreedy = true;
-        await cluster.StartAllAsync();
-        await Eventually.TrueAsync(() => cluster.Nodes[0]!.StalledReason is not null, "the stall");
-
-        await cluster.StopNodeAsync(1);
-        Assert.Equal(8, await cluster.Client.OldPurse("k").AddAsync(1));
-
-        await cluster.StopNodeAsync(0);
-        _isGreedy = false;
-        await cluster.StartAllAsync();
-        await cluster.RequireEqualReplicasAsync("the earlier build", "Purse");
-    }
-
-    /// <summary>Only the second start has a snapshot due within the log.</summary>
-    [Fact]
-    public async Task Start_ChangedCommandPassesASnapshot_TakesNone()
-    {
-        await using TestCluster cluster = await TestCluster.StartAsync(1, (node, options) =>
+        await using TestCluster cluster = await StartAsync(1, beforeASnapshot);
+        for (int start = 0; start < 2; start++)
         {
-            Register(node, options);
-            options.SnapshotEverySlots = _isGreedy ? 4 : options.SnapshotEverySlots;
-        });
-        await cluster.Client.Admin.CreateRingAsync("Purse", 1, 1);
-        for (int add = 0; add < 10; add++)
-        {
-            await cluster.Client.OldPurse("k").AddAsync(2);
+            await StopAsync(cluster, machines => machines.Add<SecondPurse>());
+            await cluster.StartAllAsync();
+            Assert.Equal(7, await cluster.Client.OldPurse("k").ReadAsync());
         }
 
-        await RestartAsync(cluster, isGreedy: true);
-        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.OldPurse("k", TestCluster.InVain).ReadAsync());
-
-        await RestartAsync(cluster, isGreedy: false);
-        Assert.Equal(20, await cluster.Client.OldPurse("k").ReadAsync());
+        Assert.Equal(1, cluster.Logs[0].Count(IsChecked));
     }
 
     [Theory]
@@ -76,8 +50,8 @@ public sealed class ReplayCheckTests
     public async Task Start_DocumentDeletedOrDamaged_TheOldCommandsCountAsTheNewBuildRunsThem(bool isDamaged)
     {
         await using TestCluster cluster = await StartAsync(1);
-        await cluster.StopNodeAsync(0);
-        string path = Path.Combine(cluster.DirectoryOf(0), "replay.dike");
+        await StopAsync(cluster, machines => machines.Add<GreedyPurse>());
+        string path = (await Assert.ThrowsAsync<DikeConfigurationException>(cluster.StartAllAsync)).Message.Split('\'')[^2];
         byte[] bytes = await File.ReadAllBytesAsync(path);
         bytes[bytes.AsSpan().IndexOf("Purse"u8)] ^= 1;
         File.Delete(path);
@@ -86,7 +60,6 @@ public sealed class ReplayCheckTests
             await File.WriteAllBytesAsync(path, bytes);
         }
 
-        _isGreedy = true;
         await cluster.StartAllAsync();
 
         Assert.Equal(6, await cluster.Client.OldPurse("k").ReadAsync());
@@ -94,35 +67,47 @@ public sealed class ReplayCheckTests
     }
 
     [Fact]
-    public async Task Start_BehindACrash_ChecksAsFarAsTheLastPlannedStop()
+    public async Task Start_BehindACrashAndABuildWithoutTheMachine_ChecksAsFarAsItsLastPlannedStop()
     {
         await using TestCluster cluster = await StartAsync(1);
-        await RestartAsync(cluster, isGreedy: false);
+        await StopAsync(cluster, _build);
+        await cluster.StartAllAsync();
         await cluster.Client.OldPurse("k").AddAsync(1);
         await cluster.AbortNodeAsync(0);
-
-        _isGreedy = true;
+        _build = _ => { };
         await cluster.StartAllAsync();
+        await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
+        await cluster.Client.Tally("k").AddAsync(1);
 
-        await Eventually.TrueAsync(() => cluster.Nodes[0]!.StalledReason is not null, "the stall");
+        await StopAsync(cluster, machines => machines.Add<GreedyPurse>());
+
+        await Assert.ThrowsAsync<DikeConfigurationException>(cluster.StartAllAsync);
     }
 
-    private async Task RestartAsync(TestCluster cluster, bool isGreedy)
+    private async Task StopAsync(TestCluster cluster, Action<StateMachineCollection> next)
     {
         await Task.WhenAll(Enumerable.Range(0, cluster.Nodes.Length).Select(cluster.StopNodeAsync));
-        _isGreedy = isGreedy;
-        await cluster.StartAllAsync();
+        _build = next;
     }
 
-    /// <summary>Every replica has applied one command.</summary>
-    private async Task<TestCluster> StartAsync(int nodes)
+    /// <summary>Every replica has 7 in the purse, and a command that has put it there in its log.</summary>
+    private async Task<TestCluster> StartAsync(int nodes, int beforeASnapshot = 0)
     {
-        TestCluster cluster = await TestCluster.StartAsync(nodes, Register);
+        TestCluster cluster = await TestCluster.StartAsync(nodes, (_, options) =>
+        {
+            _build(options.StateMachines);
+            options.SnapshotEverySlots = beforeASnapshot > 0 ? beforeASnapshot : options.SnapshotEverySlots;
+        });
         await cluster.Client.Admin.CreateRingAsync("Purse", 1, nodes);
+        for (int add = 0; add < beforeASnapshot; add++)
+        {
+            await cluster.Client.OldPurse("other").AddAsync(1);
+        }
+
+        await Eventually.GetAsync(
+            () => cluster.Client.Admin.GetStatusAsync(TestContext.Current.CancellationToken), all => beforeASnapshot == 0 || all[0].Groups.Any(group => group.Snapshot > 0), "a snapshot");
         await cluster.Client.OldPurse("k").AddAsync(7);
         await cluster.CompareUntilAsync("Purse", 0, all => all.All(one => one.IsCompared), "all replicas");
         return cluster;
     }
-
-    private void Register(int node, DikeNodeOptions options) => _ = _isGreedy ? options.StateMachines.Add<GreedyPurse>() : options.StateMachines.Add<OldPurse>();
 }

@@ -1,5 +1,3 @@
-using System.Buffers;
-using Dike.Node.Groups;
 using Dike.Node.Runtime;
 using Dike.Node.Tests.Running;
 using Dike.Storage;
@@ -77,6 +75,16 @@ public sealed class StoredContractsTests : IDisposable
     }
 
     [Fact]
+    public void Admit_StateChangedAndCommandDroppedBeforeAnySnapshot_StillKnowsTheCommand()
+    {
+        Start(First);
+        Start($"{Head},state sum | 1 | Double", hasSnapshot: false);
+
+        Assert.Throws<DikeConfigurationException>(() => Start($"{Head},command Add | 9fd728c6 | (n: Double) | Int64,state sum | 1 | Double"));
+        Start(Floating);
+    }
+
+    [Fact]
     public void Admit_BehindABuildWithoutTheMachine_StillKnowsIt()
     {
         Start(First);
@@ -137,26 +145,10 @@ public sealed class StoredContractsTests : IDisposable
 
     private void Start(string build, bool hasSnapshot = true, string? accepted = null)
     {
-        StateMachineCollection machines = new StateMachineCollection().Add(new Build(string.Concat(build.Split(',').Select(line => $"Purse {line}\n"))));
+        StateMachineCollection machines = new StateMachineCollection().Add(new ContractAlone(string.Concat(build.Split(',').Select(line => $"Purse {line}\n"))));
         machines.OptionsOf("Purse").AcceptedContract = accepted;
         Admit(machines, hasSnapshot);
     }
 
     private void Admit(StateMachineCollection machines, bool hasSnapshot) => new StoredContracts(_directory, "a", machines, _ => hasSnapshot, _log.CreateLogger("")).Admit();
-
-    /// <summary>A contract without code.</summary>
-    private sealed class Build(string text) : MachineType
-    {
-        public override MachineContract Contract { get; } = new("Purse", default, 1, 1, "", "ab12") { Text = text };
-
-        public override object Create() => throw new NotSupportedException();
-
-        public override void Invoke(object machine, ref MachineCall call) => throw new NotSupportedException();
-
-        public override void Export(object machine, ref ArrayBufferWriter<byte> output) => throw new NotSupportedException();
-
-        public override object Import(ReadOnlySpan<byte> state) => throw new NotSupportedException();
-
-        public override void Visit(object machine, SharedObjects shared) => throw new NotSupportedException();
-    }
 }

@@ -2,24 +2,23 @@ using System.Buffers;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
+using Dike.Storage;
 using Dike.Wire;
 
 namespace Dike.Node.Groups.Divergence;
 
 /// <summary>
-/// What the log of a replica had come to when its node was stopped. The next start applies that log again, and must come to the same: a changed handler would otherwise change the past, and no
-/// other replica would object once all have the new build, or if there is none.
+/// What the log of a replica had come to when its node was stopped. Another build must come to the same with it: a changed handler would otherwise change the past, and no other replica would
+/// object once all have that build, or if there is none.
 /// </summary>
+/// <param name="Group">The group.</param>
+/// <param name="Partition">Its partition, which commands can ask for.</param>
 /// <param name="Slot">The last applied slot.</param>
 /// <param name="LogTime">The log time there. With another one it is another log, as after a recovery.</param>
-/// <param name="Skips">How many slots up to there were skipped. A later skip changes the past on purpose.</param>
 /// <param name="Hash">Of the timers and the states of all keys. Not of results: their types may change while no caller waits for one.</param>
-internal sealed record ReplayCheck(Slot Slot, long LogTime, int Skips, UInt128 Hash)
+internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long LogTime, UInt128 Hash)
 {
-    /// <summary>The name of the document that keeps those of a node.</summary>
-    public const string DocumentName = "replay";
-
-    /// <summary>How much a node exports when it stops, about a second's work: supervisors kill who takes long.</summary>
+    /// <summary>How much a node exports when it stops: supervisors kill who takes long.</summary>
     public const long MostBytes = 128 << 20;
 
     /// <summary>Exports all states of a group.</summary>
@@ -51,7 +50,7 @@ internal sealed record ReplayCheck(Slot Slot, long LogTime, int Skips, UInt128 H
             hash.Item(state);
         }
 
-        return new ReplayCheck(applier.Applied, applier.LogTime, applier.Skipped.Through(applier.Applied).Count, hash.End());
+        return new ReplayCheck(applier.Description.Group, applier.Description.Partition, applier.Applied, applier.LogTime, hash.End());
 
         int Flush()
         {
@@ -62,16 +61,37 @@ internal sealed record ReplayCheck(Slot Slot, long LogTime, int Skips, UInt128 H
         }
     }
 
-    /// <summary>Why a replica that has applied its log again through <see cref="Slot"/> must not go on, or null.</summary>
-    public string? Judge(Applier applier)
+    /// <summary>Whether a log has all that lies between its snapshot and the slot.</summary>
+    public bool CanReplay(RecoveredState log) => log.Log.TakeWhile(batch => batch.Lost is null).Any(batch => batch.Last == Slot);
+
+    /// <summary>Applies a log through the slot, aside: nothing of it leaves, and no delegate runs.</summary>
+    /// <param name="type">The machine of the new build.</param>
+    /// <param name="log">A log that <see cref="CanReplay"/>.</param>
+    /// <param name="state">What it starts behind, or null.</param>
+    /// <returns>Whether that comes to another state. Not if the build lacks a version: its replica says so.</returns>
+    /// <exception cref="GroupHaltedException">The build cannot apply the log.</exception>
+    public bool Fails(MachineType type, RecoveredState log, RestoredState? state)
     {
-        Invariant.Require(applier.Applied == Slot, $"applied {applier.Applied}, checked {Slot}");
+        Invariant.Require(CanReplay(log), $"slot {Slot} of a log through {log.Last}");
+        var applier = new Applier(new GroupDescription(Group, type.Contract.Name, Partition, [], ReplicaId.None), type, self: default);
+        SnapshotRecovery.Restore(applier, state);
+        EntryBatch[] batches = [.. log.Log.TakeWhile(batch => batch.Last <= Slot)];
+        foreach (EntryBatch batch in batches)
+        {
+            if (BatchCodec.SkippedSlot(batch) is { } skipped)
+            {
+                applier.Skipped.Learn(skipped, batch.First, applier.Applied);
+            }
+        }
+
+        foreach (EntryBatch batch in batches.TakeWhile(_ => IsSound()))
+        {
+            applier.Apply(batch, [], new GroupOutputs());
+        }
+
         long unlimited = long.MaxValue;
-        bool isOtherPast = applier.LogTime != LogTime || applier.Skipped.Overdue is not null || applier.Skipped.Through(Slot).Count != Skips;
-        return isOtherPast || Of(applier, ref unlimited) == this
-            ? null
-            : $"With this build the log of {applier.Contract.Name} comes to another state at slot {Slot} than it did before the node was stopped: a command or an initial value has changed, or is not deterministic. "
-                + "Nothing is lost. Start the earlier build, and keep the old behaviour for the old commands: raise the machine's Version and ask context.Version. "
-                + $"If they are to count as this build runs them, stop all nodes and delete '{DocumentName}.dike' from their directories.";
+        return IsSound() && applier.LogTime == LogTime && Of(applier, ref unlimited) != this;
+
+        bool IsSound() => applier.Version.StalledReason is null && applier.Skipped.Overdue is null;
     }
 }

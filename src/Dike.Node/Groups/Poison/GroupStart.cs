@@ -1,6 +1,3 @@
-using Dike.Node.Groups.Divergence;
-using Dike.Paxos;
-
 namespace Dike.Node.Groups.Poison;
 
 /// <summary>How the process that ran the group before this one ended.</summary>
@@ -12,10 +9,4 @@ internal readonly record struct GroupStart(bool IsUnclean, ApplyMark Mark)
 
     /// <summary>How this replica was found to differ from the majority of the members, in this run or one before, or null.</summary>
     public string? Refutation { get; init; }
-
-    /// <summary>What its log had come to at a planned stop, or null.</summary>
-    public ReplayCheck? Check { get; init; }
-
-    /// <summary>That, unless the log has lost its slot since: whatever comes there now is not applied again.</summary>
-    public ReplayCheck? CheckOf(RecoveredState recovered) => Check?.Slot <= recovered.Last ? Check : null;
 }

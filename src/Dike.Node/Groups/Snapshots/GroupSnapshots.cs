@@ -81,7 +81,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         KeepsLog && !isForced ? $"The log is kept for replicas that are being brought up to date ({_laggards})."
         : IsUnderWay ? "Another snapshot is on its way; ask again when it is saved."
         : !_applier.Configuration.IsKnown ? "This replica does not know yet in which configuration its log is."
-        : loop.Doubt is { } doubt ? doubt
+        : loop.IsRebuilding ? "The state holds a command that was skipped and is being made anew."
         : !_applier.IsBetweenBatches ? $"Slot {_applier.Applied} lies within a batch; ask again when the batch is applied."
         : _applier.Applied <= (replica.Snapshot?.Slot ?? Slot.None) ? $"There is a snapshot of slot {_applier.Applied} already."
         : null;
@@ -117,7 +117,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     /// <summary>A turn ends: writes the next piece, if it is this replica's turn among the members.</summary>
     public void EndTurn(Leadership leadership, GroupOutputs outputs)
     {
-        if (outputs.AppliesLater || loop.IsUnchecked)
+        if (outputs.AppliesLater)
         {
             return;
         }

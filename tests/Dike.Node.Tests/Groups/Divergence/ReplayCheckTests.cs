@@ -1,0 +1,81 @@
+using Dike.Node.Groups;
+using Dike.Node.Groups.Divergence;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Tests.Groups.Divergence;
+
+/// <summary>A log with another command stands for another build.</summary>
+public sealed class ReplayCheckTests
+{
+    private static readonly long Now = TimeSpan.FromDays(1).Ticks;
+    private static readonly MachineType Machine = new MachineType<Ledger>();
+    private readonly Caller _caller = new(Now, 1);
+
+    [Theory]
+    [InlineData(Ledger.Add, 5, "somekey", false)]
+    [InlineData(Ledger.Add, 6, "somekey", true)]
+    [InlineData(Ledger.Add, 5, "somekez", true)]
+    [InlineData(Ledger.AppendLater, 5, "somekey", false)]
+    [InlineData(Ledger.AppendLater, 6, "somekey", true)]
+    public void Fails_OnlyWithAnotherStateKeyOrTimer(uint method, long argument, string key, bool fails) =>
+        Assert.Equal(fails, CheckOf(Batch(1, _caller.Command(method, 5))).Fails(Machine, LogOf(Batch(1, _caller.Command(method, argument, key))), null));
+
+    [Fact]
+    public void Fails_LogOfAnotherTime_IsNotJudged() =>
+        Assert.False((CheckOf(Batch(1, _caller.Command(Ledger.Add, 5))) with { LogTime = Now - 1 }).Fails(Machine, LogOf(Batch(1, _caller.Command(Ledger.Add, 6))), null));
+
+    [Fact]
+    public void Fails_SkipCountsOnlyIfItLiesBeforeTheSlot()
+    {
+        EntryBatch[] log = [Batch(1, _caller.Command(Ledger.Add, 5)), Batch(2, LogEntry.Skip(1)), Batch(3, _caller.Command(Ledger.Add, 1))];
+        Applier skipping = Make();
+        skipping.Skipped.Learn(Slot.First, new Slot(2), Slot.None);
+        ReplayCheck behind = CheckOf(skipping, log);
+
+        Assert.False(CheckOf(log[0]).Fails(Machine, LogOf(log), null));
+        Assert.False(behind.Fails(Machine, LogOf(log), null));
+        Assert.True(behind.Fails(Machine, LogOf(log[0], log[1], Batch(3, _caller.Command(Ledger.Add, 2))), null));
+    }
+
+    [Fact]
+    public void CanReplay_LogThatIsShorterOrHasLostAPayload_Cannot()
+    {
+        EntryBatch[] log = [Batch(1, _caller.Command(Ledger.Add, 5)), Batch(2, _caller.Command(Ledger.Add, 1))];
+        ReplayCheck check = CheckOf(log);
+
+        Assert.True(check.CanReplay(LogOf(log)));
+        Assert.False(check.CanReplay(LogOf(log[0])));
+        Assert.False(check.CanReplay(LogOf(log[0] with { Payload = default, Lost = new LostPayload(9, 9) }, log[1])));
+    }
+
+    [Fact]
+    public void Of_MoreThanTheBudget_IsGivenUpBehindTheKeyThatUsesItUp()
+    {
+        Applier applier = Make();
+        CheckOf(applier, [Batch(1, _caller.Command(Ledger.Add, 1, "a")), Batch(2, _caller.Command(Ledger.Add, 1, "b"))]);
+        (long ample, long scarce) = (1000, 1);
+
+        Assert.NotNull(ReplayCheck.Of(applier, ref ample));
+        Assert.Null(ReplayCheck.Of(applier, ref scarce));
+        Assert.Equal(1000 - ample, 2 * (1 - scarce));
+    }
+
+    private static Applier Make() => new(new GroupDescription(new GroupId(1), "ledger", 4, [], ReplicaId.None), Machine, new Holder(100, 1));
+
+    private static ReplayCheck CheckOf(params EntryBatch[] log) => CheckOf(Make(), log);
+
+    private static ReplayCheck CheckOf(Applier applier, EntryBatch[] log)
+    {
+        Array.ForEach(log, batch => applier.Apply(batch, [], new GroupOutputs()));
+        long budget = ReplayCheck.MostBytes;
+        return ReplayCheck.Of(applier, ref budget)!;
+    }
+
+    private static RecoveredState LogOf(params EntryBatch[] log) => RecoveredState.Empty with { Log = [.. log] };
+
+    private static EntryBatch Batch(long slot, Call call) => Batch(slot, LogEntry.Command(call, new Holder(101, 1)));
+
+    private static EntryBatch Batch(long slot, LogEntry entry) => new(new Slot(slot), 1, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(3, Now, 42, TimeSpan.FromHours(1).Ticks, 3), [entry]));
+}
