@@ -1,6 +1,7 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Faults;
 using Dike.Analyzers.Libraries;
+using Dike.Analyzers.Order;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -41,13 +42,13 @@ internal sealed class RootCheck
         IEnumerable<Finding> late = _engine.Types.IsCommand(_root) ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value) : [];
 
         return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
-            .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding.Fault) && Holds(finding.Premise));
+            .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding) && Holds(finding.Premise));
     }
 
     /// <summary>Whoever queries gets the items in some order, and nothing keeps it. A handler that is async has its one diagnostic for that. A machine's own import can restore references.</summary>
-    private bool Concerns(Fault fault) => fault switch
+    private bool Concerns(Finding finding) => finding.Fault switch
     {
-        Fault.Order => !_isQuery,
+        Fault.Order => !_isQuery && !(finding.IsInResult && SequenceTypes.IsSentSorted(_root.TypeOfValue())),
         Fault.Thread => _root is not IMethodSymbol { IsAsync: true } || !_engine.Types.IsHandler(_root),
         Fault.SameObject => !SnapshotShape.MethodsOf(_root.ContainingType).Any(),
         Fault.CommandCall or Fault.DiscardedReply => _engine.Types.IsHandler(_root),

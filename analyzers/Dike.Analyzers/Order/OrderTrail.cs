@@ -60,7 +60,6 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         IAssignmentOperation { Target: ILocalReferenceOperation or IParameterReferenceOperation { Parameter.RefKind: RefKind.None } } assignment => OfVariable(assignment.Target.Symbol()!, items),
         IAssignmentOperation assignment => SequenceTypes.KeepsOrderOfArrival(type) && !IsSortedLater(assignment.Target) ? Kept(items) : null,
         IReturnOperation when items.Function() is IAnonymousFunctionOperation { Parent: { } selector } => OfSelected(items, selector.User() as IInvocationOperation),
-        IReturnOperation when IsSentSorted(type) && engine.Types.IsCommand(items.SemanticModel!.GetEnclosingSymbol(items.Syntax.SpanStart)!) => null,
         IReturnOperation or ISymbolInitializerOperation => SequenceTypes.KeepsOrderOfArrival(type) ? ShownOrder.At(items, isInResult: items.Parent is IReturnOperation) : null,
         _ => null,
     };
@@ -89,9 +88,6 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
 
     /// <summary>Whether the helper is entered for the first time, and may be.</summary>
     public bool Enters(ISymbol helper) => _followed.Count < MaxVariables && _followed.Add(helper);
-
-    /// <summary>It shows its order to whoever gets it from a helper, but travels as any set.</summary>
-    private static bool IsSentSorted(ITypeSymbol? type) => type?.Name == "IImmutableSet";
 
     private static bool IsSortedLater(IOperation list) =>
         list.Root().Descendants().Any(use => use.Symbol().IsSame(list.Symbol()) && use.Syntax.SpanStart > list.Syntax.SpanStart && IsSorted(use));
@@ -181,7 +177,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         "Join" or "Concat" or "AppendJoin" or "Serialize" or "SerializeToUtf8Bytes" or "IndexOf" => Kept(call),
         "AddRange" or "InsertRange" => SequenceTypes.KeepsOrderOfArrival(call.TargetMethod.ContainingType) ? OfAppended(call) : null,
         "UnionWith" when call.Instance is ILocalReferenceOperation set && !SequenceTypes.IsSorted(set.Type) => OfVariable(set.Local, call),
-        "With" or "Complete" when IsSentSorted(type) => null,
+        "With" or "Complete" when SequenceTypes.IsSentSorted(type) => null,
         "With" or "Complete" or "Add" or "TryAdd" or "Enqueue" or "Push" => SequenceTypes.KeepsOrderOfArrival(type) ? ShownOrder.At(call) : null,
         _ => null,
     };

@@ -28,6 +28,9 @@ internal static class SequenceTypes
     /// <summary>It has an order as a list has, but its indexer takes a key, and appends.</summary>
     public static bool IsOrderedDictionary(ITypeSymbol? type) => type?.Name == "OrderedDictionary";
 
+    /// <summary>It shows its order to whoever gets it from a method, but travels as any set.</summary>
+    public static bool IsSentSorted(ITypeSymbol? type) => type?.Name == "IImmutableSet";
+
     public static bool IsSorted(ITypeSymbol? type) => type?.Name.Contains("Sorted") == true;
 
     public static bool IsCollection(ITypeSymbol? type) => type is { SpecialType: not (>= SpecialType.System_Void and <= SpecialType.System_String) } && (IsEnumerable(type) || type.OriginalDefinition.AllInterfaces.Any(IsEnumerable));

@@ -46,7 +46,8 @@ internal static class SameObjects
     }
 
     /// <summary>Whether values of the type are equal by the identity of an array. An empty one may be the one that all share, as it is behind a restore, or another.</summary>
-    public static bool MayBeSharedIfEmpty(ITypeSymbol? type) => type is IArrayTypeSymbol || IsImmutableArray(type) || type.Is("System.Collections.Generic.IReadOnlyList`1");
+    public static bool MayBeSharedIfEmpty(ITypeSymbol? type) => type is IArrayTypeSymbol || IsImmutableArray(type) || type.Is("System.Collections.Generic.IReadOnlyList`1")
+        || type.Is("System.ReadOnlyMemory`1") || type.Is("System.Memory`1");
 
     /// <summary>Whether it is a record or struct without an <c>Equals</c> of its own.</summary>
     public static bool ComparesAllFields(INamedTypeSymbol type) => (type.IsRecord || type.IsValueType) && type.Methods(nameof(Equals)).All(method => method.IsOfFramework() || IsOfCompiler(method));

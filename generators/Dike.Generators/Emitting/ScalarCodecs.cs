@@ -149,13 +149,12 @@ internal static class ScalarCodecs
         """;
 
     private const string WriteUri = """
-        // The path of a file would be read as a relative address, and a relative one that looks like such a path as absolute: that gets a NUL in front.
-        WriteText(ref writer, value switch
+        // A text that looks like the path of a file does not say of which kind it is, so a character in front does: 0 for relative, 1 for absolute. Most paths can be written so that every system reads them.
+        WriteText(ref writer, value is null ? null : (value.IsAbsoluteUri, value.OriginalString.TrimStart()) switch
         {
-            { IsAbsoluteUri: true, OriginalString: var text } => char.IsAsciiLetter(text[0]) ? text : value.AbsoluteUri,
-            { OriginalString: ['/', not ('/' or '\\'), ..] text } => text,
-            { OriginalString: var text } => global::System.MemoryExtensions.IndexOfAny<char>(text, ":|\\\0") < 0 ? text : "\0" + text,
-            null => null,
+            (true, ['/' or '\\', ..]) => global::System.Uri.TryCreate(value.AbsoluteUri, global::System.UriKind.Absolute, out global::System.Uri again) && again == value ? value.AbsoluteUri : "\u0001" + value.OriginalString,
+            (false, ['\0' or '\u0001' or '\\', ..] or ['/', '\\', ..] or [_, ':' or '|', ..]) => "\0" + value.OriginalString,
+            _ => value.OriginalString,
         });
         """;
 
@@ -166,8 +165,8 @@ internal static class ScalarCodecs
             return null;
         }
 
-        var kind = text is ['\0', ..] ? global::System.UriKind.Relative : global::System.UriKind.RelativeOrAbsolute;
-        return global::System.Uri.TryCreate(kind == global::System.UriKind.Relative ? text[1..] : text, kind, out global::System.Uri value) ? value : throw Malformed("Uri");
+        var kind = text switch { ['\0', ..] => global::System.UriKind.Relative, ['\u0001', ..] => global::System.UriKind.Absolute, _ => global::System.UriKind.RelativeOrAbsolute };
+        return global::System.Uri.TryCreate(kind == global::System.UriKind.RelativeOrAbsolute ? text : text[1..], kind, out global::System.Uri value) ? value : throw Malformed("Uri");
         """;
 
     private const string ReadVersion = """

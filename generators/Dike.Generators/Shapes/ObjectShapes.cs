@@ -286,10 +286,11 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         members.FindIndex(member => string.Equals(member.Name, parameter.Name, comparison) && SymbolEqualityComparer.Default.Equals(member.Type, parameter.Type));
 
     /// <summary>Whether a call of the constructor may go to another one, by <c>[OverloadResolutionPriority]</c>.</summary>
-    private static bool IsOutranked(IMethodSymbol constructor) => constructor.ContainingType.InstanceConstructors is { Length: > 1 } all && all.Any(other =>
+    private bool IsOutranked(IMethodSymbol constructor) => constructor.ContainingType.InstanceConstructors is { Length: > 1 } all && all.Any(other =>
         HandlerShapes.PriorityOf(other) > HandlerShapes.PriorityOf(constructor)
         && other.Parameters.Count(parameter => !parameter.IsOptional && !parameter.IsParams) <= constructor.Parameters.Length
-        && (other.Parameters.Length >= constructor.Parameters.Length || other.Parameters.Any(parameter => parameter.IsParams)));
+        && (other.Parameters.Length >= constructor.Parameters.Length || other.Parameters.Any(parameter => parameter.IsParams))
+        && constructor.Parameters.Zip(other.Parameters, (given, taken) => taken.IsParams || compilation.HasImplicitConversion(given.Type, taken.Type)).All(fits => fits));
 
     /// <summary>A primary constructor's parameter that is no member may be captured: content that nobody can read from outside.</summary>
     private static bool IsPrimaryOfClass(IMethodSymbol constructor, INamedTypeSymbol type) =>

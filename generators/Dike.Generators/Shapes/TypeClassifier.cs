@@ -108,7 +108,7 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         }
 
         TypeShape shape = Classify(type);
-        generics += type is INamedTypeSymbol { IsGenericType: true } && shape.Form is TypeForm.Object or TypeForm.Converted or TypeForm.Union ? 1 : 0;
+        generics = type is INamedTypeSymbol { IsGenericType: false } ? 0 : generics + 1;
         string? problem = shape.Problem ?? FindPrivatePart(shape);
         if (problem is null && inState && IsUnknownInState(shape))
         {

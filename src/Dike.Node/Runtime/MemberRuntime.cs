@@ -173,7 +173,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             _marks.Stopped();
         }
 
-        _checks.Save(Shard.MakeReplayChecks());
+        _checks.Save(Shard.MakeReplayChecks);
     }
 
     private async Task EndLinksAsync()

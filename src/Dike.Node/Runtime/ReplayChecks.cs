@@ -80,27 +80,28 @@ internal sealed class ReplayChecks
     }
 
     /// <summary>Writes the document. A group without a new check keeps its old one.</summary>
+    /// <param name="make">Exports the states, which may take more memory than there is.</param>
     /// <exception cref="IOException">It could not be written, for another reason than a full disk.</exception>
-    public void Save(IReadOnlyList<(string Machine, ReplayCheck Check)> made)
+    public void Save(Func<IReadOnlyList<(string Machine, ReplayCheck Check)>> make)
     {
-        if (made.Count == 0)
-        {
-            return;
-        }
-
-        foreach ((string machine, ReplayCheck check) in made)
-        {
-            MachineType type = _machines.Find(machine)!;
-            _byGroup[check.Group.Value] = (new Maker(type.Build, type.Contract.Text), check);
-        }
-
         try
         {
-            NodeFiles.Write(_directory, DocumentName, Write);
+            IReadOnlyList<(string Machine, ReplayCheck Check)> made = make();
+            foreach ((string machine, ReplayCheck check) in made)
+            {
+                MachineType type = _machines.Find(machine)!;
+                _byGroup[check.Group.Value] = (new Maker(type.Build, type.Contract.Text), check);
+            }
+
+            if (made.Count > 0)
+            {
+                NodeFiles.Write(_directory, DocumentName, Write);
+            }
         }
-        catch (DiskFullException)
+        catch (Exception error) when (error is DiskFullException || HandlerFailure.IsOfTheProcess(error))
         {
-            // The older checks are still true, and the stop is no worse than a crash.
+            // The older checks are still true, and the stop goes on.
+            NodeLog.CheckNotSaved(_logger, _node, error.Message);
         }
     }
 
@@ -110,7 +111,7 @@ internal sealed class ReplayChecks
         {
             return check.Fails(type, log, SnapshotRecovery.Load(snapshots, check.Group, log.Snapshot, type));
         }
-        catch (Exception error) when (error is GroupHaltedException or LogDamagedException)
+        catch (Exception error) when (error is LogDamagedException || HandlerFailure.IsOfTheProcess(error))
         {
             // The replica meets the same when it is opened, says so, and serves nobody.
             return false;

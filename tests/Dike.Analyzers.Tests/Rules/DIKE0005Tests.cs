@@ -49,6 +49,7 @@ public sealed class DIKE0005Tests
     [InlineData("private ImmutableHashSet<long> ids = []; private long[] all = []; [Command] public void A() => all = {|DIKE0005:ids.ToArray()|};")]
     [InlineData("[Transient] private List<string> index = []; private void OnRestored() => index = {|DIKE0005:names.ToList()|};")]
     [InlineData("private ImmutableHashSet<string> held = []; private IImmutableSet<string> All() => held; [Command] public void A() => list = {|DIKE0005:All().ToList()|};")]
+    [InlineData("private ImmutableHashSet<string> held = []; [Query] public IImmutableSet<string> All() => held; [Command] public void A() => last = {|DIKE0005:All().First()|};")]
     public Task Order_ComesThrough_IsFlagged(string members) => FlagsAsync(members);
 
     [Theory]

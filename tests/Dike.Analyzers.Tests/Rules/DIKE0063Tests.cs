@@ -47,6 +47,7 @@ public sealed class DIKE0063Tests
     [InlineData("public sealed class Stage { public int N { get; private set; } public static readonly Stage Open = new(); } Stage stage = new(); [Command] public bool A() => [|stage == Stage.Open|];")]
     [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly HashSet<Key> keys = []; [Command] public bool A(int[] parts) => [|keys.Add(new Key(1, [.. parts]))|];")]
     [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly Dictionary<Key, int> uses = []; [Command] public void A(int[] parts) => [|uses.Add(new Key(1, [.. parts]), 1)|];")]
+    [InlineData("public readonly record struct Salted(ReadOnlyMemory<byte> Salt); private readonly HashSet<Salted> salts = []; [Command] public bool A(Salted given) => [|salts.Contains(given)|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]

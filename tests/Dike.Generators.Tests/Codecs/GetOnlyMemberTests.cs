@@ -129,7 +129,25 @@ public sealed class GetOnlyMemberTests
     [Theory]
     [InlineData("record T(List<int> items) { public List<int>? Items { get; set; } [Transient] public int Memo { get; set; } }", "new([1]) { Items = [2] }", "t.items is [1] && t.Items is [2]")]
     [InlineData("record T(int Euros) { [System.Runtime.CompilerServices.OverloadResolutionPriority(1)] public T(long cents) : this(Euros: (int)(cents / 100)) { } }", "new(50_000L)", "t.Euros == 500")]
+    [InlineData(
+        "class T { public T(string code) => Code = code; [System.Runtime.CompilerServices.OverloadResolutionPriority(1)] public T(int n) => Code = \"n\"; public string Code { get; } [Transient] public int Memo { get; set; } }",
+        "new(\"a\")",
+        "t.Code == \"a\"")]
     public void Import_ConstructorOrMemberHasALookalike_IsNotTakenForIt(string types, string value, string holds) => AssertRestored(types, value, "", holds);
+
+    [Fact]
+    public void Import_EveryShortUri_KeepsItsKindAndUnlessItIsAPathItsText() => AssertRestored(
+        """
+        record T(List<Uri> All)
+        {
+            static IEnumerable<string> Texts(int length) => length == 0 ? [""] : Texts(length - 1).SelectMany(text => " /\\:|a%\0\u0001".Select(letter => text + letter));
+            public static List<Uri> Make() => [.. from length in Enumerable.Range(0, 5) from text in Texts(length) from end in new[] { "", "b/c", "://h/ " } from kind in new[] { UriKind.Absolute, UriKind.Relative }
+                                                  let uri = Uri.TryCreate(text + end, kind, out Uri? made) ? made : null where uri is not null select uri];
+        }
+        """,
+        "new(T.Make())",
+        "",
+        "t.All.Zip(T.Make()).All(pair => pair.First == pair.Second && pair.First.IsAbsoluteUri == pair.Second.IsAbsoluteUri && (pair.First.OriginalString == pair.Second.OriginalString || (pair.Second.IsAbsoluteUri && pair.Second.IsFile)))");
 
     [Fact]
     public void Import_MemoryThatNobodyHasAssigned_IsStillTheDefault() => AssertRestored("record struct T(int Id, ReadOnlyMemory<byte> Salt);", "new(1, default)", "", "t == new T(1, default)");

@@ -261,7 +261,10 @@ internal static class LedgerContract
         new MethodContract(Ledger.ReadAndPoison, "ReadAndPoison", true, Consistency.Linearizable, "() -> long"),
         new MethodContract(Ledger.ReadThrows, "ReadThrows", true, Consistency.Linearizable, "() -> long"),
         new MethodContract(Ledger.ReadTooMuch, "ReadTooMuch", true, Consistency.Linearizable, "(int) -> long"),
-        new MethodContract(Ledger.ReadUndeclared, "ReadUndeclared", true, Consistency.Linearizable, "() -> long"));
+        new MethodContract(Ledger.ReadUndeclared, "ReadUndeclared", true, Consistency.Linearizable, "() -> long"))
+    {
+        HasPackables = false,
+    };
 
     private static MethodContract Command(uint tag, string name) => new(tag, name, false, Consistency.Linearizable, "(long) -> long");
 }

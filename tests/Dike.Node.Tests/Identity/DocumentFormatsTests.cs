@@ -69,7 +69,7 @@ public sealed class DocumentFormatsTests : IDisposable
         new StoreWitness(_directory).Recovered("MyStore", records: 1);
         StateMachineCollection machines = new StateMachineCollection().Add(new ContractAlone("Purse machine | key | 1 | 1\n"));
         new StoredContracts(_directory, "a", machines, _ => false, NullLogger.Instance).Admit();
-        new ReplayChecks(_directory, "a", machines, NullLogger.Instance).Save([("Purse", new ReplayCheck(Group, 3, new Slot(9), 0x77, new UInt128(0xA1, 0xA2)))]);
+        new ReplayChecks(_directory, "a", machines, NullLogger.Instance).Save(() => [("Purse", new ReplayCheck(Group, 3, new Slot(9), 0x77, new UInt128(0xA1, 0xA2)))]);
         SettingAside.Begin(_directory, "damaged-11");
         var output = new System.Buffers.ArrayBufferWriter<byte>();
         Cluster.Write(new Dike.Wire.WireWriter(output));

@@ -84,6 +84,31 @@ public sealed class ReplayCheckTests
         await Assert.ThrowsAsync<DikeConfigurationException>(cluster.StartAllAsync);
     }
 
+    [Fact]
+    public async Task Stop_MachineWithAPackableType_NotesNothing()
+    {
+        _build = machines => machines.Add<Labels>();
+        await using TestCluster cluster = await TestCluster.StartAsync(1, (_, options) => _build(options.StateMachines));
+        await cluster.Client.Admin.CreateRingAsync("Labels", 1, 1);
+        await cluster.Client.Labels("k").TouchAsync();
+
+        await cluster.StopNodeAsync(0);
+
+        Assert.False(File.Exists(Path.Combine(cluster.DirectoryOf(0), "replay.dike")));
+    }
+
+    [Fact]
+    public void Save_ExportsRunOutOfMemory_IsSaidAndEndsNothing()
+    {
+        using var place = new TemporaryDirectory();
+        using var directory = Storage.DataDirectory.Open(place.Path);
+        using var log = new RecordingLoggers();
+
+        new Node.Runtime.ReplayChecks(directory, "a", new(), log.CreateLogger("")).Save(() => throw new InsufficientMemoryException("too large"));
+
+        Assert.EndsWith("too large", log.Single(2120).Text, StringComparison.Ordinal);
+    }
+
     private async Task StopAsync(TestCluster cluster, Action<StateMachineCollection> next)
     {
         await Task.WhenAll(Enumerable.Range(0, cluster.Nodes.Length).Select(cluster.StopNodeAsync));

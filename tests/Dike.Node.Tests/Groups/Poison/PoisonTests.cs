@@ -62,6 +62,20 @@ public sealed class PoisonTests
         Assert.NotNull(node.Core.QuarantineReason);
     }
 
+    /// <summary>Its state may have left out a slot whose skip lies behind the quarantine, where a replay aside does not look.</summary>
+    [Fact]
+    public void MakeReplayCheck_WhileSomethingWaits_MakesNone()
+    {
+        (GroupHarness harness, HarnessNode node, Slot poison) = Quarantined();
+        long budget = long.MaxValue;
+        Assert.Null(node.Core.MakeReplayCheck(ref budget));
+
+        node.Skip(poison);
+        harness.RunUntil(() => node.Core.QuarantineReason is null && node.Core.Applied == node.Core.Decided);
+
+        Assert.Equal(node.Core.Applied, node.Core.MakeReplayCheck(ref budget)?.Slot);
+    }
+
     [Fact]
     public void Skip_GroupOfOne_RejectsThatCommandAndGoesOn()
     {
