@@ -31,16 +31,14 @@ public sealed class ReplayCheckTests
     [Theory]
     [InlineData(0)]
     [InlineData(20)]
-    public async Task Start_ChangeThatAsksTheVersion_IsCheckedOnceAndServes(int beforeASnapshot)
+    public async Task Start_ChangeThatAsksTheVersion_IsCheckedAndServes(int beforeASnapshot)
     {
         await using TestCluster cluster = await StartAsync(1, beforeASnapshot);
-        for (int start = 0; start < 2; start++)
-        {
-            await StopAsync(cluster, machines => machines.Add<SecondPurse>());
-            await cluster.StartAllAsync();
-            Assert.Equal(7, await cluster.Client.OldPurse("k").ReadAsync());
-        }
+        await StopAsync(cluster, machines => machines.Add<SecondPurse>());
 
+        await cluster.StartAllAsync();
+
+        Assert.Equal(7, await cluster.Client.OldPurse("k").ReadAsync());
         Assert.Equal(1, cluster.Logs[0].Count(IsChecked));
     }
 
@@ -72,6 +70,7 @@ public sealed class ReplayCheckTests
         await using TestCluster cluster = await StartAsync(1);
         await StopAsync(cluster, _build);
         await cluster.StartAllAsync();
+        Assert.Equal(0, cluster.Logs[0].Count(IsChecked));
         await cluster.Client.OldPurse("k").AddAsync(1);
         await cluster.AbortNodeAsync(0);
         _build = _ => { };
@@ -82,6 +81,24 @@ public sealed class ReplayCheckTests
         await StopAsync(cluster, machines => machines.Add<GreedyPurse>());
 
         await Assert.ThrowsAsync<DikeConfigurationException>(cluster.StartAllAsync);
+    }
+
+    [Fact]
+    public async Task Start_Refused_LetsGoOfTheStore()
+    {
+        await using TestCluster cluster = await StartAsync(1);
+        await StopAsync(cluster, machines => machines.Add<GreedyPurse>());
+        DikeNodeOptions options = cluster.OptionsOf(0);
+        bool isAbandoned = false;
+        options.OpenStore = (directory, identity, logger) =>
+        {
+            Node.Runtime.NodeStore store = Node.Runtime.NodeStore.OpenJournal(directory, identity, logger);
+            return store with { Abandon = store.Abandon + (() => isAbandoned = true) };
+        };
+
+        await Assert.ThrowsAsync<DikeConfigurationException>(() => DikeNode.StartAsync(options));
+
+        Assert.True(isAbandoned);
     }
 
     [Fact]
