@@ -47,6 +47,10 @@ public sealed class CleanCompilationTests
     }
 
     [Fact]
+    public void Generate_DefaultThatIsANegativeZero_KeepsItsSign() =>
+        Assert.Contains("decimal d = -0.0m,", Consumer.Of("[StateMachine] public partial class M { [Command] public decimal F(decimal d = -0.0m) => d; }").Files.Values.Single(), StringComparison.Ordinal);
+
+    [Fact]
     public void Generate_ManyTypesThatReferToEachOther_AreNotTakenForEndlessOnes() => Assert.Contains("type {R99}", MachineProbe.Of(
         Consumer.Of(string.Concat(Enumerable.Range(0, 100).Select(n => $"public sealed class R{n} {{ public List<R{(n + 1) % 100}> Next = []; }}")) + "[StateMachine] public partial class M { public R0? First; }").Load(),
         "M").Contract.Text, StringComparison.Ordinal);
