@@ -61,7 +61,7 @@ internal static partial class NodeLog
     [LoggerMessage(2117, LogLevel.Warning, "Node {Node} starts with a contract of {Machine} that does not fit its data, because AcceptedContract says so: since that was written, {Conflict}. The setting can be removed now")]
     public static partial void BreakAccepted(ILogger logger, string node, string machine, string conflict);
 
-    [LoggerMessage(2118, LogLevel.Warning, "Node {Node} cannot check that its build fits its data: '{File}' is damaged, and is made anew. Check the disk")]
+    [LoggerMessage(2118, LogLevel.Warning, "Node {Node} cannot check that its build fits its data: '{File}' is damaged, and will be made anew. Check the disk")]
     public static partial void CheckLost(ILogger logger, string node, string file);
 
     [LoggerMessage(2119, LogLevel.Information, "Node {Node} has a new build of {Machine}, and first tries whether the logs of {Groups} groups come to the same with it")]

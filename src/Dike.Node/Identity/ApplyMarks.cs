@@ -49,8 +49,10 @@ internal sealed class ApplyMarks : IMarkStore
     public GroupStart Read(GroupId group)
     {
         string? refutation = ReadRefutation(group);
-        if (ReadIfWhole(NameOf(group), out bool isLost) is not { } document)
+        bool isLost = false;
+        if (NodeFiles.ReadUnlessLost(_directory, NameOf(group), _onIgnored + (_ => isLost = true)) is not { } document)
         {
+            // A mark that is lost may have been open: the start takes the care of one after a crash, and finds the command anew.
             return new GroupStart(_isUnclean || isLost, ApplyMark.None) { Refutation = refutation };
         }
 
@@ -132,28 +134,9 @@ internal sealed class ApplyMarks : IMarkStore
         onWritten();
     }
 
-    /// <summary>
-    /// Reads a document that only helps to find a command that kills the process. One that is damaged counts as one that is not there: the start then counts as one after a crash, takes more care, and
-    /// finds the command anew.
-    /// </summary>
-    private byte[]? ReadIfWhole(string name, out bool isLost)
-    {
-        isLost = false;
-        try
-        {
-            return _directory.ReadDocument(name);
-        }
-        catch (LogDamagedException damage) when (damage.IsLoss)
-        {
-            isLost = true;
-            _onIgnored(damage.Path);
-            return null;
-        }
-    }
-
     private ulong LastStopped()
     {
-        if (ReadIfWhole(StoppedDocument, out _) is not { } document)
+        if (NodeFiles.ReadUnlessLost(_directory, StoppedDocument, _onIgnored) is not { } document)
         {
             return 0;
         }

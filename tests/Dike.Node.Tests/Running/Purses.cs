@@ -73,6 +73,19 @@ internal sealed partial class GreedyPurse
     public long Read() => _sum;
 }
 
+/// <summary>A build that has lost the command.</summary>
+[StateMachine("Purse")]
+internal sealed partial class ClosedPurse
+{
+    private long _sum;
+
+    [Command]
+    public void Clear() => _sum = 0;
+
+    [Query]
+    public long Read() => _sum;
+}
+
 /// <summary>A build that tells by its answers under which version it runs.</summary>
 [StateMachine("Purse", Version = 2, MinVersion = 1)]
 internal sealed partial class SecondPurse

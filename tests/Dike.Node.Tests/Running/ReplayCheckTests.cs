@@ -1,3 +1,7 @@
+using Dike.Node.Groups.Divergence;
+using Dike.Node.Runtime;
+using Dike.Storage;
+
 namespace Dike.Node.Tests.Running;
 
 /// <summary>A node is stopped, and started with a build whose command has changed without a new version.</summary>
@@ -5,6 +9,8 @@ public sealed class ReplayCheckTests
 {
     private const int IsUnchecked = 2118;
     private const int IsChecked = 2119;
+    private const int IsNotSaved = 2120;
+    private const int IsHalted = 2400;
 
     private Action<StateMachineCollection> _build = machines => machines.Add<OldPurse>();
 
@@ -84,6 +90,38 @@ public sealed class ReplayCheckTests
     }
 
     [Fact]
+    public async Task Start_BuildCannotApplyTheLog_HaltsThatGroupAndServesTheOthers()
+    {
+        await using TestCluster cluster = await StartAsync(1);
+        await StopAsync(cluster, machines => machines.Add<ClosedPurse>());
+
+        await cluster.StartAllAsync();
+
+        await Eventually.TrueAsync(() => cluster.Logs[0].Count(IsHalted) == 1, "the halt");
+        await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
+        Assert.Equal(1, await cluster.Client.Tally("k").AddAsync(1));
+    }
+
+    [Fact]
+    public void Save_OnAFullDisk_IsSaidAndKeepsTheOlderChecks()
+    {
+        using var place = new TemporaryDirectory();
+        var disk = new FullDisk();
+        using var directory = DataDirectory.Open(place.Path, disk);
+        using var log = new RecordingLoggers();
+        var checks = new ReplayChecks(directory, "a", new StateMachineCollection().Add<OldPurse>(), log.CreateLogger(""));
+        var check = new ReplayCheck(new GroupId(1), 0, Paxos.Slot.First, 1, 1);
+        checks.Save(() => [("Purse", check)]);
+        byte[]? before = directory.ReadDocument(ReplayChecks.DocumentName);
+        disk.IsFull = true;
+
+        checks.Save(() => [("Purse", check with { Hash = 2 })]);
+
+        Assert.Contains("no space", log.Single(IsNotSaved).Text, StringComparison.Ordinal);
+        Assert.Equal(before, directory.ReadDocument(ReplayChecks.DocumentName));
+    }
+
+    [Fact]
     public async Task Start_Refused_LetsGoOfTheStore()
     {
         await using TestCluster cluster = await StartAsync(1);
@@ -92,7 +130,7 @@ public sealed class ReplayCheckTests
         bool isAbandoned = false;
         options.OpenStore = (directory, identity, logger) =>
         {
-            Node.Runtime.NodeStore store = Node.Runtime.NodeStore.OpenJournal(directory, identity, logger);
+            NodeStore store = NodeStore.OpenJournal(directory, identity, logger);
             return store with { Abandon = store.Abandon + (() => isAbandoned = true) };
         };
 
@@ -118,12 +156,12 @@ public sealed class ReplayCheckTests
     public void Save_ExportsRunOutOfMemory_IsSaidAndEndsNothing()
     {
         using var place = new TemporaryDirectory();
-        using var directory = Storage.DataDirectory.Open(place.Path);
+        using var directory = DataDirectory.Open(place.Path);
         using var log = new RecordingLoggers();
 
-        new Node.Runtime.ReplayChecks(directory, "a", new(), log.CreateLogger("")).Save(() => throw new InsufficientMemoryException("too large"));
+        new ReplayChecks(directory, "a", new(), log.CreateLogger("")).Save(() => throw new InsufficientMemoryException("too large"));
 
-        Assert.EndsWith("too large", log.Single(2120).Text, StringComparison.Ordinal);
+        Assert.EndsWith("too large", log.Single(IsNotSaved).Text, StringComparison.Ordinal);
     }
 
     private async Task StopAsync(TestCluster cluster, Action<StateMachineCollection> next)
