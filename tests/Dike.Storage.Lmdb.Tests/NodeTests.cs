@@ -11,6 +11,7 @@ public sealed class NodeTests : IDisposable
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
     private readonly string _root = Directory.CreateTempSubdirectory("dike-lmdb-node-").FullName;
     private LmdbStorageOptions? _storage;
+    private bool _isChanged;
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
@@ -37,6 +38,22 @@ public sealed class NodeTests : IDisposable
         await StopAsync(running);
         Assert.Equal(nodes, Directory.GetFiles(_root, "log.lmdb", SearchOption.AllDirectories).Length);
         Assert.Empty(Directory.GetFiles(_root, "*.segment", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public async Task StartAsync_BuildWithAChangedCommand_IsRefusedAndTheEarlierOneHasItsData()
+    {
+        (string[] seeds, DikeNode[] running) = await FoundAsync(1, partitions: 1);
+        await running[0].Client.Sum("key").AddAsync(7).WaitAsync(Bound);
+        await StopAsync(running);
+
+        _isChanged = true;
+        await Assert.ThrowsAsync<DikeConfigurationException>(() => StartAsync(seeds));
+
+        _isChanged = false;
+        running = await StartAsync(seeds);
+        Assert.Equal(7, await running[0].Client.Sum("key").ReadAsync().WaitAsync(Bound));
+        await StopAsync(running);
     }
 
     /// <summary>One of three has lost the payload of a command: it keeps all else, its vote above all, and gets back just that.</summary>
@@ -151,7 +168,7 @@ public sealed class NodeTests : IDisposable
                 options.Cluster.Seeds.Add(seed);
             }
 
-            options.StateMachines.Add<Sum>();
+            _ = _isChanged ? options.StateMachines.Add<DoubledSum>() : options.StateMachines.Add<Sum>();
             nodes[i] = await DikeNode.StartAsync(options.UseLmdbStorage(_storage));
         }
 
@@ -174,4 +191,14 @@ public sealed partial class Sum
 
     [Query]
     public long Read() => _sum;
+}
+
+/// <summary>A build of it whose command has changed without a new version.</summary>
+[StateMachine("Sum")]
+public sealed partial class DoubledSum
+{
+    private long _sum;
+
+    [Command]
+    public Reply<long> Add(long n) => Reply.With(_sum += 2 * n);
 }
