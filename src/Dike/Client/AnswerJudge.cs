@@ -88,7 +88,7 @@ internal static class AnswerJudge
             CallStatus.NotLeader when message.Length > 0 =>
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"does not lead, says '{message}' does" },
             CallStatus.NotLeader => new Verdict(VerdictKind.TryElsewhere) { Note = "does not lead and knows no leader" },
-            CallStatus.NoQuorum => new Verdict(VerdictKind.TryElsewhere) { Note = $"reaches no quorum: {message}" },
+            CallStatus.NoQuorum => new Verdict(VerdictKind.TryElsewhere) { Note = $"cannot serve: {message}" },
             CallStatus.UnknownGroup => new Verdict(VerdictKind.TryElsewhere) { Note = "does not hold the group", WantsRoutes = true },
             CallStatus.LeadershipLost => new Verdict(VerdictKind.TryElsewhere) { Note = "lost the leadership while it had the command", MayBeApplied = true },
             CallStatus.ReplyElsewhere =>

@@ -180,6 +180,8 @@ internal static class Fail
         {
             SlotRequest { Action: SlotAction.Retry } => "Only a replica that has the slot in quarantine tries it again; its node must run.",
             SlotRequest { Action: SlotAction.GoOn } => "Ask again what would be lost: the log has changed since.",
+            _ when 2 * members.Count(member => links.ReadyTo(member) is not null) > members.Count =>
+                "Most members are connected to this client: remove the cause that they name, of which 'dike status' says more, then call again.",
             _ => "Bring up nodes until a majority of the members is reachable, then call again.",
         };
         return new DikeUnavailableException(

@@ -18,7 +18,7 @@ internal enum CallStatus : byte
     /// <summary>Not here: <see cref="CallResult.Message"/> names the leader's node if known. Not applied by this attempt.</summary>
     NotLeader = 5,
 
-    /// <summary>This node cannot reach a quorum of the group, message says what is known of each member. Not applied by this attempt.</summary>
+    /// <summary>This node cannot reach a quorum of the group, or its replica applies nothing at present; the message says which. Not applied by this attempt.</summary>
     NoQuorum = 6,
 
     /// <summary>Refused before it got a slot, by a limit.</summary>

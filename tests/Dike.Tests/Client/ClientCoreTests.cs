@@ -181,7 +181,8 @@ public sealed class ClientCoreTests
         DikeException error = Assert.IsAssignableFrom<DikeException>(shell.Ended[id].Error);
         Assert.Equal(isLost ? DikeErrorCode.Timeout : DikeErrorCode.Unavailable, error.Code);
         Assert.Equal(expected, error.Outcome);
-        Assert.Contains("a: reaches no quorum: b and c are gone", error.Message, StringComparison.Ordinal);
+        Assert.Contains("a: cannot serve: b and c are gone", error.Message, StringComparison.Ordinal);
+        Assert.Equal(!isLost, error.Message.Contains("Most members are connected to this client", StringComparison.Ordinal));
         Assert.True(shell.Now - TimeSpan.FromHours(1) < TimeSpan.FromSeconds(5.1));
     }
 
