@@ -56,9 +56,9 @@ internal sealed class KnownTypes
     /// <summary>All machines in a namespace or type of the compilation, however deep.</summary>
     public IEnumerable<INamedTypeSymbol> MachinesIn(INamespaceOrTypeSymbol container) => container.AllTypes().Where(IsMachine);
 
-    /// <summary>Whether the members of the type are a machine's: it is one, or an abstract class with handlers or an export, from which machines derive.</summary>
+    /// <summary>Whether the members of the type are a machine's: it is one, or an abstract class with handlers, an export or their <c>OnRestored</c>, from which machines derive.</summary>
     public bool IsPartOfMachine(INamedTypeSymbol type) =>
-        IsMachine(type) || (IsAbstractClass(type) && (type.GetMembers().Any(IsHandler) || SnapshotShape.MethodsOf(type).Any()));
+        IsMachine(type) || (IsAbstractClass(type) && (type.GetMembers().Any(IsHandler) || SnapshotShape.MethodsOf(type).Any() || (!type.GetMembers(KnownNames.OnRestored).IsEmpty && MachinesMadeOf(type).Any())));
 
     public bool IsHandler(ISymbol method) => IsCommand(method) || IsQuery(method);
 
@@ -74,7 +74,7 @@ internal sealed class KnownTypes
     /// <summary>By its name alone, for who cannot bind it or will not yet.</summary>
     public static bool SeemsToMarkAHandler(AttributeSyntax attribute) => attribute.Name.GetLastToken().ValueText is "Command" or "Query" or "CommandAttribute" or "QueryAttribute";
 
-    public static bool IsOnRestored(IMethodSymbol method) => method is { Name: "OnRestored", Parameters.IsEmpty: true };
+    private static bool IsOnRestored(IMethodSymbol method) => method is { Name: KnownNames.OnRestored, Parameters.IsEmpty: true };
 
     /// <summary>Whether the method exports or imports the state of the machine it belongs to: nodes call it by themselves, as they call handlers.</summary>
     public bool IsOfSnapshot(IMethodSymbol method) =>
@@ -84,7 +84,10 @@ internal sealed class KnownTypes
 
     /// <summary>Whether it is an export, or runs behind an import that has restored all of the state. Behind a machine's own import any field may be left to rebuild.</summary>
     public bool MustKeepState(ISymbol root) => root is IMethodSymbol { Parameters.IsEmpty: true } method && !IsHandler(method)
-        && (IsOfSnapshot(method) || (IsOnRestored(method) && IsMachine(method.ContainingType) && !SnapshotShape.MethodsOf(method.ContainingType).Any()));
+        && (IsOfSnapshot(method) || (IsOnRestored(method) && MachinesMadeOf(method.ContainingType).Any(machine => !SnapshotShape.MethodsOf(machine).Any())));
+
+    private IEnumerable<INamedTypeSymbol> MachinesMadeOf(INamedTypeSymbol level) =>
+        IsMachine(level) ? [level] : level.ContainingAssembly.GlobalNamespace.AllTypes().Where(type => IsMachine(type) && MachineLevels.Of(type).Any(level.IsSame));
 
     public bool IsReplyContext(ITypeSymbol type) => SymbolEqualityComparer.Default.Equals(type, _replyContext);
 

@@ -123,6 +123,24 @@ public sealed class BaseClassTests
         Assert.Equal("02000000", Convert.ToHexString(probe.Invoke(probe.Create(), WireNames.TagOf("Add"), new byte[4]).Value));
     }
 
+    [Theory]
+    [InlineData("protected", "", "01")]
+    [InlineData("protected virtual", "", "01")]
+    [InlineData("protected virtual", "protected override void OnRestored() { base.OnRestored(); Runs += 2; }", "03")]
+    [InlineData("private", "partial void OnRestored() => Runs += 2;", "02")]
+    [InlineData("private", "", "00")]
+    public void Import_BaseClassHasOnRestored_RunsWhatACallInTheMachineWould(string modifiers, string own, string runs)
+    {
+        MachineProbe probe = MachineProbe.Of(
+            Consumer.Of($$"""
+                public abstract class B { [Transient] protected byte Runs; {{modifiers}} void OnRestored() => Runs++; }
+                [StateMachine] public partial class M : B { [Query] public byte Read() => Runs; {{own}} }
+                """).Load(),
+            "M");
+
+        Assert.Equal(runs, Convert.ToHexString(probe.Invoke(probe.Import(probe.Export(probe.Create())), WireNames.TagOf("Read"), []).Value));
+    }
+
     private static string Show(object machine) => (string)machine.GetType().GetMethod("Show", BindingFlags.Instance | BindingFlags.NonPublic)!.Invoke(machine, null)!;
 
     private static string Invoke(object machine, string method, string arguments)

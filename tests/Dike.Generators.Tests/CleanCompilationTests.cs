@@ -39,6 +39,12 @@ public sealed class CleanCompilationTests
     [InlineData("[StateMachine, Obsolete(\"No.\", true)] public partial class M { private readonly List<int> all = []; [Command] public void F(int n) => all.Add(n); }")]
     [InlineData("public record Text(int A); public record Text_2(int B); [StateMachine] public partial class M { public Text? A; public Text_2? B; }")]
     [InlineData("public class Box<T> where T : allows ref struct { public int N { get; } } [StateMachine] public partial class M { public Box<Span<int>>? Held; }")]
+    [InlineData("public class A { public List<int> X_Y { get; } = []; } public class A_X { public List<int> Y { get; } = []; } public record __(int N); [StateMachine] public partial class M { public (A, A_X, __) Held; }")]
+    [InlineData("public record EntriesOfHashSetOfString(int N); public record BrokenText(string S); public class H { public HashSet<string> S { get; } = new(StringComparer.Ordinal); } "
+        + "[StateMachine] public partial class M { public (H, EntriesOfHashSetOfString, BrokenText) Held; }")]
+    [InlineData("public class Pipe<In, In_> { public List<In> Waiting { get; } = []; } [StateMachine] public partial class M { public Pipe<int, int>? Held; }")]
+    [InlineData("using System.Runtime.InteropServices; [StateMachine] public partial class M { [Command] public void F([Optional, DefaultParameterValue(1)] int a, [Optional, DefaultParameterValue(3)] Int128 b) { } }")]
+    [InlineData("using System.Runtime.InteropServices; [StateMachine] public partial class M { [Command] public void F([Optional, System.Runtime.CompilerServices.DateTimeConstant(5)] DateTime at) { } }")]
     public void Generate_EachMachine_NoWarning(string source)
     {
         var consumer = Consumer.Of(source);
@@ -53,6 +59,11 @@ public sealed class CleanCompilationTests
     [Fact]
     public void Generate_ManyTypesThatReferToEachOther_AreNotTakenForEndlessOnes() => Assert.Contains("type {R99}", MachineProbe.Of(
         Consumer.Of(string.Concat(Enumerable.Range(0, 100).Select(n => $"public sealed class R{n} {{ public List<R{(n + 1) % 100}> Next = []; }}")) + "[StateMachine] public partial class M { public R0? First; }").Load(),
+        "M").Contract.Text, StringComparison.Ordinal);
+
+    [Fact]
+    public void Generate_ManyGenericTypesThatReferToEachOther_AreNotEither() => Assert.Contains("type {R39<int>}", MachineProbe.Of(
+        Consumer.Of(string.Concat(Enumerable.Range(0, 40).Select(n => $"public sealed class R{n}<T> {{ public List<R{(n + 1) % 40}<T>> Next = []; }}")) + "[StateMachine] public partial class M { public R0<int>? First; }").Load(),
         "M").Contract.Text, StringComparison.Ordinal);
 
     [Fact]

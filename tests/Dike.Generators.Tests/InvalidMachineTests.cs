@@ -45,6 +45,8 @@ public sealed class InvalidMachineTests
     [InlineData("[StateMachine] public partial class M : ISnapshotState<Action> { public Action Export() => () => { }; public void Import(Action a) { } [Command] public int F(int n) => n; }", "SnapshotType")]
     [InlineData("[StateMachine] public partial class M : ISnapshotState<IEnumerable<int>> { public IEnumerable<int> Export() => []; public void Import(IEnumerable<int> a) { } [Command] public int F(int n) => n; }", "SnapshotType")]
     [InlineData("[StateMachine] public partial class M : ISnapshotState<int>, ISnapshotState<long> { public int Export() => 1; long ISnapshotState<long>.Export() => 1; public void Import(int a) { } public void Import(long a) { } [Command] public int F(int n) => n; }", "SeveralSnapshots")]
+    [InlineData("[StateMachine] public partial class M { public bool OnRestored { get; set; } [Command] public int F(int n) => n; }", "OnRestoredTaken")]
+    [InlineData("[StateMachine] public partial class M { public static void OnRestored() { } [Command] public int F(int n) => n; }", "OnRestoredTaken")]
     public void Generate_FaultyMachine_StubAndNothingElse(string source, string problem)
     {
         var consumer = Consumer.Of(source, "public static class Usage { public static Task<int> Use(IDikeClient dike) => dike.M(\"k\").FAsync(1); }");
@@ -95,6 +97,18 @@ public sealed class InvalidMachineTests
     {
         var consumer = Consumer.Of("[StateMachine] public partial class M { [Command] public void H(List<Later> x) { } }", "static class Usage { static Task Use(IM d) => d.HAsync(null); }");
         Assert.Contains(consumer.Problems, diagnostic => diagnostic.Id == "CS1061");
+    }
+
+    [Theory]
+    [InlineData("public partial class M { public List<Old::Shop.Item>? Held; }", true, "Old")]
+    [InlineData("public partial class M { [Command] public Old::Shop.Item F(Old::Loose[] all) => new(1); }", true, "Old")]
+    [InlineData("public partial class M { [Command] public Old::Shop.Item F(Old::Loose[] all) => new(1); }", false, "Old", "global")]
+    public void Generate_TypeBehindAnAlias_StubUnlessItIsGlobalToo(string machine, bool isStub, params string[] aliases)
+    {
+        var consumer = Consumer.WithAliases($"extern alias Old; namespace Shop; [StateMachine] {machine}", "public enum Loose; namespace Shop { public record Item(int N); }", aliases);
+
+        consumer.AssertClean();
+        Assert.Equal(isStub, consumer.SingleFile().Contains("is not valid in a state machine", StringComparison.Ordinal));
     }
 
     /// <summary>Half-typed code is what a generator sees most.</summary>

@@ -32,8 +32,8 @@ internal static class CommandProofs
         (BodyProofs setUp, BodyProofs bodies) = (new(engine, state, isSetUp: true), new(engine, state, isSetUp: false));
 
         // An import runs all of these.
-        IEnumerable<IMethodSymbol> restoring = machine.Type.GetMembers().OfType<IMethodSymbol>()
-            .Where(method => method is { MethodKind: MethodKind.Constructor, Parameters.IsEmpty: true } || KnownTypes.IsOnRestored(method))
+        IEnumerable<IMethodSymbol> restoring = machine.Type.InstanceConstructors.Where(constructor => constructor.Parameters.IsEmpty)
+            .Append(MachineLevels.OnRestoredOf(machine.Type)).OfType<IMethodSymbol>()
             .Concat(state.Shapes.Select(ConstructorOf).OfType<IMethodSymbol>().Where(setUp.HasBody));
         Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport))
             : HoldsConverted(state.Shapes) ? Say(new Flaw(null, Flaws.Converted))

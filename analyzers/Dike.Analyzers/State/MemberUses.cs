@@ -9,7 +9,7 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
 {
     /// <summary>In export, import and <c>OnRestored</c>.</summary>
     public ILookup<ISymbol?, IOperation>? InRestore() =>
-        Behind(SnapshotShape.MethodsOf(machine).Select(method => Implementations.Running(method, machine) ?? method).Concat(Methods().Where(KnownTypes.IsOnRestored)));
+        Behind(SnapshotShape.MethodsOf(machine).Select(method => Implementations.Running(method, machine) ?? method).Append(MachineLevels.OnRestoredOf(machine)).OfType<IMethodSymbol>());
 
     public ILookup<ISymbol?, IOperation>? InConstructor() => Behind(machine.InstanceConstructors.Where(constructor => constructor is { Parameters.IsEmpty: true }));
 

@@ -101,10 +101,10 @@ internal sealed class CodecEmitter
 
     public void EmitMethod(string signature, string body) => _writer.Open("internal static " + signature).Line(body).Close().Line();
 
-    /// <summary>Emits a class whose method <c>In</c> gives a reference to a field that generated code may not assign.</summary>
+    /// <summary>Emits a class whose method gives a reference to a field that generated code may not assign.</summary>
     public void EmitAccessor(string name, FieldModel field, bool isOfClass) => _writer
         .Open($"private static class {name}{field.Generics.Parameters}{field.Generics.Constraints}")
-        .Line(FieldAccessor(field.Name)).Line($"internal static extern ref {field.Type} In({(isOfClass ? "" : "ref ")}{field.Owner} owner);")
+        .Line(FieldAccessor(field.Name)).Line($"internal static extern ref {field.Type} {field.Method}({(isOfClass ? "" : "ref ")}{field.Owner} owner);")
         .Close().Line();
 
     public CodecModel Find(string name) => _codecs[name];

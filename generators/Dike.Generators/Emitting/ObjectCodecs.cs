@@ -210,7 +210,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     public static string MemberOf(CodecModel codec, CodecPart part, string owner) =>
         part.Field is null ? $"{owner}.{part.Member}" : FieldOf(codec, part, part.Field, owner);
 
-    private static string FieldOf(CodecModel codec, CodecPart part, FieldModel field, string owner) => $"{AccessorOf(codec, part)}{field.TypeArguments}.In({(codec.IsReference ? "" : "ref ")}{owner})";
+    private static string FieldOf(CodecModel codec, CodecPart part, FieldModel field, string owner) => $"{AccessorOf(codec, part)}{field.TypeArguments}.{field.Method}({(codec.IsReference ? "" : "ref ")}{owner})";
 
     private static string AccessorOf(CodecModel codec, CodecPart part) => $"FieldOf{codec.Name}_{part.Member.TrimStart('@')}";
 

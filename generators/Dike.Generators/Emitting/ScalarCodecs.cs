@@ -150,10 +150,12 @@ internal static class ScalarCodecs
 
     private const string WriteUri = """
         // A text that looks like the path of a file does not say of which kind it is, so a character in front does: 0 for relative, 1 for absolute. Most paths can be written so that every system reads them.
+        // 2 is for a relative one whose escapes the constructor has changed, which TryCreate does not.
         WriteText(ref writer, value is null ? null : (value.IsAbsoluteUri, value.OriginalString.TrimStart()) switch
         {
             (true, ['/' or '\\', ..]) => global::System.Uri.TryCreate(value.AbsoluteUri, global::System.UriKind.Absolute, out global::System.Uri again) && again == value ? value.AbsoluteUri : "\u0001" + value.OriginalString,
-            (false, ['\0' or '\u0001' or '\\', ..] or ['/', '\\', ..] or [_, ':' or '|', ..]) => "\0" + value.OriginalString,
+            (false, _) when value.ToString() != value.OriginalString => "\u0002" + value.OriginalString,
+            (false, ['\0' or '\u0001' or '\u0002' or '\\', ..] or ['/', '\\', ..] or [_, ':' or '|', ..]) => "\0" + value.OriginalString,
             _ => value.OriginalString,
         });
         """;
@@ -163,6 +165,18 @@ internal static class ScalarCodecs
         if (text is null)
         {
             return null;
+        }
+
+        if (text is ['\u0002', ..])
+        {
+            try
+            {
+                return new global::System.Uri(text[1..], global::System.UriKind.Relative);
+            }
+            catch (global::System.UriFormatException)
+            {
+                throw Malformed("Uri");
+            }
         }
 
         var kind = text switch { ['\0', ..] => global::System.UriKind.Relative, ['\u0001', ..] => global::System.UriKind.Absolute, _ => global::System.UriKind.RelativeOrAbsolute };

@@ -3,13 +3,14 @@ using Dike.Generators.Shapes;
 namespace Dike.Generators.Models;
 
 /// <summary>The field through which a member of a user type is read and written. The runtime finds a field of a generic type only by that type's own parameters.</summary>
+/// <param name="Method">The name of its accessor's method, which no type parameter has.</param>
 /// <param name="Name">Its name in metadata.</param>
 /// <param name="Type">Its type, as it is declared.</param>
 /// <param name="Owner">The type that declares it, likewise.</param>
 /// <param name="Generics">The type parameters of that and of the types around it.</param>
 /// <param name="TypeArguments">What they are here, with angle brackets; empty if there are none.</param>
 /// <param name="Comparer">Which comparer a set or dictionary in it gets.</param>
-internal sealed record FieldModel(string Name, string Type, string Owner, GenericsModel Generics, string TypeArguments, ComparerSource Comparer);
+internal sealed record FieldModel(string Method, string Name, string Type, string Owner, GenericsModel Generics, string TypeArguments, ComparerSource Comparer);
 
 /// <summary>One part of a codec's value: which codec writes it and, for members, its name.</summary>
 /// <param name="Codec">The name of the codec.</param>

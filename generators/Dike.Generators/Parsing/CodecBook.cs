@@ -17,7 +17,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private const int LongestName = 200;
 
     /// <summary>What the methods that all codecs share read and write: a type of such a name gets a number.</summary>
-    private static readonly HashSet<string> SharedNames = new(StringComparer.Ordinal) { "Text", "Bytes", "Number", "Raw", "Flag", "Sorted" };
+    private static readonly HashSet<string> SharedNames = new(StringComparer.Ordinal) { "Text", "Bytes", "Number", "Raw", "Flag", "Sorted", "BrokenText" };
 
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly Dictionary<ITypeSymbol, Entry> _bySymbol = new(SymbolEqualityComparer.Default);
@@ -67,6 +67,17 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         }
 
         return new(_entries.Values.Select(ToModel).OrderBy(codec => codec.Name, StringComparer.Ordinal));
+    }
+
+    /// <summary>
+    /// Other names are put together from it, and must not become those of another type: an underscore parts it from the member in that of an accessor, and some verbs go on in words that a type may begin with.
+    /// </summary>
+    private static string ReadableNameOf(ITypeSymbol type)
+    {
+        string name = TypeNames.ForMethod(type).Replace("_", "");
+        return name.Length == 0 || name.StartsWith("EntriesOf", StringComparison.Ordinal) || name.StartsWith("ViewOr", StringComparison.Ordinal) ? "Type" + Shortened(name) : Shortened(name);
+
+        static string Shortened(string name) => name.Length > LongestName ? name.Remove(LongestName) : name;
     }
 
     private Entry AddEntry(ITypeSymbol type)
@@ -187,11 +198,19 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             levels.Push(level);
         }
 
+        ITypeParameterSymbol[] parameters = [.. levels.SelectMany(level => level.OriginalDefinition.TypeParameters)];
+        string method = "In";
+        while (Array.Exists(parameters, parameter => parameter.Name == method))
+        {
+            method += "_";
+        }
+
         return new FieldModel(
+            method,
             member.Field?.Name ?? member.ForeignField!,
             TypeNames.ForCodec(declared is IPropertySymbol property ? property.Type : ((IFieldSymbol)declared).Type),
             TypeNames.ForCodec(declared.ContainingType),
-            TypeNames.Declare([.. levels.SelectMany(level => level.OriginalDefinition.TypeParameters)]),
+            TypeNames.Declare(parameters),
             TypeNames.InBrackets([.. levels.SelectMany(level => level.TypeArguments)]),
             comparer);
     }
@@ -229,7 +248,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 
         public TypeShape Shape { get; } = shape;
 
-        public string ReadableName { get; } = TypeNames.ForMethod(shape.Type) is var name && name.Length > LongestName ? name.Remove(LongestName) : name;
+        public string ReadableName { get; } = ReadableNameOf(shape.Type);
 
         public string Name { get; set; } = "";
 

@@ -7,10 +7,14 @@ namespace Dike.Generators.Parsing;
 /// <summary>Spells the default value of a parameter so that interface and client can repeat it.</summary>
 internal static class DefaultValues
 {
-    /// <summary>The value as source text, or null if the parameter has no default.</summary>
+    /// <summary>Whether it has a default that can stand behind an equals sign. Attributes can give others: a date, or a constant that an operator converts.</summary>
+    public static bool Has(IParameterSymbol parameter) => parameter.HasExplicitDefaultValue
+        && (parameter.ExplicitDefaultValue is null || WithoutNullable(parameter.Type) is { TypeKind: TypeKind.Enum } or { SpecialType: not (SpecialType.None or SpecialType.System_DateTime) });
+
+    /// <summary>The value as source text, or null if the parameter has no such default.</summary>
     public static string? Of(IParameterSymbol parameter)
     {
-        if (!parameter.HasExplicitDefaultValue)
+        if (!Has(parameter))
         {
             return null;
         }

@@ -30,12 +30,12 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
     public IEnumerable<HandlerModel> Parse(IEnumerable<HandlerShape> handlers)
     {
         HandlerShape[] shown = [.. WithoutTwins([.. handlers.Where(handler => handler.Problem != HandlerProblem.DuplicateClientMethod && !handler.ClientTypes.Any(IsUnknown))])];
-        HandlerShape[] withDefaults = Array.FindAll(shown, handler => handler.WireParameters.Any(parameter => parameter.HasExplicitDefaultValue));
+        HandlerShape[] withDefaults = Array.FindAll(shown, handler => handler.WireParameters.Any(DefaultValues.Has));
         return shown.Select(handler => ToModel(handler, withDefaults.Any(other => IsLongerOverload(other, handler))));
     }
 
     private static bool IsLongerOverload(HandlerShape longer, HandlerShape handler) =>
-        longer.ClientMethod == handler.ClientMethod && longer.WireParameters.ElementAtOrDefault(handler.WireParameters.Length) is { HasExplicitDefaultValue: true };
+        longer.ClientMethod == handler.ClientMethod && longer.WireParameters.ElementAtOrDefault(handler.WireParameters.Length) is { } next && DefaultValues.Has(next);
 
     /// <summary>Another generator may yet declare it. Then no analyzer sees a fault, and a stub would let a build pass whose calls can only throw.</summary>
     private static bool IsUnknown(ITypeSymbol type) =>
@@ -64,6 +64,7 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
         ITypeParameterSymbol { DeclaringMethod: { } method } => ArityOf(method) > 0,
         INamedTypeSymbol { IsFileLocal: false, TypeKind: not TypeKind.Error } named =>
             SymbolNames.IsVisibleIn(compilation, type)
+            && !SymbolNames.IsBehindAlias(compilation, named)
             && named.TypeArguments.All(IsSpellable)
             && (named.ContainingType is null || IsSpellable(named.ContainingType)),
         _ => false,
@@ -113,8 +114,8 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
         ITypeSymbol type = NullableIf(parameter.Type, SymbolNames.HasAttribute(parameter, KnownNames.AllowNull));
 
         // Only an attribute can give a default to a parameter in front of one that has none.
-        bool hasDefault = parameter.HasExplicitDefaultValue
-            && ((IMethodSymbol)parameter.ContainingSymbol).Parameters.Skip(parameter.Ordinal).All(later => later.HasExplicitDefaultValue || HandlerShape.IsContext(later));
+        bool hasDefault = DefaultValues.Has(parameter)
+            && ((IMethodSymbol)parameter.ContainingSymbol).Parameters.Skip(parameter.Ordinal).All(later => DefaultValues.Has(later) || HandlerShape.IsContext(later));
         return new ParameterModel(
             TypeNames.Identifier(parameter.Name),
             Spell(valid ? type : StubTypeOf(parameter)),

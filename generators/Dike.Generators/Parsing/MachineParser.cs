@@ -59,7 +59,7 @@ internal static class MachineParser
             CanBeNamed(type, compilation),
             valid)
         {
-            HasOrdinaryOnRestored = machine.HasOrdinaryOnRestored,
+            HasOwnOnRestored = machine.HasOwnOnRestored,
             NeedsTrialImport = isTried,
             ExportMayVary = isTried && TrialImports.MayVary(machine),
         };

@@ -37,5 +37,6 @@ internal static class KnownNames
 
     /// <summary>The class that it puts inside a machine, for what may touch private members and types.</summary>
     public const string PrivateClass = "DikeState";
+    public const string OnRestored = "OnRestored";
     public const string CancellationToken = "System.Threading.CancellationToken";
 }

@@ -17,6 +17,10 @@ internal static class MachineLevels
         }
     }
 
+    /// <summary>The method that runs behind a restore: the machine's own, or else the one that it inherits. Null if there is none.</summary>
+    public static IMethodSymbol? OnRestoredOf(INamedTypeSymbol machine) => Of(machine).SelectMany(level => level.GetMembers(KnownNames.OnRestored)).OfType<IMethodSymbol>().FirstOrDefault(method =>
+        method is { Parameters.IsEmpty: true, Arity: 0, IsStatic: false } && (method.DeclaredAccessibility != Accessibility.Private || SymbolEqualityComparer.Default.Equals(method.ContainingType, machine)));
+
     /// <summary>Why a machine cannot derive from what it does; null if it can.</summary>
     public static string? FindProblem(INamedTypeSymbol machine)
     {

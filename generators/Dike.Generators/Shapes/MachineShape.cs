@@ -19,6 +19,7 @@ internal enum MachineProblem
     NoEmptyConstructor,
     HiddenState,
     ReservedName,
+    OnRestoredTaken,
     WireName,
     ClientName,
     ClientNameTaken,
@@ -94,9 +95,12 @@ internal sealed class MachineShape
     /// <summary>Whether it has fields that are no members of the state.</summary>
     public bool HasOtherFields => MachineLevels.Of(Type).SelectMany(level => level.GetMembers()).Count(member => member is IFieldSymbol { IsStatic: false }) > State.Length;
 
-    /// <summary>Whether its <c>OnRestored</c> is an ordinary method, which is called as the partial one would be.</summary>
-    public bool HasOrdinaryOnRestored => Type.GetMembers("OnRestored").Any(member => member is IMethodSymbol { Parameters.IsEmpty: true, Arity: 0, IsStatic: false }
-        && member.DeclaringSyntaxReferences.All(reference => reference.GetSyntax() is MethodDeclarationSyntax method && !method.Modifiers.Any(SyntaxKind.PartialKeyword)));
+    /// <summary>Whether no partial <c>OnRestored</c> can be declared: it has or inherits an ordinary one, which is called in its place, or has something else of that name, which is a fault.</summary>
+    public bool HasOwnOnRestored => MisusesOnRestored || (MachineLevels.OnRestoredOf(Type) is { } found && (!SymbolEqualityComparer.Default.Equals(found.ContainingType, Type)
+        || found.DeclaringSyntaxReferences.All(reference => reference.GetSyntax() is MethodDeclarationSyntax method && !method.Modifiers.Any(SyntaxKind.PartialKeyword))));
+
+    private bool MisusesOnRestored =>
+        Type.Name == KnownNames.OnRestored || Type.GetMembers(KnownNames.OnRestored).Any(member => member is not IMethodSymbol or IMethodSymbol { IsStatic: true, Parameters.IsEmpty: true, Arity: 0 });
 
     public static MachineShape Of(INamedTypeSymbol type, AttributeData attribute, Compilation compilation)
     {
@@ -133,6 +137,7 @@ internal sealed class MachineShape
             _ when HasHiddenState() => MachineProblem.HiddenState,
             _ when !HasEmptyConstructor() => MachineProblem.NoEmptyConstructor,
             _ when Type.Name == KnownNames.PrivateClass || !Type.GetMembers(KnownNames.PrivateClass).All(IsGenerated) => MachineProblem.ReservedName,
+            _ when MisusesOnRestored => MachineProblem.OnRestoredTaken,
             _ when !WireNames.IsLegal(WireName) => MachineProblem.WireName,
             _ when !SyntaxFacts.IsValidIdentifier(ClientName) => MachineProblem.ClientName,
             _ when TakenName is not null => MachineProblem.ClientNameTaken,

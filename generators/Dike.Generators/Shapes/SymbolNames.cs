@@ -28,6 +28,11 @@ internal static class SymbolNames
     /// <summary>Whether all of the assembly can name a symbol. The compiler goes through all references to answer that, so it is not asked where the answer is plain.</summary>
     public static bool IsVisibleIn(Compilation compilation, ISymbol symbol) => IsPublic(symbol) || compilation.IsSymbolAccessibleWithin(symbol, compilation.Assembly);
 
+    /// <summary>Whether only an <c>extern alias</c> leads to the type, so that no name that begins with <c>global::</c> does.</summary>
+    public static bool IsBehindAlias(Compilation compilation, INamedTypeSymbol type) =>
+        type is { SpecialType: SpecialType.None, ContainingAssembly: { } assembly } && !SymbolEqualityComparer.Default.Equals(assembly, compilation.Assembly)
+        && compilation.GetCompilationNamespace(type.ContainingNamespace)?.ConstituentNamespaces.Contains(type.ContainingNamespace, SymbolEqualityComparer.Default) != true;
+
     /// <summary>An editor sees all of another project, a build only what it could name and what is virtual. What goes into the contract must not depend on who looks.</summary>
     public static bool IsSeenByBuilds(ISymbol member, IAssemblySymbol own) => member.IsVirtual || member.IsOverride || member.DeclaredAccessibility switch
     {

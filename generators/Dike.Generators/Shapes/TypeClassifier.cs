@@ -108,7 +108,7 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         }
 
         TypeShape shape = Classify(type);
-        generics = type is INamedTypeSymbol { IsGenericType: false } ? 0 : generics + 1;
+        generics = type is INamedTypeSymbol named && (!named.IsGenericType || search.Generics.Add(named.OriginalDefinition)) ? 0 : generics + 1;
         string? problem = shape.Problem ?? FindPrivatePart(shape);
         if (problem is null && inState && IsUnknownInState(shape))
         {
@@ -162,6 +162,11 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
             return TypeShape.Unsupported(type, "it is unknown, not accessible from generated code, or no value");
         }
 
+        if (SymbolNames.IsBehindAlias(compilation, type))
+        {
+            return TypeShape.Unsupported(type, "only an extern alias leads to it, which generated code does not use; add 'global' to the aliases of the reference");
+        }
+
         if (type.EnumUnderlyingType is { } underlying)
         {
             return TypeShape.Of(type, TypeForm.Enum, underlying);
@@ -201,5 +206,8 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         public HashSet<ITypeSymbol> InState { get; } = new(SymbolEqualityComparer.Default);
 
         public HashSet<ITypeSymbol> Sent { get; } = new(SymbolEqualityComparer.Default);
+
+        /// <summary>Without their arguments. There are only so many, so a way without end soon meets no new one.</summary>
+        public HashSet<ITypeSymbol> Generics { get; } = new(SymbolEqualityComparer.Default);
     }
 }

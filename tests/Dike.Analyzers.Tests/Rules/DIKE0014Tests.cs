@@ -19,6 +19,7 @@ public sealed class DIKE0014Tests
     [InlineData("[StateMachine(\"no good\")] public partial class {|DIKE0014:M|} { [Command] public void A() { } }")]
     [InlineData("[StateMachine(MinVersion = 2)] public partial class {|DIKE0014:M|} { [Command] public void A() { } }")]
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|} { public List<int> DikeState { get; } = []; [Command] public void A() { } }")]
+    [InlineData("[StateMachine] public partial class {|DIKE0014:M|} { public bool OnRestored { get; set; } [Command] public void A() { } }")]
     [InlineData("[StateMachine] public partial class {|DIKE0014:DikeState|} { public int N { get; set; } [Command] public void A() { } }")]
     [InlineData("public interface IM { } [StateMachine] public partial class {|DIKE0014:M|} { [Command] public void A() { } }")]
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|} : ISnapshotState<int>, ISnapshotState<long> { [Command] public void A() { } public int Export() => 1; public void Import(int n) { } long ISnapshotState<long>.Export() => 1; void ISnapshotState<long>.Import(long n) { } }")]

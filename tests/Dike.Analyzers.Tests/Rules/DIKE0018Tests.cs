@@ -14,6 +14,17 @@ public sealed class DIKE0018Tests
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members);
 
     [Theory]
+    [InlineData("private", "")]
+    [InlineData("protected virtual", "protected override void OnRestored() { }")]
+    public Task Member_ThatOnlyAnOnRestoredRebuildsWhichDoesNotRun_IsFlagged(string modifiers, string own) => Shop.FlagsAsync(
+        "DIKE0018",
+        $"}} public abstract class Base {{ public int N; [Transient] int next; [Command] public void A() => N = ++next; {modifiers} void OnRestored() => next = N; }} [StateMachine] public partial class [|Heir|] : Base {{ {own}");
+
+    [Fact]
+    public Task Member_ThatAnInheritedOnRestoredRebuilds_IsQuiet() => Shop.IsQuietAsync(
+        "} public abstract class Base { public int N; [Transient] int next; [Command] public void A() => N = ++next; protected void OnRestored() => next = N; } [StateMachine] public partial class Heir : Base {");
+
+    [Theory]
     [InlineData("index[id] = n;", "index.TryGetValue(id, out int n) ? n : 0")]
     [InlineData("if (!index.ContainsKey(id)) index.Add(id, n);", "index[id]")]
     [InlineData("index.TryAdd(id, n);", "index.GetValueOrDefault(id)")]

@@ -16,6 +16,7 @@ public sealed class DIKE0062Tests
     [InlineData(Restored + "partial void OnRestored() => open.ForEach(order => [|order.Grow()|]);")]
     [InlineData("} public abstract class Base : ISnapshotState<int> { public abstract int Export(); public void Import(int given) { } } "
         + "[StateMachine] public partial class Heir : Base { int exports; public override int Export() => [|exports++|];")]
+    [InlineData("} public abstract class Base { public int N; protected void OnRestored() => [|N++|]; } [StateMachine] public partial class Heir : Base {")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0062", members);
 
     [Theory]
@@ -25,5 +26,7 @@ public sealed class DIKE0062Tests
     [InlineData(Own + "public int[] Export() { List<int> copy = [.. all]; copy.Sort(); return [.. copy]; }")]
     [InlineData(Restored + "[field: Transient] int Sum { get; set; } partial void OnRestored() => Sum = numbers.Sum();")]
     [InlineData(Restored + "[Transient] Action? changed; void Count() => count++; partial void OnRestored() { changed += Count; changed += () => numbers.Clear(); }")]
+    [InlineData("} public abstract class Base { public int N; protected void OnRestored() => N = 1; } "
+        + "[StateMachine] public partial class Heir : Base, ISnapshotState<int> { public int Export() => 0; public void Import(int given) { }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

@@ -140,14 +140,15 @@ public sealed class GetOnlyMemberTests
         """
         record T(List<Uri> All)
         {
-            static IEnumerable<string> Texts(int length) => length == 0 ? [""] : Texts(length - 1).SelectMany(text => " /\\:|a%\0\u0001".Select(letter => text + letter));
-            public static List<Uri> Make() => [.. from length in Enumerable.Range(0, 5) from text in Texts(length) from end in new[] { "", "b/c", "://h/ " } from kind in new[] { UriKind.Absolute, UriKind.Relative }
-                                                  let uri = Uri.TryCreate(text + end, kind, out Uri? made) ? made : null where uri is not null select uri];
+            static IEnumerable<string> Texts(int length) => length == 0 ? [""] : Texts(length - 1).SelectMany(text => " /\\:|a%\0\u0001\u0002".Select(letter => text + letter));
+            public static List<Uri> Make() => [.. from length in Enumerable.Range(0, 5) from text in Texts(length) from end in new[] { "", "b/c", "://h/ ", "41/M%C3%BC" } from kind in new[] { UriKind.Absolute, UriKind.Relative }
+                                                  from uri in Uri.TryCreate(text + end, kind, out Uri? made) ? new[] { made, new Uri(text + end, kind) } : [] select uri];
         }
         """,
         "new(T.Make())",
         "",
-        "t.All.Zip(T.Make()).All(pair => pair.First == pair.Second && pair.First.IsAbsoluteUri == pair.Second.IsAbsoluteUri && (pair.First.OriginalString == pair.Second.OriginalString || (pair.Second.IsAbsoluteUri && pair.Second.IsFile)))");
+        "t.All.Zip(T.Make()).All(pair => pair.First == pair.Second && pair.First.IsAbsoluteUri == pair.Second.IsAbsoluteUri && "
+        + "((pair.First.OriginalString, pair.First.ToString()) == (pair.Second.OriginalString, pair.Second.ToString()) || (pair.Second.IsAbsoluteUri && pair.Second.IsFile)))");
 
     [Fact]
     public void Import_MemoryThatNobodyHasAssigned_IsStillTheDefault() => AssertRestored("record struct T(int Id, ReadOnlyMemory<byte> Salt);", "new(1, default)", "", "t == new T(1, default)");

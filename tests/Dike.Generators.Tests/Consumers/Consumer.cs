@@ -130,6 +130,13 @@ internal sealed class Consumer
         return Load(Compile(later ?? library).WithAssemblyName("Library"), project._output);
     }
 
+    /// <summary>A project that has a library under these aliases.</summary>
+    public static Consumer WithAliases(string source, string library, params string[] aliases)
+    {
+        using MemoryStream reference = Emit(Compile(library).WithAssemblyName("Library"));
+        return Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference).WithAliases(aliases)));
+    }
+
     /// <summary>As <see cref="Load()"/>, with a library in C# 7.3, as one for .NET Standard is.</summary>
     public static Assembly LoadWithOldLibrary(string source, string library)
     {

@@ -177,6 +177,19 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     }
 
     [Theory]
+    [InlineData("Last = rows[0];", false)]
+    [InlineData("_ = rows.Count;", true)]
+    public void Command_OfAMachineThatInheritsOnRestored_IsProvenOnlyIfThatIs(string restoring, bool isProven)
+    {
+        Consumer consumer = ProvenProject.Of(Consumer.Compile($$"""
+            public abstract class Base { protected readonly List<int[]> rows = []; public int[]? Last; protected void OnRestored() { {{restoring}} } }
+            [StateMachine] public partial class M : Base { [Command] public void Do() { } }
+            """));
+
+        Assert.Equal(isProven, IsProven(MachineProbe.Of(consumer.Load(), "M"), "Do"));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Mark_CountsOnlyOnItsCommand_AndWhereTheAnalyzersRun(bool isAnalyzed)
