@@ -167,11 +167,11 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     }
 
     /// <summary>
-    /// The check for the next build; null if that applies nothing again, or something waits: that may be a skip, which counts ahead of its turn. MemoryPack may write one state as different bytes, and does so once a type has a member more.
+    /// The check for the next build; null if that applies nothing again, or the state is about to be made anew. MemoryPack may write one state as different bytes, and does so once a type has a member more.
     /// </summary>
     /// <param name="budget">See <see cref="ReplayCheck.Of"/>.</param>
     public ReplayCheck? MakeCheck(ref long budget) =>
-        applier.Applied > (replica.Snapshot?.Slot ?? Slot.None) && IsCurrent && !applier.Contract.HasPackables && budget > (replica.Snapshot?.Bytes ?? 0)
+        applier.Applied > (replica.Snapshot?.Slot ?? Slot.None) && !_rebuild.IsWaiting && !applier.Contract.HasPackables && budget > (replica.Snapshot?.Bytes ?? 0)
             ? ReplayCheck.Of(applier, ref budget)
             : null;
 

@@ -59,7 +59,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
     /// <summary>Opens the journal, recovers every group's state from it, and makes the shard; nothing runs yet.</summary>
     /// <exception cref="DikeStorageException">The journal is damaged, belongs to another node, or cannot be read.</exception>
     /// <exception cref="DikeConfigurationException">This build would misread the data, or change what its commands came to.</exception>
-    public static MemberRuntime Open(NodeParts parts, ClusterMembership membership, Action<Exception, bool> onFailed)
+    /// <exception cref="OperationCanceledException">The start was given up while a new build was checked.</exception>
+    public static MemberRuntime Open(NodeParts parts, ClusterMembership membership, Action<Exception, bool> onFailed, CancellationToken cancellationToken)
     {
         var identity = new StoreIdentity(membership.FoundedAs, parts.Files.Identity.Name, parts.Files.Identity.Incarnation);
         NodeStore? store = null;
@@ -85,7 +86,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
             // First what notes nothing: a build that is refused leaves no trace.
             var checks = new ReplayChecks(parts.Files.Directory, identity.NodeName, parts.Options.StateMachines, parts.Logger);
-            checks.Admit(recovered, snapshots);
+            checks.Admit(recovered, snapshots, cancellationToken);
             new StoredContracts(parts.Files.Directory, identity.NodeName, parts.Options.StateMachines, machine => SnapshotCheck.MayHaveOneOf(machine, snapshots, recovered), parts.Logger).Admit();
             store.Start(records, position => parts.Queue.Post(new PositionSynced(position)), error => onFailed(error, true));
             return Make(parts, membership, store, snapshots, checks, recovered, onFailed);
@@ -95,7 +96,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             store?.Abandon();
             throw Refusal.Storage($"The data in '{parts.Files.Directory.Location}' cannot be used: {error.Message}", error);
         }
-        catch (DikeConfigurationException)
+        catch (Exception error) when (error is DikeConfigurationException or OperationCanceledException)
         {
             store?.Abandon();
             throw;

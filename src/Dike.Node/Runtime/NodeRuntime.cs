@@ -76,7 +76,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             files = NodeFiles.Open(options);
             runtime = new NodeRuntime(options, files, listener);
             await runtime.OutliveGrantsAsync(cancellationToken).ConfigureAwait(false);
-            runtime.Begin();
+            runtime.Begin(cancellationToken);
             return runtime;
         }
         catch
@@ -120,11 +120,11 @@ internal sealed class NodeRuntime : IAsyncDisposable
         }
     }
 
-    private void Begin()
+    private void Begin(CancellationToken cancellationToken)
     {
         if (_files.Membership is { } known)
         {
-            if (TryJoin(known) is { } damage)
+            if (TryJoin(known, cancellationToken) is { } damage)
             {
                 _joining = JoinLaterAsync(() => RepairAsync(known, damage));
             }
@@ -135,7 +135,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             var alone = new ClusterMembership(Guid.NewGuid(), _options.Cluster.Name, [new FoundingMember(self.Name, self.Incarnation, new ReplicaId(1))]);
             _files.Found(alone);
             NodeLog.Founded(_parts.Logger, self.Name, alone.ToString());
-            Join(alone);
+            Join(alone, cancellationToken);
         }
         else
         {
@@ -146,15 +146,15 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private async Task JoinFoundedAsync()
     {
         var founder = new Founder(_parts.Local, _files, new SeedPoll(_parts.Local, _parts.Limits), _parts.Logger);
-        Join(await founder.RunAsync(_founding.Token).ConfigureAwait(false));
+        Join(await founder.RunAsync(_founding.Token).ConfigureAwait(false), _founding.Token);
     }
 
     /// <returns>The loss that keeps the node from joining, and that the other members can make good; null if it has joined.</returns>
-    private LogDamagedException? TryJoin(ClusterMembership known)
+    private LogDamagedException? TryJoin(ClusterMembership known, CancellationToken cancellationToken)
     {
         try
         {
-            Join(known);
+            Join(known, cancellationToken);
             return null;
         }
         catch (DikeStorageException refusal) when (known.Members.Length > 1 && refusal.InnerException is LogDamagedException { IsLoss: true } damage)
@@ -168,7 +168,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private async Task RepairAsync(ClusterMembership known, LogDamagedException damage)
     {
         var repair = new JournalRepair(_parts, known);
-        if (await repair.TrySalvageAsync(damage, _founding.Token).ConfigureAwait(false) && TryJoin(known) is null)
+        if (await repair.TrySalvageAsync(damage, _founding.Token).ConfigureAwait(false) && TryJoin(known, _founding.Token) is null)
         {
             return;
         }
@@ -209,11 +209,11 @@ internal sealed class NodeRuntime : IAsyncDisposable
         return parts;
     }
 
-    private void Join(ClusterMembership membership)
+    private void Join(ClusterMembership membership, CancellationToken cancellationToken)
     {
         _parts.RequireWhole();
         _parts.Local.Roster ??= new Roster(_files.Directory, membership, _files.Identity);
-        MemberRuntime member = MemberRuntime.Open(_parts, membership, Fail);
+        MemberRuntime member = MemberRuntime.Open(_parts, membership, Fail, cancellationToken);
         Volatile.Write(ref _member, member);
         // From here on members and clients are let in; what they send waits for the shard. Before the links are dialled, because their greetings name the cluster.
         _parts.Local.Membership = membership;

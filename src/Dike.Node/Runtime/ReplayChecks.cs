@@ -58,8 +58,8 @@ internal sealed class ReplayChecks
     }
 
     /// <summary>Tries the checks that another build has made. The same one is never refused: a restart must not depend on that.</summary>
-    /// <exception cref="DikeConfigurationException">One fails.</exception>
-    public void Admit(IReadOnlyDictionary<GroupId, RecoveredState> logs, ISnapshotStore snapshots)
+    /// <exception cref="DikeConfigurationException">One fails, or this process cannot see it through.</exception>
+    public void Admit(IReadOnlyDictionary<GroupId, RecoveredState> logs, ISnapshotStore snapshots, CancellationToken cancellationToken)
     {
         foreach (IGrouping<Maker, ReplayCheck> made in ByMaker())
         {
@@ -69,7 +69,7 @@ internal sealed class ReplayChecks
             }
 
             NodeLog.CheckingReplay(_logger, _node, type.Contract.Name, checks.Length);
-            if (Array.Find(checks, check => Fails(check, type, logs[check.Group], snapshots)) is { } failed)
+            if (Array.Find(checks, check => Fails(check, type, logs[check.Group], snapshots, cancellationToken)) is { } failed)
             {
                 throw Refusal.Configuration(
                     $"With this build the commands of {type.Contract.Name} in '{_directory.Location}' come to another state than they did before the node was stopped (group {failed.Group}, through slot {failed.Slot}): "
@@ -105,13 +105,20 @@ internal sealed class ReplayChecks
         }
     }
 
-    private static bool Fails(ReplayCheck check, MachineType type, RecoveredState log, ISnapshotStore snapshots)
+    private bool Fails(ReplayCheck check, MachineType type, RecoveredState log, ISnapshotStore snapshots, CancellationToken cancellationToken)
     {
         try
         {
-            return check.Fails(type, log, SnapshotRecovery.Load(snapshots, check.Group, log.Snapshot, type));
+            return check.Fails(type, log, SnapshotRecovery.Load(snapshots, check.Group, log.Snapshot, type), cancellationToken);
         }
-        catch (Exception error) when (error is LogDamagedException || HandlerFailure.IsOfTheProcess(error))
+        catch (Exception error) when ((error is GroupHaltedException ? error.InnerException : error) is { } cause && ProcessFailure.Is(cause))
+        {
+            // A lack of memory may pass, and the replica would then apply unchecked what could not be applied here.
+            throw Refusal.Configuration(
+                $"This build could not be checked against the commands of {type.Contract.Name} in '{_directory.Location}' (group {check.Group}): {cause.Message.TrimEnd('.')}. Nothing was changed. "
+                + $"Start it again, or the build that ran before. To start unchecked, delete '{_directory.DocumentPath(DocumentName)}'.");
+        }
+        catch (Exception error) when (error is LogDamagedException or GroupHaltedException)
         {
             // The replica meets the same when it is opened, says so, and serves nobody.
             return false;

@@ -122,8 +122,22 @@ public sealed class ReplayCheckTests
     }
 
     [Fact]
-    public async Task Start_Refused_LetsGoOfTheStore()
+    public async Task Start_CheckRunsOutOfMemory_IsRefused()
     {
+        await using TestCluster cluster = await StartAsync(1);
+        await StopAsync(cluster, machines => machines.Add<StarvedPurse>());
+
+        DikeConfigurationException refused = await Assert.ThrowsAsync<DikeConfigurationException>(cluster.StartAllAsync);
+
+        Assert.Matches("could not be checked against the commands of Purse .*: no room. Nothing was changed", refused.Message);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Start_RefusedOrCancelled_LetsGoOfTheStore(bool isCancelled)
+    {
+        using var giveUp = new CancellationTokenSource();
         await using TestCluster cluster = await StartAsync(1);
         await StopAsync(cluster, machines => machines.Add<GreedyPurse>());
         DikeNodeOptions options = cluster.OptionsOf(0);
@@ -131,10 +145,15 @@ public sealed class ReplayCheckTests
         options.OpenStore = (directory, identity, logger) =>
         {
             NodeStore store = NodeStore.OpenJournal(directory, identity, logger);
+            if (isCancelled)
+            {
+                giveUp.Cancel();
+            }
+
             return store with { Abandon = store.Abandon + (() => isAbandoned = true) };
         };
 
-        await Assert.ThrowsAsync<DikeConfigurationException>(() => DikeNode.StartAsync(options));
+        await Assert.ThrowsAsync(isCancelled ? typeof(OperationCanceledException) : typeof(DikeConfigurationException), () => DikeNode.StartAsync(options, giveUp.Token));
 
         Assert.True(isAbandoned);
     }

@@ -61,21 +61,26 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
         }
     }
 
-    /// <summary>Whether a log has all that lies between its snapshot and the slot.</summary>
-    public bool CanReplay(RecoveredState log) => log.Log.TakeWhile(batch => batch.Lost is null).Any(batch => batch.Last == Slot);
+    /// <summary>
+    /// Whether a log has all that lies between its snapshot and the slot, and takes none of it back later: the states may or may not have had a command that is skipped behind the slot,
+    /// and the new build need not run it as the old one did.
+    /// </summary>
+    public bool CanReplay(RecoveredState log) => log.Log.TakeWhile(batch => batch.Lost is null).Any(batch => batch.First <= Slot && Slot <= batch.Last)
+        && !log.Log.Any(batch => batch.First > Slot && batch.Lost is null && BatchCodec.SkippedSlot(batch) <= Slot);
 
     /// <summary>Applies a log through the slot, aside: nothing of it leaves, and no delegate runs.</summary>
     /// <param name="type">The machine of the new build.</param>
     /// <param name="log">A log that <see cref="CanReplay"/>.</param>
     /// <param name="state">What it starts behind, or null.</param>
+    /// <param name="cancellationToken">Ends it between two batches.</param>
     /// <returns>Whether that comes to another state. Not if the build lacks a version: its replica says so.</returns>
     /// <exception cref="GroupHaltedException">The build cannot apply the log.</exception>
-    public bool Fails(MachineType type, RecoveredState log, RestoredState? state)
+    public bool Fails(MachineType type, RecoveredState log, RestoredState? state, CancellationToken cancellationToken)
     {
         Invariant.Require(CanReplay(log), $"slot {Slot} of a log through {log.Last}");
         var applier = new Applier(new GroupDescription(Group, type.Contract.Name, Partition, [], ReplicaId.None), type, self: default);
         SnapshotRecovery.Restore(applier, state);
-        EntryBatch[] batches = [.. log.Log.TakeWhile(batch => batch.Last <= Slot)];
+        EntryBatch[] batches = [.. log.Log.TakeWhile(batch => batch.First <= Slot)];
         foreach (EntryBatch batch in batches)
         {
             if (BatchCodec.SkippedSlot(batch) is { } skipped)
@@ -86,7 +91,8 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
 
         foreach (EntryBatch batch in batches.TakeWhile(_ => IsSound()))
         {
-            applier.Apply(batch, [], new GroupOutputs());
+            cancellationToken.ThrowIfCancellationRequested();
+            applier.Apply(batch, batch.Last < Slot ? batch.Last : Slot, [], new GroupOutputs());
         }
 
         long unlimited = long.MaxValue;

@@ -13,6 +13,8 @@ public sealed class ReplayCheckTests
     private static readonly MachineType Machine = new MachineType<Ledger>();
     private readonly Caller _caller = new(Now, 1);
 
+    private static CancellationToken Running => TestContext.Current.CancellationToken;
+
     [Theory]
     [InlineData(Ledger.Add, 5, "somekey", false)]
     [InlineData(Ledger.Add, 6, "somekey", true)]
@@ -20,23 +22,37 @@ public sealed class ReplayCheckTests
     [InlineData(Ledger.AppendLater, 5, "somekey", false)]
     [InlineData(Ledger.AppendLater, 6, "somekey", true)]
     public void Fails_OnlyWithAnotherStateKeyOrTimer(uint method, long argument, string key, bool fails) =>
-        Assert.Equal(fails, CheckOf(Batch(1, _caller.Command(method, 5))).Fails(Machine, LogOf(Batch(1, _caller.Command(method, argument, key))), null));
+        Assert.Equal(fails, CheckOf(Batch(1, _caller.Command(method, 5))).Fails(Machine, LogOf(Batch(1, _caller.Command(method, argument, key))), null, Running));
 
     [Fact]
     public void Fails_LogOfAnotherTime_IsNotJudged() =>
-        Assert.False((CheckOf(Batch(1, _caller.Command(Ledger.Add, 5))) with { LogTime = Now - 1 }).Fails(Machine, LogOf(Batch(1, _caller.Command(Ledger.Add, 6))), null));
+        Assert.False((CheckOf(Batch(1, _caller.Command(Ledger.Add, 5))) with { LogTime = Now - 1 }).Fails(Machine, LogOf(Batch(1, _caller.Command(Ledger.Add, 6))), null, Running));
 
     [Fact]
-    public void Fails_SkipCountsOnlyIfItLiesBeforeTheSlot()
+    public void Fails_SkipCountsIfItLiesBeforeTheSlot_AndVoidsTheCheckFromBehindIt()
     {
         EntryBatch[] log = [Batch(1, _caller.Command(Ledger.Add, 5)), Batch(2, LogEntry.Skip(1)), Batch(3, _caller.Command(Ledger.Add, 1))];
         Applier skipping = Make();
         skipping.Skipped.Learn(Slot.First, new Slot(2), Slot.None);
         ReplayCheck behind = CheckOf(skipping, log);
 
-        Assert.False(CheckOf(log[0]).Fails(Machine, LogOf(log), null));
-        Assert.False(behind.Fails(Machine, LogOf(log), null));
-        Assert.True(behind.Fails(Machine, LogOf(log[0], log[1], Batch(3, _caller.Command(Ledger.Add, 2))), null));
+        Assert.False(CheckOf(log[0]).CanReplay(LogOf(log)));
+        Assert.True(CheckOf(log[0]).CanReplay(LogOf(log[0], Batch(2, _caller.Command(Ledger.Add, 1)), Batch(3, LogEntry.Skip(2)))));
+        Assert.False(behind.Fails(Machine, LogOf(log), null, Running));
+        Assert.True(behind.Fails(Machine, LogOf(log[0], log[1], Batch(3, _caller.Command(Ledger.Add, 2))), null, Running));
+    }
+
+    [Theory]
+    [InlineData(5, 2, false)]
+    [InlineData(6, 1, true)]
+    public void Fails_CheckWithinABatch_GoesByTheCommandsThroughItsSlot(long first, long second, bool fails)
+    {
+        Applier applier = Make();
+        applier.Apply(Batch(1, Add(5), Add(1)), Slot.First, [], new GroupOutputs());
+
+        Assert.Equal(fails, CheckOf(applier, []).Fails(Machine, LogOf(Batch(1, Add(first), Add(second))), null, Running));
+
+        LogEntry Add(long amount) => LogEntry.Command(_caller.Command(Ledger.Add, amount), new Holder(101, 1));
     }
 
     [Fact]
@@ -77,5 +93,6 @@ public sealed class ReplayCheckTests
 
     private static EntryBatch Batch(long slot, Call call) => Batch(slot, LogEntry.Command(call, new Holder(101, 1)));
 
-    private static EntryBatch Batch(long slot, LogEntry entry) => new(new Slot(slot), 1, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(3, Now, 42, TimeSpan.FromHours(1).Ticks, 3), [entry]));
+    private static EntryBatch Batch(long slot, params LogEntry[] entries) =>
+        new(new Slot(slot), entries.Length, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(3, Now, 42, TimeSpan.FromHours(1).Ticks, 3), entries));
 }

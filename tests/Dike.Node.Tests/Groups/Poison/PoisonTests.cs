@@ -62,13 +62,13 @@ public sealed class PoisonTests
         Assert.NotNull(node.Core.QuarantineReason);
     }
 
-    /// <summary>Its state may have left out a slot whose skip lies behind the quarantine, where a replay aside does not look.</summary>
+    /// <summary>That is when a new build comes in a hurry.</summary>
     [Fact]
-    public void MakeReplayCheck_WhileSomethingWaits_MakesNone()
+    public void MakeReplayCheck_InQuarantine_IsOfWhatLiesBeforeIt()
     {
         (GroupHarness harness, HarnessNode node, Slot poison) = Quarantined();
         long budget = long.MaxValue;
-        Assert.Null(node.Core.MakeReplayCheck(ref budget));
+        Assert.Equal(poison.Value - 1, node.Core.MakeReplayCheck(ref budget)?.Slot.Value);
 
         node.Skip(poison);
         harness.RunUntil(() => node.Core.QuarantineReason is null && node.Core.Applied == node.Core.Decided);
