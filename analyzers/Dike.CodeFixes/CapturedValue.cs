@@ -1,5 +1,4 @@
 using Dike.Analyzers.Engine;
-using Dike.Analyzers.Order;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -24,7 +23,7 @@ internal sealed record CapturedValue(IOperation Use, string Copy)
         }
 
         // Only what cannot throw is taken along: the delegate may ask first whether there is an item.
-        if (Mutability.CanChange(use.Type) && use.Parent is IMemberReferenceOperation part && (part.Member.IsStored() || part.Member.Name is "Count" or "Length") && !MayBeNull(use))
+        if ((Mutability.CanChange(use.Type) || (Mutability.MayBeView(use.Type) && use.Type!.TypeKind != TypeKind.Interface)) && use.Parent is IMemberReferenceOperation part && (part.Member.IsStored() || part.Member.Name is "Count" or "Length") && !MayBeNull(use))
         {
             return Of(part);
         }
@@ -33,7 +32,7 @@ internal sealed record CapturedValue(IOperation Use, string Copy)
         string? copy = use.Type switch
         {
             { TypeKind: TypeKind.Delegate } or { Name: "IOrderedEnumerable" } => null,
-            var type when !isLazy && !Mutability.CanChange(type) && !(type?.TypeKind == TypeKind.Interface && SequenceTypes.IsCollection(type)) => value,
+            var type when !isLazy && !Mutability.CanChange(type) && !Mutability.MayBeView(type) => value,
             var type when MayBeNull(use) || type.Parts().Any(Mutability.CanChange) => null,
             IArrayTypeSymbol { Rank: 1 } or { Name: "List" or "IEnumerable" or "IList" or "IReadOnlyList" or "IReadOnlyCollection" } => $"[.. {value}]",
             { Name: "Queue" } => $"new({value})",

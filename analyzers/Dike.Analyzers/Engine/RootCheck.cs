@@ -48,7 +48,7 @@ internal sealed class RootCheck
     /// <summary>Whoever queries gets the items in some order, and nothing keeps it. A handler that is async has its one diagnostic for that. A machine's own import can restore references.</summary>
     private bool Concerns(Finding finding) => finding.Fault switch
     {
-        Fault.Order => !_isQuery && !(finding.IsInResult && SequenceTypes.IsSentSorted(_root.TypeOfValue())),
+        Fault.Order => !_isQuery && !(finding is { IsInResult: true, IsInArgument: false } && SequenceTypes.IsSentSorted(_root.TypeOfValue())),
         Fault.Thread => _root is not IMethodSymbol { IsAsync: true } || !_engine.Types.IsHandler(_root),
         Fault.SameObject => !SnapshotShape.MethodsOf(_root.ContainingType).Any(),
         Fault.CommandCall or Fault.DiscardedReply => _engine.Types.IsHandler(_root),

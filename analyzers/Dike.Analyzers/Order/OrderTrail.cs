@@ -19,7 +19,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     private static readonly HashSet<string> StillUnordered =
     [
         "Where", "Select", "SelectMany", "Cast", "OfType", "Distinct", "DistinctBy", "Concat", "Union", "UnionBy", "Except", "ExceptBy", "Intersect", "IntersectBy", "Append", "Prepend",
-        "DefaultIfEmpty", "AsEnumerable", "Reverse", "GroupBy", "CountBy", "Join", "GroupJoin", "ToList", "ToArray", "ToImmutableArray", "ToImmutableList", "Create", "CreateRange", "ToHashSet", "ToDictionary", "ToLookup",
+        "DefaultIfEmpty", "AsEnumerable", "Reverse", "GroupBy", "CountBy", "AggregateBy", "Join", "LeftJoin", "RightJoin", "GroupJoin", "ToList", "ToArray",
+        "ToImmutableArray", "ToImmutableList", "Create", "CreateRange", "ToHashSet", "ToDictionary", "ToLookup",
     ];
 
     private static readonly HashSet<string> ByPosition =
@@ -41,6 +42,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         IConditionalAccessOperation access => Follow(access.Operation == items ? access.WhenNotNull.Descendants().FirstOrDefault(part => part is IConditionalAccessInstanceOperation) ?? access : access, type),
         IPropertyReferenceOperation { Property: { GetMethod: not null, ContainingType.OriginalDefinition.ExtensionParameter: { } receiver } } extension => OfHelper(extension, receiver),
         IPropertyReferenceOperation { Property.Name: "Keys" or "Values" or "UnorderedItems" } part => Follow(part, part.Type),
+        IPropertyReferenceOperation part when IsUnwrapped(part) => Follow(part, part.Type),
         IPropertyReferenceOperation { Property.IsIndexer: true } when SequenceTypes.IsOrderedDictionary(type) => null,
         IPropertyReferenceOperation { Property.IsIndexer: true } or IArrayElementReferenceOperation or IImplicitIndexerReferenceOperation => SequenceTypes.KeepsOrderOfArrival(type) ? OfElement(items.Parent) : null,
         IInvocationOperation call => OfOwnMethod(call),
@@ -51,6 +53,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         IArgumentOperation { Parent: IInvocationOperation call, Parameter: { } parameter } => call.TargetMethod.IsOfFramework() ? OfCall(call, parameter, type) : OfHelper(call, parameter),
         IArgumentOperation { Parent: IObjectCreationOperation creation, Parameter: { } parameter } => OfCreation(creation, parameter, type),
         IIsPatternOperation test => OfPattern(test.Pattern),
+        ISwitchOperation choice => ShownOrder.Worst(choice.Cases.SelectMany(one => one.Clauses).OfType<IPatternCaseClauseOperation>().Select(clause => OfPattern(clause.Pattern))),
         IForEachLoopOperation loop => new OrderedLoop(engine, this, loop).Find(),
         ISpreadOperation { Parent: { } collection } => SequenceTypes.IsSorted(collection.Type) ? null : Follow(collection, collection.Type),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declarator } => OfVariable(declarator.Symbol, items),
@@ -60,7 +63,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         IAssignmentOperation { Target: ILocalReferenceOperation or IParameterReferenceOperation { Parameter.RefKind: RefKind.None } } assignment => OfVariable(assignment.Target.Symbol()!, items),
         IAssignmentOperation assignment => SequenceTypes.KeepsOrderOfArrival(type) && !IsSortedLater(assignment.Target) ? Kept(items) : null,
         IReturnOperation when items.Function() is IAnonymousFunctionOperation { Parent: { } selector } => OfSelected(items, selector.User() as IInvocationOperation),
-        IReturnOperation or ISymbolInitializerOperation => SequenceTypes.KeepsOrderOfArrival(type) ? ShownOrder.At(items, isInResult: items.Parent is IReturnOperation) : null,
+        IReturnOperation or ISymbolInitializerOperation => SequenceTypes.KeepsOrderOfArrival(type) || SequenceTypes.WrapsAList(type) ? ShownOrder.At(items, isInResult: items.Parent is IReturnOperation) : null,
         _ => null,
     };
 
@@ -98,8 +101,16 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         call.Arguments.Select(argument => (argument.Value as IDelegateCreationOperation)?.Target).OfType<IAnonymousFunctionOperation>().FirstOrDefault();
 
     /// <summary>Items that are only looked up: the right side of <c>Except</c>, or of a join on their keys.</summary>
-    private static bool IsLookedUp(IInvocationOperation call, IParameterSymbol parameter) => parameter.Ordinal == 1
-        && (call.TargetMethod.Name is "Except" or "ExceptBy" or "Intersect" or "IntersectBy" || (call.TargetMethod.Name is "Join" or "GroupJoin" && Ties.SelectedBy(call, 3) is { } key && Ties.IsUnique(key)));
+    private static bool IsLookedUp(IInvocationOperation call, IParameterSymbol parameter) => (call.TargetMethod.Name, parameter.Ordinal) switch
+    {
+        ("Except" or "ExceptBy" or "Intersect" or "IntersectBy", 1) => true,
+        ("Join" or "GroupJoin" or "LeftJoin", 1) or ("RightJoin", 0) => Ties.SelectedBy(call, parameter.Ordinal + 2) is { } key && Ties.IsUnique(key) && !Ties.IsForeignKey(key),
+        _ => false,
+    };
+
+    /// <summary>The value of a generic wrapper, such as a result, into which the items were converted. That cannot have sorted them.</summary>
+    private static bool IsUnwrapped(IPropertyReferenceOperation part) =>
+        part.Property.OriginalDefinition.Type is ITypeParameterSymbol && SequenceTypes.WrapsAList(part.Instance?.Type) && SequenceTypes.KeepsOrderOfArrival(part.Type);
 
     /// <summary>The body has made sure that there is no second item.</summary>
     private static bool IsAlone(IOperation? items) => items?.Unconverted() is IPropertyReferenceOperation { Property.Name: "Keys" or "Values" } part
@@ -123,6 +134,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         "Sum" or "Average" => OrderedLoop.IsInexact(call.TargetMethod.Parameters.Last().Type.Parts().LastOrDefault()),
         "Aggregate" when (call.Given("Func") as IDelegateCreationOperation)?.Target.Symbol() is { Name: "Max" or "Min" or "Add" } => false,
         "Aggregate" => LambdaOf(call) is not { Symbol.Parameters: { IsEmpty: false } parameters } fold || !fold.Returns().All(exit => OrderedLoop.Accumulates(exit.ReturnedValue, parameters[0])),
+        "AggregateBy" => call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "func")?.Value is IDelegateCreationOperation { Target: IAnonymousFunctionOperation step }
+            && OrderedLoop.IsInexact(step.Symbol.ReturnType) && !step.Returns().All(exit => OrderedLoop.Accumulates(exit.ReturnedValue, step.Symbol.Parameters[0])),
         _ => LambdaOf(call) is { Symbol.Parameters: { Length: 2 } parameters } && call.TargetMethod.Name is "Select" or "Where" && parameters[1].Type.SpecialType == SpecialType.System_Int32,
     };
 
@@ -160,7 +173,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         "CopyTo" when call.Arguments.FirstOrDefault()?.Value is ILocalReferenceOperation copy => OfVariable(copy.Local, call),
         _ when OrderedLoop.Draining(call) is { } each => new OrderedLoop(engine, this, each).Find(),
         "GetEnumerator" => ShownOrder.At(call, isInResult: call.User() is IReturnOperation),
-        "CopyTo" or "GetAt" or "GetRange" or "IndexOf" or "FindIndex" or "Dequeue" or "TryDequeue" or "Peek" or "TryPeek" or "Pop" or "TryPop" or "TryTake" => ShownOrder.At(call),
+        "CopyTo" or "GetAt" or "GetRange" or "Slice" or "IndexOf" or "FindIndex" or "Dequeue" or "TryDequeue" or "Peek" or "TryPeek" or "Pop" or "TryPop" or "TryTake" => ShownOrder.At(call),
         "Find" or "FindLast" => Kept(call, isSearch: true),
         "ForEach" or "RemoveWhere" when OrderedLoop.OfDelegate(engine, this, call) is { } shown => shown,
         "ForEach" when call.Given("Action") is IDelegateCreationOperation { Target: IMethodReferenceOperation add } && Mutators.Stores(add.Method) && SequenceTypes.KeepsOrderOfArrival(add.Instance?.Type) =>
@@ -175,7 +188,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
             IsLookedUp(call, parameter) ? null : OfQuery(call),
         "AsSpan" => Follow(call, call.Type),
         "Join" or "Concat" or "AppendJoin" or "Serialize" or "SerializeToUtf8Bytes" or "IndexOf" => Kept(call),
-        "AddRange" or "InsertRange" => SequenceTypes.KeepsOrderOfArrival(call.TargetMethod.ContainingType) ? OfAppended(call) : null,
+        "AddRange" or "InsertRange" => SequenceTypes.KeepsOrderOfArrival(call.Subject()!.Type) && (call.Instance is not null || parameter.Ordinal > 0) ? OfAppended(call, call.Instance is null ? call.Subject() : null) : null,
         "UnionWith" when call.Instance is ILocalReferenceOperation set && !SequenceTypes.IsSorted(set.Type) => OfVariable(set.Local, call),
         "With" or "Complete" when SequenceTypes.IsSentSorted(type) => null,
         "With" or "Complete" or "Add" or "TryAdd" or "Enqueue" or "Push" => SequenceTypes.KeepsOrderOfArrival(type) ? ShownOrder.At(call) : null,
@@ -258,15 +271,31 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         }
 
         Tables.Enter(call);
-        ShownOrder? inside = engine.Catalogue.Find(helper) is null && engine.BodyOf(helper).LastOrDefault() is { } body ? OfVariable(parameter.ContainingSymbol is ITypeSymbol ? parameter : helper.Parameters[parameter.Ordinal], body) : null;
-        return Leaving(inside, call);
+        if (engine.Catalogue.Find(helper) is not null || engine.BodyOf(helper).LastOrDefault() is not { } body)
+        {
+            return null;
+        }
+
+        IParameterSymbol items = parameter.ContainingSymbol is ITypeSymbol ? parameter : helper.Parameters[parameter.Ordinal];
+        return Leaving(OfVariable(items, body), call) ?? (call is IInvocationOperation each && CallsBackForEach(body, items) ? OrderedLoop.OfDelegate(engine, this, each) : null);
     }
+
+    /// <summary>A <c>ForEach</c> of the user's own: it runs a delegate that it is given for each item.</summary>
+    private static bool CallsBackForEach(IOperation body, IParameterSymbol items) =>
+        body.Descendants().OfType<IForEachLoopOperation>().Any(loop => loop.Collection.Unconverted().Symbol().IsSame(items)
+            && loop.Body.DescendantsAndSelf().Any(step => step is IInvocationOperation { TargetMethod.MethodKind: MethodKind.DelegateInvoke, Instance: IParameterReferenceOperation, Parent: IExpressionStatementOperation }));
 
     private ShownOrder? OfCreation(IObjectCreationOperation creation, IParameterSymbol parameter, ITypeSymbol? type)
     {
         if (SequenceTypes.IsCollection(creation.Type))
         {
             return SequenceTypes.IsSorted(creation.Type) ? null : Follow(creation, creation.Type);
+        }
+
+        if (creation.Type?.Name == "PriorityQueue" && creation.Subject()?.Unconverted() is IInvocationOperation { TargetMethod.Name: "Select" } pairs
+            && Ties.SelectedBy(pairs) is ITupleOperation { Elements.Length: 2 } pair && Ties.IsUnique(pair.Elements[1].Unconverted()))
+        {
+            return null;
         }
 
         if (creation.Root().Descendants().Any(member => member.Symbol()?.Name == parameter.Name && member.Symbol()!.ContainingType.IsSame(creation.Type) && IsSorted(member)))

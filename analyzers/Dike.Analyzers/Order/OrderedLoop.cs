@@ -95,8 +95,14 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
             trail.OfAppended(operation, entry.Instance),
         IInvocationOperation call when IsLocalTable(call.Instance) && Mutators.Stores(call.TargetMethod) && call.Arguments.Any(DependsOnItem) => trail.OfAppended(call),
         IInvocationOperation call => OfCall(call, call.TargetMethod),
+        IPropertyReferenceOperation { Property.GetMethod: { } getter, Instance: { } owner } read when IsCounting(getter) && IsOutside(owner) && Enter(engine, trail, getter) is { } body =>
+            new OrderedLoop(engine, trail, body, parameter => parameter is null).Find()?.Behind(read),
         _ => null,
     };
+
+    /// <summary><c>long Next => ++last</c>. Other getters are not entered: they are many, and only so many helpers are followed.</summary>
+    private bool IsCounting(IMethodSymbol getter) =>
+        getter.IsOf(engine.Compilation) && engine.BodyOf(getter).Any(body => body.Descendants().Any(step => step is IIncrementOrDecrementOperation { Target: IMemberReferenceOperation, Parent: IReturnOperation }));
 
     private ShownOrder? OfCall(IInvocationOperation call, IMethodSymbol method)
     {
@@ -123,7 +129,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         trail.Tables.Enter(call);
         return Enter(engine, trail, method) is { } helper ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared) { ReturnSkipsItem = GoesOnAfter(call) }.Find(), call) : null;
 
-        bool IsShared(IParameterSymbol? parameter) => !DependsOnItem(parameter is null ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
+        bool IsShared(IParameterSymbol? parameter) => !DependsOnItem(parameter is null or { ContainingSymbol: ITypeSymbol } ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
     }
 
     /// <summary>Only where no way to give up is in sight: the result is dropped, or does no more than decide what an item gets.</summary>
@@ -179,8 +185,10 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
 
     /// <summary>A running number or sum that an item gets, or that ends the loop, is another one for each order. One that is only held against a limit, to give up, is not.</summary>
     private bool IsUsed(IOperation change, IOperation total) =>
-        (change.Parent is not IExpressionStatementOperation && !(total is ILocalReferenceOperation && IsOnlyReasonToLeave(change)))
+        (!IsStatement(change) && !(total is ILocalReferenceOperation && IsOnlyReasonToLeave(change)))
         || (total.Symbol() is { } name && Inside.Any(read => read.Symbol().IsSame(name) && read.Assignment() is null && !change.Contains(read) && IsOutside(read) && !IsOnlyReasonToLeave(read)));
+
+    private static bool IsStatement(IOperation step) => step.Parent is IExpressionStatementOperation || (step.Parent is IConditionalAccessOperation access && access.WhenNotNull == step && IsStatement(access));
 
     /// <summary><c>if (!dirty) dirty = true</c>.</summary>
     private static bool IsOnlySetOnce(ISimpleAssignmentOperation flag) =>
@@ -222,7 +230,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         target is not IDiscardOperation
         && !DependsOnItem(target)
         && !(isShared is not null && target is IParameterReferenceOperation { Parameter.RefKind: RefKind.None } && target.Assignment() is not null)
-        && !target.DescendantsAndSelf().Any(part => part is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver } or IObjectCreationOperation or IConditionalAccessInstanceOperation);
+        && !target.DescendantsAndSelf().Any(part => part is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver } or IObjectCreationOperation
+            || (part is IConditionalAccessInstanceOperation receiver && !(receiver.Accessed() is { } accessed && IsOutside(accessed))));
 
     private bool DependsOnItem(IOperation? value) => value is not null && value.DescendantsAndSelf().Any(part => part switch
     {

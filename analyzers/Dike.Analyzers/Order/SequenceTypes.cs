@@ -25,6 +25,9 @@ internal static class SequenceTypes
     public static bool KeepsOrderOfArrival(ITypeSymbol? type) =>
         Mutability.IsWindow(type) || (type is { Name: not ("Dictionary" or "HashSet") } && IsCollection(type) && (IsOrderedDictionary(type) || !type.OriginalDefinition.AllInterfaces.Prepend(type).Any(PromisesNoOrder)));
 
+    /// <summary>A generic type of the user's around such a collection, as a result is.</summary>
+    public static bool WrapsAList(ITypeSymbol? type) => type is INamedTypeSymbol { Arity: > 0 } && !type.IsOfFramework() && !IsCollection(type) && type.Parts().Any(KeepsOrderOfArrival);
+
     /// <summary>It has an order as a list has, but its indexer takes a key, and appends.</summary>
     public static bool IsOrderedDictionary(ITypeSymbol? type) => type?.Name == "OrderedDictionary";
 

@@ -27,5 +27,6 @@ internal sealed record ShownOrder(ImmutableArray<Step> Steps, bool IsSearch, boo
         {
             Steps = Steps.AddRange(source.Steps),
             IsInResult = IsInResult,
+            IsInArgument = Output is not null,
         };
 }

@@ -38,6 +38,10 @@ internal static class Ties
         rank is IUnaryOperation negated ? IsUnique(negated.Operand)
         : rank is IParameterReferenceOperation or ITupleOperation or { Type: null or { IsReferenceType: true } or { Name: "Guid" } } || IsNamedLikeId(rank);
 
+    /// <summary><c>order.CustomerId</c> of an item that has an <c>Id</c> of its own: several may have the same.</summary>
+    public static bool IsForeignKey(IOperation key) => key is IMemberReferenceOperation { Member.Name: { Length: > 2 } name, Instance.Type: { } item }
+        && name.EndsWith("Id", StringComparison.Ordinal) && item.Levels().Any(level => !level.GetMembers("Id").IsEmpty);
+
     /// <summary>A member that only ever gets <c>++clock</c>, of a field of the machine that is never set back.</summary>
     private static bool IsDealtOut(IOperation rank, DeterminismEngine engine)
     {

@@ -43,6 +43,10 @@ internal static class Captures
             {
                 AddEscape(first, body, areItemsAsked: deep is not null);
             }
+            else
+            {
+                captured.Select(MemberAsked).Where(MayShowState).GroupBy(part => part.Symbol(), SymbolEqualityComparer.Default).ToList().ForEach(same => AddEscape(same.First(), body));
+            }
         }
     }
 
@@ -66,6 +70,17 @@ internal static class Captures
 
         bool Stays(ISymbol item) => aliases.Variables.UsesOf(item, list).All(use => use is IVariableDeclaratorOperation || Mutability.IsOnlyAskedWhatStays(use));
     }
+
+    /// <summary>The last of a chain of stored members.</summary>
+    private static IOperation MemberAsked(IOperation use) => use.User() switch
+    {
+        IMemberReferenceOperation part when part.Member.IsStored() && !Mutability.IsPlain(part.Type) => MemberAsked(part),
+        IConditionalAccessOperation { WhenNotNull: IMemberReferenceOperation { Instance: IConditionalAccessInstanceOperation receiver } } access when access.Operation == use => MemberAsked(receiver),
+        _ => use,
+    };
+
+    /// <summary>A member that is set for good and cannot be changed by its type may still have been given a list of the state.</summary>
+    private static bool MayShowState(IOperation part) => part is IMemberReferenceOperation && Mutability.MayBeView(part.Type) && !part.IsTestedForNull();
 
     private static bool IsCaptured(IOperation use, IOperation function) => use.Kind is OperationKind.LocalReference or OperationKind.ParameterReference && !function.Declares(use.Symbol()!);
 

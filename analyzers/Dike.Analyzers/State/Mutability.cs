@@ -16,6 +16,9 @@ internal static class Mutability
     /// <summary>A struct that shows memory of somebody else.</summary>
     public static bool IsWindow(ITypeSymbol? type) => type is { IsValueType: true, Name: "Span" or "ReadOnlySpan" or "Memory" or "ReadOnlyMemory" or "ArraySegment" } || IsAlternateLookup(type);
 
+    /// <summary>A collection that cannot be changed through this type, but perhaps through another.</summary>
+    public static bool MayBeView(ITypeSymbol? type) => SequenceTypes.IsCollection(type) && (type!.TypeKind == TypeKind.Interface || type.Name.StartsWith("ReadOnly", StringComparison.Ordinal));
+
     /// <summary>Whether anything that a value of the type leads to can be changed in place.</summary>
     public static bool CanChange(ITypeSymbol? type) => !IsPlain(type) && CanChange(type!, new(SymbolEqualityComparer.Default), doArraysCount: true);
 

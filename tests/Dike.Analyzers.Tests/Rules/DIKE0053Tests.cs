@@ -36,6 +36,8 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply A() { Order o = open[1]; Purge(); return [|Mailed(o)|]; } void Purge() => open.RemoveAt(0); static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
     [InlineData("[Command] public Reply A() { Order old = current; current = new(); return [|Mailed(current)|]; } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
     [InlineData("[Command] public Reply<int> A(Order o) { Reply<int> said = Reply.From(reply => [|o|].Amount); open.Add(o); return said; }")]
+    [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); [Command] public Reply A() { var seen = new Seen(name, numbers); return Reply.Done.Then(_ => Console.WriteLine([|seen.All|].Count + seen.All[0])); }")]
+    [InlineData("sealed record Seen(IEnumerable<int> Some); [Command] public Reply A() { Seen? seen = new(numbers.Where(n => n > 0)); return Reply.Done.Then(_ => Console.WriteLine([|seen.Some|].Sum())); }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0053", members);
 
     [Theory]
@@ -74,6 +76,9 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply<int> A() { Order o = open[0]; open.Remove(o); if (o.Amount > 0) { open.Add(o); return 0; } return Reply.From(reply => o.Amount); }")]
     [InlineData("[Command] public Reply A() { Order o = open[0]; Drop(o); return Mailed(o); } void Drop(Order o) => open.Remove(o); static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
     [InlineData("[Command] public Reply<int> A(string id, string why) { Order o = orders[id]; Reset(why); return Reply.From(reply => o.Amount); } void Reset(string why) { orders.Clear(); name = why; }")]
+    [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); [Command] public Reply A() { var seen = new Seen(name, [.. numbers]); return Reply.Done.Then(_ => Console.WriteLine(seen.All.Count)); }")]
+    [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); [Command] public Reply A() { var seen = new Seen(name, numbers); return Reply.Done.Then(_ => Console.WriteLine(seen.Name + (seen.All is null))); }")]
+    [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); Seen last = new(\"\", []); [Command] public Reply A() { Seen seen = last; return Reply.Done.Then(_ => Console.WriteLine(seen.All.Count)); }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]
@@ -95,5 +100,10 @@ public sealed class DIKE0053Tests
         "[Command] public Reply<int> A(string id) { if (!orders.TryGetValue(id, out var o)) return 0; return Reply.From(reply => o.Amount > 0 ? 1 : 2); }",
         "[Command] public Reply<int> A(string id) { if (!orders.TryGetValue(id, out var o)) return 0; var oAmountNow = o.Amount; return Reply.From(reply => oAmountNow > 0 ? 1 : 2); }")]
     [InlineData("[Command] public Reply A(string id) { var o = orders.GetValueOrDefault(id)!; return Reply.Done.Then(reply => { if (!id.StartsWith('a')) return; Console.WriteLine(o.Amount); }); }", null)]
+    [InlineData("[Command] public Reply A() { var view = tags.AsReadOnly(); return Reply.Done.Then(_ => Console.WriteLine(view.Count)); }",
+        "[Command] public Reply A() { var view = tags.AsReadOnly(); var viewCountNow = view.Count; return Reply.Done.Then(_ => Console.WriteLine(viewCountNow)); }")]
+    [InlineData("[Command] public Reply A() { var view = tags.AsReadOnly(); return Reply.Done.Then(_ => Console.WriteLine(view.Contains(\"a\"))); }", null)]
+    [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); [Command] public Reply A() { var seen = new Seen(name, numbers); return Reply.Done.Then(_ => Console.WriteLine(seen.All[0])); }",
+        "sealed record Seen(string Name, IReadOnlyList<int> All); [Command] public Reply A() { var seen = new Seen(name, numbers); IReadOnlyList<int> seenAllNow = [.. seen.All]; return Reply.Done.Then(_ => Console.WriteLine(seenAllNow[0])); }")]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CaptureFixProvider>(members, expected);
 }
