@@ -79,7 +79,7 @@ internal sealed class ReplayChecks
         }
     }
 
-    /// <summary>Writes the document. A group without a new check keeps its old one.</summary>
+    /// <summary>Writes the document. A group without a newer check keeps its old one.</summary>
     /// <param name="make">Exports the states, which may take more memory than there is.</param>
     /// <exception cref="IOException">It could not be written, for another reason than a full disk.</exception>
     public void Save(Func<IReadOnlyList<(string Machine, ReplayCheck Check)>> make)
@@ -87,7 +87,7 @@ internal sealed class ReplayChecks
         try
         {
             IReadOnlyList<(string Machine, ReplayCheck Check)> made = make();
-            foreach ((string machine, ReplayCheck check) in made)
+            foreach ((string machine, ReplayCheck check) in made.Where(one => IsNewest(one.Check)))
             {
                 MachineType type = _machines.Find(machine)!;
                 _byGroup[check.Group.Value] = (new Maker(type.Build, type.Contract.Text), check);
@@ -104,6 +104,10 @@ internal sealed class ReplayChecks
             NodeLog.CheckNotSaved(_logger, _node, error.Message);
         }
     }
+
+    /// <summary>A replica that has stalled, or is stopped early, has applied less than it had before. Fewer slots at a later time are another log, as after a recovery.</summary>
+    private bool IsNewest(ReplayCheck check) =>
+        !_byGroup.TryGetValue(check.Group.Value, out (Maker, ReplayCheck Check) kept) || check.Slot >= kept.Check.Slot || check.LogTime > kept.Check.LogTime;
 
     private bool Fails(ReplayCheck check, MachineType type, RecoveredState log, ISnapshotStore snapshots, CancellationToken cancellationToken)
     {

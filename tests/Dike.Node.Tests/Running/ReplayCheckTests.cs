@@ -11,6 +11,7 @@ public sealed class ReplayCheckTests
     private const int IsChecked = 2119;
     private const int IsNotSaved = 2120;
     private const int IsHalted = 2400;
+    private const int IsStalled = 2413;
 
     private Action<StateMachineCollection> _build = machines => machines.Add<OldPurse>();
 
@@ -87,6 +88,37 @@ public sealed class ReplayCheckTests
         await StopAsync(cluster, machines => machines.Add<GreedyPurse>());
 
         await Assert.ThrowsAsync<DikeConfigurationException>(cluster.StartAllAsync);
+    }
+
+    [Fact]
+    public async Task Start_BehindABuildThatHasStalled_ChecksAsFarAsTheOneBefore()
+    {
+        await using TestCluster cluster = await StartAsync(1);
+        await StopAsync(cluster, machines => machines.Add<HastyPurse>());
+        await cluster.StartAllAsync();
+        await Eventually.TrueAsync(() => cluster.Logs[0].Count(IsStalled) == 1, "the stall");
+
+        await StopAsync(cluster, machines => machines.Add<GreedyPurse>());
+
+        await Assert.ThrowsAsync<DikeConfigurationException>(cluster.StartAllAsync);
+    }
+
+    [Theory]
+    [InlineData(2, 5, true)]
+    [InlineData(1, 5, false)]
+    [InlineData(1, 6, true)]
+    public void Save_ReplacesAnotherCheckUnlessThatGoesFurtherInTheSameLog(long slot, long logTime, bool isReplaced)
+    {
+        using var place = new TemporaryDirectory();
+        using var directory = DataDirectory.Open(place.Path);
+        using var log = new RecordingLoggers();
+        var checks = new ReplayChecks(directory, "a", new StateMachineCollection().Add<OldPurse>(), log.CreateLogger(""));
+        checks.Save(() => [("Purse", new ReplayCheck(new GroupId(1), 0, new Paxos.Slot(2), 5, 1))]);
+        byte[] before = directory.ReadDocument(ReplayChecks.DocumentName)!;
+
+        checks.Save(() => [("Purse", new ReplayCheck(new GroupId(1), 0, new Paxos.Slot(slot), logTime, 2))]);
+
+        Assert.Equal(isReplaced, !before.SequenceEqual(directory.ReadDocument(ReplayChecks.DocumentName)!));
     }
 
     [Fact]
