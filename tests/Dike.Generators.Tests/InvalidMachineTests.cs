@@ -47,6 +47,8 @@ public sealed class InvalidMachineTests
     [InlineData("[StateMachine] public partial class M : ISnapshotState<int>, ISnapshotState<long> { public int Export() => 1; long ISnapshotState<long>.Export() => 1; public void Import(int a) { } public void Import(long a) { } [Command] public int F(int n) => n; }", "SeveralSnapshots")]
     [InlineData("[StateMachine] public partial class M { public bool OnRestored { get; set; } [Command] public int F(int n) => n; }", "OnRestoredTaken")]
     [InlineData("[StateMachine] public partial class M { public static void OnRestored() { } [Command] public int F(int n) => n; }", "OnRestoredTaken")]
+    [InlineData("public abstract class B { public int N; [Command] public void OnRestored() => N++; } [StateMachine] public partial class M : B { [Command] public int F(int n) => n; }", "OnRestoredTaken")]
+    [InlineData("public class N<T> { public N<(T, T)>? Next; } [StateMachine] public partial class M { public N<int>? First; [Command] public int F(int n) => n; }", "StateType")]
     public void Generate_FaultyMachine_StubAndNothingElse(string source, string problem)
     {
         var consumer = Consumer.Of(source, "public static class Usage { public static Task<int> Use(IDikeClient dike) => dike.M(\"k\").FAsync(1); }");

@@ -53,7 +53,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         IArgumentOperation { Parent: IInvocationOperation call, Parameter: { } parameter } => call.TargetMethod.IsOfFramework() ? OfCall(call, parameter, type) : OfHelper(call, parameter),
         IArgumentOperation { Parent: IObjectCreationOperation creation, Parameter: { } parameter } => OfCreation(creation, parameter, type),
         IIsPatternOperation test => OfPattern(test.Pattern),
-        ISwitchOperation choice => ShownOrder.Worst(choice.Cases.SelectMany(one => one.Clauses).OfType<IPatternCaseClauseOperation>().Select(clause => OfPattern(clause.Pattern))),
+        ISwitchOperation choice => ShownOrder.Worst(choice.Cases.SelectMany(one => one.Clauses).Select(clause => clause is IPatternCaseClauseOperation { Pattern: IListPatternOperation list } ? OfPattern(list) : null)),
         IForEachLoopOperation loop => new OrderedLoop(engine, this, loop).Find(),
         ISpreadOperation { Parent: { } collection } => SequenceTypes.IsSorted(collection.Type) ? null : Follow(collection, collection.Type),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declarator } => OfVariable(declarator.Symbol, items),
@@ -63,7 +63,11 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         IAssignmentOperation { Target: ILocalReferenceOperation or IParameterReferenceOperation { Parameter.RefKind: RefKind.None } } assignment => OfVariable(assignment.Target.Symbol()!, items),
         IAssignmentOperation assignment => SequenceTypes.KeepsOrderOfArrival(type) && !IsSortedLater(assignment.Target) ? Kept(items) : null,
         IReturnOperation when items.Function() is IAnonymousFunctionOperation { Parent: { } selector } => OfSelected(items, selector.User() as IInvocationOperation),
-        IReturnOperation or ISymbolInitializerOperation => SequenceTypes.KeepsOrderOfArrival(type) || SequenceTypes.WrapsAList(type) ? ShownOrder.At(items, isInResult: items.Parent is IReturnOperation) : null,
+
+        // A wrapper in a variable may be returned only where it has no value.
+        IReturnOperation or ISymbolInitializerOperation => SequenceTypes.KeepsOrderOfArrival(type) || (items is IInvocationOperation && SequenceTypes.WrapsAList(type))
+            ? ShownOrder.At(items, isInResult: items.Parent is IReturnOperation)
+            : null,
         _ => null,
     };
 
@@ -71,7 +75,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     public ShownOrder? OfAppended(IOperation call, IOperation? list = null) => (list ??= OrderedLoop.ListOf(call)) switch
     {
         ILocalReferenceOperation local when SequenceTypes.IsCollection(local.Type) && !aliases.Of(local).Any(alias => alias.IsItself) => OfVariable(local.Local, call),
-        IParameterReferenceOperation { Parameter: { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.Ordinary } } output } when SequenceTypes.IsCollection(output.Type) && !IsSortedLater(list!) =>
+        IParameterReferenceOperation { Parameter: { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.Ordinary } or ITypeSymbol } output } when SequenceTypes.IsCollection(output.Type) && !IsSortedLater(list!) =>
             ShownOrder.At(call, isInResult: true) with { Output = output },
         _ => list is not null && (IsSortedLater(list) || (SequenceTypes.IsCollection(list.Type) && !SequenceTypes.KeepsOrderOfArrival(list.Type))) ? null : ShownOrder.At(call),
     };
@@ -84,6 +88,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     /// <summary>What a helper only hands back is judged by what its caller does with it.</summary>
     public ShownOrder? Leaving(ShownOrder? inside, IOperation call) => inside switch
     {
+        { Output.ContainingSymbol: ITypeSymbol } => OfAppended(call, call.Receiver() is null ? call.Subject()?.Unconverted() : OrderedLoop.ListOf(call)?.Unconverted()),
         { Output.Ordinal: var ordinal } => OfAppended(call, call.Arguments().FirstOrDefault(argument => argument.Parameter?.Ordinal == ordinal)?.Value.Unconverted()),
         { IsInResult: true } => Follow(call, call.Type),
         _ => inside?.Behind(call),
@@ -95,7 +100,12 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     private static bool IsSortedLater(IOperation list) =>
         list.Root().Descendants().Any(use => use.Symbol().IsSame(list.Symbol()) && use.Syntax.SpanStart > list.Syntax.SpanStart && IsSorted(use));
 
-    private static bool IsSorted(IOperation list) => list.User() is IInvocationOperation { TargetMethod.Name: var name } call && (name.StartsWith("Sort", StringComparison.Ordinal) && call.TargetMethod.ReturnsVoid || (name == "AsSpan" && IsSorted(call)));
+    private static bool IsSorted(IOperation list) => list.User() switch
+    {
+        IInvocationOperation { TargetMethod.Name: var name } call => (name.StartsWith("Sort", StringComparison.Ordinal) && call.TargetMethod.ReturnsVoid) || (name == "AsSpan" && IsSorted(call)),
+        IPropertyReferenceOperation part => IsUnwrapped(part) && IsSorted(part),
+        _ => false,
+    };
 
     private static IAnonymousFunctionOperation? LambdaOf(IInvocationOperation call) =>
         call.Arguments.Select(argument => (argument.Value as IDelegateCreationOperation)?.Target).OfType<IAnonymousFunctionOperation>().FirstOrDefault();
@@ -104,7 +114,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     private static bool IsLookedUp(IInvocationOperation call, IParameterSymbol parameter) => (call.TargetMethod.Name, parameter.Ordinal) switch
     {
         ("Except" or "ExceptBy" or "Intersect" or "IntersectBy", 1) => true,
-        ("Join" or "GroupJoin" or "LeftJoin", 1) or ("RightJoin", 0) => Ties.SelectedBy(call, parameter.Ordinal + 2) is { } key && Ties.IsUnique(key) && !Ties.IsForeignKey(key),
+        ("Join" or "GroupJoin" or "LeftJoin", 1) or ("RightJoin", 0) => Ties.SelectedBy(call, parameter.Ordinal + 2) is { } key && Ties.IsUnique(key)
+            && (call.TargetMethod.Name == "GroupJoin" || !Ties.IsForeignKey(key)),
         _ => false,
     };
 
@@ -135,7 +146,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         "Aggregate" when (call.Given("Func") as IDelegateCreationOperation)?.Target.Symbol() is { Name: "Max" or "Min" or "Add" } => false,
         "Aggregate" => LambdaOf(call) is not { Symbol.Parameters: { IsEmpty: false } parameters } fold || !fold.Returns().All(exit => OrderedLoop.Accumulates(exit.ReturnedValue, parameters[0])),
         "AggregateBy" => call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "func")?.Value is IDelegateCreationOperation { Target: IAnonymousFunctionOperation step }
-            && OrderedLoop.IsInexact(step.Symbol.ReturnType) && !step.Returns().All(exit => OrderedLoop.Accumulates(exit.ReturnedValue, step.Symbol.Parameters[0])),
+            && OrderedLoop.IsInexact(step.Symbol.ReturnType) && step.Descendants().Any(part => part.Symbol().IsSame(step.Symbol.Parameters[1]))
+            && !step.Returns().All(exit => OrderedLoop.Accumulates(exit.ReturnedValue, step.Symbol.Parameters[0])),
         _ => LambdaOf(call) is { Symbol.Parameters: { Length: 2 } parameters } && call.TargetMethod.Name is "Select" or "Where" && parameters[1].Type.SpecialType == SpecialType.System_Int32,
     };
 
@@ -173,7 +185,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         "CopyTo" when call.Arguments.FirstOrDefault()?.Value is ILocalReferenceOperation copy => OfVariable(copy.Local, call),
         _ when OrderedLoop.Draining(call) is { } each => new OrderedLoop(engine, this, each).Find(),
         "GetEnumerator" => ShownOrder.At(call, isInResult: call.User() is IReturnOperation),
-        "CopyTo" or "GetAt" or "GetRange" or "Slice" or "IndexOf" or "FindIndex" or "Dequeue" or "TryDequeue" or "Peek" or "TryPeek" or "Pop" or "TryPop" or "TryTake" => ShownOrder.At(call),
+        "CopyTo" or "GetAt" or "GetRange" or "IndexOf" or "FindIndex" or "Dequeue" or "TryDequeue" or "Peek" or "TryPeek" or "Pop" or "TryPop" or "TryTake" => ShownOrder.At(call),
+        "Slice" when !Mutability.IsWindow(call.Type) => ShownOrder.At(call),
         "Find" or "FindLast" => Kept(call, isSearch: true),
         "ForEach" or "RemoveWhere" when OrderedLoop.OfDelegate(engine, this, call) is { } shown => shown,
         "ForEach" when call.Given("Action") is IDelegateCreationOperation { Target: IMethodReferenceOperation add } && Mutators.Stores(add.Method) && SequenceTypes.KeepsOrderOfArrival(add.Instance?.Type) =>
@@ -282,7 +295,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
 
     /// <summary>A <c>ForEach</c> of the user's own: it runs a delegate that it is given for each item.</summary>
     private static bool CallsBackForEach(IOperation body, IParameterSymbol items) =>
-        body.Descendants().OfType<IForEachLoopOperation>().Any(loop => loop.Collection.Unconverted().Symbol().IsSame(items)
+        !body.Descendants().Any(use => use.Symbol().IsSame(items) && (IsSorted(use) || use.Assignment() is not null))
+        && body.Descendants().OfType<IForEachLoopOperation>().Any(loop => loop.Collection.Unconverted().Symbol().IsSame(items)
             && loop.Body.DescendantsAndSelf().Any(step => step is IInvocationOperation { TargetMethod.MethodKind: MethodKind.DelegateInvoke, Instance: IParameterReferenceOperation, Parent: IExpressionStatementOperation }));
 
     private ShownOrder? OfCreation(IObjectCreationOperation creation, IParameterSymbol parameter, ITypeSymbol? type)
@@ -290,12 +304,6 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         if (SequenceTypes.IsCollection(creation.Type))
         {
             return SequenceTypes.IsSorted(creation.Type) ? null : Follow(creation, creation.Type);
-        }
-
-        if (creation.Type?.Name == "PriorityQueue" && creation.Subject()?.Unconverted() is IInvocationOperation { TargetMethod.Name: "Select" } pairs
-            && Ties.SelectedBy(pairs) is ITupleOperation { Elements.Length: 2 } pair && Ties.IsUnique(pair.Elements[1].Unconverted()))
-        {
-            return null;
         }
 
         if (creation.Root().Descendants().Any(member => member.Symbol()?.Name == parameter.Name && member.Symbol()!.ContainingType.IsSame(creation.Type) && IsSorted(member)))

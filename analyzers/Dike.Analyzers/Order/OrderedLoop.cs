@@ -129,7 +129,9 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         trail.Tables.Enter(call);
         return Enter(engine, trail, method) is { } helper ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared) { ReturnSkipsItem = GoesOnAfter(call) }.Find(), call) : null;
 
-        bool IsShared(IParameterSymbol? parameter) => !DependsOnItem(parameter is null or { ContainingSymbol: ITypeSymbol } ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
+        bool IsShared(IParameterSymbol? parameter) => parameter is { ContainingSymbol: ITypeSymbol }
+            ? call.Subject() is { } receiver && IsSurelyShared(receiver)
+            : !DependsOnItem(parameter is null ? call.Instance : call.Arguments.FirstOrDefault(one => one.Parameter?.Ordinal == parameter.Ordinal));
     }
 
     /// <summary>Only where no way to give up is in sight: the result is dropped, or does no more than decide what an item gets.</summary>
@@ -231,13 +233,18 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         && !DependsOnItem(target)
         && !(isShared is not null && target is IParameterReferenceOperation { Parameter.RefKind: RefKind.None } && target.Assignment() is not null)
         && !target.DescendantsAndSelf().Any(part => part is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver } or IObjectCreationOperation
-            || (part is IConditionalAccessInstanceOperation receiver && !(receiver.Accessed() is { } accessed && IsOutside(accessed))));
+            || (part is IConditionalAccessInstanceOperation receiver && !(receiver.Accessed() is { } accessed && IsSurelyShared(accessed))));
+
+    /// <summary>Not what a helper's caller may well have left out, nor what a static method may have made.</summary>
+    private bool IsSurelyShared(IOperation receiver) =>
+        receiver is not (IParameterReferenceOperation { Parameter.IsOptional: true } or IInvocationOperation { TargetMethod: { IsStatic: true, IsExtensionMethod: false } }) && IsOutside(receiver);
 
     private bool DependsOnItem(IOperation? value) => value is not null && value.DescendantsAndSelf().Any(part => part switch
     {
         ILocalReferenceOperation local => scope.Declares(local.Local) || (scope is ILoopOperation && trail.IsScratch(local, scope)),
         IParameterReferenceOperation { Parameter: var parameter } =>
             parameter.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } ? scope.Declares(parameter) && !value.Declares(parameter) : isShared?.Invoke(parameter) == false,
+        IConditionalAccessInstanceOperation receiver => DependsOnItem(receiver.Accessed()),
         _ => part is IDeclarationExpressionOperation || (part.IsThis() && isShared?.Invoke(null) == false),
     });
 

@@ -26,7 +26,8 @@ internal static class SequenceTypes
         Mutability.IsWindow(type) || (type is { Name: not ("Dictionary" or "HashSet") } && IsCollection(type) && (IsOrderedDictionary(type) || !type.OriginalDefinition.AllInterfaces.Prepend(type).Any(PromisesNoOrder)));
 
     /// <summary>A generic type of the user's around such a collection, as a result is.</summary>
-    public static bool WrapsAList(ITypeSymbol? type) => type is INamedTypeSymbol { Arity: > 0 } && !type.IsOfFramework() && !IsCollection(type) && type.Parts().Any(KeepsOrderOfArrival);
+    public static bool WrapsAList(ITypeSymbol? type) =>
+        type is INamedTypeSymbol { Arity: > 0 } && !type.IsOfFramework() && type.Parts().Any(KeepsOrderOfArrival) && !IsCollection(type) && type.Parameterless("GetEnumerator") is null;
 
     /// <summary>It has an order as a list has, but its indexer takes a key, and appends.</summary>
     public static bool IsOrderedDictionary(ITypeSymbol? type) => type?.Name == "OrderedDictionary";

@@ -47,7 +47,7 @@ internal static class DIKE0014_MachineClass
         MachineProblem.NoEmptyConstructor => "it has no constructor without parameters, or has required members; that constructor makes the initial state",
         MachineProblem.HiddenState => "parameters of a primary constructor would be hidden state; use a constructor without parameters",
         MachineProblem.ReservedName => $"it or a member of it is named {KnownNames.PrivateClass}, as a class is that is generated into it; rename that",
-        MachineProblem.OnRestoredTaken => $"{KnownNames.OnRestored} names the method that is called on it after a restore; make that an instance method, or rename it",
+        MachineProblem.OnRestoredTaken => $"{KnownNames.OnRestored} names the method that is called on it after a restore; make that an instance method which is no handler, or rename it",
         MachineProblem.SeveralSnapshots => $"it implements {InterfacesOf(machine)}, and a machine has one state; put everything into one snapshot",
         MachineProblem.WireName => $"'{machine.WireName}' is no wire name; use 1 to {WireNames.LongestName} letters, digits, '-', '_' and '.'",
         MachineProblem.ClientName => $"'{machine.ClientName}' is no identifier; change ClientName",

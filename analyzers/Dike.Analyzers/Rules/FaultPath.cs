@@ -13,7 +13,7 @@ internal static class FaultPath
         ITypeSymbol? current = type;
         while (current is not null && visited.Add(current))
         {
-            if (visited.Count > TypeClassifier.MaxTypeDepth)
+            if (visited.Count > TypeClassifier.MaxTypeDepth || TypeClassifier.IsTooLong(current))
             {
                 return root; // A type made of more and more of itself: the way down has no end, and its start says nothing.
             }

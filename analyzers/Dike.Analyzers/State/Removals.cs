@@ -95,7 +95,7 @@ internal static class Removals
 
     private static bool WasReadBefore(ISymbol member, IOperation change, DeterminismEngine engine) => engine.Bodies.UsesOf(member, change).Any(read =>
         read.Syntax.SpanStart < change.Syntax.Span.End && read.Assignment() is null
-        && read.User() is IVariableInitializerOperation or ITupleOperation or IAssignmentOperation or IIsPatternOperation or ICoalesceOperation);
+        && read.User() is IVariableInitializerOperation or ITupleOperation or IAssignmentOperation or IIsPatternOperation or ICoalesceOperation or IObjectCreationOperation { Type.IsRecord: true });
 
     /// <summary>A removal in a branch counts for a use in the same branch, and for a variable that is given the object there, or has one just if the branch is taken.</summary>
     private static bool GoesWith(IOperation removal, IOperation use) =>

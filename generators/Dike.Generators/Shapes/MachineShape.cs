@@ -100,7 +100,8 @@ internal sealed class MachineShape
         || found.DeclaringSyntaxReferences.All(reference => reference.GetSyntax() is MethodDeclarationSyntax method && !method.Modifiers.Any(SyntaxKind.PartialKeyword))));
 
     private bool MisusesOnRestored =>
-        Type.Name == KnownNames.OnRestored || Type.GetMembers(KnownNames.OnRestored).Any(member => member is not IMethodSymbol or IMethodSymbol { IsStatic: true, Parameters.IsEmpty: true, Arity: 0 });
+        Type.Name == KnownNames.OnRestored || Type.GetMembers(KnownNames.OnRestored).Any(member => member is not IMethodSymbol or IMethodSymbol { IsStatic: true, Parameters.IsEmpty: true, Arity: 0 })
+        || Handlers.Any(handler => handler.Method is { Name: KnownNames.OnRestored, Parameters.IsEmpty: true });
 
     public static MachineShape Of(INamedTypeSymbol type, AttributeData attribute, Compilation compilation)
     {

@@ -14,6 +14,9 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
     /// <summary>How long a way from type to type may be. Those of a large model that refer to each other make long ones, although no value is deep.</summary>
     private const int MaxPath = 256;
 
+    /// <summary>How many names it may take to spell one type.</summary>
+    private const int MostNames = 1_000;
+
     private static readonly Dictionary<string, TypeForm> Collections = new(StringComparer.Ordinal)
     {
         ["System.Collections.Generic.List`1"] = TypeForm.List,
@@ -90,6 +93,9 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
     public string? FindProblem(ITypeSymbol type, bool inState) =>
         Classify(type).Form == TypeForm.Scalar ? null : FindProblem(type, inState, new Search(), path: 0, generics: 0);
 
+    /// <summary>Whether the type is made of more than any that ends. All that looks at such a one takes long.</summary>
+    public static bool IsTooLong(ITypeSymbol type) => NamesIn(type).Skip(MostNames).Any();
+
     /// <summary>The T of a <c>Deferred&lt;T&gt;</c>, or null for other types.</summary>
     public static ITypeSymbol? DeferredValueOf(ITypeSymbol type) =>
         type is INamedTypeSymbol { Arity: 1 } named && SymbolNames.Is(type, KnownNames.DeferredOfT) ? named.TypeArguments[0] : null;
@@ -105,6 +111,12 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         if (generics > MaxTypeDepth || path > MaxPath)
         {
             return $"{type.OriginalDefinition.ToDisplayString()} is not serializable: it is nested more than {(path > MaxPath ? MaxPath : MaxTypeDepth)} types deep, perhaps without end";
+        }
+
+        // One that doubles its arguments would take for ever to get that deep.
+        if (generics > 1 && IsTooLong(type))
+        {
+            return $"{type.OriginalDefinition.ToDisplayString()} is not serializable: it is made of more than {MostNames} types, perhaps without end";
         }
 
         TypeShape shape = Classify(type);
@@ -133,6 +145,9 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
             ? $"{type.ToDisplayString()} is not serializable: {problem}"
             : shape.Arguments.Select(argument => FindProblem(argument, inState, search, path + 1, generics)).FirstOrDefault(found => found is not null);
     }
+
+    private static IEnumerable<ITypeSymbol> NamesIn(ITypeSymbol type) =>
+        (type is IArrayTypeSymbol array ? NamesIn(array.ElementType) : ((type as INamedTypeSymbol)?.TypeArguments ?? []).SelectMany(NamesIn)).Prepend(type);
 
     /// <summary>The codec of a type that callers can name stands outside the machine.</summary>
     private string? FindPrivatePart(TypeShape shape) =>

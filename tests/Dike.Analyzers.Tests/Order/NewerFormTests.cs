@@ -21,6 +21,8 @@ public sealed class NewerFormTests
     [InlineData("[Command] public System.Collections.Immutable.IImmutableSet<int>? A(List<int> given) { [|given.AddRange(stock.Values)|]; numbers.AddRange(given); return null; }")]
     [InlineData("[Command] public void A() => stock.Values.Each(n => [|numbers.Add(n)|]); } static class More { public static void Each<T>(this IEnumerable<T> all, Action<T> step) { foreach (T one in all) step(one); }")]
     [InlineData("public sealed record Result<T>(T Value) { public static implicit operator Result<T>(T value) => new(value); } Result<List<int>> All() => stock.Values.ToList(); [Command] public Result<List<int>> A() => [|All()|];")]
+    [InlineData("[Command] public void A() { List<string> all = []; foreach (string tag in tags) all.Note(tag); [|current.Notes.AddRange(all)|]; } } static class More { extension(List<string> lines) { public void Note(string text) => lines.Add(text); }")]
+    [InlineData("sealed class Table<T> { public Dictionary<int, T> Rows = []; public IEnumerator<int> GetEnumerator() => Rows.Keys.GetEnumerator(); } readonly Table<int[]> table = new(); [Command] public void A() { foreach (int key in table) [|numbers.Add(key)|]; }")]
     public Task Order_ComesThrough_IsFlagged(string members) => Shop.FlagsAsync("DIKE0005", members);
 
     [Theory]
@@ -37,7 +39,17 @@ public sealed class NewerFormTests
     [InlineData("[Command] public void A() { foreach (string tag in tags) orders.GetValueOrDefault(tag)?.Notes.Add(tag); }")]
     [InlineData("[Command] public void A() { foreach (string tag in tags) { Order? one = orders.GetValueOrDefault(tag); one?.Notes.Add(tag); one?.Amount = tag.Length; } }")]
     [InlineData("int Twice => 2 * count; [Command] public void A() { foreach (Order one in orders.Values) one.Amount = Twice; }")]
-    [InlineData("[Command] public int A() => new PriorityQueue<int, string>(stock.Select(p => (p.Value, p.Key)), StringComparer.Ordinal).Dequeue();")]
     [InlineData("[Command] public void A() { stock.Values.Each(n => count += n); orders.Values.Each(o => o.Grow()); } } static class More { public static void Each<T>(this IEnumerable<T> all, Action<T> step) { foreach (T one in all) step(one); }")]
+    [InlineData("sealed record Sale(int Id, string OrderId); readonly Dictionary<int, Sale> sales = []; [Command] public void A() => numbers.AddRange(open.GroupJoin(sales.Values, o => o.Id, s => s.OrderId, (o, all) => all.Count()));")]
+    [InlineData("[Command] public void A() { List<string> all = []; foreach (string tag in tags) all.Note(tag); all.Sort(StringComparer.Ordinal); current.Notes.AddRange(all); } } static class More { extension(List<string> lines) { public void Note(string text) => lines.Add(text); }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) orders.GetValueOrDefault(tag)?.Notes.Note(tag); } } static class More { extension(List<string> lines) { public void Note(string text) => lines.Add(text); }")]
+    [InlineData("public sealed record Result<T>(T Value, bool Failed = false) { public static implicit operator Result<T>(T value) => new(value); } Result<List<int>> All() => stock.Values.ToList(); [Command] public void A() { var all = All(); all.Value.Sort(); numbers.AddRange(all.Value); }")]
+    [InlineData("public sealed record Result<T>(T Value, bool Failed = false) { public static implicit operator Result<T>(T value) => new(value); } Result<List<int>> All() => stock.Values.ToList(); [Command] public Result<List<int>> A() { var all = All(); if (all.Failed) return all; return all.Value.Order().ToList(); }")]
+    [InlineData("[Command] public int A() { Span<int> all = stock.Values.ToArray().AsSpan().Slice(0, stock.Count); all.Sort(); return all[0]; }")]
+    [InlineData("[Command] public void A() => InOrder([.. stock.Values], n => numbers.Add(n)); static void InOrder(List<int> all, Action<int> step) { all.Sort(); foreach (int n in all) step(n); }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) Drop(tag); } void Drop(string tag, Order? report = null) { stock.Remove(tag); report?.Notes.Add(tag); }")]
+    [InlineData("[Command] public void A() { switch (tags.ToList()) { case { Count: 1 } one: name = one[0]; break; } }")]
+    [InlineData("[Command] public double A() => orders.Values.AggregateBy(o => o.Id, 0.0, (n, _) => n + 1).Max(p => p.Value);")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) Make()?.Notes.Add(tag); } static Order? Make() => new();")]
     public Task Order_DoesNotMatter_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

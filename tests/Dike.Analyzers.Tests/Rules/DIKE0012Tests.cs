@@ -29,6 +29,7 @@ public sealed class DIKE0012Tests
     [InlineData("private ValueTuple {|DIKE0012:nothing|};")]
     [InlineData("private (Deferred<ISet<string>> Waiter, ISet<string>? Names) {|DIKE0012:job|};")]
     [InlineData("private enum Kind { A } internal sealed class Open { private List<Kind> kinds = []; } private Open? {|DIKE0012:held|};")]
+    [InlineData("public class Pairs<T> { public Pairs<(T, T)>? Next; } public Pairs<int>? {|DIKE0012:First|};")]
     public Task Type_WithoutContent_IsFlaggedOnce(string members) => Verify.MachineAsync(members);
 
     [Theory]

@@ -38,6 +38,7 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply<int> A(Order o) { Reply<int> said = Reply.From(reply => [|o|].Amount); open.Add(o); return said; }")]
     [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); [Command] public Reply A() { var seen = new Seen(name, numbers); return Reply.Done.Then(_ => Console.WriteLine([|seen.All|].Count + seen.All[0])); }")]
     [InlineData("sealed record Seen(IEnumerable<int> Some); [Command] public Reply A() { Seen? seen = new(numbers.Where(n => n > 0)); return Reply.Done.Then(_ => Console.WriteLine([|seen.Some|].Sum())); }")]
+    [InlineData("sealed record Seen(IReadOnlyList<int> All); List<int> waits = []; [Command] public Reply A() { waits = []; var seen = new Seen(waits); return Reply.Done.Then(_ => Console.WriteLine([|seen.All|].Count)); }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0053", members);
 
     [Theory]
@@ -79,6 +80,7 @@ public sealed class DIKE0053Tests
     [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); [Command] public Reply A() { var seen = new Seen(name, [.. numbers]); return Reply.Done.Then(_ => Console.WriteLine(seen.All.Count)); }")]
     [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); [Command] public Reply A() { var seen = new Seen(name, numbers); return Reply.Done.Then(_ => Console.WriteLine(seen.Name + (seen.All is null))); }")]
     [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); Seen last = new(\"\", []); [Command] public Reply A() { Seen seen = last; return Reply.Done.Then(_ => Console.WriteLine(seen.All.Count)); }")]
+    [InlineData("sealed record Seen(IReadOnlyList<int> All); List<int> waits = []; [Command] public Reply A() { var seen = new Seen(waits); waits = []; return Reply.Done.Then(_ => Console.WriteLine(seen.All.Count)); }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]
