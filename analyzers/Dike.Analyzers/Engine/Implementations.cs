@@ -32,6 +32,13 @@ internal sealed class Implementations(Compilation compilation)
     /// <summary>The classes of the compilation of which there can be objects that are of the type.</summary>
     public IEnumerable<INamedTypeSymbol> HeirsOf(ITypeSymbol type) => _heirs.Value[type.OriginalDefinition].Where(heir => Above(heir).Any(above => CanBe(above, type)));
 
+    /// <summary>What an abstract class runs when it calls an abstract method of its own, if all its heirs have the same for that; otherwise the method itself.</summary>
+    public IMethodSymbol OnlyOverride(IMethodSymbol method, IOperation call) =>
+        method is { IsAbstract: true, ContainingType.TypeKind: TypeKind.Class } && call.Receiver().IsThis()
+        && HeirsOf(method.ContainingType).Select(heir => Running(method, heir)).Distinct(SymbolEqualityComparer.Default).Take(2).ToArray() is { Length: 1 } bodies && bodies[0] is IMethodSymbol only
+            ? only
+            : method;
+
     public IEnumerable<Link> Resolve(CallEdge edge, Callee caller)
     {
         ITypeSymbol? receiver = (edge.Call.Receiver().IsThis() ? caller.Self : null) ?? (edge.Receiver is null ? null : caller.Resolve(edge.Receiver));

@@ -70,6 +70,8 @@ internal sealed class RootCheck
             .Any(outer => outer is IDelegateCreationOperation && outer.User() is IEventAssignmentOperation or IAssignmentOperation { Target: IMemberReferenceOperation });
     }
 
+    private static bool SubscribesAgain(Effect effect) => effect.Operation is IEventAssignmentOperation { EventReference: IEventReferenceOperation subscribed } && HiddenFields.IsTransient(subscribed.Event);
+
     /// <summary>To change a list is also to read the field that holds it: only the worst is said.</summary>
     private static List<Finding> OnePerPlace(IEnumerable<Finding> findings)
     {
@@ -91,7 +93,7 @@ internal sealed class RootCheck
         (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
         (EffectKind.Write, false) when _converted is not null => reached.As(Fault.SnapshotWrite, Verdict.Warning, "what a converter is given may be a part of the state, so work on a copy"),
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
-        (EffectKind.Write, false) when _engine.Types.MustKeepState(_root) && !IsPutOff(reached) =>
+        (EffectKind.Write, false) when _engine.Types.MustKeepState(_root) && !IsPutOff(reached) && !SubscribesAgain(reached.Effect) =>
             reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),
         (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
         (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) => reached.As(Fault.ReplyRead, Verdict.Warning, "capture the value, or a copy, in a local before the reply is made"),

@@ -88,7 +88,7 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
     /// <summary>The method that gives the items: the enumerator of a collection of the project's own, or what has returned them.</summary>
     private IMethodSymbol? MakerOf(IOperation value) => value.Type!.IsOf(engine.Compilation) && !SequenceTypes.WrapsAList(value.Type)
         ? value.Parent is IConversionOperation or ISpreadOperation ? value.Type!.Parameterless("GetEnumerator") : null
-        : CallAliases.MethodOf(value) is { } method && method.IsOf(engine.Compilation)
+        : aliases.Calls.RunBy(value) is { } method && method.IsOf(engine.Compilation)
             && (SequenceTypes.IsCollection(value.Type) || SequenceTypes.WrapsAList(value.Type) || method.Parameters.Any(list => SequenceTypes.KeepsOrderOfArrival(list.Type)) || _tables.GivenBy(value).Length > 0) ? method : null;
 
     private Unordered[] ReturnedBy(ISymbol helper, IParameterSymbol[] given)

@@ -2,6 +2,7 @@ using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Rules;
 
@@ -32,10 +33,11 @@ internal static class DIKE0015_StateLeftOut
             yield break;
         }
 
-        foreach (IFieldSymbol field in MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(CanBeState))
+        var commands = new Lazy<ILookup<ISymbol?, IOperation>?>(uses.InCommands);
+        foreach (IFieldSymbol field in MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic && !field.IsConst))
         {
             ISymbol member = field.AssociatedSymbol ?? field;
-            if (!field.IsTransient() && !used.Contains(member) && !used.Contains(field))
+            if (!field.IsTransient() && !used.Contains(member) && !used.Contains(field) && (CanBeState(field) || IsSeenToChange([.. commands.Value?[member] ?? []])))
             {
                 yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), member.Name, machine.Name);
             }
@@ -44,10 +46,17 @@ internal static class DIKE0015_StateLeftOut
 
     /// <summary>Delegates are no data, and what the constructor has set for good is there again after a restore.</summary>
     private static bool CanBeState(IFieldSymbol field) =>
-        !field.IsStatic
-        && !field.IsConst
-        && field.Type.TypeKind != TypeKind.Delegate
-        && (!field.IsReadOnly || IsCollectionThatChanges(field.Type) || IsClassOfThisProject(field));
+        field.Type.TypeKind != TypeKind.Delegate && (!field.IsReadOnly || IsCollectionThatChanges(field.Type) || IsClassOfThisProject(field));
+
+    /// <summary>For all else. What commands also clear is a buffer, and what they make when it is missing a cache.</summary>
+    private static bool IsSeenToChange(IOperation[] uses) => Array.Exists(uses, IsChanged) && !Array.Exists(uses, use => use.User().Symbol()?.Name == "Clear");
+
+    private static bool IsChanged(IOperation use) => use.Assignment() is not (null or ICoalesceAssignmentOperation) || use.User() switch
+    {
+        IInvocationOperation call => Mutators.ChangedBy(call).Any(changed => changed.Unconverted() == use),
+        { Kind: OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.ArrayElementReference } part => part.ChildOperations.First() == use && IsChanged(part),
+        _ => false,
+    };
 
     /// <summary>Comparers stand beside the collections, and are abstract. Arrays that are set for good are mostly tables.</summary>
     private static bool IsCollectionThatChanges(ITypeSymbol type) =>

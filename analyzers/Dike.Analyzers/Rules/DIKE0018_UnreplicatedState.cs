@@ -43,7 +43,7 @@ internal static class DIKE0018_UnreplicatedState
             }
         }
 
-        foreach ((ISymbol member, string fault) in CutTies(machine, transient, uses).Concat(InKeys(members, transient)))
+        foreach ((ISymbol member, string fault) in CutTies(machine, [.. transient, .. members.OfType<IEventSymbol>().Where(HiddenFields.IsTransient)], uses).Concat(InKeys(members, transient)))
         {
             yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), DiagnosticSeverity.Warning, null, null, NameOf(member), machine.Name, fault);
         }
@@ -58,10 +58,11 @@ internal static class DIKE0018_UnreplicatedState
             return [];
         }
 
+        var commands = new Lazy<ILookup<ISymbol?, IOperation>?>(uses.InCommands);
         var links = new TransientLinks(constructor, restore, uses);
         return links.FaultsOfComparers().Concat(
             from member in transient
-            let fault = links.FaultOfTransient(member)
+            let fault = links.FaultOfTransient(member) ?? (machine.Levels().Any(member.ContainingType.IsSame) ? null : links.FaultOfPart(member, [.. commands.Value?[member] ?? []]))
             where fault is not null
             select (member, "is transient, yet " + fault));
     }

@@ -152,6 +152,8 @@ internal sealed class AliasFinder
     private IEnumerable<Alias> OfMember(IMemberReferenceOperation reference) => reference.Member switch
     {
         { IsStatic: true } member when member.IsStored() => member.IsFixed() && !member.IsOfFramework() ? [Alias.Of(member)] : [],
+        IPropertySymbol { IsAbstract: true } when Calls.RunBy(reference)?.AssociatedSymbol is { IsAbstract: false } only =>
+            only.IsStored() ? Of(reference.Instance).Enter(reference.Type, only) : Calls.ResultOf(reference),
         var member when member.IsStored() => Of(reference.Instance).Enter(reference.Type, member),
         var member when member.IsOfFramework() || member.IsAbstract => Of(reference.Instance).Enter(reference.Type),
         _ => Calls.ResultOf(reference),

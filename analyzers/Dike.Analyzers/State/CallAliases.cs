@@ -19,6 +19,9 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
     public static IMethodSymbol? OperatorOf(IOperation value) =>
         (value as IBinaryOperation)?.OperatorMethod ?? (value as IUnaryOperation)?.OperatorMethod ?? (value as IConversionOperation)?.OperatorMethod;
 
+    /// <summary>As <see cref="MethodOf"/>, but with a body where only one can run.</summary>
+    public IMethodSymbol? RunBy(IOperation call) => MethodOf(call) is { } method ? engine.Implementations.OnlyOverride(method, call) : null;
+
     public ImmutableArray<(int Ordinal, Alias Value)> PassedBy(IOperation call)
     {
         ImmutableArray<(int, Alias)> passed = [];
@@ -62,7 +65,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
     /// <summary>What a call returns, or gives to an <c>out</c> parameter.</summary>
     public IEnumerable<Alias> ResultOf(IOperation call, IParameterSymbol? output = null)
     {
-        if (MethodOf(call) is not { MethodKind: not MethodKind.DelegateInvoke } method)
+        if (RunBy(call) is not { MethodKind: not MethodKind.DelegateInvoke } method)
         {
             return [];
         }
@@ -81,7 +84,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
     /// <summary>Aliases of the callee as the caller has them.</summary>
     public IEnumerable<Alias> AtCall(IOperation call, IEnumerable<Alias> ofCallee)
     {
-        ISymbol callee = MethodOf(call)!.Definition();
+        ISymbol callee = RunBy(call)!.Definition();
         return ofCallee.SelectMany(relative => (relative.Root switch
         {
             null when !callee.IsNestedFunction() => aliases.Of(callee.IsOfExtensionBlock() ? call.Subject() : call.Receiver()),

@@ -1,6 +1,7 @@
 using Dike.Analyzers.Engine;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.State;
 
@@ -16,10 +17,11 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
     public ILookup<ISymbol?, IOperation>? In(IMethodSymbol method) => Behind([method]);
 
     /// <summary>What a value in one of the machine's own constructors or methods has to do with its state.</summary>
-    public Alias[] AliasesOf(IOperation value) =>
-        value.SemanticModel!.GetEnclosingSymbol(value.Syntax.SpanStart, engine.Cancellation) is { } member && machine.Levels().Any(member.ContainingType.IsSame)
-            ? new AliasFinder(engine, member, DeterminismEngine.ValueDepth).Of(value)
-            : [];
+    public Alias[] AliasesOf(IOperation value) => OwnMemberAround(value) is { } member ? new AliasFinder(engine, member, DeterminismEngine.ValueDepth).Of(value) : [];
+
+    /// <summary>The member of the machine in which an operation stands; null if it is in another type.</summary>
+    public ISymbol? OwnMemberAround(IOperation use) =>
+        use.SemanticModel!.GetEnclosingSymbol(use.Syntax.SpanStart, engine.Cancellation) is { } member && machine.Levels().Any(member.ContainingType.IsSame) ? member : null;
 
     public ILookup<ISymbol?, IOperation>? InCommands() => Behind(Methods().Where(engine.Types.IsCommand));
 
@@ -47,6 +49,11 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
         Exploration[] reached = [.. roots.Select(Reach)];
         return reached.Any(one => one.Cut is not null)
             ? null
-            : reached.SelectMany(one => one.Visits).SelectMany(pair => pair.Node.Summary.MemberUses).ToLookup(use => use.Symbol()?.OriginalDefinition ?? use.Type, SymbolEqualityComparer.Default);
+            : reached.SelectMany(one => one.Visits).SelectMany(pair => pair.Node.Summary.MemberUses).ToLookup(use => Meant(use)?.OriginalDefinition ?? use.Type, SymbolEqualityComparer.Default);
     }
+
+    /// <summary>An abstract property of a base class stands for the machine's own.</summary>
+    private ISymbol? Meant(IOperation use) => use is IPropertyReferenceOperation { Property: { IsAbstract: true, GetMethod: { } getter } } && use.Receiver().IsThis()
+        ? Implementations.Running(getter, machine)?.AssociatedSymbol ?? use.Symbol()
+        : use.Symbol();
 }

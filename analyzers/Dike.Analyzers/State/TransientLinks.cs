@@ -41,6 +41,20 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
                 : null;
     }
 
+    /// <summary>What the machine gives to a transient member or event of one of its objects goes with that object. A member that commands assign as well is a cache.</summary>
+    /// <param name="member">Of a type in the state.</param>
+    /// <param name="commands">What commands do with it.</param>
+    public string? FaultOfPart(ISymbol member, IOperation[] commands)
+    {
+        IEnumerable<IOperation> given = member is IEventSymbol ? constructor[member].Concat(commands) : constructor[member];
+        return !restore.Contains(member) && given.Any(use => IsGiven(use) && uses.OwnMemberAround(use) is not null) && Array.Exists(commands, use => use.Assignment() is null)
+            && !Array.Exists(commands, use => use.Assignment() is not (null or IEventAssignmentOperation { Adds: true }))
+                ? $"the machine {(member is IEventSymbol ? "subscribes to" : "sets")} it in an object of the state, {Replaced}; do that again in OnRestored"
+                : null;
+
+        static bool IsGiven(IOperation use) => use.Assignment() is IEventAssignmentOperation { Adds: true } || (use.Assignment() is ISimpleAssignmentOperation simple && !simple.Value.IsNull());
+    }
+
     /// <summary>A lambda that names a member looks at it when it is called.</summary>
     public IEnumerable<(ISymbol Sorted, string Fault)> FaultsOfComparers() =>
         from ranking in _rankings

@@ -18,9 +18,9 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
     public (DiagnosticSeverity Severity, string Fault)? FaultOf(ISymbol member)
     {
         // What goes through a span or an alternate lookup ends up in the collection behind it.
-        bool isLost = !restore.Contains(machine) && !restore.Contains(member) && !commands[member].Any(use => Mutability.IsWindow(use.Type));
+        bool isLost = !restore[machine].Any(IsHandedOutOfSight) && !restore.Contains(member) && !commands[member].Any(use => Mutability.IsWindow(use.Type));
         bool isRead = commands[member].Any(IsReliedOn);
-        return isLost && AddsUpHistory([.. commands[member]]) ? (DiagnosticSeverity.Error, "commands add to it and read it" + Rebuild)
+        return isLost && AddsUpHistory([.. commands[member].Where(use => !IsOldSum(use))]) ? (DiagnosticSeverity.Error, "commands add to it and read it" + Rebuild)
             : isLost && commands[member].Any(IsFilledByKey) && eachCommand.Any(one => one[member].Any(IsLookedUp) && !one[member].Any(MayKeepUp))
                 ? (DiagnosticSeverity.Warning, "a command looks up what only others put into it" + Rebuild)
             : isLost && commands[member].Any(IsStoredInto) && eachCommand.Any(one => one[member].Any(IsTakenFrom) && !one[member].Any(use => IsStoredInto(use) || use.Assignment() is not null))
@@ -31,6 +31,16 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
                 ? (DiagnosticSeverity.Warning, "commands read what a query counts in it, which runs on one replica alone; make that a command")
             : null;
     }
+
+    /// <summary>What code of the project does with the machine is among the uses.</summary>
+    private bool IsHandedOutOfSight(IOperation self) =>
+        self.User().Symbol() is not IMethodSymbol { MethodKind: not MethodKind.DelegateInvoke, IsAbstract: false } taker || !taker.ContainingAssembly.IsSame(machine.ContainingAssembly)
+        || self.Parent is not IArgumentOperation;
+
+    /// <summary>The second <c>sum</c> of <c>sum = sum + n</c>.</summary>
+    private static bool IsOldSum(IOperation use) => use.Parent is IBinaryOperation { OperatorKind: BinaryOperatorKind.Add, Parent: ISimpleAssignmentOperation total } && use.Syntax.IsEquivalentTo(total.Target.Syntax);
+
+    private static bool IsNewSum(IOperation use) => use.Assignment() is ISimpleAssignmentOperation total && total.Value.ChildOperations.Any(IsOldSum);
 
     /// <summary>To forget it, as one does a cache, is not to set it.</summary>
     private static bool IsSet(IOperation use) => use.Assignment() is { } assignment && !(assignment is ISimpleAssignmentOperation simple && simple.Value.IsNull());
@@ -66,9 +76,9 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
     private static bool AddsUpHistory(IOperation[] uses) =>
         uses.Any(IsAddedTo)
         && uses.Any(use => !IsAddedTo(use) || use.Parent!.Parent is not IExpressionStatementOperation)
-        && !uses.Any(use => use.IsOverwritten() || use.Assignment()?.Kind is OperationKind.Decrement or OperationKind.CoalesceAssignment || (use.Parent is IInvocationOperation call && Mutators.TakesOut(call.TargetMethod))
+        && !uses.Any(use => (use.IsOverwritten() && !IsNewSum(use)) || use.Assignment()?.Kind is OperationKind.Decrement or OperationKind.CoalesceAssignment || (use.Parent is IInvocationOperation call && Mutators.TakesOut(call.TargetMethod))
             || use.Parent is IPropertyReferenceOperation { Property.Name: "Length", Parent: ISimpleAssignmentOperation });
 
     private static bool IsAddedTo(IOperation use) =>
-        use.Assignment()?.Kind is OperationKind.Increment or OperationKind.CompoundAssignment || (use.Parent is IInvocationOperation { Arguments.Length: 1 } call && Mutators.Stores(call.TargetMethod));
+        use.Assignment()?.Kind is OperationKind.Increment or OperationKind.CompoundAssignment || IsNewSum(use) || (use.Parent is IInvocationOperation { Arguments.Length: 1 } call && Mutators.Stores(call.TargetMethod));
 }

@@ -10,6 +10,10 @@ public sealed class DIKE0015Tests
     [InlineData("private readonly PriorityQueue<int, int> {|DIKE0015:bookings|} = new(); [Command] public void Book(int n) => bookings.Enqueue(n, n);")]
     [InlineData("public int {|DIKE0015:Bookings|} { get; private set; } [Command] public int Book() => ++Bookings;")]
     [InlineData("private readonly Log {|DIKE0015:log|} = new(); [Command] public int Book() => ++log.Count; public sealed class Log { public int Count { get; set; } }")]
+    [InlineData("private readonly long[] {|DIKE0015:sums|} = new long[4]; [Command] public long Book(int n) => sums[n & 3] += n;")]
+    [InlineData("private readonly IList<int> {|DIKE0015:all|} = []; [Command] public void Book(int n) => all.Add(n);")]
+    [InlineData("private readonly Log {|DIKE0015:log|} = new([]); [Command] public void Book(int n) => log.All.Add(n); public sealed record Log(List<int> All);")]
+    [InlineData("private Func<int, int> {|DIKE0015:step|} = n => n; [Command] public void Book(int n) => step = m => m + n;")]
     public Task Field_InNoSnapshot_IsFlagged(string members) => VerifyAsync(members);
 
     [Theory]
@@ -17,6 +21,9 @@ public sealed class DIKE0015Tests
     [InlineData("private int cached; [Command] public int Book() => ++cached; private void OnRestored() => cached = 0;")]
     [InlineData("private readonly int[] table = [1, 2]; private readonly int limit = 7; private readonly Func<int, int> twice = n => 2 * n; private static int {|DIKE0016:s_all|}; private const int Most = 3; [Query] public int F() => table[0] + limit + twice(Most) + s_all;")]
     [InlineData("public event Action? Changed; [Command] public void Book() => Changed?.Invoke();")]
+    [InlineData("private readonly int[] table = [1, 2]; private readonly int[] sums = [0]; private void OnRestored() => sums[0] = 0; [Command] public void Book() => sums[table[0] - 1] += table[1];")]
+    [InlineData("private readonly System.Text.StringBuilder text = new(); [Command] public string Book(string name) { text.Clear(); text.Append(name); return text.ToString(); }")]
+    [InlineData("private Func<int, int>? twice; [Command] public int Book(int n) => (twice ??= m => 2 * m)(n);")]
     public Task Field_ThatIsNoState_IsQuiet(string members) => VerifyAsync(members);
 
     /// <summary>What other methods, queries among them, do for the export counts as well.</summary>

@@ -11,7 +11,30 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] private int [|next|]; [Command] public void A() => count = ++next;")]
     [InlineData("[Transient] private readonly HashSet<string> [|seen|] = []; [Command] public void A(string s) { if (seen.Add(s)) count++; }")]
     [InlineData("~[|Auction|]() { }")]
+    [InlineData("[Transient] private int [|sum|]; [Command] public int A(int n) { sum = sum + n; return sum; }")]
+    [InlineData("[Transient] private int [|next|]; [Transient] private View? view; sealed class View(Auction of) { public int Count => of.count; } void OnRestored() => view = new View(this); [Command] public int A() => ++next + view!.Count;")]
+    [InlineData("} public abstract class Base { protected abstract int Sum { get; set; } [Command] public int A(int n) => Sum += n; } [StateMachine] public partial class Heir : Base { [Transient] protected override int [|Sum|] { get; set; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members);
+
+    [Theory]
+    [InlineData("readonly Door door = new() { Most = 3 }; [Command] public void A() => door.Open();")]
+    [InlineData("readonly Door door = new(); public Gate() => door.Opens += () => count++; [Command] public void A() => door.Open();")]
+    [InlineData("Door? door; void Count() => count++; [Command] public void A() { door = new(); door.Opens += Count; } [Command] public void B() => door?.Open();")]
+    public Task Member_OfAnObjectThatARestoreReplaces_IsFlaggedIfOnlyTheMachineGaveIt(string members) =>
+        Shop.FlagsAsync("DIKE0018", Gate("[|Gate|]") + members, DiagnosticSeverity.Warning);
+
+    [Theory]
+    [InlineData("readonly Door door = new() { Most = 3 }; void OnRestored() => door.Most = 3; [Command] public void A() => door.Open();")]
+    [InlineData("readonly Door door = new() { Most = 3 }; [Command] public void A(int n) { door.Most = n; door.Open(); }")]
+    [InlineData("readonly Door door = new(); void Count() => count++; public Gate() => door.Opens += Count; void OnRestored() => door.Opens += Count; [Command] public void A() => door.Open();")]
+    [InlineData("readonly Door door = new(); void Count() => count++; [Command] public void A() { door.Opens += Count; door.Open(); door.Opens -= Count; }")]
+    public Task Member_OfAnObjectThatARestoreReplaces_IsQuietIfItIsGivenAgain(string members) => Shop.IsQuietAsync(Gate("Gate") + members);
+
+    [Theory]
+    [InlineData("[Transient] private int hits; [Command] public void A() => hits = hits + 1;")]
+    [InlineData("[Transient] private int sum; [Command] public int A(int n) { sum = 0; sum = sum + n; return sum; }")]
+    [InlineData("[Transient] private int next; void OnRestored() => Rebuild(this); static void Rebuild(Auction all) => all.next = all.count; [Command] public int A() => count = ++next;")]
+    public Task Sum_ThatNobodyReadsOrIsMadeAnew_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]
     [InlineData("private", "")]
@@ -120,4 +143,16 @@ public sealed class DIKE0018Tests
 
         Assert.Equal(["DIKE0018", "DIKE0018"], said.Select(one => one.Id));
     }
+
+    private static string Gate(string name) => $$"""
+        }
+        public sealed class Door
+        {
+            public int Opened;
+            [Transient] public int Most { get; set; }
+            [field: Transient] public event Action? Opens;
+            public void Open() { Opened = Math.Min(Opened + 1, Most); Opens?.Invoke(); }
+        }
+        [StateMachine] public partial class {{name}} { int count;
+        """;
 }
