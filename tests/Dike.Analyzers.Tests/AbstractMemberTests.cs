@@ -18,11 +18,12 @@ public sealed class AbstractMemberTests
     [InlineData("abstract IEnumerable<int> All { get; } [Command] public int A() => All.First();", "override IEnumerable<int> All => set.Order();")]
     [InlineData("abstract List<int> All(); [Query] public int A() { All().Sort(); return 0; }", "override List<int> All() => [.. list];")]
     [InlineData("abstract List<int> All { get; } [Query] public int A() { All.Sort(); return 0; }", "override List<int> All => [.. list];")]
+    [InlineData("abstract int N { get; set; } protected void OnRestored() => N = 3; [Command] public int A() => ++N;", "override int N { get; set; } = 3;", "[Transient] ")]
     [InlineData(
         "abstract IEnumerable<int> All(); protected int Head() => All().First();",
         "override IEnumerable<int> All() => set; } [StateMachine] public partial class Other : Base { protected override IEnumerable<int> All() => [1]; [Command] public int A() => Head();")]
-    public Task Result_IsACopyOrOfAnotherHeir_IsQuiet(string above, string below) => Shop.IsQuietAsync(Classes(above, below));
+    public Task Result_IsACopyOrTransientOrOfAnotherHeir_IsQuiet(string above, string below, string mark = "") => Shop.IsQuietAsync(Classes(above, below, mark));
 
-    private static string Classes(string above, string below) =>
-        $"}} public abstract class Base {{ protected {above} }} [StateMachine] public partial class Heir : Base {{ readonly HashSet<int> set = []; readonly List<int> list = []; protected {below}";
+    private static string Classes(string above, string below, string mark = "") =>
+        $"}} public abstract class Base {{ protected {above} }} [StateMachine] public partial class Heir : Base {{ readonly HashSet<int> set = []; readonly List<int> list = []; {mark}protected {below}";
 }

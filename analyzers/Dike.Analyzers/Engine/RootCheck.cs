@@ -70,7 +70,7 @@ internal sealed class RootCheck
             .Any(outer => outer is IDelegateCreationOperation && outer.User() is IEventAssignmentOperation or IAssignmentOperation { Target: IMemberReferenceOperation });
     }
 
-    private static bool SubscribesAgain(Effect effect) => effect.Operation is IEventAssignmentOperation { EventReference: IEventReferenceOperation subscribed } && HiddenFields.IsTransient(subscribed.Event);
+    private static bool SubscribesAgain(Effect effect) => effect.Operation is IEventAssignmentOperation { Adds: true, EventReference: IEventReferenceOperation subscribed } && HiddenFields.IsTransient(subscribed.Event);
 
     /// <summary>To change a list is also to read the field that holds it: only the worst is said.</summary>
     private static List<Finding> OnePerPlace(IEnumerable<Finding> findings)

@@ -89,12 +89,13 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
     private IMethodSymbol? MakerOf(IOperation value) => value.Type!.IsOf(engine.Compilation) && !SequenceTypes.WrapsAList(value.Type)
         ? value.Parent is IConversionOperation or ISpreadOperation ? value.Type!.Parameterless("GetEnumerator") : null
         : aliases.Calls.RunBy(value) is { } method && method.IsOf(engine.Compilation)
-            && (SequenceTypes.IsCollection(value.Type) || SequenceTypes.WrapsAList(value.Type) || method.Parameters.Any(list => SequenceTypes.KeepsOrderOfArrival(list.Type)) || _tables.GivenBy(value).Length > 0) ? method : null;
+            && (SequenceTypes.IsCollection(value.Type) || SequenceTypes.WrapsAList(value.Type) || _tables.GivenBy(value).Length > 0
+                || method.Parameters.Append(method.ContainingType.ExtensionParameter).Any(list => SequenceTypes.KeepsOrderOfArrival(list?.Type))) ? method : null;
 
     private Unordered[] ReturnedBy(ISymbol helper, IParameterSymbol[] given)
     {
         var inner = new OrderFinder(engine, new AliasFinder(engine, helper, aliases.Calls.Depth - 1), given);
-        return [.. engine.BodyOf(helper).SelectMany(body => body.Descendants()).SelectMany(inner.Find).Where(one => one.Finding.IsInResult).GroupBy(one => (one.Collection, one.Output?.Ordinal)).Select(same => same.First()).Take(8)];
+        return [.. engine.BodyOf(helper).SelectMany(body => body.Descendants()).SelectMany(inner.Find).Where(one => one.Finding.IsInResult).GroupBy(one => (one.Collection, one.Output?.Name)).Select(same => same.First()).Take(8)];
     }
 
     /// <param name="Finding">What to say, with the way to the collection.</param>

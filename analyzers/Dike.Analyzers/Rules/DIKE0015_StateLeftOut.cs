@@ -33,11 +33,10 @@ internal static class DIKE0015_StateLeftOut
             yield break;
         }
 
-        var commands = new Lazy<ILookup<ISymbol?, IOperation>?>(uses.InCommands);
         foreach (IFieldSymbol field in MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic && !field.IsConst))
         {
             ISymbol member = field.AssociatedSymbol ?? field;
-            if (!field.IsTransient() && !used.Contains(member) && !used.Contains(field) && (CanBeState(field) || IsSeenToChange([.. commands.Value?[member] ?? []])))
+            if (!field.IsTransient() && !used.Contains(member) && !used.Contains(field) && (CanBeState(field) || IsSeenToCarry(member, uses)))
             {
                 yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), member.Name, machine.Name);
             }
@@ -48,15 +47,29 @@ internal static class DIKE0015_StateLeftOut
     private static bool CanBeState(IFieldSymbol field) =>
         field.Type.TypeKind != TypeKind.Delegate && (!field.IsReadOnly || IsCollectionThatChanges(field.Type) || IsClassOfThisProject(field));
 
-    /// <summary>For all else. What commands also clear is a buffer, and what they make when it is missing a cache.</summary>
-    private static bool IsSeenToChange(IOperation[] uses) => Array.Exists(uses, IsChanged) && !Array.Exists(uses, use => use.User().Symbol()?.Name == "Clear");
-
-    private static bool IsChanged(IOperation use) => use.Assignment() is not (null or ICoalesceAssignmentOperation) || use.User() switch
+    /// <summary>
+    /// For all else, which may as well be a buffer or a cache: one handler changes it and another only looks at it, or commands add to it and do nothing that could begin it anew.
+    /// </summary>
+    private static bool IsSeenToCarry(ISymbol member, MemberUses uses)
     {
-        IInvocationOperation call => Mutators.ChangedBy(call).Any(changed => changed.Unconverted() == use),
-        { Kind: OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.ArrayElementReference } part => part.ChildOperations.First() == use && IsChanged(part),
-        _ => false,
-    };
+        IOperation[][] commands = [.. uses.InEachCommand().Select(one => one?[member].ToArray() ?? [])];
+        IOperation[] all = [.. commands.SelectMany(one => one).Select(End)];
+        return Array.Exists(all, IsChanged)
+            && (commands.Append([.. uses.InQueries()?[member] ?? []]).Any(one => one.Length > 0 && one.Select(End).All(IsOnlyRead)) || (Array.Exists(all, IsAddedTo) && all.All(use => IsAddedTo(use) || IsOnlyRead(use))));
+    }
+
+    /// <summary>The member or item of it that a use is about.</summary>
+    private static IOperation End(IOperation use) =>
+        use.Parent is { Kind: OperationKind.FieldReference or OperationKind.PropertyReference or OperationKind.ArrayElementReference } part && part.ChildOperations.First() == use ? End(part) : use;
+
+    private static bool IsChanged(IOperation use) => use.Assignment() is not null || (use.User() is IInvocationOperation call && Mutators.ChangedBy(call).Any(changed => changed.Unconverted() == use));
+
+    /// <summary>Whoever gets it as an argument or a span may write to it.</summary>
+    private static bool IsOnlyRead(IOperation use) => use.Assignment() is null && (Mutability.IsPlain(use.Type) || use.User() is IForEachLoopOperation
+        || use.User() is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.DelegateInvoke } or { Name: "ToString" or "Contains" } or { ContainingType.Name: "Enumerable" } });
+
+    private static bool IsAddedTo(IOperation use) =>
+        use.Assignment()?.Kind is OperationKind.Increment or OperationKind.Decrement or OperationKind.CompoundAssignment || (use.Parent is IInvocationOperation call && Mutators.Stores(call.TargetMethod));
 
     /// <summary>Comparers stand beside the collections, and are abstract. Arrays that are set for good are mostly tables.</summary>
     private static bool IsCollectionThatChanges(ITypeSymbol type) =>

@@ -94,6 +94,7 @@ internal sealed class AliasFinder
             place.Subject() is { Parent: IArgumentOperation { Parameter.RefKind: RefKind.Ref } } origin ? Owners(origin) : Changed(place.Subject()),
         IPropertyReferenceOperation { Property.ReturnsByRef: false } when place.Assignment() is null => [],
         IMemberReferenceOperation { Member: var member } when member.IsTransient() => Changed(place.Receiver()).Select(owner => owner.Enter(new Hop(place.Type!, member))).OfType<Alias>(),
+        IPropertyReferenceOperation { Property.IsAbstract: true } when Calls.RunBy(place)?.AssociatedSymbol is { } only && only.IsTransient() => [Alias.This.Enter(new Hop(place.Type!, only))!],
         IMemberReferenceOperation member => Changed(member.Instance),
         IArrayElementReferenceOperation or IImplicitIndexerReferenceOperation or IInlineArrayAccessOperation => Changed(place.ChildOperations.First()),
         IParameterReferenceOperation { Parameter: var parameter } when IsField(parameter) => [Alias.This],

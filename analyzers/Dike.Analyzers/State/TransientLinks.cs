@@ -47,12 +47,14 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
     public string? FaultOfPart(ISymbol member, IOperation[] commands)
     {
         IEnumerable<IOperation> given = member is IEventSymbol ? constructor[member].Concat(commands) : constructor[member];
-        return !restore.Contains(member) && given.Any(use => IsGiven(use) && uses.OwnMemberAround(use) is not null) && Array.Exists(commands, use => use.Assignment() is null)
+        return !restore.Contains(member) && given.Any(use => IsGiven(use) && IsOfTheState(use.Receiver())) && Array.Exists(commands, use => use.Assignment() is null)
             && !Array.Exists(commands, use => use.Assignment() is not (null or IEventAssignmentOperation { Adds: true }))
                 ? $"the machine {(member is IEventSymbol ? "subscribes to" : "sets")} it in an object of the state, {Replaced}; do that again in OnRestored"
                 : null;
 
-        static bool IsGiven(IOperation use) => use.Assignment() is IEventAssignmentOperation { Adds: true } || (use.Assignment() is ISimpleAssignmentOperation simple && !simple.Value.IsNull());
+        // Nothing is lost with a default, or with a new buffer.
+        static bool IsGiven(IOperation use) => use.Assignment() is IEventAssignmentOperation { Adds: true } || (use.Assignment() is ISimpleAssignmentOperation { Value: var value }
+            && value.Unconverted() is not ({ ConstantValue: { HasValue: true, Value: null or 0 or 0L or false } } or IDefaultValueOperation) && !Mutability.IsChangedInPlace(use.Type!));
     }
 
     /// <summary>A lambda that names a member looks at it when it is called.</summary>
@@ -69,6 +71,30 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
 
     private bool Reads(IOperation comparer, ISymbol member) => comparer.DescendantsAndSelf().Any(part => part.Symbol() is { } named
         && (named.OriginalDefinition.IsSame(member) || (named is IMethodSymbol { IsStatic: false } method && !method.IsOfFramework() && uses.In(method)?.Contains(member) == true)));
+
+    /// <summary>Whether code of the machine has the object from its state, or is making it for that.</summary>
+    private bool IsOfTheState(IOperation? owner) => owner switch
+    {
+        IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver } =>
+            owner.Ancestors().OfType<IObjectCreationOperation>().FirstOrDefault()?.User() switch
+            {
+                ISymbolInitializerOperation { Kind: not OperationKind.VariableInitializer } initial => uses.OwnMemberAround(initial.Value)?.IsTransient() == false,
+                ISimpleAssignmentOperation { Target: IMemberReferenceOperation place } => IsInTheState(place),
+                _ => false,
+            },
+        ILocalReferenceOperation { Local: var local } when owner.Root().Descendants().Any(use => use.Symbol().IsSame(local) && IsPutIn(use)) => true,
+        _ => IsInTheState(owner),
+    };
+
+    private bool IsPutIn(IOperation value) => value.User() switch
+    {
+        IInvocationOperation call => Mutators.Stores(call.TargetMethod) && IsInTheState(call.Subject()),
+        ISimpleAssignmentOperation { Target: IMemberReferenceOperation place } => IsInTheState(place),
+        _ => false,
+    };
+
+    private bool IsInTheState(IOperation? value) =>
+        value is not null && uses.AliasesOf(value).Any(alias => alias is { Root: null, IsItself: true } && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true));
 
     private IEnumerable<ISymbol> ReplacedIn(IOperation value) => uses.AliasesOf(value).Where(IsReplaced).Select(alias => alias.Hops[0].Member!);
 

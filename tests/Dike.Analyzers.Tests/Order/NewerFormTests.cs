@@ -23,6 +23,7 @@ public sealed class NewerFormTests
     [InlineData("public sealed record Result<T>(T Value) { public static implicit operator Result<T>(T value) => new(value); } Result<List<int>> All() => stock.Values.ToList(); [Command] public Result<List<int>> A() => [|All()|];")]
     [InlineData("[Command] public void A() { List<string> all = []; foreach (string tag in tags) all.Note(tag); [|current.Notes.AddRange(all)|]; } } static class More { extension(List<string> lines) { public void Note(string text) => lines.Add(text); }")]
     [InlineData("sealed class Table<T> { public Dictionary<int, T> Rows = []; public IEnumerator<int> GetEnumerator() => Rows.Keys.GetEnumerator(); } readonly Table<int[]> table = new(); [Command] public void A() { foreach (int key in table) [|numbers.Add(key)|]; }")]
+    [InlineData("[Command] public void A() => [|current.Notes.AddAll(tags)|]; } static class More { extension(List<string> lines) { public void AddAll(HashSet<string> all) { foreach (string one in all) lines.Add(one); } }")]
     public Task Order_ComesThrough_IsFlagged(string members) => Shop.FlagsAsync("DIKE0005", members);
 
     [Theory]
@@ -51,5 +52,6 @@ public sealed class NewerFormTests
     [InlineData("[Command] public void A() { switch (tags.ToList()) { case { Count: 1 } one: name = one[0]; break; } }")]
     [InlineData("[Command] public double A() => orders.Values.AggregateBy(o => o.Id, 0.0, (n, _) => n + 1).Max(p => p.Value);")]
     [InlineData("[Command] public void A() { foreach (string tag in tags) Make()?.Notes.Add(tag); } static Order? Make() => new();")]
+    [InlineData("[Command] public int A() { List<string> all = []; all.AddAll(tags); return all.Count; } } static class More { extension(List<string> lines) { public void AddAll(HashSet<string> all) { foreach (string one in all) lines.Add(one); } }")]
     public Task Order_DoesNotMatter_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

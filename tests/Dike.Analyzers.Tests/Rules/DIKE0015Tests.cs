@@ -13,7 +13,8 @@ public sealed class DIKE0015Tests
     [InlineData("private readonly long[] {|DIKE0015:sums|} = new long[4]; [Command] public long Book(int n) => sums[n & 3] += n;")]
     [InlineData("private readonly IList<int> {|DIKE0015:all|} = []; [Command] public void Book(int n) => all.Add(n);")]
     [InlineData("private readonly Log {|DIKE0015:log|} = new([]); [Command] public void Book(int n) => log.All.Add(n); public sealed record Log(List<int> All);")]
-    [InlineData("private Func<int, int> {|DIKE0015:step|} = n => n; [Command] public void Book(int n) => step = m => m + n;")]
+    [InlineData("private Func<int, int> {|DIKE0015:step|} = n => n; [Command] public void Book(int n) => step = m => m + n; [Query] public int Try() => step(1);")]
+    [InlineData("private readonly int[] {|DIKE0015:seats|} = new int[4]; [Command] public void Book(int n) => seats[n] = 1; [Command] public bool Has(int n) => seats[n] > 0;")]
     public Task Field_InNoSnapshot_IsFlagged(string members) => VerifyAsync(members);
 
     [Theory]
@@ -24,6 +25,9 @@ public sealed class DIKE0015Tests
     [InlineData("private readonly int[] table = [1, 2]; private readonly int[] sums = [0]; private void OnRestored() => sums[0] = 0; [Command] public void Book() => sums[table[0] - 1] += table[1];")]
     [InlineData("private readonly System.Text.StringBuilder text = new(); [Command] public string Book(string name) { text.Clear(); text.Append(name); return text.ToString(); }")]
     [InlineData("private Func<int, int>? twice; [Command] public int Book(int n) => (twice ??= m => 2 * m)(n);")]
+    [InlineData("private readonly byte[] buffer = new byte[8]; [Command] public int Book(long n) { System.Buffers.Binary.BinaryPrimitives.WriteInt64LittleEndian(buffer, n); return buffer[0]; }")]
+    [InlineData("private readonly int[] counts = new int[4]; [Command] public int Book(int n) { System.MemoryExtensions.AsSpan(counts).Clear(); counts[n]++; return counts[0]; }")]
+    [InlineData("private readonly System.Text.StringBuilder text = new(); [Command] public string Book(string name) { text.Length = 0; text.Append(name); return text.ToString(); }")]
     public Task Field_ThatIsNoState_IsQuiet(string members) => VerifyAsync(members);
 
     /// <summary>What other methods, queries among them, do for the export counts as well.</summary>

@@ -20,6 +20,8 @@ public sealed class DIKE0018Tests
     [InlineData("readonly Door door = new() { Most = 3 }; [Command] public void A() => door.Open();")]
     [InlineData("readonly Door door = new(); public Gate() => door.Opens += () => count++; [Command] public void A() => door.Open();")]
     [InlineData("Door? door; void Count() => count++; [Command] public void A() { door = new(); door.Opens += Count; } [Command] public void B() => door?.Open();")]
+    [InlineData("readonly List<Door> all = []; [Command] public void A() { var door = new Door(); door.Opens += () => count++; all.Add(door); all[0].Open(); }")]
+    [InlineData("readonly Dictionary<int, Door> all = []; [Command] public void A(int n) { var door = new Door(); door.Opens += () => count++; all[n] = door; all[0].Open(); }")]
     public Task Member_OfAnObjectThatARestoreReplaces_IsFlaggedIfOnlyTheMachineGaveIt(string members) =>
         Shop.FlagsAsync("DIKE0018", Gate("[|Gate|]") + members, DiagnosticSeverity.Warning);
 
@@ -28,6 +30,9 @@ public sealed class DIKE0018Tests
     [InlineData("readonly Door door = new() { Most = 3 }; [Command] public void A(int n) { door.Most = n; door.Open(); }")]
     [InlineData("readonly Door door = new(); void Count() => count++; public Gate() => door.Opens += Count; void OnRestored() => door.Opens += Count; [Command] public void A() => door.Open();")]
     [InlineData("readonly Door door = new(); void Count() => count++; [Command] public void A() { door.Opens += Count; door.Open(); door.Opens -= Count; }")]
+    [InlineData("readonly List<Door> all = []; [Command] public int A() { int n = 0; var door = new Door(); door.Opens += () => n++; door.Open(); return n; }")]
+    [InlineData("readonly List<Door> all = []; [Transient] readonly Door usual = new() { Most = 3 }; [Command] public int A() => usual.Most;")]
+    [InlineData("readonly Door door = new() { Most = 0 }; [Command] public void A() => door.Open();")]
     public Task Member_OfAnObjectThatARestoreReplaces_IsQuietIfItIsGivenAgain(string members) => Shop.IsQuietAsync(Gate("Gate") + members);
 
     [Theory]
