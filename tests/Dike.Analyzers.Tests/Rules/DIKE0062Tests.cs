@@ -17,6 +17,7 @@ public sealed class DIKE0062Tests
     [InlineData("} public abstract class Base : ISnapshotState<int> { public abstract int Export(); public void Import(int given) { } } "
         + "[StateMachine] public partial class Heir : Base { int exports; public override int Export() => [|exports++|];")]
     [InlineData("} public abstract class Base { public int N; protected void OnRestored() => [|N++|]; } [StateMachine] public partial class Heir : Base {")]
+    [InlineData("public class Door { public int N; [field: Transient] public event Action? Opens; } readonly Door door = new(); void Note() { } void OnRestored() => [|door.Opens -= Note|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0062", members);
 
     [Theory]
