@@ -55,7 +55,7 @@ internal static class PartEmitter
         EmitMember(writer, machine, $"static void {self}.Invoke({machine.Type} machine, ref global::Dike.MachineCall call) => {stub}");
         EmitMember(writer, machine, $"static void {self}.Export({machine.Type} machine, ref {Writer} writer) => {stub}");
         EmitMember(writer, machine, $"static void {self}.Import({machine.Type} machine, ref {Reader} reader) => {stub}");
-        if (!machine.HasOwnOnRestored)
+        if (!machine.OmitsPartialOnRestored)
         {
             writer.Line("partial void OnRestored();");
         }

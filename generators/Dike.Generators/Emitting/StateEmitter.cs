@@ -24,7 +24,7 @@ internal static class StateEmitter
         EmitExport(writer, machine, self, codecs);
         EmitImport(writer, machine, self, codecs);
         EmitVisit(writer, machine, self, codecs);
-        if (!machine.HasOwnOnRestored)
+        if (!machine.OmitsPartialOnRestored)
         {
             writer.Line("/// <summary>Called after the state was restored, to rebuild transient members from it.</summary>");
             writer.Line("partial void OnRestored();");

@@ -114,8 +114,8 @@ internal sealed record MachineModel(
     bool CanBeNamed,
     bool IsValid)
 {
-    /// <inheritdoc cref="Shapes.MachineShape.HasOwnOnRestored"/>
-    public bool HasOwnOnRestored { get; init; }
+    /// <inheritdoc cref="Shapes.MachineShape.OmitsPartialOnRestored"/>
+    public bool OmitsPartialOnRestored { get; init; }
 
     /// <summary>Whether a constructor or setter that an import runs may refuse the state.</summary>
     public bool NeedsTrialImport { get; init; }

@@ -59,7 +59,7 @@ internal static class MachineParser
             CanBeNamed(type, compilation),
             valid)
         {
-            HasOwnOnRestored = machine.HasOwnOnRestored,
+            OmitsPartialOnRestored = machine.OmitsPartialOnRestored,
             NeedsTrialImport = isTried,
             ExportMayVary = isTried && TrialImports.MayVary(machine),
         };

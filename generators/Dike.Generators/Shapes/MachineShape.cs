@@ -96,7 +96,7 @@ internal sealed class MachineShape
     public bool HasOtherFields => MachineLevels.Of(Type).SelectMany(level => level.GetMembers()).Count(member => member is IFieldSymbol { IsStatic: false }) > State.Length;
 
     /// <summary>Whether no partial <c>OnRestored</c> can be declared: it has or inherits an ordinary one, which is called in its place, or has something else of that name, which is a fault.</summary>
-    public bool HasOwnOnRestored => MisusesOnRestored || (MachineLevels.OnRestoredOf(Type) is { } found && (!SymbolEqualityComparer.Default.Equals(found.ContainingType, Type)
+    public bool OmitsPartialOnRestored => MisusesOnRestored || (MachineLevels.OnRestoredOf(Type) is { } found && (!SymbolEqualityComparer.Default.Equals(found.ContainingType, Type)
         || found.DeclaringSyntaxReferences.All(reference => reference.GetSyntax() is MethodDeclarationSyntax method && !method.Modifiers.Any(SyntaxKind.PartialKeyword))));
 
     private bool MisusesOnRestored =>

@@ -33,6 +33,7 @@ public sealed class DIKE0018Tests
     [InlineData("readonly List<Door> all = []; [Command] public int A() { int n = 0; var door = new Door(); door.Opens += () => n++; door.Open(); return n; }")]
     [InlineData("readonly List<Door> all = []; [Transient] readonly Door usual = new() { Most = 3 }; [Command] public int A() => usual.Most;")]
     [InlineData("readonly Door door = new() { Most = 0 }; [Command] public void A() => door.Open();")]
+    [InlineData("sealed class Pad { public int N; [Transient] public List<int> Spare { get; set; } = []; } readonly Pad pad = new() { Spare = new(64) }; [Command] public void A(int n) { pad.Spare.Clear(); pad.Spare.Add(n); pad.N = pad.Spare[0]; }")]
     public Task Member_OfAnObjectThatARestoreReplaces_IsQuietIfItIsGivenAgain(string members) => Shop.IsQuietAsync(Gate("Gate") + members);
 
     [Theory]

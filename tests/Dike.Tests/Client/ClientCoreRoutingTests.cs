@@ -85,6 +85,20 @@ public sealed class ClientCoreRoutingTests
     }
 
     [Fact]
+    public void Tick_OnlyAMinorityIsConnected_AdvisesToBringUpNodes()
+    {
+        RoutingTable table = FakeShell.Table("a", 1, "a", "b", "c");
+        FakeShell shell = ClientCoreTests.Ready(table);
+        shell.Dead.UnionWith(["b:1", "c:1"]);
+        long id = shell.Begin(FakeShell.Command(seconds: 0.3));
+        shell.Answer("a", shell.TakeCall("a"), CallStatus.Expired, "too late");
+
+        shell.Advance(TimeSpan.FromSeconds(0.3), table);
+
+        Assert.Contains("Bring up nodes until a majority", shell.Error<DikeUnavailableException>(id).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Tick_MembersUnreachable_NamesEachMember()
     {
         FakeShell shell = ClientCoreTests.Ready(FakeShell.Table(null, 1, "b", "c"));

@@ -3,7 +3,7 @@ using Dike.Analyzers.Tests.Verification;
 namespace Dike.Analyzers.Tests.Order;
 
 /// <summary>The order of hash collections in what recent versions of C# and .NET have added, and in the wrappers that go with that style.</summary>
-public sealed class NewerFormTests
+public sealed class OrderThroughWrappersTests
 {
     [Theory]
     [InlineData("[Command] public void A() => [|numbers.AddRange(orders.Values.AggregateBy(o => o.Amount, 0, (sum, o) => sum + 1).Select(p => p.Value))|];")]
