@@ -139,6 +139,10 @@ public sealed class UndoBoundsTests
 
         public void Checked(int bytes) => Assert.Fail($"An export of {bytes} bytes behind a command.");
 
+        public bool WantsRehearsal() => throw new InvalidOperationException("A rehearsal where no command exports.");
+
+        public void Differs(string difference) => Assert.Fail(difference);
+
         public void Leave()
         {
         }

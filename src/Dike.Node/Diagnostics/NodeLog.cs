@@ -157,6 +157,11 @@ internal static partial class NodeLog
         + "[Command(Proven = true)] leaves that out where the analyzers run and can prove it; otherwise make the state smaller. This is said once")]
     public static partial void CheckIsCostly(ILogger logger, string node, string machine, string command, int bytes, string key);
 
+    [LoggerMessage(2415, LogLevel.Error, "Node {Node}: {Machine}.{Command} on key '{Key}', at slot {Slot}, was also run on a restored copy of the state, and that {Difference}. "
+        + "A replica that restarts would not agree with the others. Look for a [Transient] member that OnRestored does not rebuild, for what Export leaves out, or for a suppressed rule of determinism. "
+        + "The copy is thrown away. This is said once")]
+    public static partial void RestoredCopyDiffers(ILogger logger, string node, string machine, string command, string key, Slot slot, string difference);
+
     [LoggerMessage(2500, LogLevel.Error, "Node {Node}: the reply delegate of command {Command} on {Machine} failed; the command was applied")]
     public static partial void ReplyFailed(ILogger logger, string node, CommandId command, string machine, Exception error);
 

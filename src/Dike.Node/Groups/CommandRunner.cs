@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
@@ -207,8 +208,13 @@ internal sealed class CommandRunner
             return kept.Last == 0 ? new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null) : throw FoundTooLate();
         }
 
+        Rehearsal? rehearsal = way == UndoKind.Export && _notes?.WantsRehearsal() == true ? Rehearse(kept.Machine, entry) : null;
         CommandOutcome outcome = RunOn(ref kept, entry, way, out Settlement settlement);
-        if (settlement == Settlement.Shared)
+        if (settlement == Settlement.Done && rehearsal?.FindDifference(outcome.Result, _scratch.ContextIfUsed, kept.Point!.Export.WrittenSpan) is { } difference)
+        {
+            _notes!.Differs(difference);
+        }
+        else if (settlement == Settlement.Shared)
         {
             // An earlier command may have stored the same static or transient object, of which a restored replica has a copy by now. So what counts is how the command fares on an import.
             Undo(ref kept);
@@ -244,6 +250,10 @@ internal sealed class CommandRunner
 
         return outcome;
     }
+
+    /// <summary>Only where each command exports the state anyway, and those are the states of which a restore can lose something.</summary>
+    private Rehearsal? Rehearse(object machine, LogEntry entry) =>
+        Rehearsal.Of(_type, machine, copy => (Invoke(copy, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder).Result, _scratch.ContextIfUsed));
 
     /// <summary>Replicas export at different slots. To fail the command at which this one has noticed would let them differ.</summary>
     private GroupHaltedException FoundTooLate() => new(

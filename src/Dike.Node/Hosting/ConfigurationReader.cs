@@ -26,6 +26,7 @@ internal static class ConfigurationReader
             ["HeartbeatInterval"] = value => options.HeartbeatInterval = Time(value),
             ["Lease"] = value => options.Lease = Time(value),
             ["LeaseDriftPercent"] = value => options.LeaseDriftPercent = Number(value),
+            ["Rehearse"] = value => options.Rehearse = Switch(value),
         });
     }
 
@@ -99,6 +100,10 @@ internal static class ConfigurationReader
     private static int Number(IConfigurationSection setting) => int.TryParse(setting.Value, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
         ? number
         : throw Refusal.Configuration($"{setting.Path} is '{setting.Value}': give a whole number.");
+
+    private static bool Switch(IConfigurationSection setting) => bool.TryParse(setting.Value, out bool isOn)
+        ? isOn
+        : throw Refusal.Configuration($"{setting.Path} is '{setting.Value}': give true or false.");
 
     private static T Choice<T>(IConfigurationSection setting)
         where T : struct, Enum =>

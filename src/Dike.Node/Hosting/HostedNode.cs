@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -19,7 +20,7 @@ internal sealed class HostedNode(DikeBuilder builder, IServiceProvider services,
     /// <inheritdoc/>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        var options = new DikeNodeOptions { Services = services, LoggerFactory = loggers };
+        var options = new DikeNodeOptions { Services = services, LoggerFactory = loggers, Rehearse = services.GetService<IHostEnvironment>()?.IsProduction() == false };
         if (configuration?.GetSection("Dike") is { } section)
         {
             ConfigurationReader.Read(section, options);

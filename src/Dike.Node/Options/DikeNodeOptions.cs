@@ -62,6 +62,12 @@ public sealed class DikeNodeOptions
     /// </summary>
     public TimeSpan CollectionPause { get; set; } = TimeSpan.FromMilliseconds(12);
 
+    /// <summary>
+    /// Whether some commands are run on a restored copy of their state first, to log what a restore would change (event 2415). A handler that never returns on such a copy then stops the node at once,
+    /// instead of at its next restart. Default: true in a host whose environment is not <c>Production</c>, otherwise false.
+    /// </summary>
+    public bool Rehearse { get; set; }
+
     /// <summary>The part of the groups' settings that speaks of leases.</summary>
     internal PaxosOptions Leases => new() { LeaseMs = (int)Lease.TotalMilliseconds, LeaseDriftPercent = LeaseDriftPercent };
 

@@ -200,7 +200,10 @@ internal sealed class MemberRuntime : IAsyncDisposable
         var reads = new EntryReads(parts.Queue, error => onFailed(error, false));
         files.Rest = snapshots.Rest;
         Roster roster = parts.Local.Roster!;
-        var running = new RunningHandler((call, bytes) => NodeLog.CheckIsCostly(parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key), hasClock: true);
+        var running = new RunningHandler(
+            (call, bytes) => NodeLog.CheckIsCostly(parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key),
+            options.Rehearse ? (call, difference) => NodeLog.RestoredCopyDiffers(parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, call.Key, call.Slot, difference) : null,
+            hasClock: true);
         var caller = new GroupCaller(parts, membership.ClusterId);
         var shard = new Shard(new ShardSetup
         {

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Dike.Node.Groups.Poison;
 using Dike.Paxos;
 
@@ -5,13 +6,23 @@ namespace Dike.Node.Shards;
 
 /// <summary>The handler that the shard's thread is in, readable from any thread. Written for each command: nothing is allocated, no clock is read, nobody is waited for.</summary>
 /// <param name="onCostly">Told once of each command that has a large state checked behind it, with the bytes of that.</param>
+/// <param name="onDifference">Told once of each command that comes to something else on a restored copy. Without it none is rehearsed.</param>
 /// <param name="hasClock">Without it no time passes, as a simulation needs it.</param>
-internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null, bool hasClock = false) : IHandlerNotes
+internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null, Action<HandlerCall, string>? onDifference = null, bool hasClock = false) : IHandlerNotes
 {
     /// <summary>To export so much takes several times as long as all else that a node does for a command.</summary>
     public const int CostlyBytes = 16 << 10;
 
+    /// <summary>So many calls of each command are all rehearsed: that is what a developer's first runs and most tests have.</summary>
+    public const int FirstRehearsals = 64;
+
+    /// <summary>From then on one of so many is, which adds some thousandths to the time of such commands. A prime, so that callers who take turns do not have it fall on one of them alone.</summary>
+    public const int CallsPerRehearsal = 1_021;
+
+    private const long Told = -1;
+
     private readonly HashSet<(string Machine, uint Method)> _costly = [];
+    private readonly Dictionary<(MachineContract Machine, uint Method), long> _calls = [];
     private HandlerCall _call;
 
     // Counts beginnings and ends: odd while a handler runs.
@@ -37,6 +48,25 @@ internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null, 
         {
             onCostly?.Invoke(_call, bytes);
         }
+    }
+
+    public bool WantsRehearsal()
+    {
+        Invariant.Require(_number % 2 != 0, $"a rehearsal after the end of {_call}");
+        if (onDifference is null)
+        {
+            return false;
+        }
+
+        ref long calls = ref CollectionsMarshal.GetValueRefOrAddDefault(_calls, (_call.Machine, _call.Method), out _);
+        return calls != Told && (++calls <= FirstRehearsals || calls % CallsPerRehearsal == 0);
+    }
+
+    public void Differs(string difference)
+    {
+        Invariant.Require(_number % 2 != 0, $"a copy that {difference} after the end of {_call}");
+        _calls[(_call.Machine, _call.Method)] = Told;
+        onDifference!(_call, difference);
     }
 
     public void Leave()

@@ -114,6 +114,7 @@ public sealed class HostingTests
 
     [Theory]
     [InlineData("Dike:ElectionTimeout", "soon")]
+    [InlineData("Dike:Rehearse", "yes")]
     [InlineData("Dike:Client:MaxInFlight", "many")]
     [InlineData("Dike:StateMachines:Tally:Durability", "never")]
     public async Task AddDike_UnreadableSetting_RefusedWithPathAndValue(string path, string value)
@@ -157,6 +158,25 @@ public sealed class HostingTests
 
             await host.StopAsync();
         }
+    }
+
+    [Theory]
+    [InlineData("Production", null, false)]
+    [InlineData("Staging", null, true)]
+    [InlineData("Production", "true", true)]
+    [InlineData("Development", "false", false)]
+    public async Task AddDike_InAnEnvironment_RehearsesOutsideProductionUnlessItIsTold(string environment, string? setting, bool expected)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = environment });
+        builder.Configuration.AddInMemoryCollection(setting is null ? [] : [new("Dike:Rehearse", setting)]);
+        bool? rehearses = null;
+        builder.AddDike(dike => dike.Configure(options => rehearses = options.Rehearse));
+        using IHost host = builder.Build();
+
+        // It has no directory, so it gets no further than its options.
+        await Assert.ThrowsAsync<DikeConfigurationException>(() => host.StartAsync());
+
+        Assert.Equal(expected, rehearses);
     }
 
     private static IHost Build(string directory, params (string Path, string Value)[] settings) => Build<Tally>(directory, null, settings);

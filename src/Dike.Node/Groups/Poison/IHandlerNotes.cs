@@ -16,6 +16,12 @@ internal interface IHandlerNotes
     /// <summary>The state was exported behind the command that runs, in so many bytes, which a proof would have spared.</summary>
     void Checked(int bytes);
 
+    /// <summary>Whether the command that runs is to have a <see cref="Divergence.Rehearsal"/>. Asked once of each that could.</summary>
+    bool WantsRehearsal();
+
+    /// <summary>The rehearsal of the command that runs has shown this of a restored copy.</summary>
+    void Differs(string difference);
+
     void Leave();
 }
 

@@ -1,0 +1,178 @@
+using System.Reflection;
+using Dike.Generators.Tests.Consumers;
+using Dike.Node.Groups;
+using Dike.Node.Groups.Divergence;
+using Dike.Node.Shards;
+
+namespace Dike.Generators.Tests;
+
+/// <summary>A node finds what a restore loses before one happens, by running commands on a restored copy as well.</summary>
+public sealed class RehearsalTests
+{
+    private const string Requests = "differs in its timers, its answers to tickets or in forgetting the key";
+
+    private static readonly Assembly Assembly = Consumer.Of("""
+        [StateMachine]
+        public sealed partial class Forgetful
+        {
+            private readonly List<Deferred<bool>> waiting = [];
+            private byte[] ballast = [];
+            private bool isBroken;
+            private int sum;
+            [Transient] private bool isWarm;
+            [Transient] private int twice;
+
+            partial void OnRestored() => twice = isBroken ? throw new FormatException("Broken.") : 2 * sum;
+
+            [Command] public void Warm(int bytes) => (isWarm, ballast) = (true, new byte[bytes]);
+            [Command] public Reply<bool> Wait() { Reply<bool> later = Reply.Defer(out Deferred<bool> ticket); waiting.Add(ticket); return later; }
+            [Command] public bool Answer() => isWarm;
+            [Command] public Reply Reject() => isWarm ? Reply.Done : Reply.Reject("cold");
+            [Command] public Reply Name() => Reply.Reject(isWarm ? "warm" : "cold");
+            [Command] public Reply Explain() => Reply.Reject("no", isWarm ? "warm" : "cold");
+            [Command] public void Keep() => sum += isWarm ? 1 : 2;
+            [Command] public void Later(CommandContext context) => context.After(this, TimeSpan.FromDays(isWarm ? 1 : 2)).Keep();
+            [Command] public void Order(CommandContext context) => context.After(this, TimeSpan.FromDays(1)).Warm(isWarm ? 1 : 2);
+            [Command] public void Tell(CommandContext context) => context.Complete(waiting[0], isWarm);
+            [Command] public void Forget(CommandContext context) { if (!isWarm) context.Forget(); }
+            [Command] public int Reserve() => new long[isWarm ? 1 : int.MaxValue].Length;
+            [Command] public void Break() => isBroken = true;
+
+            [Command] public Reply Vain(CommandContext context) { context.After(this, TimeSpan.FromDays(isWarm ? 1 : 2)).Keep(); return Reply.Reject("no"); }
+            [Command] public void Leave(CommandContext context) { sum += isWarm ? 1 : 2; context.Forget(); }
+            [Command] public int Right(CommandContext context)
+            {
+                int more = context.Random.Next(1, 100);
+                context.After(this, TimeSpan.FromDays(more)).Warm(more);
+                context.Complete(waiting[0], true);
+                sum += more;
+                return twice += 2 * more;
+            }
+        }
+
+        [StateMachine]
+        public sealed partial class Own : ISnapshotState<int>
+        {
+            private int calls, left;
+            public int Export() => calls;
+            public void Import(int snapshot) => calls = snapshot;
+            [Command] public int Answer() => ++calls + left++;
+        }
+
+        [StateMachine]
+        public sealed partial class Counted
+        {
+            public static int Runs;
+            [Transient] private int last;
+            [Command] public int One() { last = ++Runs; return last - last; }
+        }
+
+        [StateMachine]
+        public sealed partial class Plain
+        {
+            private static int runs;
+            private readonly List<int> items = [];
+            [Command] public int One() { items.Add(0); return ++runs; }
+        }
+        """).Load();
+
+    private readonly List<string> _said = [];
+
+    [Theory]
+    [InlineData("Answer", "gives another answer")]
+    [InlineData("Explain", "gives another answer")]
+    [InlineData("Reject", "comes to Rejected (cold) instead of Done")]
+    [InlineData("Name", "comes to Rejected (cold) instead of Rejected (warm)")]
+    [InlineData("Keep", "leaves another state")]
+    [InlineData("Later", Requests)]
+    [InlineData("Order", Requests)]
+    [InlineData("Tell", Requests)]
+    [InlineData("Forget", Requests)]
+    [InlineData("Right", null)]
+    [InlineData("Vain", null)]
+    [InlineData("Leave", null)]
+    public void Command_OnAMachineWithATransientMember_IsNamedOnceIfACopyDiffers_AndComesToWhatItWouldWithout(string command, string? difference)
+    {
+        LoneReplica rehearsing = Rehearsing("Forgetful"), plain = new(MachineProbe.Of(Assembly, "Forgetful"));
+
+        foreach ((string name, byte[] arguments) in (IEnumerable<(string, byte[])>)[("Wait", []), ("Warm", new byte[4]), (command, []), ("Warm", new byte[4]), (command, [])])
+        {
+            Assert.Equal((Show(plain.Apply(name, arguments)), plain.State()), (Show(rehearsing.Apply(name, arguments)), rehearsing.State()));
+        }
+
+        Assert.Equal(difference is null ? [] : [$"{command} at 3 {difference}"], _said);
+
+        static object Show(StoredResult result) => (result.Status, result.Code, result.Message, Convert.ToHexString(result.Value.Span));
+    }
+
+    [Fact]
+    public void Command_OnAStateThatCannotBeImported_SucceedsAndSaysSo()
+    {
+        LoneReplica replica = Rehearsing("Forgetful");
+        replica.Apply("Break", []);
+
+        Assert.True(replica.Apply("Keep", []).KeepsChanges);
+        Assert.Equal(["Keep at 2 cannot be made, for the import throws System.FormatException (Broken.)"], _said);
+    }
+
+    [Fact]
+    public void Command_ThatLacksMemoryOnTheCopyAlone_SucceedsAndSaysSo()
+    {
+        LoneReplica replica = Rehearsing("Forgetful");
+        replica.Apply("Warm", new byte[4]);
+
+        Assert.Equal(1, BitConverter.ToInt32(replica.Apply("Reserve", []).Value.Span));
+        Assert.StartsWith("Reserve at 2 ends with System.OutOfMemoryException", Assert.Single(_said), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Command_ThatReadsWhatAnExportLeavesOut_IsNamed()
+    {
+        LoneReplica replica = Rehearsing("Own");
+
+        replica.Apply("Answer", []);
+        replica.Apply("Answer", []);
+
+        Assert.Equal(["Answer at 2 gives another answer"], _said);
+    }
+
+    [Theory]
+    [InlineData(Rehearsal.MostBytes - 100, 1)]
+    [InlineData(Rehearsal.MostBytes, 0)]
+    public void Command_OnALargeState_IsNotRehearsed(int bytes, int said)
+    {
+        LoneReplica replica = Rehearsing("Forgetful");
+
+        replica.Apply("Warm", BitConverter.GetBytes(bytes));
+        replica.Apply("Answer", []);
+
+        Assert.Equal(said, _said.Count);
+    }
+
+    [Fact]
+    public void Calls_OfOneCommand_AreAllRehearsedAtFirstAndThenSeldom()
+    {
+        const int Calls = 1 + (2 * RunningHandler.CallsPerRehearsal);
+        LoneReplica replica = Rehearsing("Counted");
+
+        for (int call = 0; call < Calls; call++)
+        {
+            replica.Apply("One", []);
+        }
+
+        Assert.Equal(Calls + RunningHandler.FirstRehearsals + 2, Assembly.GetType("Counted")!.GetField("Runs")!.GetValue(null));
+        Assert.Empty(_said);
+    }
+
+    [Fact]
+    public void Command_ThatExportsNothing_RunsOnce()
+    {
+        LoneReplica replica = Rehearsing("Plain");
+
+        Assert.Equal([1, 2, 3], Enumerable.Range(0, 3).Select(_ => BitConverter.ToInt32(replica.Apply("One", []).Value.Span)));
+    }
+
+    private LoneReplica Rehearsing(string machine) => new(
+        MachineProbe.Of(Assembly, machine),
+        notes: new RunningHandler(onDifference: (call, difference) => _said.Add($"{call.Machine.Find(call.Method)!.Name} at {call.Slot.Value} {difference}")));
+}
