@@ -13,7 +13,7 @@ namespace Dike.Analyzers;
 /// </summary>
 internal sealed class KnownTypes
 {
-    private const string ReplyContextName = "Dike.ReplyContext";
+    public const string ReplyContextName = "Dike.ReplyContext";
 
     private readonly INamedTypeSymbol _stateMachine;
     private readonly INamedTypeSymbol _command;

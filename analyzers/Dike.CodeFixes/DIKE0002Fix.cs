@@ -17,7 +17,7 @@ public sealed class DIKE0002Fix() : ContextFixProvider(DIKE0002_RandomnessInHand
 
     private static bool IsServed(IOperation generator) => generator.Parent switch
     {
-        IInvocationOperation call => (call.TargetMethod.Name, call.Arguments.Length) is ("Next", 1 or 2) or ("NextDouble", 0) or ("Shuffle", 1)
+        IInvocationOperation call => (call.TargetMethod.Name, call.Arguments.Length) is ("Next", _) or ("NextDouble", 0) or ("Shuffle", 1)
             && !call.Arguments.Any(argument => argument.Syntax is ArgumentSyntax { NameColon: not null }),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation { Syntax.Parent: VariableDeclarationSyntax { Type.IsVar: true } } local } =>
             generator.Root().Descendants().Where(use => use.Symbol().IsSame(local.Symbol)).All(use => use.Parent is IInvocationOperation && use.Function() == generator.Function() && IsServed(use)),

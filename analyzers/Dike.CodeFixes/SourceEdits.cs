@@ -112,7 +112,7 @@ internal sealed class SourceEdits(SemanticModel model)
         {
             line = " ";
             Insert(start, "{ ");
-            Insert(statement.Span.End, " }");
+            Insert(statement.Span.End, " }", Closing - statement.SpanStart);
         }
 
         _locals[(statement, value)] = name = FreeName(wanted, statement);

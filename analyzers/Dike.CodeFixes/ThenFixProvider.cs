@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Composition;
 using System.Text;
+using Dike.Analyzers;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
@@ -16,7 +17,7 @@ namespace Dike.CodeFixes;
 
 /// <summary>
 /// Moves a statement that only puts something out into <c>.Then</c> of the reply that follows it, with the values that it showed captured where it stood. A command that returns a plain
-/// value or nothing gets to return a reply, which is the same on the wire.
+/// value or nothing gets to return a reply, which is the same on the wire. Statements in a branch or loop are gathered in a delegate, which the reply behind that gets.
 /// </summary>
 [ExportCodeFixProvider(LanguageNames.CSharp, Name = nameof(ThenFixProvider)), Shared]
 public sealed class ThenFixProvider() : EditingFixProvider("Move it into the reply delegate", DIKE0004_InputOutputInHandler.Id, DIKE0036_LoggingInHandler.Id)
@@ -31,13 +32,16 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
             return false;
         }
 
-        var catalogue = new SymbolCatalogue(edits.Model.Compilation);
-        int end = node.FirstAncestorOrSelf<StatementSyntax>()?.Span.End ?? int.MaxValue;
+        var engine = new DeterminismEngine(edits.Model.Compilation, KnownTypes.TryCreate(edits.Model.Compilation)!);
+        int end = output.Ancestors().OfType<ILoopOperation>().LastOrDefault()?.Syntax.SpanStart ?? node.FirstAncestorOrSelf<StatementSyntax>()?.Span.End ?? int.MaxValue;
         IEnumerable<SyntaxNode> later =
             from use in output.Root().Descendants()
             where use.Syntax.SpanStart >= end && use.Function() is null
                 && use.Symbol() is { ContainingType: not null } member and not (ILocalSymbol or IParameterSymbol)
-                && catalogue.Find(member, use.Receiver()?.Type) is { Fault: Fault.IO or Fault.Log, Verdict: not Verdict.Allowed, Condition: Condition.Always }
+                && (engine.Catalogue.Find(member, use.Receiver()?.Type) is { } row
+                    ? row is { Fault: Fault.IO or Fault.Log, Verdict: not Verdict.Allowed, Condition: Condition.Always }
+                    : use is IInvocationOperation && !member.IsOfFramework()
+                        && new Exploration(engine, Callee.Of(member), CheckOptions.Defaults, link => !link.IsJudged).Findings.Any(found => found.Fault is Fault.IO or Fault.Log))
             select (use.Parent is IInvocationOperation call && call.Instance == use ? call : use).Syntax;
         SyntaxNode[] all = [node, .. later.Distinct()];
         var trial = new SourceEdits(edits.Model);
@@ -46,15 +50,20 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
 
     private static bool TryMove(SyntaxNode node, SourceEdits edits)
     {
-        // A helper of the project may do more than put out, and a try or using around the statement would not go with it.
+        // A try or using around the statement would not go with it.
         if (edits.Model.GetOperation(node) is not { } output
             || (output.Parent as IInvocationOperation ?? output) is not IInvocationOperation { Parent: IExpressionStatementOperation, Syntax.Parent: { } statement } call
-            || call.TargetMethod.IsOf(edits.Model.Compilation)
+            || MayTouchState(call.TargetMethod, edits.Model.Compilation)
             || call.Ancestors().Any(outer => outer is ITryOperation or IUsingOperation)
             || edits.Model.GetEnclosingSymbol(node.SpanStart) is not IMethodSymbol command
             || !SymbolNames.HasAttribute(command, KnownNames.CommandAttribute)
-            || ValuesOf(call) is not { } values
-            || !TryPrepareReply(call, command, edits, out int end))
+            || ValuesOf(call) is not { } values)
+        {
+            return false;
+        }
+
+        int end = 0;
+        if (call.Ancestors().FirstOrDefault(outer => TryPrepareReply(call, outer, command, edits, out end)) is not { } whole)
         {
             return false;
         }
@@ -65,9 +74,24 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
             moved.Remove(use.SpanStart - call.Syntax.SpanStart, use.Span.Length).Insert(use.SpanStart - call.Syntax.SpanStart, local);
         }
 
-        edits.Insert(end, $".Then({edits.FreeName("reply", node)} => {moved})", rank: call.Syntax.SpanStart);
+        string next = $"{edits.FreeName("reply", node)} => {moved}";
+        if (whole != call.Parent)
+        {
+            Compilation project = edits.Model.Compilation;
+            INamedTypeSymbol action = project.GetTypeByMetadataName(typeof(Action<>).FullName)!.Construct(project.GetTypeByMetadataName(KnownTypes.ReplyContextName)!);
+            string outputs = edits.Declare(whole.Syntax, action.ToMinimalDisplayString(edits.Model, whole.Syntax.SpanStart), "outputs", "static _ => { }");
+            edits.Replace(call.Syntax.Span, $"{outputs} += {next}");
+            next = outputs;
+        }
+
+        edits.Insert(end, $".Then({next})", rank: whole.Syntax.SpanStart);
         return true;
     }
+
+    /// <summary>A helper of the project may do more than put out, unless it is static and is given nothing that it could change.</summary>
+    private static bool MayTouchState(IMethodSymbol method, Compilation project) => method.IsOf(project) && !(method is { IsStatic: true, MethodKind: MethodKind.Ordinary }
+        && method.Parameters.All(given => given is { RefKind: RefKind.None, Type.TypeKind: not (TypeKind.Delegate or TypeKind.Interface), Type.SpecialType: not SpecialType.System_Object }
+            && !Mutability.CanChange(given.Type) && given.Type.ContainingAssembly?.Name != nameof(Dike)));
 
     /// <summary>What the statement reads that may be another by the time the delegate runs; null if it does more than read.</summary>
     private static CapturedValue[]? ValuesOf(IInvocationOperation call)
@@ -82,36 +106,53 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
     private static bool MovesOn(IOperation part, IOperation call) => part is ILocalReferenceOperation or IParameterReferenceOperation && !call.Declares(part.Symbol()!)
         && (Mutability.CanChange(part.Type) || part.Type?.Name == "IEnumerable" || call.Root().Descendants().Any(other => other.Symbol().IsSame(part.Symbol()) && other.Assignment() is not null));
 
-    /// <summary>Takes the statement away, and makes a reply of the one exit that comes after it.</summary>
-    private static bool TryPrepareReply(IInvocationOperation call, IMethodSymbol command, SourceEdits edits, out int end)
+    /// <summary>Whether a return or jump can come behind the call and leads out of the statement.</summary>
+    private static bool MayLeave(IOperation exit, IOperation statement, IOperation call) => exit.Function() is null && exit switch
     {
+        IBranchOperation jump when jump.Ancestors().TakeWhile(outer => outer != statement.Parent).Any(outer => statement.Contains(outer) && outer switch
+        {
+            ILoopOperation loop => jump.Target.IsSame(loop.ExitLabel) || jump.Target.IsSame(loop.ContinueLabel),
+            _ => jump.Target.IsSame((outer as ISwitchOperation)?.ExitLabel),
+        }) => false,
+        IReturnOperation or IBranchOperation => exit.Syntax.SpanStart > call.Syntax.SpanStart || exit.Ancestors().Any(outer => outer is ILoopOperation && statement.Contains(outer) && outer.Contains(call)),
+        _ => false,
+    };
+
+    /// <summary>Makes a reply of the one exit that comes after a statement around the call. One that is nothing but the call is taken away.</summary>
+    private static bool TryPrepareReply(IInvocationOperation call, IOperation statement, IMethodSymbol command, SourceEdits edits, out int end)
+    {
+        if (statement.Parent is not IBlockOperation block)
+        {
+            end = 0;
+            return false;
+        }
+
         MethodDeclarationSyntax method = call.Syntax.FirstAncestorOrSelf<MethodDeclarationSyntax>()!;
         string reply = edits.NameOf(KnownNames.Reply, method);
         bool isReply = command.ReturnType.Is(KnownNames.Reply) || command.ReturnType.Is(KnownNames.ReplyOfT);
         IReturnOperation[] exits = [.. call.Root().Returns().Where(exit => !exit.IsImplicit)];
-        IOperation block = call.Parent!.Parent!;
-        IOperation[] leaving = [.. block.Descendants().Where(exit => exit is IReturnOperation or IBranchOperation && exit.Function() is null && exit.Syntax.SpanStart > call.Syntax.SpanStart)];
+        IOperation[] leaving = [.. block.Descendants().Where(exit => MayLeave(exit, statement, call))];
         ExpressionSyntax? result = leaving.Length == 1 && leaving[0].Parent == block ? (leaving[0].Syntax as ReturnStatementSyntax)?.Expression : null;
         SyntaxNode? bare = result is null || !isReply ? result : BeforeDelegates(((IReturnOperation)leaving[0]).ReturnedValue!.Unconverted(), result);
         end = bare?.Span.End ?? (method.Body is { } body ? SourceEdits.EndOf(body.Statements.Last()) : call.Syntax.Span.End);
-        if (block is not IBlockOperation || (!isReply && Signatures.IsBound(command))
+        if ((!isReply && Signatures.IsBound(command))
             || (command.ReturnsVoid ? leaving.Length > 0 || block.Parent != call.Root() : bare is null || (!isReply && exits.Length > 1 && !Mutability.IsPlain(command.ReturnType))))
         {
             return false;
         }
 
         edits.Replace(method.ReturnType.Span, isReply ? method.ReturnType.ToString() : command.ReturnsVoid ? reply : $"{reply}<{method.ReturnType}>");
+        if (statement == call.Parent && statement.Syntax is StatementSyntax own)
+        {
+            edits.Remove(own);
+        }
+
         if (result is null)
         {
             EndWithDone(call.Syntax, method, exits, reply + ".Done", edits);
         }
-        else if (bare != result)
+        else if (bare == result)
         {
-            edits.Remove((StatementSyntax)call.Parent.Syntax);
-        }
-        else
-        {
-            edits.Remove((StatementSyntax)call.Parent.Syntax);
             ITypeSymbol? type = edits.Model.GetTypeInfo(result).Type;
             (string before, string after) = isReply && type.IsSame(command.ReturnType) ? SourceEdits.IsPrimary(result) ? ("", "") : ("(", ")")
                 : type is not null && type.IsSame(isReply ? command.ReturnType.Parts().FirstOrDefault() : command.ReturnType) ? ($"{reply}.With(", ")")
@@ -144,7 +185,6 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
         }
 
         Array.ForEach(exits, exit => edits.Replace(exit.Syntax.Span, $"return {done};"));
-        edits.Remove((StatementSyntax)call.Parent!);
         edits.Append(last, $"return {done}", ";");
     }
 }

@@ -28,6 +28,11 @@ public sealed class DeterministicRandom
         _s3 = SplitMix(ref x);
     }
 
+    /// <summary>A number from 0 up to, but not including, <see cref="int.MaxValue"/>.</summary>
+    /// <returns>A uniformly distributed number.</returns>
+    /// <exception cref="InvalidOperationException">The command has already been applied.</exception>
+    public int Next() => Next(int.MaxValue);
+
     /// <summary>A number from 0 up to, but not including, <paramref name="max"/>.</summary>
     /// <param name="max">1 or more.</param>
     /// <returns>A uniformly distributed number.</returns>

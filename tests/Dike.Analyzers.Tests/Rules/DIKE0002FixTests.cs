@@ -14,5 +14,6 @@ public sealed class DIKE0002FixTests
         "[Command] public void A(CommandContext c) { var dice = c.Random; dice.Shuffle(slots); }")]
     [InlineData("[Command] public void A(byte[] b) => Random.Shared.NextBytes(b);", null)]
     [InlineData("[Command] public int A() { Random dice = new Random(); return dice.Next(6); }", null)]
+    [InlineData("[Command] public int A(CommandContext c) => Random.Shared.Next();", "[Command] public int A(CommandContext c) => c.Random.Next();")]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<DIKE0002Fix>(members, expected);
 }

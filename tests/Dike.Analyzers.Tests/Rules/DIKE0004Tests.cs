@@ -59,7 +59,14 @@ public sealed class DIKE0004Tests
     [InlineData("""[Command] public Reply A() { File.Delete("a"); return count > 0 ? Reply.Done : Reply.Done.Then(r => File.Delete("b")); }""", null)]
     [InlineData("""[Command] public Reply A() { File.Delete("a"); return B(); } private static Reply B() => Reply.Done.Then(r => File.Delete("b"));""", null)]
     [InlineData("""[Command] public Reply A() { File.Delete("a"); return (C()); } static Reply C() => B(); static Reply B() => Reply.Done.Then(r => File.Delete("b"));""", null)]
-    [InlineData("""[Command] public Reply A() { File.Delete("a"); if (count > 0) File.Delete("b"); return Reply.Done; }""", null)]
+    [InlineData("""[Command] public Reply A() { File.Delete("a"); if (count > 0) File.Delete("b"); return Reply.Done; }""",
+        """[Command] public Reply A() { Action<ReplyContext> outputs = static _ => { }; if (count > 0) outputs += reply => File.Delete("b"); return Reply.Done.Then(reply => File.Delete("a")).Then(outputs); }""")]
+    [InlineData("""[Command] public void A() { File.Delete("a"); Drop(name); } static void Drop(string path) => File.Delete(path);""",
+        """[Command] public Reply A() { var nameNow = name; return Reply.Done.Then(reply => File.Delete("a")).Then(reply => Drop(nameNow)); } static void Drop(string path) => File.Delete(path);""")]
+    [InlineData("""[Command] public void A() { File.Delete("a"); Drop(); } void Drop() => File.Delete(name);""", null)]
+    [InlineData("""[Command] public void A() => Drop(current); static void Drop(Order order) { order.Grow(); File.Delete("a"); }""", null)]
+    [InlineData("""[Command] public void A(CommandContext c) => Drop(c); static void Drop(CommandContext c) { c.Forget(); File.Delete("a"); }""", null)]
+    [InlineData("""[Command] public void A() { foreach (int n in numbers) { name = File.ReadAllText("a"); File.Delete("a"); } }""", null)]
     [InlineData("""[Command] public int A() { File.WriteAllText("a", "x"); return File.ReadAllText("a").Length; }""", null)]
     [InlineData("""[Command] public Reply A() { File.Delete("a"); Console.Out.WriteLine("b"); return (Reply.Done.Then(r => File.Delete("c"))); }""",
         """[Command] public Reply A() { return (Reply.Done.Then(reply => File.Delete("a")).Then(reply => Console.Out.WriteLine("b")).Then(r => File.Delete("c"))); }""")]

@@ -35,7 +35,16 @@ public sealed class DIKE0036Tests
     [InlineData(
         """[Command] public Reply A() { File.Delete("a"); return Reply.Done; }""",
         """[Command] public Reply A() { return Reply.Done.Then(reply => File.Delete("a")); }""")]
-    [InlineData("[Command] public void A() { foreach (int n in numbers) { Trace.Write(n); } }", null)]
+    [InlineData("[Command] public void A() { foreach (int n in numbers) { Trace.Write(n); } }",
+        "[Command] public Reply A() { Action<ReplyContext> outputs = static _ => { }; foreach (int n in numbers) { outputs += reply => Trace.Write(n); } return Reply.Done.Then(outputs); }")]
+    [InlineData("[Command] public void A() { if (count++ > 5) Trace.Write(count); }",
+        "[Command] public Reply A() { Action<ReplyContext> outputs = static _ => { }; if (count++ > 5) { var countNow = count; outputs += reply => Trace.Write(countNow); } return Reply.Done.Then(outputs); }")]
+    [InlineData("[Command] public int A() { for (int i = 0; i < 3; i++) { Trace.Write(i); if (i > count) continue; Trace.Write(1); } return count; }",
+        "[Command] public Reply<int> A() { Action<ReplyContext> outputs = static _ => { }; for (int i = 0; i < 3; i++) { var iNow = i; outputs += reply => Trace.Write(iNow); if (i > count) continue; "
+        + "outputs += reply => Trace.Write(1); } return Reply.With(count).Then(outputs); }")]
+    [InlineData("[Command] public int A() { foreach (int n in numbers) { if (n < 0) return 0; Trace.Write(n); } return 1; }", null)]
+    [InlineData("[Command] public int A() { foreach (int n in numbers) { Trace.Write(n); if (n < 0) continue; return 0; } return 1; }", null)]
+    [InlineData("[Command] public int A() { foreach (int n in numbers) { if (n > 0) { Trace.Write(n); continue; } return 0; } return 1; }", null)]
     [InlineData("[Command] public int A(int n) { Trace.Write(n); if (n > 0) return 1; return 2; }", null)]
     [InlineData("[Command] public void A() { Trace.Write(count++); }", null)]
     [InlineData("""[Command] public void A() { name = File.ReadAllText("a"); }""", null)]
