@@ -10,6 +10,9 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
 
     private static readonly string[] Build = ["build", "-o", "out"];
 
+    /// <summary>More than a library gets facts of just because it is small.</summary>
+    private static readonly string ManyMethods = string.Concat(Enumerable.Range(0, 200).Select(number => $"public static int Add{number}(int n) => n;"));
+
     [Fact]
     public void Pack_EveryPackage_HasReadmeAndSymbols()
     {
@@ -174,12 +177,12 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
-    public async Task Helpers_InAnotherProject_AreKnownByTheirFacts()
+    public async Task Helpers_InALargeProjectThatNamesDike_AreKnownByTheirFacts()
     {
         string rules = feed.MakeProject("Rules", "Dike", "");
         string auction = feed.MakeProject("Auction", "Dike", """<ItemGroup><ProjectReference Include="../Rules/Rules.csproj" /></ItemGroup>""");
         await File.WriteAllTextAsync(
-            Path.Combine(rules, "Stamps.cs"), "namespace Rules;\n/// <summary/>\npublic static class Stamps {\n/// <summary/>\npublic static int Now => System.Environment.TickCount; }", TestContext.Current.CancellationToken);
+            Path.Combine(rules, "Stamps.cs"), $"namespace Rules; public static class Stamps {{ public static int Now => System.Environment.TickCount; {ManyMethods} }}", TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(
             Path.Combine(auction, "Lot.cs"), "namespace Auction; [Dike.StateMachine] internal sealed partial class Lot { [Dike.Command] public int Bid() => Rules.Stamps.Now; }", TestContext.Current.CancellationToken);
 
@@ -193,8 +196,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     public async Task Helpers_InALargePackage_AreKnownByFactsThatNobodyAskedFor()
     {
         string stamps = feed.MakeProject("Stamps", "Dike", "");
-        string many = string.Concat(Enumerable.Range(0, 200).Select(number => $"public static int Add{number}(int n) => n;"));
-        await File.WriteAllTextAsync(Path.Combine(stamps, "Clock.cs"), $"namespace Stamps; public static class Clock {{ public static int Now => System.Environment.TickCount; {many} }}", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(stamps, "Clock.cs"), $"namespace Stamps; public static class Clock {{ public static int Now => System.Environment.TickCount; {ManyMethods} }} [Dike.StateMachine] public partial class Watch;", TestContext.Current.CancellationToken);
         await feed.DotnetAsync(stamps, 0, "build", "-c", "Release");
         await feed.DotnetAsync(stamps, 0, "pack", "-o", "packed", "-p:NoWarn=NU5104");
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(stamps, "packed", "Stamps.1.0.0.nupkg"), Path.Combine(stamps, "packed"), TestContext.Current.CancellationToken);

@@ -32,9 +32,9 @@ internal sealed class Implementations(Compilation compilation)
     /// <summary>The classes of the compilation of which there can be objects that are of the type.</summary>
     public IEnumerable<INamedTypeSymbol> HeirsOf(ITypeSymbol type) => _heirs.Value[type.OriginalDefinition].Where(heir => Above(heir).Any(above => CanBe(above, type)));
 
-    /// <summary>What an abstract class runs when it calls an abstract method of its own, if all its heirs have the same for that; otherwise the method itself.</summary>
+    /// <summary>What a call of an abstract method of the project runs, or an abstract class when it asks a property of its own, if all heirs have the same for that; otherwise the method itself.</summary>
     public IMethodSymbol OnlyOverride(IMethodSymbol method, IOperation call) =>
-        method is { IsAbstract: true, ContainingType.TypeKind: TypeKind.Class } && call.Receiver().IsThis()
+        method.IsAbstract && ((method.ContainingType.TypeKind == TypeKind.Class && call.Receiver().IsThis()) || (method is { MethodKind: MethodKind.Ordinary, IsStatic: false } && method.IsOf(compilation)))
         && HeirsOf(method.ContainingType).Select(heir => Running(method, heir)).Distinct(SymbolEqualityComparer.Default).Take(2).ToArray() is { Length: 1 } bodies && bodies[0] is IMethodSymbol only
             ? only
             : method;

@@ -8,7 +8,7 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Dike.Analyzers.Libraries;
 
 /// <summary>
-/// What a member does, with all that it calls, as text that its assembly carries: the worst finding of each rule, which of its arguments it changes or enumerates, and what it asks of its
+/// What a member does, with all that it calls, as text that its assembly carries: the worst finding of each rule, which of its arguments it changes, enumerates or returns in no order, and what it asks of its
 /// type arguments. Read back it is a summary like any other. A line for each member: its id, then its facts, with tabs between them. A member without a line was not checked.
 /// </summary>
 internal static class Facts
@@ -17,6 +17,9 @@ internal static class Facts
     public const string Key = "Dike.Facts.1";
 
     private const char Cell = '¦';
+
+    /// <summary>In the place of a rule or an effect: the result has the order of a hash collection, which is a fault only for some callers.</summary>
+    private const string Returned = "Returned";
 
     private static readonly PathWording Wording = new(null);
 
@@ -51,9 +54,14 @@ internal static class Facts
     private static bool TryAdd(MemberSummary summary, ISymbol member, string[] cells, Verdict verdict)
     {
         var step = new Step(null, null, cells[3]);
-        if (Enum.TryParse(cells[0], out EffectKind kind) && int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal))
+        var order = new Finding(Fault.Order, verdict, cells[4], [step]) { IsInResult = cells[0] == Returned };
+        if (Enum.TryParse(order.IsInResult ? nameof(EffectKind.Order) : cells[0], out EffectKind kind) && int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal))
         {
-            summary.Effects.Add(new Effect(kind, Alias.Of((member as IMethodSymbol)?.Parameters.ElementAtOrDefault(ordinal)), step, null, new Finding(Fault.Order, verdict, cells[4], [step])));
+            summary.Effects.Add(new Effect(kind, Alias.Of((member as IMethodSymbol)?.Parameters.ElementAtOrDefault(ordinal)), step, null, order));
+        }
+        else if (order.IsInResult)
+        {
+            summary.Findings.Add(order);
         }
         else if (Enum.TryParse(cells[0], out Fault fault) && Enum.IsDefined(typeof(Fault), fault))
         {
@@ -82,14 +90,14 @@ internal static class Facts
         var search = new EffectSearch(engine, CheckOptions.Defaults);
         IEnumerable<string> findings =
             from finding in engine.Catalogue.Find(body.Target.Member) is null ? FindingsOf(engine, reached, search) : []
-            where !finding.IsInResult
+            where !finding.IsInArgument
             orderby finding.Verdict
-            group finding by (finding.Fault, finding.Premise) into ofRule
+            group finding by (finding.Fault, finding.Premise, finding.IsInResult) into ofRule
             select Line(ofRule.Key.Fault, ofRule.Key.Premise?.ToString() ?? "", body.IsDoubtful ? ofRule.First().AtMost(Verdict.Warning) : ofRule.First());
         IEnumerable<string> effects =
             from parameter in ((body.Target.Member as IMethodSymbol)?.Parameters ?? []).Prepend<IParameterSymbol?>(null)
             where parameter is null ? !body.Target.Member.IsStatic : parameter.RefKind != RefKind.None || !Mutability.IsPlain(parameter.Type)
-            from effect in search.Of(reached.Visits[0].Visit, parameter).Where(IsOfCaller).GroupBy(one => one.Effect.Kind).Select(same => same.First())
+            from effect in search.Of(reached.Visits[0].Visit, parameter).Where(IsOfCaller).GroupBy(one => (one.Effect.Kind, one.Effect.Finding?.IsInResult)).Select(same => same.First())
             select Line(
                 effect.Effect.Kind,
                 (parameter?.Ordinal ?? Alias.Receiver).ToString(CultureInfo.InvariantCulture),
@@ -126,8 +134,9 @@ internal static class Facts
     }
 
     private static bool IsOfCaller(ReachedEffect reached) =>
-        reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } });
+        reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } }
+            or { Effect: { Kind: EffectKind.Order, Finding.IsInArgument: false }, Visit.From: null });
 
     private static string Line(Enum what, string whose, Finding finding) =>
-        $"{what}{Cell}{finding.Verdict}{Cell}{whose}{Cell}{Wording.PathOf(finding.Steps)}{Cell}{string.Join(" ", finding.Advice.Split('\t', '\n', Cell))}";
+        $"{(finding.IsInResult ? Returned : what.ToString())}{Cell}{finding.Verdict}{Cell}{whose}{Cell}{Wording.PathOf(finding.Steps)}{Cell}{string.Join(" ", finding.Advice.Split('\t', '\n', Cell))}";
 }

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Order;
+using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
@@ -19,7 +21,7 @@ internal sealed class LibraryShelf(Compilation compilation)
         Library library = _libraries.GetOrAdd(member.ContainingAssembly, assembly => new(() => Open(assembly))).Value;
         string? facts = library.Project is { } project ? OfProject(project.With(cancellation), member) : library.Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault();
         MemberSummary summary = facts is null ? new() : Facts.Read(facts, member);
-        if (facts is null && !IsMadeByCompiler(member) && library.Doubt.Value is { } doubt)
+        if (facts is null && !IsMadeByCompiler(member) && (library.Doubt.Value ?? DoubtAboutArguments(member, library)) is { } doubt)
         {
             var unknown = new Finding(Fault.Unknown, Verdict.Info, library.IsOfUser ? $"{doubt}; {ToCheck(member.ContainingAssembly.Name)}; or {Vouch()}" : $"{doubt}; {Vouch()}", []);
             summary.Findings.Add(library.Alarms.Value.Select(alarm => Raised(unknown, alarm)).FirstOrDefault() ?? unknown);
@@ -42,6 +44,13 @@ internal sealed class LibraryShelf(Compilation compilation)
     }
 
     private static string ToCheck(string project) => $"to have it checked, let {project} reference Dike and set DikeFacts to true";
+
+    /// <summary>Screening does not show what a member changes, nor in which order it takes items. Of a package, which nobody can give facts, that is said only for collections.</summary>
+    private static string? DoubtAboutArguments(ISymbol member, Library library) =>
+        member is IMethodSymbol method && (method.Parameters.Any(given => Mutability.CanChange(given.Type) && (library.IsOfUser || SequenceTypes.IsCollection(given.Type)))
+            || (library.IsOfUser && method is { IsStatic: false, MethodKind: MethodKind.Ordinary } && Mutability.CanChange(method.ContainingType)))
+            ? "nothing says whether it changes what it is given, or depends on its order"
+            : null;
 
     /// <summary>Automatic accessors, and the constructor of a struct that has none.</summary>
     private static bool IsMadeByCompiler(ISymbol member) =>

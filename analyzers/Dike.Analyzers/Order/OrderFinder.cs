@@ -46,7 +46,7 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
             return OfCollection(operation, row, order);
         }
 
-        return aliases.Calls.Depth > 0 && MakerOf(operation)?.Definition() is { } helper && helper.IsOf(engine.Compilation) && engine.Catalogue.Find(helper) is null ? OfResult(operation, helper) : [];
+        return aliases.Calls.Depth > 0 && MakerOf(operation)?.Definition() is { } helper && engine.Catalogue.Find(helper) is null ? OfResult(operation, helper) : [];
     }
 
     /// <summary>Behind an immutable interface may be a sorted collection, unless a caller has sent it.</summary>
@@ -88,12 +88,18 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
     /// <summary>The method that gives the items: the enumerator of a collection of the project's own, or what has returned them.</summary>
     private IMethodSymbol? MakerOf(IOperation value) => value.Type!.IsOf(engine.Compilation) && !SequenceTypes.WrapsAList(value.Type)
         ? value.Parent is IConversionOperation or ISpreadOperation ? value.Type!.Parameterless("GetEnumerator") : null
-        : aliases.Calls.RunBy(value) is { } method && method.IsOf(engine.Compilation)
+        : aliases.Calls.RunBy(value) is { } method && !method.IsOfFramework()
             && (SequenceTypes.IsCollection(value.Type) || SequenceTypes.WrapsAList(value.Type) || _tables.GivenBy(value).Length > 0
                 || method.Parameters.Append(method.ContainingType.ExtensionParameter).Any(list => SequenceTypes.KeepsOrderOfArrival(list?.Type))) ? method : null;
 
     private Unordered[] ReturnedBy(ISymbol helper, IParameterSymbol[] given)
     {
+        if (!helper.IsOf(engine.Compilation))
+        {
+            MemberSummary facts = engine.NodeOf(Callee.Of(helper)).Summary;
+            return [.. facts.Effects.Select(one => new Unordered(one.Finding!, one.Target)).Concat(facts.Findings.Select(one => new Unordered(one, null))).Where(one => one.Finding.IsInResult)];
+        }
+
         var inner = new OrderFinder(engine, new AliasFinder(engine, helper, aliases.Calls.Depth - 1), given);
         return [.. engine.BodyOf(helper).SelectMany(body => body.Descendants()).SelectMany(inner.Find).Where(one => one.Finding.IsInResult).GroupBy(one => (one.Collection, one.Output?.Name)).Select(same => same.First()).Take(8)];
     }

@@ -33,6 +33,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
 
     public OrderedTables Tables { get; } = tables;
 
+    public Variables Variables => aliases.Variables;
+
     /// <param name="items">The collection.</param>
     /// <param name="type">What it is to whoever takes it.</param>
     public ShownOrder? Follow(IOperation items, ITypeSymbol? type) => items.Parent switch
@@ -211,7 +213,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     private ShownOrder? OfQuery(IInvocationOperation call) => call.TargetMethod.Name switch
     {
         "First" or "FirstOrDefault" or "Last" or "LastOrDefault" =>
-            IsAlone(call.Subject()) || IsAlikeInItsGroup(call) ? null : Kept(call, isSearch: call.Given("Func") is not null || call.Subject()?.Unconverted().Symbol()?.Name == "Where"),
+            IsAlone(call.Subject()) || IsAlikeInItsGroup(call) || Ties.IsSoughtById(call) ? null : Kept(call, isSearch: call.Given("Func") is not null || call.Subject()?.Unconverted().Symbol()?.Name == "Where"),
         "Skip" or "Take" when call.User() is IInvocationOperation { TargetMethod.Name: "Any" or "Count", Arguments.Length: 1 } => null,
         "DistinctBy" when Ties.AreDroppedBy(call) => Kept(call, isSearch: true),
         "MinBy" or "MaxBy" => Ties.AreLeftBy(call, engine) ? Kept(call, isSearch: true) : null,

@@ -22,6 +22,9 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     /// <summary>Whether the next item is sure to have its turn after a <c>return</c>. To check a shared amount and give up altogether is the same in any order; to leave out an item is not.</summary>
     private bool ReturnSkipsItem { get; init; }
 
+    /// <summary>Whether there is a way in sight to leave items without their turn.</summary>
+    public bool MayEndEarly => Inside.Any(MayGiveUp);
+
     private IEnumerable<IOperation> Inside => ((scope as ILoopOperation)?.Body ?? scope).DescendantsAndSelf();
 
     /// <summary>Texts grow in the order of their parts, and floating-point sums round in it.</summary>
@@ -61,7 +64,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
                 : null;
     }
 
-    public ShownOrder? Find() => ShownOrder.Worst(Inside.Select(Judge)) ?? ShownOrder.Worst(Inside.Where(IsCutShort).Select(exit => ShownOrder.At(exit, isSearch: true)));
+    public ShownOrder? Find() => ShownOrder.Worst(Inside.Select(Judge)) ?? ShownOrder.Worst(Inside.Where(IsCutShort).Select(exit => ShownOrder.At(exit, isSearch: true)))
+        ?? (scope is IForEachLoopOperation each ? new SharedEntries(this, each, trail.Variables).Find() : null);
 
     private static IOperation? Enter(DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper) =>
         helper.IsOf(engine.Compilation) && engine.Catalogue.Find(helper) is null && trail.Enters(helper.Definition()) ? engine.BodyOf(helper).LastOrDefault() : null;
@@ -135,7 +139,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     }
 
     /// <summary>Only where no way to give up is in sight: the result is dropped, or does no more than decide what an item gets.</summary>
-    private bool GoesOnAfter(IInvocationOperation call) => (scope is ILoopOperation || ReturnSkipsItem) && !Inside.Any(MayGiveUp) && call.Parent switch
+    private bool GoesOnAfter(IInvocationOperation call) => (scope is ILoopOperation || ReturnSkipsItem) && !MayEndEarly && call.Parent switch
     {
         IExpressionStatementOperation => true,
         IReturnOperation when scope is not ILoopOperation => true,
@@ -207,7 +211,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     /// <summary><c>if (pot &lt; bill.Due) return</c> in a helper or lambda, or <c>if (seats == 0) return</c> before an item gets one.</summary>
     private bool ServesWhoComesFirst(IConditionalOperation guard, IOperation amount)
     {
-        if (!ReturnSkipsItem || !guard.Condition.Contains(amount) || Inside.Any(MayGiveUp))
+        if (!ReturnSkipsItem || !guard.Condition.Contains(amount) || MayEndEarly)
         {
             return false;
         }
@@ -228,7 +232,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     }
 
     /// <summary>Whether the target is one and the same for all items: no local of the loop, no member or element that an item leads to, nothing of an object that is just made.</summary>
-    private bool IsOutside(IOperation target) =>
+    public bool IsOutside(IOperation target) =>
         target is not IDiscardOperation
         && !DependsOnItem(target)
         && !(isShared is not null && target is IParameterReferenceOperation { Parameter.RefKind: RefKind.None } && target.Assignment() is not null)
@@ -239,7 +243,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     private bool IsSurelyShared(IOperation receiver) =>
         receiver is not (IParameterReferenceOperation { Parameter.IsOptional: true } or IInvocationOperation { TargetMethod: { IsStatic: true, IsExtensionMethod: false } }) && IsOutside(receiver);
 
-    private bool DependsOnItem(IOperation? value) => value is not null && value.DescendantsAndSelf().Any(part => part switch
+    public bool DependsOnItem(IOperation? value) => value is not null && value.DescendantsAndSelf().Any(part => part switch
     {
         ILocalReferenceOperation local => scope.Declares(local.Local) || (scope is ILoopOperation && trail.IsScratch(local, scope)),
         IParameterReferenceOperation { Parameter: var parameter } =>

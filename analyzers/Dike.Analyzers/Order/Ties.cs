@@ -29,7 +29,11 @@ internal static class Ties
 
     /// <summary>Whether a condition such as <c>one.Score > best.Score</c> keeps the first of several equal items.</summary>
     public static bool AreLeftBy(IOperation condition, ISymbol best) =>
-        condition.Descendants().OfType<IMemberReferenceOperation>().Where(rank => rank.Instance.Symbol().IsSame(best) && !Mutability.IsPlain(rank.Instance!.Type)).ToArray() is { Length: > 0 } ranks && !ranks.Any(IsUnique);
+        condition.Descendants().OfType<IMemberReferenceOperation>().Where(rank => rank.Instance.Symbol().IsSame(best) && !Mutability.IsPlain(rank.Instance!.Type)).ToArray() is { Length: > 0 } ranks && !ranks.Any(IsUnique)
+        || IsByLengthAlone([.. condition.Descendants().Where(use => use.Symbol().IsSame(best) && use.Type?.SpecialType == SpecialType.System_String && !use.IsTestedForNull())]);
+
+    /// <summary><c>First(order => order.Id == id)</c> finds one at most.</summary>
+    public static bool IsSoughtById(IInvocationOperation search) => SelectedBy(search) is { } test && AsksForId(test, test.Function()!);
 
     public static IOperation? SelectedBy(IOperation? call, int argument = 1) =>
         (call.Arguments().ElementAtOrDefault(argument)?.Value as IDelegateCreationOperation)?.Target.Returns().FirstOrDefault()?.ReturnedValue?.Unconverted();
@@ -41,6 +45,18 @@ internal static class Ties
     /// <summary><c>order.CustomerId</c> of an item that has an <c>Id</c> of its own: several may have the same.</summary>
     public static bool IsForeignKey(IOperation key) => key is IMemberReferenceOperation { Member.Name: { Length: > 2 } name, Instance.Type: { } item }
         && name.EndsWith("Id", StringComparison.Ordinal) && item.Levels().Any(level => !level.GetMembers("Id").IsEmpty);
+
+    /// <summary>Of the prefixes of one text no two are equally long.</summary>
+    private static bool IsByLengthAlone(IOperation[] texts) =>
+        texts.Length > 0 && texts.All(text => text.Parent.Symbol()?.Name == "Length") && !texts[0].Root().Descendants().Any(test => test.Symbol()?.Name is "StartsWith" or "EndsWith");
+
+    private static bool AsksForId(IOperation test, IOperation lambda) => test switch
+    {
+        IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalAnd } => test.ChildOperations.Any(part => AsksForId(part, lambda)),
+        IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals } => test.ChildOperations.Where(side => side.DescendantsAndSelf().Any(part => part is IParameterReferenceOperation item && lambda.Declares(item.Parameter)))
+            .ToArray() is { Length: 1 } sides && sides[0].Unconverted() is IMemberReferenceOperation { Member.Name: "Id", Instance: IParameterReferenceOperation },
+        _ => false,
+    };
 
     /// <summary>A member that only ever gets <c>++clock</c>, of a field of the machine that is never set back.</summary>
     private static bool IsDealtOut(IOperation rank, DeterminismEngine engine)
@@ -57,7 +73,7 @@ internal static class Ties
         return rank is IMemberReferenceOperation { Member: var member } && member.IsStored() && values.AllHold(rank, holdsOfDefault: true);
     }
 
-    private static bool IsNamedLikeId(IOperation rank) => Ids.Any(id => rank.Symbol()?.Name.EndsWith(id, StringComparison.Ordinal) == true);
+    public static bool IsNamedLikeId(IOperation rank) => Ids.Any(id => rank.Symbol()?.Name.EndsWith(id, StringComparison.Ordinal) == true);
 
     /// <summary><c>OrderBy(seat => seat.Row).ThenBy(seat => seat.Column)</c>: what ranks the same is the same.</summary>
     private static bool RanksByAllMembers(IOperation ranking, ITypeSymbol? item) => item is { IsRecord: true } or { IsTupleType: true }

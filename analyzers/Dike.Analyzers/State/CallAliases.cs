@@ -102,6 +102,12 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
             ? AtCall(call, engine.Remember(parameter, Depth, () => KeptOf(parameter, method))).Where(alias => alias.Root is null && aliases.Of(call.Instance).Any(keeper => keeper.IsItself))
             : [];
 
+    /// <summary>What a method of the project puts into a collection that it is given.</summary>
+    public IEnumerable<Alias> FilledBy(IArgumentOperation argument) =>
+        Depth > 0 && RunBy(argument.Parent!)?.Definition() is IMethodSymbol method && method.IsOf(engine.Compilation) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
+            ? AtCall(argument.Parent!, engine.Remember(parameter, Depth, () => AliasFinder.Few(FillingsOf(parameter, method)).ToList()))
+            : [];
+
     /// <summary>What a call gives to the parameter with this ordinal.</summary>
     public static IOperation? ValueOf(IOperation call, int ordinal) =>
         ordinal == Alias.Receiver ? call.Receiver() : call.Arguments().FirstOrDefault(argument => OrdinalOf(argument) == ordinal)?.Value;
@@ -121,6 +127,13 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
 
         return Depth == 0 || method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is not { } callback ? []
             : AtCall(call, AliasFinder.Few(engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[ordinal]));
+    }
+
+    private IEnumerable<Alias> FillingsOf(IParameterSymbol parameter, IMethodSymbol method)
+    {
+        Variables inner = new AliasFinder(engine, method, Depth - 1).Variables;
+        IOperation[] uses = [.. engine.BodyOf(method).SelectMany(body => inner.UsesOf(parameter, body))];
+        return uses.Any(use => use.Assignment() is not null) ? [] : uses.SelectMany(inner.FilledAt);
     }
 
     private Alias[] KeptOf(IParameterSymbol parameter, IMethodSymbol method)

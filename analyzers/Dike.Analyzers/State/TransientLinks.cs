@@ -35,8 +35,8 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
 
         // An OnRestored that uses both may tie them again.
         return restore[member].Any(use => use.Assignment() is not null || use.Parent.Symbol()?.Name == "Clear") ? null
-            : constructor[member].Where(use => use.Function() is not IAnonymousFunctionOperation).Select(use => use.Assignment()).OfType<ISimpleAssignmentOperation>()
-                .SelectMany(made => ReplacedIn(made.Value)).FirstOrDefault(held => !restore.Contains(member) || !restore.Contains(held)) is { } cut
+            : constructor[member].Where(use => use.Function() is not IAnonymousFunctionOperation).SelectMany(GivenTo)
+                .SelectMany(value => ReplacedIn(((value.Unconverted() as IDelegateCreationOperation)?.Target as IMethodReferenceOperation)?.Instance ?? value)).FirstOrDefault(held => !restore.Contains(member) || !restore.Contains(held)) is { } cut
                 ? $"the constructor gives it '{cut.Name}', {Replaced}; make it again in OnRestored"
                 : null;
     }
@@ -64,6 +64,13 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
         let held = ReplacedIn(ranking.Comparer).FirstOrDefault()
         where held is not null
         select (ranking.Sorted, $"has a comparer that holds '{held.Name}', {Replaced}; use Comparer<T>.Create with a lambda that names '{held.Name}'");
+
+    /// <summary>What is assigned to a member or to a part of it, or added to it.</summary>
+    private static IEnumerable<IOperation> GivenTo(IOperation use) =>
+        use.Assignment() is ISimpleAssignmentOperation made ? [made.Value]
+        : use.Parent is IInvocationOperation { TargetMethod.Name: "Add" } call && call.Instance == use && Mutators.Stores(call.TargetMethod) ? call.Arguments.Select(argument => argument.Value)
+        : use.Parent is IMemberReferenceOperation or IArrayElementReferenceOperation && use.Parent.ChildOperations.First() == use ? GivenTo(use.Parent)
+        : [];
 
     private static IEnumerable<IOperation> WithLocals(IOperation value) => value.Root().Descendants().OfType<IVariableDeclaratorOperation>()
         .Where(declared => value.DescendantsAndSelf().OfType<ILocalReferenceOperation>().Any(use => use.Local.IsSame(declared.Symbol)))

@@ -21,10 +21,16 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
         bool isLost = !restore[machine].Any(IsHandedOutOfSight) && !restore.Contains(member) && !commands[member].Any(use => Mutability.IsWindow(use.Type));
         bool isRead = commands[member].Any(IsReliedOn);
         return isLost && AddsUpHistory([.. commands[member].Where(use => !IsOldSum(use))]) ? (DiagnosticSeverity.Error, "commands add to it and read it" + Rebuild)
+            : isLost && isRead && commands[member].All(use => use.Assignment() is null || IsCounted(use)) && eachCommand.Any(one => CountsOneWay(one[member]))
+                ? (DiagnosticSeverity.Warning, "some commands count it up and others down" + Rebuild)
             : isLost && commands[member].Any(IsFilledByKey) && eachCommand.Any(one => one[member].Any(IsLookedUp) && !one[member].Any(MayKeepUp))
                 ? (DiagnosticSeverity.Warning, "a command looks up what only others put into it" + Rebuild)
             : isLost && commands[member].Any(IsStoredInto) && eachCommand.Any(one => one[member].Any(IsTakenFrom) && !one[member].Any(use => IsStoredInto(use) || use.Assignment() is not null))
                 ? (DiagnosticSeverity.Warning, "a command takes out what only others put into it" + Rebuild)
+            : isLost && IsTally([.. commands[member]])
+                ? (DiagnosticSeverity.Warning, "commands count in its entries and read them" + Rebuild)
+            : isLost && Mutability.IsPlain(member.TypeOfValue()) && commands[member].Any(IsChosen) && eachCommand.Any(one => one[member].Any(IsReliedOn) && !one[member].Any(MayRenew))
+                ? (DiagnosticSeverity.Warning, "a command reads what only others assign to it" + Rebuild)
             : isRead && replies is not null && replies[member].Any(IsSet)
                 ? (DiagnosticSeverity.Warning, "commands read what a reply delegate assigns to it, which runs on one replica alone; send a command from the delegate")
             : isRead && queries is not null && queries[member].Except(commands[member]).Any(IsCounted) && !queries[member].Any(use => use.IsOverwritten())
@@ -46,6 +52,27 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
     private static bool IsSet(IOperation use) => use.Assignment() is { } assignment && !(assignment is ISimpleAssignmentOperation simple && simple.Value.IsNull());
 
     private static bool IsCounted(IOperation use) => use.Assignment()?.Kind is OperationKind.Increment or OperationKind.Decrement or OperationKind.CompoundAssignment;
+
+    /// <summary>Another value than a restore gives it, as far as that can be seen.</summary>
+    private static bool IsChosen(IOperation use) => use.Assignment() is ISimpleAssignmentOperation { Value: var value } && value.Unconverted() is not (IDefaultValueOperation or { ConstantValue: { HasValue: true, Value: null or 0 or 0L or false } });
+
+    /// <summary>Who assigns it, or asks first whether it is there, may be using a cache.</summary>
+    private static bool MayRenew(IOperation use) => use.Assignment() is not null || use.Parent is IArgumentOperation { Parameter.RefKind: RefKind.Ref } || use.IsTestedForNull()
+        || use.Parent.Symbol()?.Name == "HasValue" || use.User() is IIsPatternOperation { Pattern: IDeclarationPatternOperation or IRecursivePatternOperation }
+        || (use.User() is ICoalesceOperation { WhenNull: var otherwise } && !otherwise.Unconverted().ConstantValue.HasValue);
+
+    /// <summary><c>tries[key] = tries.GetValueOrDefault(key) + 1</c> in a table that is never emptied. A cache makes an entry of others, or of none.</summary>
+    private static bool IsTally(IOperation[] uses) =>
+        uses.Select(use => use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } entry ? entry.Assignment() : null).Where(CountsInEntry).ToArray() is { Length: > 0 } counts
+        && !uses.Any(use => use.Assignment() is not null || use.Parent.Symbol()?.Name == "Clear" || (use.User() is IInvocationOperation call && !call.TargetMethod.IsOfFramework()))
+        && uses.Any(use => IsLookedUp(use) && use.Parent!.Assignment()?.Parent is not IExpressionStatementOperation && use.User().Symbol()?.Name != "ContainsKey" && !counts.Any(count => count!.Parent is IExpressionStatementOperation && count.Contains(use)));
+
+    private static bool CountsInEntry(IOperation? change) => change is ISimpleAssignmentOperation { Target: var entry, Value: IBinaryOperation { OperatorKind: BinaryOperatorKind.Add } sum }
+        && sum.LeftOperand is IInvocationOperation { TargetMethod.Name: "GetValueOrDefault", Arguments.Length: > 1 } old
+        && old.Arguments[0].Value.Unconverted().Symbol().IsSame(entry.Receiver().Symbol()) && old.Arguments[1].Value.Syntax.IsEquivalentTo(entry.Arguments()[0].Value.Syntax, topLevel: false);
+
+    /// <summary>What one command counts up and down again may be a depth.</summary>
+    private static bool CountsOneWay(IEnumerable<IOperation> uses) => uses.Select(use => use.Assignment()?.Kind).OfType<OperationKind>().Distinct().ToArray() is { Length: 1 } ways && ways[0] != OperationKind.CompoundAssignment;
 
     /// <summary>Whether something comes out of it, unlike out of <c>hits++;</c> or <c>hits = hits + 1;</c>.</summary>
     private static bool IsReliedOn(IOperation use) => !use.IsOverwritten() && use.Assignment()?.Parent is not IExpressionStatementOperation

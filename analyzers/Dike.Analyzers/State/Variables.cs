@@ -27,7 +27,7 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
         IEnumerable<Alias> found = variable is IParameterSymbol parameter ? aliases.Of(parameter, use) : [];
         foreach (IOperation other in UsesOf(variable, use))
         {
-            IOperation? change = other.Assignment() ?? FillingOf(other) ?? KeepingOf(other);
+            IOperation? change = other.Assignment() ?? FillingOf(other) ?? KeepingOf(other) ?? (other is ILocalReferenceOperation ? HandingOf(other)?.Parent : null);
             if (other == use || (change is null && other is IParameterReferenceOperation or ILocalReferenceOperation { IsDeclaration: false }))
             {
                 continue;
@@ -69,6 +69,13 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
         IInvocationOperation call => use.Type.Parts().SelectMany(item => InState(aliases.Of(call.Subject()).Enter(item), aliases.Of(call.Subject())).HeldAs(item)),
         _ => [],
     };
+
+    /// <summary>What one use of a collection puts into it, itself or by a helper.</summary>
+    public IEnumerable<Alias> FilledAt(IOperation use) => FillingOf(use) is { } filling ? PutInBy(filling) : HandingOf(use) is { } argument ? aliases.Calls.FilledBy(argument) : [];
+
+    /// <summary>The argument as which a collection goes to a helper that could fill it.</summary>
+    private static IArgumentOperation? HandingOf(IOperation variable) =>
+        ArgumentOf(variable) is { Parent: IInvocationOperation call, Parameter.RefKind: RefKind.None } argument && !call.TargetMethod.IsOfFramework() && Mutability.IsChangedInPlace(variable.Type!) ? argument : null;
 
     private static IEnumerable<Alias> InState(IEnumerable<Alias> kept, IEnumerable<Alias> keepers) =>
         kept.Where(alias => alias is { Root: null, IsItself: true } && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true) && keepers.Any(keeper => keeper.IsItself));
@@ -123,6 +130,7 @@ internal sealed class Variables(AliasFinder aliases, BodyLocator bodies)
         IEnumerable<Alias> given = change is null || other.Assignment() is not null ? GivenTo(other)
             : change == FillingOf(other) ? PutInBy(change)
             : use.Function() is IAnonymousFunctionOperation lambda && other.Function() is null && !ControlOrder.MayFollow(change, use) && !ControlOrder.MayFollow(lambda, change) ? []
+            : other is ILocalReferenceOperation ? KeptBy(other).Concat(FilledAt(other))
             : KeptBy(other);
         foreach (Alias alias in given)
         {

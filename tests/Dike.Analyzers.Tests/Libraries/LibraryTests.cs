@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Dike.Analyzers.Libraries;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
@@ -249,13 +250,68 @@ public sealed class LibraryTests
         Assert.Equal(library.SyntaxTrees.Length, WithFacts(library, FactsGenerator.Unasked).SyntaxTrees.Count());
     }
 
+    [Theory]
+    [InlineData(FactsGenerator.Unasked, "Machines", "[StateMachine] partial class M;", "", false)]
+    [InlineData(FactsGenerator.Always, "Machines", "[StateMachine] partial class M;", "", true)]
+    [InlineData(FactsGenerator.Unasked, "Machines", "[StateMachine] partial class M;", "[StateMachine] partial class Own;", true)]
+    [InlineData(FactsGenerator.Unasked, "Dike.Node", "[StateMachine] partial class M;", "", true)]
+    [InlineData(FactsGenerator.Unasked, "Bases", "public abstract class B { [Command] public void A() { } }", "", true)]
+    public void Facts_OfALibraryThatOnlyCallsMachines_AreNotWrittenUnasked(string symbol, string name, string referenced, string own, bool areWritten) =>
+        Assert.Equal(areWritten, WithFacts(Library(Helpers + own).AddReferences(Compiled(Library(referenced).WithAssemblyName(name), isReference: true)), symbol).Assembly.GetAttributes().Any());
+
+    [Theory]
+    [InlineData(FactsGenerator.OwnReference, "public static int F{0}() => 1;", "", true)]
+    [InlineData(FactsGenerator.OwnReference, "public static int F{0}() => 1;", "[StateMachine] partial class M;", false)]
+    [InlineData("DEBUG", "public static int P{0} {{ get; set; }} = 1;", "", false)]
+    [InlineData("DEBUG", "public int P{0} {{ get; set; }}", "", true)]
+    public void Facts_OfManyMembers_AreWrittenIfTheLibraryHasDikeForThemOrTheyHaveNoCode(string symbol, string member, string machine, bool areWritten)
+    {
+        string members = string.Concat(Enumerable.Range(0, FactsGenerator.MostUnasked + 1).Select(number => string.Format(CultureInfo.InvariantCulture, member, number)));
+
+        Assert.Equal(areWritten, Facts.Of(WithFacts(Library($"public class Rules {{ public int G() => 1; {members} }} {machine}"), FactsGenerator.Unasked, symbol).Assembly).Contains("M:Rules.G"));
+    }
+
+    [Theory]
+    [InlineData("name = Rules.Keys(stock).First();", "DIKE0005 A → Rules.Keys → all")]
+    [InlineData("name = Rules.Copy(stock)[0];", "DIKE0005 A → Rules.Copy → Rules.Keys → all")]
+    [InlineData("name = Rules.Fixed()[0];", "DIKE0005 A → Rules.Fixed")]
+    [InlineData("count = Rules.Copy(stock).Count + Rules.Fixed().Length; name = Rules.Keys(stock).Order(StringComparer.Ordinal).First();", "")]
+    [InlineData("name = Rules.Keys(new() { [name] = 1 }).First() + Rules.Sorted(stock)[0];", "")]
+    public Task Order_ThatALibraryReturns_IsJudgedByWhatItsCallerDoes(string body, string expected) => ExpectAsync(
+        expected,
+        $"[Command] public void A() {{ {body} }}",
+        Compiled(WithFacts(Library("""
+            public static class Rules
+            {
+                public static IEnumerable<string> Keys(Dictionary<string, int> all) => all.Keys;
+                public static List<string> Copy(Dictionary<string, int> all) => Keys(all).ToList();
+                public static List<string> Sorted(Dictionary<string, int> all) => [.. all.Keys.Order(StringComparer.Ordinal)];
+                public static string[] Fixed() => [.. System.Collections.Immutable.ImmutableHashSet.Create("a", "b")];
+            }
+            """), FactsGenerator.Always)));
+
+    [Theory]
+    [InlineData("bin/Release/Library.dll", "Rules.Trim(numbers)", "DIKE0007 A → Rules.Trim; nothing says whether it changes what it is given")]
+    [InlineData("lib/net10.0/Library.dll", "Rules.Trim(numbers)", "DIKE0007 A → Rules.Trim; nothing says")]
+    [InlineData("bin/Release/Library.dll", "Rules.Reset(new())", "DIKE0007 A → Rules.Reset; nothing says")]
+    [InlineData("bin/Release/Library.dll", "new Rules().Grow()", "DIKE0007 A → Rules.Grow; nothing says")]
+    [InlineData("lib/net10.0/Library.dll", "Rules.Reset(new()) + new Rules().Grow()", "")]
+    [InlineData("bin/Release/Library.dll", "Rules.Size(name)", "")]
+    public Task Member_OfAScreenedLibrary_IsUnknownIfItIsGivenWhatCanChange(string path, string call, string expected) => ExpectAsync(
+        expected,
+        $"[Query] public int A() => {call};",
+        Compiled(
+            Library("public class Rules { public int N; public int Grow() => N++; public static int Reset(Rules of) => of.N = 0; public static int Trim(List<int> all) => all.RemoveAll(n => n > 0); "
+                + "public static int Size(string text) => text.Length; }"),
+            path: path));
+
     private static CSharpCompilation Library(string source) => AnalyzerRun.Compile(Verify.WithUsings(source)).WithAssemblyName("Library");
 
-    private static Compilation WithFacts(CSharpCompilation library, string symbol)
+    private static Compilation WithFacts(CSharpCompilation library, params string[] symbols)
     {
         SyntaxTree tree = library.SyntaxTrees[0];
         CSharpGeneratorDriver.Create([new FactsGenerator().AsSourceGenerator()], parseOptions: AnalyzerRun.Parse).RunGeneratorsAndUpdateCompilation(
-            library.ReplaceSyntaxTree(tree, tree.WithRootAndOptions(tree.GetRoot(Token), AnalyzerRun.Parse.WithPreprocessorSymbols(symbol))), out Compilation result, out ImmutableArray<Diagnostic> failures, Token);
+            library.ReplaceSyntaxTree(tree, tree.WithRootAndOptions(tree.GetRoot(Token), AnalyzerRun.Parse.WithPreprocessorSymbols(symbols))), out Compilation result, out ImmutableArray<Diagnostic> failures, Token);
         Assert.Empty(failures);
         return result;
     }

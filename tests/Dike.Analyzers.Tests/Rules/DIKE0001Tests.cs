@@ -37,6 +37,16 @@ public sealed class DIKE0001Tests
         """);
 
     [Fact]
+    public Task Provider_OfTheProjectAroundLogTime_IsQuiet() => Shop.IsQuietAsync(Providers("=> now;", "Day(new Fixed(context.Time))"));
+
+    [Theory]
+    [InlineData("=> now;", "Day([|TimeProvider.System|])")]
+    [InlineData("=> now;", "[|TimeProvider.System.GetUtcNow()|].Day")]
+    [InlineData("=> now > default(DateTimeOffset) ? now : base.GetUtcNow();", "Day([|new Fixed(context.Time)|])")]
+    [InlineData("=> now; } sealed class Plain : TimeProvider {", "[|Day(new Plain())|]")]
+    public Task Provider_ThatMayReadTheClock_IsFlagged(string body, string day) => Shop.FlagsAsync("DIKE0001", Providers(body, day));
+
+    [Fact]
     public Task Fix_WithContext_UsesIt() => Verify.FixAsync<DIKE0001Fix>(
         """
         private DateTimeOffset at;
@@ -79,4 +89,10 @@ public sealed class DIKE0001Tests
                 return n;
             }
         """);
+
+    private static string Providers(string body, string day) => $$"""
+        sealed class Fixed(DateTimeOffset now) : TimeProvider { public override DateTimeOffset GetUtcNow() {{body}} }
+        static int Day(TimeProvider clock) => clock.GetUtcNow().Day;
+        [Command] public int A(CommandContext context) => {{day}};
+        """;
 }

@@ -89,7 +89,7 @@ public sealed class DIKE0005Tests
     [InlineData("[Command] public void A() { ImmutableHashSet<string> made = [.. list]; list = made.ToList(); }", DiagnosticSeverity.Error)]
     [InlineData("[Command] public void A() => list = names.ToList();", DiagnosticSeverity.Error)]
     [InlineData("[Command] public string A() => names.First();", DiagnosticSeverity.Error)]
-    [InlineData("[Command] public Order? A(string id) => orders.Values.FirstOrDefault(o => o.Id == id);", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public Order? A(string id) => orders.Values.FirstOrDefault(o => o.Id != id);", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public Order? A(string id) { foreach (Order o in orders.Values) { if (o.Id == id) return o; } return null; }", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public void A() { foreach (Order o in orders.Values) if (o.Count == 7) last = o.Id; }", DiagnosticSeverity.Warning)]
     public async Task Severity_OnlyASearchMayBeRight(string members, DiagnosticSeverity severity)

@@ -63,6 +63,13 @@ public sealed class DIKE0018Tests
         DiagnosticSeverity.Warning);
 
     [Theory]
+    [InlineData("[Transient] int [|size|]; [Command] public bool A() => ++size < 9; [Command] public void B() => size--;")]
+    [InlineData("[Transient] bool [|isPaused|]; [Command] public void A() => isPaused = true; [Command] public void B() { if (!isPaused) count++; }")]
+    [InlineData("[Transient] string? [|last|]; [Command] public void A(string s) => last = s; [Command] public void B() => name = last ?? \"\";")]
+    [InlineData("[Transient] readonly Dictionary<string, int> [|tries|] = []; [Command] public void A(string s) { tries[s] = tries.GetValueOrDefault(s) + 1; if (tries[s] > 3) tags.Add(s); }")]
+    public Task Member_ThatCarriesSomethingFromCommandToCommand_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
+
+    [Theory]
     [InlineData("Queue<int>", "line.Enqueue(n)", "line.Dequeue()")]
     [InlineData("Stack<int>", "line.Push(n)", "line.TryPop(out int n) ? n : 0")]
     public Task Queue_BetweenCommands_IsFlagged(string type, string store, string take) => Shop.FlagsAsync(
@@ -96,6 +103,11 @@ public sealed class DIKE0018Tests
     [InlineData("sealed class By(int[] held) : IComparer<int> { public int Compare(int a, int b) => held[a] - held[b]; } readonly SortedSet<int> [|board|]; public Auction() => board = new(new By(slots));")]
     [InlineData("public sealed record Key(int N) { [Transient] private string? text; public string Text => text ??= \"k\"; } private readonly HashSet<Key> [|keys|] = [];")]
     [InlineData("public struct Key { public int N; [Transient] public int Seen; } private readonly List<Dictionary<Key, int>> [|tables|] = [];")]
+    [InlineData("[Transient] readonly Func<Order> [|copy|]; public Auction() => copy = current.Copy;")]
+    [InlineData("[Transient] readonly Dictionary<int, Func<Order>> [|table|] = []; public Auction() => table[0] = current.Copy;")]
+    [InlineData("[Transient] readonly List<Order> [|all|] = []; public Auction() => all.Add(current);")]
+    [InlineData("[Transient] readonly Order[] [|all|] = new Order[1]; public Auction() => all[0] = current;")]
+    [InlineData("sealed class View { public Order? Of; } [Transient] readonly View [|view|] = new(); public Auction() => view.Of = current;")]
     public Task Member_WhoseTieToTheStateARestoreCuts_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
 
     [Theory]
@@ -135,6 +147,22 @@ public sealed class DIKE0018Tests
     [InlineData("public sealed record Key(int N) { [Transient] public string? Text; } private readonly Dictionary<int, Key> values = []; private readonly HashSet<Key> keys = new(EqualityComparer<Key>.Create((a, b) => a!.N == b!.N, a => a.N));")]
     [InlineData("public sealed record Key(int N) { [Transient] private readonly int twice = 2 * N; } private readonly HashSet<Key> keys = [];")]
     [InlineData("public sealed record Key(int N) { [Transient] public string? Text; public bool Equals(Key? other) => N == other?.N; public override int GetHashCode() => N; } private readonly HashSet<Key> keys = [];")]
+    [InlineData("[Transient] readonly Action<int> add; [Transient] readonly Func<int> own; public Auction() { add = numbers.Add; own = Own; } int Own() => current.Amount;")]
+    [InlineData("[Transient] readonly List<Order> all = []; [Transient] readonly List<int> first = []; public Auction() { all.Add(current.Copy()); first.AddRange(slots); first[0] = current.Amount; }")]
+    [InlineData("[Transient] readonly List<Order> all = []; public Auction() => all.Add(current); void OnRestored() => all[0] = current;")]
+    [InlineData("[Transient] int depth; [Command] public int A() { depth++; try { return count + depth; } finally { depth--; } }")]
+    [InlineData("[Transient] int depth; [Command] public int A() { depth++; int n = depth; depth--; return n; } [Command] public int B() { depth += 2; int n = depth; depth -= 2; return n; }")]
+    [InlineData("[Transient] int size; [Command] public void A() => size++; [Command] public void B() => size--; [Query] public int C() => size;")]
+    [InlineData("[Transient] int left; [Command] public int A() { left = count; while (left > 0) left--; return left; }")]
+    [InlineData("[Transient] int size; [Command] public int A() => ++size; [Command] public int B() => --size; void OnRestored() => size = numbers.Count;")]
+    [InlineData("[Transient] int? sum; [Command] public void A() => sum = numbers.Sum(); [Command] public int B() => sum ?? numbers.Sum(); [Command] public int C() => sum is { } known ? known : numbers.Sum();")]
+    [InlineData("[Transient] int? sum; [Command] public void A() => sum = numbers.Sum(); [Command] public int B() => sum.HasValue ? sum.Value : numbers.Sum(); [Command] public int C() => sum == null ? numbers.Sum() : sum.Value;")]
+    [InlineData("[Transient] bool isStale = true; [Transient] int sum; [Command] public void A() => isStale = true; [Command] public int B() { if (isStale) (sum, isStale) = (numbers.Sum(), false); return sum; }")]
+    [InlineData("[Transient] bool isPaused; [Command] public void A() => isPaused = (count = 1) > 0; [Command] public bool B() => isPaused; void OnRestored() => isPaused = count > 0;")]
+    [InlineData("[Transient] bool isBusy; [Command] public void A() => isBusy = false; [Command] public bool B() => isBusy;")]
+    [InlineData("[Transient] readonly Dictionary<string, int> calls = []; [Command] public void A(string s) => calls[s] = calls.GetValueOrDefault(s) + 1; [Query] public int B(string s) => calls[s];")]
+    [InlineData("[Transient] readonly Dictionary<int, int> seen = []; [Command] public int A() { seen.Clear(); foreach (int n in numbers) seen[n] = seen.GetValueOrDefault(n) + 1; return seen[0]; }")]
+    [InlineData("[Transient] readonly Dictionary<int, int> known = []; [Command] public int A(int n) { known[0] = 1; known[1] = known.GetValueOrDefault(0) + n; return known[1]; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Fact]

@@ -50,6 +50,9 @@ public sealed class DIKE0052Tests
     [InlineData("[Query] public bool A() => [|Shallow(current).Notes.Remove(name)|]; static Order Shallow(Order o) { var notes = o.Notes; var made = new Order(); made.Notes = notes; return made; }")]
     [InlineData("record Found(Order Kept, Order Made); Found Load() => new(open[0], new()); [Query] public int A() { var (kept, made) = Load(); made.Amount++; return [|kept.Amount++|]; }")]
     [InlineData("void Each(Action<Order> act) => open.ForEach(act); void All(Action<Order> act) => Each(act); [Query] public int A() { All(o => [|o.Amount++|]); return 0; }")]
+    [InlineData("[Query] public int A() { var all = new List<Order>(); Fill(all); [|all[0].Amount = 0|]; return 0; } void Fill(List<Order> to) => to.AddRange(open);")]
+    [InlineData("[Query] public int A() { List<Order> all = []; Pass(current, all); [|all[0].Amount = 0|]; return 0; } static void Pass(Order o, List<Order> on) => Put(on, o); static void Put(List<Order> to, Order o) => to.Add(o);")]
+    [InlineData("interface IPick { Order Of(List<Order> all); } sealed class Pick : IPick { public Order Of(List<Order> all) => all[0]; } static readonly IPick By = new Pick(); [Query] public int A() => [|By.Of(open).Amount++|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", members);
 
     [Theory]
@@ -89,5 +92,9 @@ public sealed class DIKE0052Tests
     [InlineData("void Each(Action<Order> act) => open.ConvertAll(o => o.Copy()).ForEach(act); [Query] public int A() { Each(o => o.Amount++); return 0; }")]
     [InlineData("[Transient] readonly List<Order> sums = []; void Put(Order o) => sums.Add(o); [Query] public int A() { var sum = new Order(); Put(sum); return sum.Amount += count; }")]
     [InlineData("[Query] public bool A() { var copy = new Order { Notes = current.Notes }; copy.Notes = [.. copy.Notes]; return copy.Notes.Remove(name); }")]
+    [InlineData("[Query] public int A() { var all = new List<Order>(); Fill(all); all.Clear(); Copy(all); return 0; } void Fill(List<Order> to) => to.AddRange(open); void Copy(List<Order> to) => to.Add(current.Copy());")]
+    [InlineData("[Query] public int A() { var all = new List<Order>(); Copy(all); all[0].Amount = 0; Fill(all); return 0; } void Fill(List<Order> to) => to.AddRange(open); void Copy(List<Order> to) => to.Add(current.Copy());")]
+    [InlineData("[Query] public int A() { List<Order> all = [new()]; Fill(all); return all[0].Amount++; } void Fill(List<Order> to) { to = []; to.AddRange(open); }")]
+    [InlineData("interface IPick { Order Of(List<Order> all); } sealed class Pick : IPick { public Order Of(List<Order> all) => all[0].Copy(); } static readonly IPick By = new Pick(); [Query] public int A() => By.Of(open).Amount++;")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }
