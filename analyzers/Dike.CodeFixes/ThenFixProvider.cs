@@ -40,20 +40,19 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
                 && use.Symbol() is { ContainingType: not null } member and not (ILocalSymbol or IParameterSymbol)
                 && (engine.Catalogue.Find(member, use.Receiver()?.Type) is { } row
                     ? row is { Fault: Fault.IO or Fault.Log, Verdict: not Verdict.Allowed, Condition: Condition.Always }
-                    : use is IInvocationOperation && !member.IsOfFramework()
-                        && new Exploration(engine, Callee.Of(member), CheckOptions.Defaults, link => !link.IsJudged).Findings.Any(found => found.Fault is Fault.IO or Fault.Log))
+                    : use is IInvocationOperation && !member.IsOfFramework() && Reach(member, engine).Findings.Any(found => found.Fault is Fault.IO or Fault.Log))
             select (use.Parent is IInvocationOperation call && call.Instance == use ? call : use).Syntax;
         SyntaxNode[] all = [node, .. later.Distinct()];
         var trial = new SourceEdits(edits.Model);
-        return all.All(one => TryMove(one, trial)) && all.All(one => TryMove(one, edits));
+        return all.All(one => TryMove(one, trial, engine)) && all.All(one => TryMove(one, edits, engine));
     }
 
-    private static bool TryMove(SyntaxNode node, SourceEdits edits)
+    private static bool TryMove(SyntaxNode node, SourceEdits edits, DeterminismEngine engine)
     {
         // A try or using around the statement would not go with it.
         if (edits.Model.GetOperation(node) is not { } output
             || (output.Parent as IInvocationOperation ?? output) is not IInvocationOperation { Parent: IExpressionStatementOperation, Syntax.Parent: { } statement } call
-            || MayTouchState(call.TargetMethod, edits.Model.Compilation)
+            || MayDoMore(call.TargetMethod, engine)
             || call.Ancestors().Any(outer => outer is ITryOperation or IUsingOperation)
             || edits.Model.GetEnclosingSymbol(node.SpanStart) is not IMethodSymbol command
             || !SymbolNames.HasAttribute(command, KnownNames.CommandAttribute)
@@ -88,10 +87,14 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
         return true;
     }
 
-    /// <summary>A helper of the project may do more than put out, unless it is static and is given nothing that it could change.</summary>
-    private static bool MayTouchState(IMethodSymbol method, Compilation project) => method.IsOf(project) && !(method is { IsStatic: true, MethodKind: MethodKind.Ordinary }
+    /// <summary>A helper of the project may do more than put out, unless it is static, is given nothing that it could change, and does not throw to keep the command from going on.</summary>
+    private static bool MayDoMore(IMethodSymbol method, DeterminismEngine engine) => method.IsOf(engine.Compilation) && !(method is { IsStatic: true, MethodKind: MethodKind.Ordinary }
         && method.Parameters.All(given => given is { RefKind: RefKind.None, Type.TypeKind: not (TypeKind.Delegate or TypeKind.Interface), Type.SpecialType: not SpecialType.System_Object }
-            && !Mutability.CanChange(given.Type) && given.Type.ContainingAssembly?.Name != nameof(Dike)));
+            && !Mutability.CanChange(given.Type) && given.Type.ContainingAssembly?.Name != nameof(Dike))
+        && !Reach(method, engine).Visits.SelectMany(pair => engine.BodyOf(pair.Visit.Callee.Member)).SelectMany(body => body.Descendants())
+            .Any(step => step is IThrowOperation || step.Symbol()?.Name.StartsWith("Throw", StringComparison.Ordinal) == true));
+
+    private static Exploration Reach(ISymbol helper, DeterminismEngine engine) => new(engine, Callee.Of(helper), CheckOptions.Defaults, link => !link.IsJudged);
 
     /// <summary>What the statement reads that may be another by the time the delegate runs; null if it does more than read.</summary>
     private static CapturedValue[]? ValuesOf(IInvocationOperation call)
@@ -106,7 +109,7 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
     private static bool MovesOn(IOperation part, IOperation call) => part is ILocalReferenceOperation or IParameterReferenceOperation && !call.Declares(part.Symbol()!)
         && (Mutability.CanChange(part.Type) || part.Type?.Name == "IEnumerable" || call.Root().Descendants().Any(other => other.Symbol().IsSame(part.Symbol()) && other.Assignment() is not null));
 
-    /// <summary>Whether a return or jump can come behind the call and leads out of the statement.</summary>
+    /// <summary>Whether a return or jump can come behind the call and leads out of the statement, or a throw in it, for which the output may be meant.</summary>
     private static bool MayLeave(IOperation exit, IOperation statement, IOperation call) => exit.Function() is null && exit switch
     {
         IBranchOperation jump when jump.Ancestors().TakeWhile(outer => outer != statement.Parent).Any(outer => statement.Contains(outer) && outer switch
@@ -114,6 +117,7 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
             ILoopOperation loop => jump.Target.IsSame(loop.ExitLabel) || jump.Target.IsSame(loop.ContinueLabel),
             _ => jump.Target.IsSame((outer as ISwitchOperation)?.ExitLabel),
         }) => false,
+        IThrowOperation => statement.Contains(exit) && exit.Syntax.SpanStart > call.Syntax.Span.End,
         IReturnOperation or IBranchOperation => exit.Syntax.SpanStart > call.Syntax.SpanStart || exit.Ancestors().Any(outer => outer is ILoopOperation && statement.Contains(outer) && outer.Contains(call)),
         _ => false,
     };
@@ -121,7 +125,8 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
     /// <summary>Makes a reply of the one exit that comes after a statement around the call. One that is nothing but the call is taken away.</summary>
     private static bool TryPrepareReply(IInvocationOperation call, IOperation statement, IMethodSymbol command, SourceEdits edits, out int end)
     {
-        if (statement.Parent is not IBlockOperation block)
+        // A goto could pass the declaration of the delegate.
+        if (statement.Parent is not IBlockOperation block || (statement != call.Parent && block.Operations.Any(other => other is ILabeledOperation)))
         {
             end = 0;
             return false;

@@ -67,6 +67,9 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     public ShownOrder? Find() => ShownOrder.Worst(Inside.Select(Judge)) ?? ShownOrder.Worst(Inside.Where(IsCutShort).Select(exit => ShownOrder.At(exit, isSearch: true)))
         ?? (scope is IForEachLoopOperation each ? new SharedEntries(this, each, trail.Variables).Find() : null);
 
+    /// <summary>The same question of another loop over the same items.</summary>
+    public bool ShowsOrderIn(ILoopOperation other) => new OrderedLoop(engine, trail, other).Find() is not null;
+
     private static IOperation? Enter(DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper) =>
         helper.IsOf(engine.Compilation) && engine.Catalogue.Find(helper) is null && trail.Enters(helper.Definition()) ? engine.BodyOf(helper).LastOrDefault() : null;
 

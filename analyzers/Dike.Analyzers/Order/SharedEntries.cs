@@ -13,12 +13,15 @@ internal sealed class SharedEntries(OrderedLoop loop, IForEachLoopOperation each
 {
     private IEnumerable<IOperation> Inside => each.Body.DescendantsAndSelf();
 
+    /// <summary>Groups have each key once.</summary>
+    private bool IsOverGroups => variables.OnlyValueOf(each.Collection).DescendantsAndSelf().Any(step => step.Symbol()?.Name is "GroupBy" or "CountBy" or "AggregateBy" or "DistinctBy" or "Distinct" or "ToLookup");
+
     public ShownOrder? Find() => Inside.FirstOrDefault(step => step switch
     {
         IInvocationOperation call => IsAppended(call) || IsClaimed(call) || IsRanked(call),
         IAssignmentOperation or IIncrementOrDecrementOperation => IsServed(step, step.ChildOperations.First()),
         _ => false,
-    }) is { } met ? ShownOrder.At(met, isSearch: true) : null;
+    }) is { } met && !IsOverGroups ? ShownOrder.At(met, isSearch: true) : null;
 
     private static bool IsComparison(IOperation test) =>
         test is IBinaryOperation { OperatorKind: BinaryOperatorKind.LessThan or BinaryOperatorKind.LessThanOrEqual or BinaryOperatorKind.GreaterThan or BinaryOperatorKind.GreaterThanOrEqual };
@@ -45,12 +48,14 @@ internal sealed class SharedEntries(OrderedLoop loop, IForEachLoopOperation each
     private bool IsRanked(IInvocationOperation call) =>
         call is { TargetMethod: { Name: "Enqueue", ContainingType.Name: "PriorityQueue" }, Instance: ILocalReferenceOperation queue, Arguments.Length: 2 } && loop.IsOutside(queue)
         && !each.Ancestors().Any(outer => outer is ILoopOperation) && call.Arguments[1].Value.Unconverted() is var priority
-        && IsOfValue(priority) && !Ties.IsUnique(priority) && TellsMoreThan(priority, call.Arguments[0].Value);
+        && IsOfValue(priority) && !Ties.IsUnique(priority) && TellsMoreThan(priority, call.Arguments[0].Value)
+        && variables.UsesOf(queue.Local, queue).Any(use => use.Parent is IInvocationOperation { TargetMethod.Name: "Dequeue" or "TryDequeue" or "Peek" or "TryPeek" } take
+            && (take.Ancestors().OfType<ILoopOperation>().FirstOrDefault() is not { } drain || loop.ShowsOrderIn(drain)));
 
     /// <summary><c>if (stock[line.Sku] >= line.Count) stock[line.Sku] -= line.Count</c>: first come, first served. To give up altogether, or to empty the entry otherwise, is the same in any order.</summary>
     private bool IsServed(IOperation change, IOperation target)
     {
-        if (target is ILocalReferenceOperation || EntryOf(target) is not var (table, _) || loop.MayEndEarly)
+        if (target is ILocalReferenceOperation || EntryOf(target) is not var (table, key) || loop.MayEndEarly)
         {
             return false;
         }
@@ -59,9 +64,11 @@ internal sealed class SharedEntries(OrderedLoop loop, IForEachLoopOperation each
             : (change as ISimpleAssignmentOperation)?.Value is IBinaryOperation rest && ReadsEntry(rest.LeftOperand) ? rest.RightOperand
             : null;
         return (share is not null || change is IIncrementOrDecrementOperation)
-            && ((share is ILocalReferenceOperation && ReadsEntry(variables.OnlyValueOf(share)) && Inside.Any(MarksItem)) || Inside.OfType<IConditionalOperation>().Any(test =>
+            && ((share is ILocalReferenceOperation && ReadsEntry(variables.OnlyValueOf(share)) && Inside.Any(step => MarksItem(step) && TakesShare(step))) || Inside.OfType<IConditionalOperation>().Any(test =>
                 Decides(test, change) && test.Condition.DescendantsAndSelf().Any(part => IsComparison(part) && ReadsEntry(part))
-                && ((TellsMoreThan(EntryOf(target)!.Value.Key, share) && !HasOtherWay(test)) || Inside.Any(step => Decides(test, step) && MarksItem(step)))));
+                && ((TellsMoreThan(key, share) && TellsMoreThan(key, test.Condition) && !HasOtherWay(test)) || Inside.Any(step => Decides(test, step) && MarksItem(step)))));
+
+        bool TakesShare(IOperation mark) => (mark.Assignment() ?? mark).Descendants().Any(part => part.Symbol().IsSame(share.Symbol()));
 
         bool ReadsEntry(IOperation value) => value.DescendantsAndSelf().Any(part =>
             part.Type.IsSame(target.Type) && (target.Symbol() is null or IPropertySymbol { IsIndexer: true } || part.Symbol().IsSame(target.Symbol())) && EntryOf(part)?.Table.Symbol().IsSame(table.Symbol()) == true);
@@ -75,7 +82,8 @@ internal sealed class SharedEntries(OrderedLoop loop, IForEachLoopOperation each
     {
         IInvocationOperation { Parent: IExpressionStatementOperation } call when EntryOf(call.Instance) is null =>
             call.ChildOperations.Select(part => ((part as IArgumentOperation)?.Value ?? part).Unconverted()).Any(IsItemOrItsId),
-        IMemberReferenceOperation { Member: not IPropertySymbol { IsIndexer: true } } => step.Assignment() is not null && loop.DependsOnItem(step) && EntryOf(step) is null,
+        IMemberReferenceOperation { Member: not IPropertySymbol { IsIndexer: true } } => step.Assignment() is not null && step.Descendants().OfType<ILocalReferenceOperation>().FirstOrDefault() is { } owner
+            && IsItemOrItsId(owner) && EntryOf(step) is null,
         _ => false,
     };
 
@@ -115,7 +123,7 @@ internal sealed class SharedEntries(OrderedLoop loop, IForEachLoopOperation each
         }
 
         ITypeSymbol? ownKey = each.Collection.DescendantsAndSelf().FirstOrDefault(part => part.Type?.Name.Contains("Dictionary") == true)?.Type.Parts().FirstOrDefault();
-        bool isUnique = name is "Id" or "Name" or "Email" || name == item.Name + "Id" || (Ties.IsNamedLikeId(key) && !name.EndsWith("Id", StringComparison.Ordinal));
+        bool isUnique = name is "Id" or "Name" or "UserName" or "Username" or "Email" or "Slug" || name == item.Name + "Id" || (Ties.IsNamedLikeId(key) && !name.EndsWith("Id", StringComparison.Ordinal));
         return !isUnique && (ownKey?.IsSame(key.Type) == false || item.Levels().SelectMany(level => level.GetMembers()).Any(member => member.Name == "Id" || member.Name == item.Name + "Id"));
     }
 
@@ -125,7 +133,7 @@ internal sealed class SharedEntries(OrderedLoop loop, IForEachLoopOperation each
         IMemberReferenceOperation { Member: not IPropertySymbol { IsIndexer: true } and { Name: not "Key" } } => loop.DependsOnItem(value),
         ILocalReferenceOperation { Local: var local } when each.LoopControlVariable is IVariableDeclaratorOperation only && only.Symbol.IsSame(local) => each.Collection.Unconverted().Symbol()?.Name == "Values",
         ILocalReferenceOperation { Local: var local } when each.LoopControlVariable.Declares(local) =>
-            each.Collection.Unconverted().Type?.Name.Contains("Dictionary") == true && !each.LoopControlVariable.Descendants().OfType<ITupleOperation>().First().Elements[0].Declares(local),
+            each.Collection.Unconverted().Type?.Name.Contains("Dictionary") == true && each.LoopControlVariable.DescendantsAndSelf().OfType<ITupleOperation>().FirstOrDefault()?.Elements.LastOrDefault()?.Declares(local) == true,
         _ => false,
     };
 }

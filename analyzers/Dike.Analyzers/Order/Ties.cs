@@ -32,8 +32,10 @@ internal static class Ties
         condition.Descendants().OfType<IMemberReferenceOperation>().Where(rank => rank.Instance.Symbol().IsSame(best) && !Mutability.IsPlain(rank.Instance!.Type)).ToArray() is { Length: > 0 } ranks && !ranks.Any(IsUnique)
         || IsByLengthAlone([.. condition.Descendants().Where(use => use.Symbol().IsSame(best) && use.Type?.SpecialType == SpecialType.System_String && !use.IsTestedForNull())]);
 
-    /// <summary><c>First(order => order.Id == id)</c> finds one at most.</summary>
-    public static bool IsSoughtById(IInvocationOperation search) => SelectedBy(search) is { } test && AsksForId(test, test.Function()!);
+    /// <summary><c>orders.Values.First(order => order.Id == id)</c> finds one at most, unless the id is only a part of the key.</summary>
+    public static bool IsSoughtById(IInvocationOperation search) =>
+        search.Subject()?.Unconverted() is IPropertyReferenceOperation { Property.Name: "Values", Instance.Type: { } table } && Mutability.IsPlain(table.Parts().FirstOrDefault()) && table.Parts().FirstOrDefault() is { IsTupleType: false }
+        && SelectedBy(search) is { } test && test.Function()!.Returns().All(exit => exit.ReturnedValue is { } found && AsksForId(found, test.Function()!));
 
     public static IOperation? SelectedBy(IOperation? call, int argument = 1) =>
         (call.Arguments().ElementAtOrDefault(argument)?.Value as IDelegateCreationOperation)?.Target.Returns().FirstOrDefault()?.ReturnedValue?.Unconverted();

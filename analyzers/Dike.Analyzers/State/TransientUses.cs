@@ -21,7 +21,7 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
         bool isLost = !restore[machine].Any(IsHandedOutOfSight) && !restore.Contains(member) && !commands[member].Any(use => Mutability.IsWindow(use.Type));
         bool isRead = commands[member].Any(IsReliedOn);
         return isLost && AddsUpHistory([.. commands[member].Where(use => !IsOldSum(use))]) ? (DiagnosticSeverity.Error, "commands add to it and read it" + Rebuild)
-            : isLost && isRead && commands[member].All(use => use.Assignment() is null || IsCounted(use)) && eachCommand.Any(one => CountsOneWay(one[member]))
+            : isLost && commands[member].Any(Matters) && commands[member].All(use => use.Assignment() is null || IsCounted(use)) && eachCommand.Any(one => CountsOneWay(one[member]))
                 ? (DiagnosticSeverity.Warning, "some commands count it up and others down" + Rebuild)
             : isLost && commands[member].Any(IsFilledByKey) && eachCommand.Any(one => one[member].Any(IsLookedUp) && !one[member].Any(MayKeepUp))
                 ? (DiagnosticSeverity.Warning, "a command looks up what only others put into it" + Rebuild)
@@ -29,7 +29,8 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
                 ? (DiagnosticSeverity.Warning, "a command takes out what only others put into it" + Rebuild)
             : isLost && IsTally([.. commands[member]])
                 ? (DiagnosticSeverity.Warning, "commands count in its entries and read them" + Rebuild)
-            : isLost && Mutability.IsPlain(member.TypeOfValue()) && commands[member].Any(IsChosen) && eachCommand.Any(one => one[member].Any(IsReliedOn) && !one[member].Any(MayRenew))
+            : isLost && Mutability.IsPlain(member.TypeOfValue()) && commands[member].Any(IsChosen) && !commands[member].Concat(queries?[member] ?? []).Any(IsSetWithOthers)
+                && eachCommand.Any(one => one[member].Any(Matters) && !one[member].Any(MayRenew))
                 ? (DiagnosticSeverity.Warning, "a command reads what only others assign to it" + Rebuild)
             : isRead && replies is not null && replies[member].Any(IsSet)
                 ? (DiagnosticSeverity.Warning, "commands read what a reply delegate assigns to it, which runs on one replica alone; send a command from the delegate")
@@ -56,16 +57,31 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
     /// <summary>Another value than a restore gives it, as far as that can be seen.</summary>
     private static bool IsChosen(IOperation use) => use.Assignment() is ISimpleAssignmentOperation { Value: var value } && value.Unconverted() is not (IDefaultValueOperation or { ConstantValue: { HasValue: true, Value: null or 0 or 0L or false } });
 
+    /// <summary>A flag that is set together with another transient member guards a cache, and one that is set twice lasts for one command.</summary>
+    private static bool IsSetWithOthers(IOperation use) => use.Assignment() is not null && use.Root().Descendants().Any(other => other != use && other is IMemberReferenceOperation { Member: var named } && named.IsTransient() && other.Assignment() is not null);
+
+    /// <summary>Whether what is read evidently gets into the state or a result. One of two ways, or a size, may be only a hint.</summary>
+    private static bool Matters(IOperation use) => !use.IsOverwritten() && use.Ancestors().FirstOrDefault(
+        outer => outer is IConditionalOperation or IReturnOperation or IExpressionStatementOperation or IVariableDeclaratorOperation or IObjectCreationOperation { Type.ContainingNamespace.Name: "Generic" }) switch
+    {
+        IConditionalOperation { WhenFalse: null } test => test.WhenTrue.DescendantsAndSelf().Any(step => step is IReturnOperation or IThrowOperation || ChangesState(step)),
+        IExpressionStatementOperation statement => ChangesState(statement.Operation),
+        var other => other is IReturnOperation,
+    };
+
+    private static bool ChangesState(IOperation step) => step is IAssignmentOperation or IIncrementOrDecrementOperation or IInvocationOperation { Instance: not null }
+        && step.ChildOperations.First().DescendantsAndSelf().Any(part => part.IsThis()) && !step.ChildOperations.First().DescendantsAndSelf().Any(part => part.Symbol()?.IsTransient() == true);
+
     /// <summary>Who assigns it, or asks first whether it is there, may be using a cache.</summary>
     private static bool MayRenew(IOperation use) => use.Assignment() is not null || use.Parent is IArgumentOperation { Parameter.RefKind: RefKind.Ref } || use.IsTestedForNull()
         || use.Parent.Symbol()?.Name == "HasValue" || use.User() is IIsPatternOperation { Pattern: IDeclarationPatternOperation or IRecursivePatternOperation }
         || (use.User() is ICoalesceOperation { WhenNull: var otherwise } && !otherwise.Unconverted().ConstantValue.HasValue);
 
-    /// <summary><c>tries[key] = tries.GetValueOrDefault(key) + 1</c> in a table that is never emptied. A cache makes an entry of others, or of none.</summary>
+    /// <summary><c>tries[key] = tries.GetValueOrDefault(key) + 1</c> in a table of which nothing is ever removed. A cache makes an entry of others, or of none.</summary>
     private static bool IsTally(IOperation[] uses) =>
-        uses.Select(use => use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } entry ? entry.Assignment() : null).Where(CountsInEntry).ToArray() is { Length: > 0 } counts
-        && !uses.Any(use => use.Assignment() is not null || use.Parent.Symbol()?.Name == "Clear" || (use.User() is IInvocationOperation call && !call.TargetMethod.IsOfFramework()))
-        && uses.Any(use => IsLookedUp(use) && use.Parent!.Assignment()?.Parent is not IExpressionStatementOperation && use.User().Symbol()?.Name != "ContainsKey" && !counts.Any(count => count!.Parent is IExpressionStatementOperation && count.Contains(use)));
+        uses.Any(use => use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } entry && CountsInEntry(entry.Assignment()))
+        && !uses.Any(use => use.Assignment() is not null || (use.User() is IInvocationOperation call && (!call.TargetMethod.IsOfFramework() || Mutators.TakesOut(call.TargetMethod))))
+        && uses.Any(use => IsLookedUp(use) && Matters(use));
 
     private static bool CountsInEntry(IOperation? change) => change is ISimpleAssignmentOperation { Target: var entry, Value: IBinaryOperation { OperatorKind: BinaryOperatorKind.Add } sum }
         && sum.LeftOperand is IInvocationOperation { TargetMethod.Name: "GetValueOrDefault", Arguments.Length: > 1 } old

@@ -11,6 +11,7 @@ public sealed class SharedEntriesTests
         public sealed class Part { public string Sku = ""; public int Count, Shelf; }
         public sealed class Account { public int Balance, Limit; public List<int> Paid = []; [Transient] public List<int> Seen = []; }
         readonly Dictionary<int, Line> lines = [];
+        readonly Dictionary<(int, int), Line> versions = [];
         readonly Dictionary<string, Part> parts = [];
         readonly Dictionary<string, Account> accounts = [];
         readonly Dictionary<string, List<int>> bySku = [];
@@ -39,6 +40,11 @@ public sealed class SharedEntriesTests
     [InlineData("foreach (string tag in tags) if (tag.Length > name.Length) [|name = tag|];")]
     [InlineData("name = [|orders.Values.First(o => o.Id == name || o.Amount > 1)|].Id;")]
     [InlineData("count = [|lines.Values.First(l => l.Id == l.Count)|].Got;")]
+    [InlineData("foreach ((string sku, int left) in stock) [|byNumber[left].Add(sku)|];")]
+    [InlineData("var best = new PriorityQueue<Line, int>(); foreach (Line l in lines.Values) [|best.Enqueue(l, l.Count)|]; while (best.TryDequeue(out Line? next, out _)) numbers.Add(next.Id);")]
+    [InlineData("count = [|bySku.Values.SelectMany(all => lines.Values).First(l => l.Id == 1)|].Got;")]
+    [InlineData("count = [|versions.Values.First(l => l.Id == 1)|].Got;")]
+    [InlineData("count = [|lines.Values.First(l => { if (count > 0) return l.Id == 1; return true; })|].Got;")]
     public Task Items_ThatMayMeet_AreFlagged(string body) => Shop.FlagsAsync("DIKE0005", Command(body), DiagnosticSeverity.Warning);
 
     [Theory]
@@ -65,6 +71,12 @@ public sealed class SharedEntriesTests
     [InlineData("var best = new PriorityQueue<int, int>(); foreach (int left in stock.Values) best.Enqueue(left, left); count = best.Dequeue();")]
     [InlineData("foreach (string tag in tags) if (tag.Length > name.Length || (tag.Length == name.Length && string.CompareOrdinal(tag, name) < 0)) name = tag;")]
     [InlineData("orders.Values.FirstOrDefault(o => o.Amount > 0 && name == o.Id)?.Grow();")]
+    [InlineData("foreach ((var sku, var left) in stock) bySku[sku].Add(left);")]
+    [InlineData("foreach (var sum in lines.Values.GroupBy(l => l.Sku).Select(same => (Sku: same.Key, Count: same.Sum(l => l.Count)))) if (stock[sum.Sku] >= sum.Count) stock[sum.Sku] -= sum.Count;")]
+    [InlineData("foreach (Line l in lines.Values) if (tags.Add(l.Sku)) { var made = new Account(); made.Balance = 10; accounts[l.Sku] = made; }")]
+    [InlineData("foreach (Line l in lines.Values) { int some = Math.Min(stock[l.Sku], l.Count); stock[l.Sku] -= some; l.Got = 1; }")]
+    [InlineData("var due = new PriorityQueue<Line, int>(); foreach (Line l in lines.Values) due.Enqueue(l, l.Count); while (due.TryDequeue(out Line? next, out _)) next.Fill();")]
+    [InlineData("foreach (Line l in lines.Values) if (stock[l.Sku] > 0) stock[l.Sku] += l.Count;")]
     public Task NearMiss_IsQuiet(string body) => Shop.IsQuietAsync(Command(body));
 
     [Fact]

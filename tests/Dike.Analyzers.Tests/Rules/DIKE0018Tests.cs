@@ -67,6 +67,7 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] bool [|isPaused|]; [Command] public void A() => isPaused = true; [Command] public void B() { if (!isPaused) count++; }")]
     [InlineData("[Transient] string? [|last|]; [Command] public void A(string s) => last = s; [Command] public void B() => name = last ?? \"\";")]
     [InlineData("[Transient] readonly Dictionary<string, int> [|tries|] = []; [Command] public void A(string s) { tries[s] = tries.GetValueOrDefault(s) + 1; if (tries[s] > 3) tags.Add(s); }")]
+    [InlineData("[Transient] bool [|isPaused|]; [Command] public void A() { if (isPaused) throw new InvalidOperationException(); isPaused = true; } [Command] public int B() { if (isPaused) return 0; return 1; }")]
     public Task Member_ThatCarriesSomethingFromCommandToCommand_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
 
     [Theory]
@@ -164,6 +165,16 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] readonly Dictionary<int, int> seen = []; [Command] public int A() { seen.Clear(); foreach (int n in numbers) seen[n] = seen.GetValueOrDefault(n) + 1; return seen[0]; }")]
     [InlineData("[Transient] readonly Dictionary<int, int> known = []; [Command] public int A(int n) { known[0] = 1; known[1] = known.GetValueOrDefault(0) + n; return known[1]; }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    [Theory]
+    [InlineData("[Transient] bool isKnown; [Transient] int sum; [Command] public void A(int n) { if (isKnown) sum += n; numbers.Add(n); } [Command] public int B() { if (!isKnown) { sum = numbers.Sum(); isKnown = true; } return sum; }")]
+    [InlineData("[Transient] bool isBulk; void Put() { if (!isBulk) count++; } [Command] public void A() { isBulk = true; try { Put(); } finally { isBulk = false; } } [Command] public void B() => Put();")]
+    [InlineData("[Transient] int known = -1; [Command] public void A() => known = numbers.Count; [Command] public int B() => known >= 0 ? known : numbers.Count;")]
+    [InlineData("[Transient] int size; [Command] public void A(int n) => size = n; [Command] public List<int> B() => new(size); [Command] public Reply C() { int was = size; return Reply.Done.Then(r => Console.WriteLine(was)); }")]
+    [InlineData("[Transient] int live, most; [Command] public void A() { live++; if (live > most) most = live; } [Command] public void B() => live--;")]
+    [InlineData("[Transient] int most; [Transient] readonly Dictionary<int, int> calls = []; [Command] public void A(int n) { calls[n] = calls.GetValueOrDefault(n) + 1; most = Math.Max(most, calls[n]); }")]
+    [InlineData("[Transient] readonly Dictionary<int, int> seen = []; [Command] public void A(int n) { seen[n] = seen.GetValueOrDefault(n) + 1; count = seen[n]; seen.Remove(n); }")]
+    public Task GuardOfACache_HintOrStatistic_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Fact]
     public async Task Faults_InOtherPartsAndABaseClass_AreFlaggedOnceEach()

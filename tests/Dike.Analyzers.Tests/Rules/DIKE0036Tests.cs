@@ -50,5 +50,9 @@ public sealed class DIKE0036Tests
     [InlineData("""[Command] public void A() { name = File.ReadAllText("a"); }""", null)]
     [InlineData("[Query] public int A() { Trace.Write(1); return 1; }", null)]
     [InlineData("""[Command] public int A() { try { File.Delete("a"); return 1; } catch (IOException) { return 0; } }""", null)]
+    [InlineData("[Command] public void A(int n) { if (n < 0) Fail(); count = n; } static void Fail() { Trace.Write(1); throw new InvalidOperationException(); }", null)]
+    [InlineData("[Command] public void A(int n) { Check(n); count = n; } static void Check(int n) { Trace.Write(n); Least(n); } static void Least(int n) => ArgumentOutOfRangeException.ThrowIfNegative(n);", null)]
+    [InlineData("[Command] public void A(int n) { if (n < 0) { Trace.Write(n); throw new InvalidOperationException(); } count = n; }", null)]
+    [InlineData("[Command] public void A(int n) { if (n < 0) goto end; count++; end: if (n > 0) Trace.Write(n); }", null)]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<ThenFixProvider>(members, expected);
 }
