@@ -100,8 +100,8 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         IEnumerable<Diagnostic> ofClass = DIKE0014_MachineClass.Check(machine, names);
         List<TypePart> parts = TypePart.AllOf(machine);
 
-        // Handlers of a static class or a struct are faulty only because the class is.
-        return machine.Type.IsStatic || machine.Type.TypeKind != TypeKind.Class
+        // Handlers of a static or generic class or of a struct may be faulty only because the class is.
+        return machine.Type.IsStatic || machine.Problem == MachineProblem.Generic || machine.Type.TypeKind != TypeKind.Class
             ? ofClass
             : ofClass
                 .Concat(DIKE0010_MachineMustBePartial.Check(machine))

@@ -15,6 +15,7 @@ public sealed class OneDiagnosticTests
     [InlineData("DIKE0010", "public class Outer { [StateMachine] public partial class M { [Command] public int A(int n) => n; } }", "partial class Outer")]
     [InlineData("DIKE0014", "[StateMachine] public static partial class M { [Command] public static int A(int n) => n; }", "public partial class M")]
     [InlineData("DIKE0014", "[StateMachine] public partial class M<T> { [Command] public int A(int n) => n; }", null)]
+    [InlineData("DIKE0014", "[StateMachine] public partial class M<T> { T? held; [Command] public T? A(T value) => held = value; }", null)]
     [InlineData("DIKE0014", "[StateMachine] public abstract partial class M { [Command] public int A(int n) => n; }", "public partial class M")]
     [InlineData("DIKE0014", "[StateMachine] public partial struct M { [Command] public int A(int n) => n; }", "partial class M")]
     [InlineData("DIKE0014", "[StateMachine] public partial class M { public M(int n) { } [Command] public int A(int n) => n; }", "public M()")]

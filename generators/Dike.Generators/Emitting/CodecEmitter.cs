@@ -52,13 +52,18 @@ internal sealed class CodecEmitter
         }
     }
 
+    /// <summary>What follows the verb in the names of what writes a whole result: a collection of the state may be returned whatever its comparer.</summary>
+    public static string ResultNameOf(CodecModel codec) => (CollectionForms.IsAnsweredWithoutComparer(codec.Form) ? "EntriesOf" : "") + codec.Name;
+
     private void EmitDelegates(CodecModel codec)
     {
-        string write = codec.IsRecursive
-            ? $"static (ref {Writer} writer, {codec.Type} value) => Write{codec.Name}(ref writer, value, 0)"
-            : $"Write{codec.Name}";
         string read = codec.IsRecursive ? $"static (ref {Reader} reader) => Read{codec.Name}(ref reader, 0)" : $"Read{codec.Name}";
-        _writer.Line($"internal static readonly global::Dike.Encode<{codec.Type}> Encode{codec.Name} = {write};");
+        foreach (string name in CollectionForms.IsAnsweredWithoutComparer(codec.Form) ? [codec.Name, ResultNameOf(codec)] : new[] { codec.Name })
+        {
+            string write = codec.IsRecursive ? $"static (ref {Writer} writer, {codec.Type} value) => Write{name}(ref writer, value, 0)" : $"Write{name}";
+            _writer.Line($"internal static readonly global::Dike.Encode<{codec.Type}> Encode{name} = {write};");
+        }
+
         _writer.Line($"internal static readonly global::Dike.Decode<{codec.Type}> Decode{codec.Name} = {read};").Line();
     }
 

@@ -6,7 +6,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Parsing;
 
-/// <summary>The values for one type that are known by their looks, as source text: a literal, a name of an enum, an empty collection. Spellings that editors turn into each other come out alike.</summary>
+/// <summary>The values for one type that are known by their looks, as source text: a literal, a constant, a time span of one unit, an empty collection. Spellings that editors turn into each other come out alike.</summary>
 internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
 {
     public const string Default = "default";
@@ -14,6 +14,15 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
     public const string Empty = "[]";
 
     private const char UnknownMark = '?';
+
+    private static readonly Dictionary<string, long> TicksPer = new(StringComparer.Ordinal)
+    {
+        [nameof(TimeSpan.FromDays)] = TimeSpan.TicksPerDay,
+        [nameof(TimeSpan.FromHours)] = TimeSpan.TicksPerHour,
+        [nameof(TimeSpan.FromMinutes)] = TimeSpan.TicksPerMinute,
+        [nameof(TimeSpan.FromSeconds)] = TimeSpan.TicksPerSecond,
+        [nameof(TimeSpan.FromMilliseconds)] = TimeSpan.TicksPerMillisecond,
+    };
 
     private readonly ITypeSymbol _bare = DefaultValues.WithoutNullable(type);
 
@@ -64,14 +73,24 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
         _ when value.IsKind(SyntaxKind.NullLiteralExpression) => Null,
         _ when value.IsKind(SyntaxKind.DefaultLiteralExpression) => CanBeNull ? Null : Default,
         DefaultExpressionSyntax when !CanBeNull && HasConstants => Default,
-        MemberAccessExpressionSyntax access when !CanBeNull && access.ToString() is "Guid.Empty" or "TimeSpan.Zero" && access.Expression.ToString() == type.Name => Default,
+        MemberAccessExpressionSyntax access when !CanBeNull && access.ToString() is "Guid.Empty" or "TimeSpan.Zero" or "DateTime.MinValue" or "DateTimeOffset.MinValue" && access.Expression.ToString() == type.Name => Default,
         LiteralExpressionSyntax { Token.Value: { } constant } when HasConstants => Constant(constant),
         PrefixUnaryExpressionSyntax { OperatorToken.ValueText: "-", Operand: LiteralExpressionSyntax { Token.Value: { } number and not (0 or char) } } when HasConstants && Form == TypeForm.Scalar => "-" + Constant(number),
         MemberAccessExpressionSyntax access when Form == TypeForm.Enum && access.Expression.GetLastToken().ValueText == _bare.Name
             && _bare.GetMembers(access.Name.Identifier.ValueText).FirstOrDefault() is IFieldSymbol { ConstantValue: { } constant } => Constant(constant),
         MemberAccessExpressionSyntax { Name.Identifier.ValueText: nameof(string.Empty) } access when HasConstants && access.Expression.GetLastToken().ValueText is "string" or nameof(String) => Constant(""),
+        NameSyntax or MemberAccessExpressionSyntax when HasConstants && value.Parent?.Parent is PropertyDeclarationSyntax or VariableDeclaratorSyntax { Parent.Parent: FieldDeclarationSyntax } => OfNamed(value),
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax unit, ArgumentList.Arguments: { Count: 1 } given } when unit.Expression.ToString() == nameof(TimeSpan) && _bare.ToDisplayString() == "System.TimeSpan"
+            && given[0].Expression is LiteralExpressionSyntax { Token.Value: int count and < 10_000_000 } && TicksPer.TryGetValue(unit.Name.Identifier.ValueText, out long ticks) =>
+            count == 0 && !CanBeNull ? Default : FormattableString.Invariant($"new global::System.TimeSpan({count * ticks})"),
         _ => IsEmptyCollection(value) ? Empty : null,
     };
+
+    /// <summary>A constant by its name, as the whole initializer of a member. One of another generator is seen by analyzers alone, and they must come to the same.</summary>
+    private string? OfNamed(ExpressionSyntax name) =>
+        types.Compilation.ContainsSyntaxTree(name.SyntaxTree) && types.Compilation.GetSemanticModel(name.SyntaxTree).GetSymbolInfo(name).Symbol is IFieldSymbol { ConstantValue: { } constant } field
+        && (SymbolEqualityComparer.Default.Equals(field.Type, _bare) || (field.Type.SpecialType == SpecialType.System_Int32 && Form == TypeForm.Scalar))
+        && !field.DeclaringSyntaxReferences.Any(declared => declared.SyntaxTree.FilePath.EndsWith(".g.cs", StringComparison.Ordinal)) ? Constant(constant) : null;
 
     private bool IsEmptyCollection(ExpressionSyntax value) => value switch
     {

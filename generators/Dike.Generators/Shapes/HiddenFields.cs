@@ -62,6 +62,28 @@ internal static class HiddenFields
         : member is IFieldSymbol ? member.Name
         : "<" + member.Name + Backing;
 
+    /// <summary>
+    /// All fields, private and static ones too, of the levels of a type that stand in other projects. Null if some may be unseen, as in a reference assembly, or are no content: a constructor
+    /// may have made those of what a reader would replace.
+    /// </summary>
+    public static IFieldSymbol[]? OfOtherProjects(INamedTypeSymbol? level, Compilation compilation)
+    {
+        if (level is not { SpecialType: SpecialType.None })
+        {
+            return [];
+        }
+
+        IEnumerable<ISymbol>? members = SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, compilation.Assembly) ? []
+            : !level.DeclaringSyntaxReferences.IsEmpty ? level.GetMembers()
+            : SymbolNames.HasAttribute(level.ContainingAssembly, "System.Runtime.CompilerServices.ReferenceAssemblyAttribute") ? null
+            : Opened(level, compilation)?.GetMembers();
+        return members?.Any(member => !member.IsStatic && IsNoContent(member)) == false && OfOtherProjects(level.BaseType, compilation) is { } above ? [.. members.OfType<IFieldSymbol>(), .. above] : null;
+    }
+
+    /// <summary>Of such fields the one that C# has made for a member.</summary>
+    public static IFieldSymbol? Behind(ISymbol member, IFieldSymbol[] fields) => Array.Find(fields, field => !field.IsStatic && field.ContainingType.Name == member.ContainingType.Name
+        && field.Name == (member is IFieldSymbol ? member.Name : "<" + member.Name + Backing));
+
     private static INamedTypeSymbol? Opened(INamedTypeSymbol level, Compilation compilation) =>
         level.DeclaringSyntaxReferences.IsEmpty && compilation.GetMetadataReference(level.ContainingAssembly) is PortableExecutableReference reference
             ? (CSharpCompilation.Create(null, references: [reference], options: Everything).GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol)

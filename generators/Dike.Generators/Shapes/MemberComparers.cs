@@ -37,7 +37,7 @@ internal static class MemberComparers
     private static bool IsInitializedOnly(ObjectMember member)
     {
         INamedTypeSymbol owner = member.Symbol.ContainingType;
-        if (owner.IsValueType || !member.Field!.IsReadOnly || member.Symbol is IPropertySymbol { SetMethod: not null } || member.Initializer is not { } initializer)
+        if (owner.IsValueType || member.Field is not { IsReadOnly: true } || member.Symbol is IPropertySymbol { SetMethod: not null } || member.Initializer is not { } initializer)
         {
             return false;
         }

@@ -24,6 +24,12 @@ internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSet
     /// <summary>In another assembly: the name of the field in which C# keeps it; null if another language wrote it, or an override stands in front of it.</summary>
     public string? ForeignField { get; init; }
 
+    /// <summary>Whether a reader may assign its <see cref="ForeignField"/>, because the type has no other way and all of it is seen.</summary>
+    public bool IsOpened { get; init; }
+
+    /// <summary>Of one that is opened: whether code of its type can assign it later, which its symbol does not say.</summary>
+    public bool HasHiddenSetter { get; init; }
+
     /// <summary>The type that is written, which may have inherited the member.</summary>
     public INamedTypeSymbol? Owner { get; init; }
 
@@ -68,7 +74,7 @@ internal sealed record ObjectShape(
     /// <summary>Whether the constructor has parameters and may do more than to store them: all but that of a record whose other members make no use of them.</summary>
     public bool ConstructorRunsCode { get; init; }
 
-    /// <summary>Whether no constructor can be given its members, so that a reader assigns all their fields. <see cref="Constructor"/> is just any one then.</summary>
+    /// <summary>Whether no constructor can be given its members, so that a reader assigns all their fields. <see cref="Constructor"/> is just any one then, perhaps that of <see cref="object"/>.</summary>
     public bool IsNeverConstructed { get; init; }
 
     /// <summary>Whether <c>new T()</c> makes one.</summary>

@@ -26,7 +26,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
         if (type.IsAbstract || type.TypeKind == TypeKind.Interface)
         {
-            return TypeShape.Unsupported(type, "it is abstract, so a reader would not know which class to make");
+            return TypeShape.Unsupported(type, "it is abstract, so a reader would not know which class to make; [MemoryPackable] with [MemoryPackUnion] names them");
         }
 
         if (type.IsValueType && SymbolNames.HasAttribute(type, KnownNames.InlineArray))
@@ -61,7 +61,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return TypeShape.Unsupported(type, $"its member {closed.Name} cannot be read from outside, and {obstacle}");
         }
 
-        if (FindConstruction(type, members) is not { } shape)
+        if ((FindConstruction(type, members) ?? ThroughForeignFields(type, members)) is not { } shape)
         {
             const string Lack = "it has no accessible constructor from which all members can be set, by parameters of their names or by setters";
             return ClosedTypes.FindObstacle(type) is { } reason ? TypeShape.Unsupported(type, $"{Lack}, and {reason}")
@@ -69,9 +69,29 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
                 : TypeShape.OfObject(type, new ObjectShape(type.InstanceConstructors[0], [.. members], [], [], []) { IsNeverConstructed = true });
         }
 
-        return FindRequiredWithoutValue(type, shape) is { } required
+        return shape.IsNeverConstructed ? TypeShape.OfObject(type, shape) : FindRequiredWithoutValue(type, shape) is { } required
             ? TypeShape.Unsupported(type, $"its member {required.Name} is required, but is not written, so a reader has no value for it; remove 'required'")
             : TypeShape.OfObject(type, WithoutOwnCode(shape));
+    }
+
+    /// <summary>
+    /// For the entities of a domain project, with private setters and factories. A constructor with parameters is left out where it can be: what it checks or computes cannot be seen,
+    /// and holds for a new object.
+    /// </summary>
+    private ObjectShape? ThroughForeignFields(INamedTypeSymbol type, List<ObjectMember> members)
+    {
+        if (ClosedTypes.FindObstacle(type) is not null || HiddenFields.OfOtherProjects(type, compilation) is not { Length: > 0 } fields)
+        {
+            return null;
+        }
+
+        List<ObjectMember> opened = members.ConvertAll(member => member.Field is null && !IsOverridden(member.Symbol, type) && HiddenFields.Behind(member.Symbol, fields) is { } field
+            ? member with { ForeignField = field.Name, IsOpened = true, HasHiddenSetter = !field.IsReadOnly }
+            : member);
+        ObjectShape? constructed = FindConstruction(type, opened);
+        return constructed is { Constructor.Parameters.IsEmpty: true } || !opened.TrueForAll(member => member.IsOpened) || ClosedTypes.MayBeInterned(type, fields)
+            ? constructed
+            : new ObjectShape(type.InstanceConstructors.FirstOrDefault() ?? compilation.ObjectType.InstanceConstructors[0], [.. opened], [], [], []) { IsNeverConstructed = true };
     }
 
     /// <summary>Names the members of another project that neither a setter nor any constructor takes, and says what helps.</summary>
@@ -106,13 +126,14 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         {
             FieldMembers =
             [
-                .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { Field: not null } member
-                    && (shape.FieldMembers.Contains(index) || ((runsSetter || (shape.ConstructorMembers.Contains(index) && !(isOfRecord && IsPositional(member)))) && !IsTied(member)))),
+                .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.FieldMembers.Contains(index)
+                    || (shape.Members[index] is { Field: not null } member && (runsSetter || (shape.ConstructorMembers.Contains(index) && !(isOfRecord && IsPositional(member)))) && !IsTied(member))),
             ],
             ConstructorRunsCode = !shape.ConstructorMembers.IsEmpty && !(isOfRecord && shape.Members.All(IsDeclaredHere) && !shape.Constructor.ContainingType.GetMembers().Any(UsesParameters)),
             CorrectedMembers =
             [
-                .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { ForeignField: not null, HasIdentity: false } && (runsSetter || shape.ConstructorMembers.Contains(index))),
+                .. Enumerable.Range(0, shape.Members.Length).Where(index => shape.Members[index] is { ForeignField: not null, HasIdentity: false } && !shape.FieldMembers.Contains(index)
+                    && (runsSetter || shape.ConstructorMembers.Contains(index))),
             ],
         };
 
@@ -277,7 +298,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
         // A required member must stand in the initializer even if the constructor has set it. A setter may check its value against the plain members, so it runs behind them.
         ILookup<bool, int> bySetter = Enumerable.Range(0, members.Count).Where(index => !indices.Contains(index) || members[index].IsRequired).ToLookup(index => members[index].IsSetByInitializer);
-        return bySetter[false].All(index => members[index] is { Field: not null, IsRequired: false })
+        return bySetter[false].All(index => members[index] is { IsRequired: false } and ({ Field: not null } or { IsOpened: true }))
             ? new ObjectShape(constructor, [.. members], [.. indices], [.. bySetter[true].OrderBy(index => members[index].RunsCode)], [.. bySetter[false]])
             : null;
     }

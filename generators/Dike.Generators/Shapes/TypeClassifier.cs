@@ -68,6 +68,8 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
     public static bool HasCodec(INamedTypeSymbol type) => ScalarTypes.NameOf(type) is not null || type.EnumUnderlyingType is not null || type.IsTupleType
         || type.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T || Collections.ContainsKey(SymbolNames.MetadataNameOf(type.OriginalDefinition));
 
+    public Compilation Compilation => compilation;
+
     /// <summary>Whether a property has a setter that <see cref="SymbolNames.IsSeenByBuilds">every build sees</see>.</summary>
     public bool HasSetter(ISymbol member) => member is IPropertySymbol { SetMethod: { } setter } && SymbolNames.IsSeenByBuilds(setter, machine.ContainingAssembly);
 

@@ -215,7 +215,7 @@ internal sealed class ContractDiff
         foreach (ContractPart now in newer.Where(now => older.All(was => was.Id != now.Id)))
         {
             bool isAppended = isTagged || (now.Absent is not null && older.All(was => was.Id < now.Id));
-            Note(isAppended ? Addition : Incompatible, enter(now.Name) + (isAppended ? " is appended" : " is new, and has no value in what was written without it"));
+            Note(isAppended ? Addition : Incompatible, enter(now.Name) + (isAppended ? " is appended" : " is new, and has no value in what was written without it (give it a constant default, or make it nullable, and put it last)"));
         }
     }
 

@@ -163,11 +163,26 @@ public sealed class DIKE0012Tests
         diagnostic => diagnostic.Id == "DIKE0012");
 
     [Theory]
-    [InlineData(SeenAs.Source)]
-    [InlineData(SeenAs.Assembly)]
-    public async Task PrivateSetter_InAnotherProject_IsNamed(SeenAs seenAs) => Assert.Contains(
+    [InlineData("public class Shared(int id) { public int Id { get; } = id; public int Tries { get; private set; } }", true)]
+    [InlineData("public class Shared { Shared() { } public int N { get; } public const int Most = 1; }", true)]
+    [InlineData("public class Shared { public static readonly int Most = 1; public Shared(long n) { } public int N { get; } }", true)]
+    [InlineData("public class Shared { Shared() { } public int N { get; } static readonly Dictionary<int, Shared> known = []; }", false)]
+    [InlineData("public class Shared { public List<int> All { get; } = []; [Transient] readonly List<int> view; public Shared() => view = All; }", false)]
+    [InlineData("public class Shared { public Part Part { get; } = new(); public Shared() => Part.Inner.Rate = 2; } public class Part { public Inner Inner { get; set; } = new(); } "
+        + "public class Inner { public int N; [Transient] public int Rate; }", false)]
+    [InlineData("public class B { public virtual int N { get; protected set; } } public class Shared : B { public override int N => base.N + 1; }", false)]
+    public async Task ClosedType_InAnotherProject_IsServedAlikeInEditorAndBuild(string shared, bool isServed)
+    {
+        foreach (SeenAs seenAs in (SeenAs[])[SeenAs.Source, SeenAs.Assembly])
+        {
+            Assert.Equal(isServed ? [] : ["DIKE0012"], (await SharedProject.DiagnosticsAsync(shared, seenAs, "Shared? held;")).Select(diagnostic => diagnostic.Id));
+        }
+    }
+
+    [Fact]
+    public async Task PrivateSetter_InAReferenceAssembly_IsNamed() => Assert.Contains(
         "; give Tries a setter that is public, or internal",
-        Assert.Single(await SharedProject.DiagnosticsAsync("public class Shared(int id) { public int Id { get; } = id; public int Tries { get; private set; } }", seenAs, "Shared? held;")).GetMessage(null),
+        Assert.Single(await SharedProject.DiagnosticsAsync("public class Shared(int id) { public int Id { get; } = id; public int Tries { get; private set; } }", SeenAs.ReferenceAssembly, "Shared? held;")).GetMessage(null),
         StringComparison.Ordinal);
 
     [Theory]

@@ -29,7 +29,7 @@ public sealed class DIKE0019Tests
     [InlineData("public struct Shared { public int Id; private int Count { get; set; } public void Up() => Count++; }", "Count")]
     [InlineData("public class Shared { public int Id { get; set; } protected int Count { get; set; } }", "Count")]
     [InlineData("public class Base { public int Id { get; set; } } public class Shared : Base { public new int Id { get; set; } }", "Id")]
-    [InlineData("public class Shared { public List<int> Lines { get; } = []; }", "constructor")]
+    [InlineData("public class Shared { public List<int> Lines { get; } = []; [Transient] public int Seen; }", "constructor")]
     public async Task Type_WhoseLossShowsInEveryForm_IsRefused(string types, string words)
     {
         foreach (SeenAs seenAs in Enum.GetValues<SeenAs>())

@@ -73,6 +73,12 @@ public sealed class AppendedMemberTests
     [InlineData("System.Collections.Immutable.ImmutableArray<int> A = [];", "{ IsDefault: false }")]
     [InlineData("Dictionary<string, int> A { get; } = new();", "{ Count: 0 }")]
     [InlineData("Queue<int> A = new Queue<int>();", "{ Count: 0 }")]
+    [InlineData("TimeSpan A { get; set; } = TimeSpan.FromMinutes(5);", "{ TotalSeconds: 300 }")]
+    [InlineData("TimeSpan? A = TimeSpan.FromDays(0);", "{ Ticks: 0 }")]
+    [InlineData("DateTime A { get; init; } = DateTime.MinValue;", "{ Ticks: 0 }")]
+    [InlineData("long A = int.MaxValue;", "int.MaxValue")]
+    [InlineData("decimal A { get; } = Usual; const int Usual = 3 * 4;", "12")]
+    [InlineData("DayOfWeek A = Usual; const DayOfWeek Usual = DayOfWeek.Friday;", "DayOfWeek.Friday")]
     public void Import_MemberWithAPlainInitializerWasAppended_HasThatValue(string member, string pattern) => AssertAppended($"record T(int Z) {{ {Check} «public {member}» }}", "A: " + pattern);
 
     [Theory]
@@ -81,7 +87,9 @@ public sealed class AppendedMemberTests
     [InlineData("class T(int z) { public int Z = z; «public int A = z;» }")]
     [InlineData("class T(int z) { public int Z = z; «public List<int> A = [1];» }")]
     [InlineData("class T(int z) { public int Z = z; «public string A = null!;» }")]
-    [InlineData("class T(int z) { public int Z = z; «public DayOfWeek A = Mine.Monday;» } public static class Mine { public const DayOfWeek Monday = DayOfWeek.Friday; }")]
+    [InlineData("class T(int z) { public int Z = z; «public DayOfWeek A = Mine.Monday;» } public static class Mine { public static readonly DayOfWeek Monday = DayOfWeek.Friday; }")]
+    [InlineData("class T(int z) { public int Z = z; «public int A = Letter; const char Letter = 'a';» }")]
+    [InlineData("class T(int z) { public int Z = z; «public TimeSpan A = TimeSpan.FromSeconds(0.5);» }")]
     [InlineData("class T { public T(int z«, int a = 0») { " + Guard + " «A = a > 0 ? a : 9;» } " + Settable + " «public int A;» }")]
     [InlineData("class T { public T(int z«, int a = 0») { " + Guard + " «if (a == 0) a = z; A = a;» } " + Settable + " «public int A;» }")]
     [InlineData("class T { public T(int z«, int a = 3») { " + Guard + " «if (a > 5) A = a;» } " + Settable + " «public int A;» }")]
@@ -140,6 +148,9 @@ public sealed class AppendedMemberTests
     [InlineData("Guid A;", "Guid A = Guid.Empty;")]
     [InlineData("int A;", "int A = default(int);")]
     [InlineData("System.Collections.Immutable.ImmutableHashSet<int> A = [];", "System.Collections.Immutable.ImmutableHashSet<int> A = System.Collections.Immutable.ImmutableHashSet<int>.Empty;")]
+    [InlineData("TimeSpan A = TimeSpan.FromMinutes(60);", "TimeSpan A = TimeSpan.FromHours(1);")]
+    [InlineData("TimeSpan A;", "TimeSpan A = TimeSpan.FromHours(0);")]
+    [InlineData("int A = 3;", "int A = Usual; const int Usual = 3;")]
     public void Contract_AnotherSpellingOfTheInitializer_IsTheSame(string one, string other)
     {
         Assert.Equal(TextOf(one), TextOf(other));

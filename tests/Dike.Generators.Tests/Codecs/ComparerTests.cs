@@ -1,3 +1,4 @@
+using Dike.Generators.Shapes;
 using Dike.Generators.Tests.Consumers;
 using MemoryPack;
 
@@ -40,6 +41,25 @@ public sealed class ComparerTests
     [InlineData("SortedSet<int>? value;", "value = [];")]
     [InlineData("System.Collections.Frozen.FrozenSet<string>? value;", "value = System.Collections.Frozen.FrozenSet.ToFrozenSet([\"a\"]);")]
     public void Export_ComparerThatARestoreGives_Written(string field, string statement) => Assert.NotEmpty(Export(field, statement));
+
+    [Theory]
+    [InlineData("Dictionary<string, int>", "new(StringComparer.OrdinalIgnoreCase) { [\"a\"] = 1 }", "new() { [\"a\"] = 1 }")]
+    [InlineData("HashSet<string>", "new(StringComparer.OrdinalIgnoreCase) { \"b\", \"A\" }", "[\"A\", \"b\"]")]
+    public void Invoke_ResultIsAHashCollectionWithAComparer_IsAnsweredAsOneWithout(string type, string held, string plain)
+    {
+        MachineProbe probe = MachineProbe.Of(
+            Consumer.Of($"[StateMachine] public partial class M {{ readonly {type} all = {held}; [Query] public {type} Held() => all; [Query] public {type} Plain() => {plain}; }}").Load(), "M");
+
+        Assert.Equal(probe.Invoke(probe.Create(), WireNames.TagOf("Plain"), []).Value, probe.Invoke(probe.Create(), WireNames.TagOf("Held"), []).Value);
+    }
+
+    [Fact]
+    public void Invoke_ResultIsSortedByAComparer_IsRefused()
+    {
+        MachineProbe probe = MachineProbe.Of(Consumer.Of(Comparers + "[StateMachine] public partial class M { [Query] public SortedSet<int> Held() => new(new By(-1)); }").Load(), "M");
+
+        Assert.Throws<MemoryPackSerializationException>(() => probe.Invoke(probe.Create(), WireNames.TagOf("Held"), []));
+    }
 
     [Fact]
     public void Import_FrozenCollections_KeepTheComparersOfTheConstructor()

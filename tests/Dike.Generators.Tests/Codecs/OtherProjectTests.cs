@@ -22,6 +22,34 @@ public sealed class OtherProjectTests
     public void Import_ConstructorOrSetterChangesWhatItIsGiven_HasWhatWasExported(string types, string value, string holds) =>
         AssertRestored(MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf(value, holds), "public " + types), "M"));
 
+    [Theory]
+    [InlineData("class T { public List<string> Items { get; } = [\"first\"]; }", "new() { Items = { \"a\" } }", "t.Items is [\"first\", \"a\"]")]
+    [InlineData("class T { public Dictionary<string, int> Stock { get; } = new(StringComparer.OrdinalIgnoreCase); }", "new() { Stock = { [\"a\"] = 1 } }", "t.Stock[\"A\"] == 1")]
+    [InlineData("class T { public T(int left) => Left = left > 0 ? left : throw new FormatException(); public int Left { get; private set; } public bool IsOut { get; private set; } "
+        + "public T Take() { IsOut = --Left == 0; return this; } }", "new T(1).Take()", "t is { Left: 0, IsOut: true }")]
+    [InlineData("class T { T() { } public string? Error { get; private init; } public readonly int Code = 3; public static T Fail(string why) => new() { Error = why }; }", "T.Fail(\"no\")", "t is { Error: \"no\", Code: 3 }")]
+    [InlineData("class B<X> { public X? Id { get; protected set; } } public class T : B<string> { T() => Id = \"a\"; public static T New() => new(); }", "T.New()", "t.Id == \"a\"")]
+    [InlineData("readonly record struct T { T(int cents) => Cents = cents; public int Cents { get; } public static T Of(int euros) => new(100 * euros); }", "T.Of(2)", "t.Cents == 200")]
+    [InlineData("record T { T(int n) => N = n; public int N { get; } public static readonly T Zero = new(0), One = new(1); }", "T.One", "t == T.One")]
+    [InlineData("class T { public int N { get; private set => field = value + 1; } public T Set() { N = 1; return this; } }", "new T().Set()", "t.N == 2")]
+    public void Import_ClosedTypeOfAProjectThatIsWhollySeen_HasWhatWasExported(string types, string value, string holds) =>
+        AssertRestored(MachineProbe.Of(Consumer.LoadWithProject(MachineOf(value, holds), "public " + types), "M"));
+
+    [Fact]
+    public void Import_OwnClassWithAClosedBaseClassInAProject_HasWhatWasExported() => AssertRestored(MachineProbe.Of(
+        Consumer.LoadWithProject(
+            "public sealed class T(string name) : Entity { public string Name { get; } = name; public T Touch() { Version++; return this; } }" + MachineOf("new T(\"a\").Touch()", "t is { Name: \"a\", Version: 1 }"),
+            "public abstract class Entity { public int Version { get; protected set; } }"),
+        "M"));
+
+    [Theory]
+    [InlineData("private set;", false)]
+    [InlineData("private init;", true)]
+    public void Apply_ObjectOfAProjectIsLeftInTwoPlaces_FailsIfAHiddenSetterCanChangeIt(string setter, bool succeeds) => Assert.Equal(succeeds, new LoneReplica(MachineProbe.Of(
+        Consumer.LoadWithProject(
+            "[StateMachine] public partial class M { readonly List<T> all = [new()]; [Command] public void Share() => all.Add(all[0]); }", $"public class T {{ public int N {{ get; {setter} }} }}"),
+        "M")).Apply("Share", []).KeepsChanges);
+
     [Fact]
     public void Import_OwnClassPassesSomethingElseToItsBase_HasWhatWasExported() => AssertRestored(
         MachineProbe.Of(Consumer.LoadWithLibrary("public sealed record T(string Id) : B(\"o-\" + Id);" + MachineOf("new(\"1\")", "t.Id == \"o-1\""), "public record B(string Id);"), "M"));

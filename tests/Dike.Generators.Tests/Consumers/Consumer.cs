@@ -130,6 +130,14 @@ internal sealed class Consumer
         return Load(Compile(later ?? library).WithAssemblyName("Library"), project._output);
     }
 
+    /// <summary>The same against the library's whole assembly, as a build has it for a project reference.</summary>
+    public static Assembly LoadWithProject(string source, string library)
+    {
+        CSharpCompilation other = Compile(library).WithAssemblyName("Library");
+        using MemoryStream reference = Emit(other);
+        return Load(other, Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)))._output);
+    }
+
     /// <summary>A project that has a library under these aliases.</summary>
     public static Consumer WithAliases(string source, string library, params string[] aliases)
     {
