@@ -83,7 +83,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         var isUndoCostly = new Lazy<bool>(() => shape.Value is { Problem: MachineProblem.None } sound && UndoKinds.Of(sound, engine.Compilation) != UndoKind.Fields);
         var options = new CheckOptions(settings.GetOptions(file));
         ISymbol[] roots = [.. machine.GetMembers().Where(types.IsRoot).Select(root => root.Definition()).Where(root => root.Locations[0].SourceTree == file)];
-        IEnumerable<Diagnostic> ofRoots = roots.SelectMany(root => Check(root, new RootCheck(engine, root, options), isUndoCostly).Where(_ => !IsRefused(root, shape)))
+        IEnumerable<Diagnostic> ofRoots = roots.SelectMany(root => OfEveryHeir(root, engine, options, isUndoCostly).Where(_ => !IsRefused(root, shape)))
             .Concat(roots.Length > 0 ? DIKE0008_FaultySetting.Check(machine, file, options) : []);
         if (types.MachineAttribute(machine)?.ApplicationSyntaxReference?.SyntaxTree is not { } marked)
         {
@@ -92,15 +92,38 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
 
         // What an abstract class leaves to its heirs may stand in their export, so each machine answers for all that it is made of.
         var uses = new MemberUses(engine, machine);
-        return ofRoots.Concat(DIKE0015_StateLeftOut.Check(machine, uses).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
+        return ofRoots.Concat(file == marked ? OfTypeArguments(machine, engine, options) : []).Concat(DIKE0015_StateLeftOut.Check(machine, uses).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
             .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));
     }
+
+    /// <summary>The faults of a root that stand on its own line. In a generic base class those are the ones that it has whatever a machine gives it.</summary>
+    private static IEnumerable<Diagnostic> OfEveryHeir(ISymbol root, DeterminismEngine engine, CheckOptions options, Lazy<bool> isUndoCostly)
+    {
+        IEnumerable<Diagnostic> faults = Check(root, new RootCheck(engine, root, options), isUndoCostly);
+        return !root.ContainingType.IsGenericType ? faults : faults.Where(fault => engine.Types.MachinesIn(engine.Compilation.Assembly.GlobalNamespace).All(heir =>
+            RootsOfGenericBases(heir, engine).Where(closed => closed.Definition().IsSame(root)).All(closed => AsInherited(closed, heir, engine, options).Any(inherited => IsSame(inherited, fault)))));
+    }
+
+    /// <summary>What is wrong with a generic base class only for the type arguments of some machines stands at each of those.</summary>
+    private static IEnumerable<Diagnostic> OfTypeArguments(INamedTypeSymbol machine, DeterminismEngine engine, CheckOptions options) =>
+        from root in RootsOfGenericBases(machine, engine)
+        from fault in AsInherited(root, machine, engine, options)
+        where !OfEveryHeir(root.Definition(), engine, options, new(() => false)).Any(own => IsSame(fault, own))
+        select fault;
+
+    private static IEnumerable<ISymbol> RootsOfGenericBases(INamedTypeSymbol machine, DeterminismEngine engine) =>
+        MachineLevels.GenericOf(machine).SelectMany(level => level.GetMembers()).Where(member => engine.Types.IsRoot(member.Definition()));
+
+    private static IEnumerable<Diagnostic> AsInherited(ISymbol root, INamedTypeSymbol machine, DeterminismEngine engine, CheckOptions options) =>
+        Check(root.Definition(), new RootCheck(engine, root, options), new(() => false), MachineLocation.Of(machine, root));
+
+    private static bool IsSame(Diagnostic inherited, Diagnostic own) => (inherited.Id, inherited.Severity, inherited.AdditionalLocations[0]) == (own.Id, own.Severity, own.Location);
 
     /// <summary>A member that cannot be state has its one diagnostic for that, whatever its initializer does.</summary>
     private static bool IsRefused(ISymbol root, Lazy<MachineShape?> shape) =>
         root is not IMethodSymbol && shape.Value?.State.Any(member => member.Problem is not null && root.IsSame(member.Field.AssociatedSymbol ?? member.Field)) == true;
 
-    private static IEnumerable<Diagnostic> Check(ISymbol root, RootCheck check, Lazy<bool> isUndoCostly)
+    private static IEnumerable<Diagnostic> Check(ISymbol root, RootCheck check, Lazy<bool> isUndoCostly, Location? heir = null)
     {
         var wording = new PathWording(root.ContainingType);
         HashSet<(Fault, SyntaxNode?, string)> said = [];
@@ -110,13 +133,13 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
             if (said.Add((finding.Fault, finding.Site, finding.Fault == Fault.Order ? "" : path)))
             {
                 // A seeded generator that is kept loses its position in a snapshot.
-                yield return HandlerRules.Say(finding.Fault == Fault.Random && root is not IMethodSymbol ? finding with { Verdict = Verdict.Error } : finding, root, wording.NameOf(root), path);
+                yield return HandlerRules.Say(finding.Fault == Fault.Random && root is not IMethodSymbol ? finding with { Verdict = Verdict.Error } : finding, root, wording.NameOf(root), path, heir);
             }
         }
 
         if (check.Cut is var (option, limit))
         {
-            yield return Diagnostic.Create(DIKE0009_HandlerTooLarge.Descriptor, root.Locations[0], wording.NameOf(root), option, limit);
+            yield return Diagnostic.Create(DIKE0009_HandlerTooLarge.Descriptor, heir ?? root.Locations[0], heir is null ? [] : root.Locations.Take(1), wording.NameOf(root), option, limit);
         }
     }
 }

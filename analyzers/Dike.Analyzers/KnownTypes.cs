@@ -87,7 +87,7 @@ internal sealed class KnownTypes
         && (IsOfSnapshot(method) || (IsOnRestored(method) && MachinesMadeOf(method.ContainingType).Any(machine => !SnapshotShape.MethodsOf(machine).Any())));
 
     private IEnumerable<INamedTypeSymbol> MachinesMadeOf(INamedTypeSymbol level) =>
-        IsMachine(level) ? [level] : level.ContainingAssembly.GlobalNamespace.AllTypes().Where(type => IsMachine(type) && MachineLevels.Of(type).Any(level.IsSame));
+        IsMachine(level) ? [level] : level.ContainingAssembly.GlobalNamespace.AllTypes().Where(type => IsMachine(type) && MachineLevels.Of(type).Any(above => above.OriginalDefinition.IsSame(level.OriginalDefinition)));
 
     public bool IsReplyContext(ITypeSymbol type) => SymbolEqualityComparer.Default.Equals(type, _replyContext);
 

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Dike.Generators.Shapes;
 using Dike.Generators.Tests.Consumers;
 
@@ -82,6 +83,29 @@ public sealed class BaseClassTests
 
         Assert.Equal("1True 1 5 8 aTrue", Show(restored));
         Assert.Equal(Probe.Export(machine), Probe.Export(restored));
+    }
+
+    [Fact]
+    public void Apply_MachineWithGenericBaseClasses_IsAsOneWithTheTypesWrittenOut()
+    {
+        const string Inner = "private readonly Dictionary<int, T> all = []; protected T Last { get; private set; } = default!; [Transient] int size; protected void OnRestored() => size = all.Count; "
+            + "[Command] public int Put(T item) { all[size] = Last = item; return Accepts(item) ? ++size : throw new FormatException(); } protected abstract bool Accepts(T item);";
+        const string Own = "protected override bool Accepts(long item) => item > 0; [Command] public long Get() => Last;";
+        MachineProbe plain = ProbeOf($"public abstract class B {{ {Regex.Replace(Inner, @"\bT\b", "long")} }} [StateMachine] public partial class M : B {{ List<long> more = []; {Own} }}");
+        MachineProbe generic = ProbeOf(
+            $"public class Outer<In> {{ public abstract class B<T> where T : struct {{ {Inner} }} }} public abstract class C<X> : Outer<string>.B<X> where X : struct {{ List<X> more = []; }} "
+            + $"[StateMachine] public partial class M : C<long> {{ {Own} }}");
+        LoneReplica one = new(plain), other = new(generic);
+
+        foreach (long item in (long[])[5, -1, 7])
+        {
+            Assert.Equal(one.Apply("Put", BitConverter.GetBytes(item)).Value.ToArray(), other.Apply("Put", BitConverter.GetBytes(item)).Value.ToArray());
+            other.Restore();
+        }
+
+        Assert.Equal((plain.Contract.Text, one.State(), 7), (generic.Contract.Text, other.State(), BitConverter.ToInt64(other.Apply("Get", []).Value.Span)));
+
+        static MachineProbe ProbeOf(string source) => MachineProbe.Of(Consumer.Of(source).Load(), "M");
     }
 
     /// <summary>A member may move up into a base class, and back, without a new format.</summary>

@@ -18,7 +18,7 @@ public sealed class InvalidMachineTests
     [InlineData("[StateMachine] public abstract partial class M { [Command] public int F(int n) => n; }", "Abstract")]
     [InlineData("public class B { private int hidden; public int H => ++hidden; } [StateMachine] public partial class M : B { [Command] public int F(int n) => n; }", "HasBaseClass")]
     [InlineData("[StateMachine] public partial class M : MarshalByRefObject { [Command] public int F(int n) => n; }", "HasBaseClass")]
-    [InlineData("public abstract class B<T> { public T? X; } [StateMachine] public partial class M : B<int> { [Command] public int F(int n) => X += n; }", "HasBaseClass")]
+    [InlineData("public class B<T> { public T? X; } [StateMachine] public partial class M : B<int> { [Command] public int F(int n) => X += n; }", "HasBaseClass")]
     [InlineData("public abstract class B { private int a; public int N() => ++a; } [StateMachine] public partial class M : B { private int a; [Command] public int F(int n) => a += n; }", "StateType")]
     [InlineData("public abstract class B { private Func<int> f = () => 1; public int N() => f(); } [StateMachine] public partial class M : B { [Command] public int F(int n) => n; }", "StateType")]
     [InlineData("public abstract class B(int start) { public int N() => start; } [StateMachine] public partial class M : B { public M() : base(1) { } [Command] public int F(int n) => n; }", "HiddenState")]

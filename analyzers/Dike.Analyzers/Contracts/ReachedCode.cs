@@ -20,7 +20,7 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
     public Reach From(IMethodSymbol handler, HashSet<string> names)
     {
         (Visit Visit, CallNode Node)[] visits =
-            [.. machine.InstanceConstructors.Prepend(handler).Concat(converting).SelectMany(root => new Exploration(engine, Callee.Of(root), CheckOptions.Defaults, link => Follows(link, names)).Visits)];
+            [.. machine.InstanceConstructors.Prepend(handler).Concat(converting).SelectMany(root => new Exploration(engine, Callee.Closed(root), CheckOptions.Defaults, link => Follows(link, names)).Visits)];
         var members = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
         for (var open = new Stack<ISymbol>(visits.Select(pair => pair.Visit.Callee.Member)); open.Count > 0;)
         {

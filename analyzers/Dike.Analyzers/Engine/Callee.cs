@@ -11,6 +11,9 @@ internal sealed record Callee(ISymbol Member, ITypeSymbol? Self, ImmutableArray<
 {
     public static Callee Of(ISymbol member) => new(member.Definition(), null, []);
 
+    /// <summary>A member of a generic class with the type arguments that the symbol has.</summary>
+    public static Callee Closed(ISymbol member) => Of(member).Calling(member, null);
+
     public ITypeSymbol Resolve(ITypeSymbol type) => type is ITypeParameterSymbol ? Types.FirstOrDefault(pair => pair.Parameter.IsSame(type)).Argument ?? type : type;
 
     /// <summary>The node for a member that this one calls.</summary>

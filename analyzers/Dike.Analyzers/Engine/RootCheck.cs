@@ -21,13 +21,16 @@ internal sealed class RootCheck
     // What a converter is given, which may be or hold a part of the state.
     private readonly IParameterSymbol? _converted;
 
+    /// <param name="engine">The engine.</param>
+    /// <param name="root">Of a generic base class as it is declared, or with the type arguments of one machine.</param>
+    /// <param name="options">The limits.</param>
     public RootCheck(DeterminismEngine engine, ISymbol root, CheckOptions options)
     {
-        (_engine, _root, _options, _isQuery) = (engine, root, options, engine.Types.IsQuery(root));
+        (_engine, _root, _options, _isQuery) = (engine, root.Definition(), options, engine.Types.IsQuery(root));
         _search = new EffectSearch(engine, options);
         _converted = root is IMethodSymbol { IsStatic: true, Parameters.IsEmpty: false } method && engine.Types.ConvertingMethods.Contains(root, SymbolEqualityComparer.Default) ? method.Parameters[0] : null;
         Reached = new Exploration(
-            engine, Callee.Of(root), options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && MadeTypes.Allow(link, root.ContainingType, engine));
+            engine, root.IsDefinition ? Callee.Of(root) : Callee.Closed(root), options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && MadeTypes.Allow(link, root.ContainingType, engine));
     }
 
     public Exploration Reached { get; }
@@ -96,11 +99,16 @@ internal sealed class RootCheck
         (EffectKind.Write, false) when _engine.Types.MustKeepState(_root) && !IsPutOff(reached) && !SubscribesAgain(reached.Effect) =>
             reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),
         (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
-        (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) => reached.As(Fault.ReplyRead, Verdict.Warning, "capture the value, or a copy, in a local before the reply is made"),
-        (EffectKind.Capture, false) when reached.Target.CanChange => reached.As(Fault.Escape, Verdict.Warning, "capture a copy, or the values that the delegate needs"),
+        (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) || CanChangeHere(reached.Effect.Operation!.Type) =>
+            reached.As(Fault.ReplyRead, Verdict.Warning, "capture the value, or a copy, in a local before the reply is made"),
+        (EffectKind.Capture, false) when reached.Target.CanChange || CanChangeHere(reached.Target.Hops.Last().Type) =>
+            reached.As(Fault.Escape, Verdict.Warning, "capture a copy, or the values that the delegate needs"),
         (EffectKind.Order, false) when !reached.Visit.IsJudged && (!reached.Effect.Finding!.IsInResult || reached.Visit.From is null) => reached.Visit.Lead(reached.Effect.Finding!),
         _ => null,
     };
+
+    /// <summary>Whether it is a type parameter of a base class, for which this machine gives what can change.</summary>
+    private bool CanChangeHere(ITypeSymbol? type) => type is ITypeParameterSymbol && Mutability.CanChange(Reached.Visits[0].Visit.Callee.Resolve(type));
 
     /// <summary>Handlers and the initialization of a machine are roots themselves; a second report through a caller would only repeat the first. Queries are held to less than their callers.</summary>
     private bool IsJudgedElsewhere(ISymbol target) =>

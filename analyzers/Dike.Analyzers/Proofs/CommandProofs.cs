@@ -36,6 +36,7 @@ internal static class CommandProofs
             .Append(MachineLevels.OnRestoredOf(machine.Type)).OfType<IMethodSymbol>()
             .Concat(state.Shapes.Select(ConstructorOf).OfType<IMethodSymbol>().Where(setUp.HasBody));
         Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport))
+            : MachineLevels.GenericOf(machine.Type).Any() ? Say(new Flaw(null, Flaws.GenericBase))
             : HoldsConverted(state.Shapes) ? Say(new Flaw(null, Flaws.Converted))
             : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque))
             : state.RanksWhatCanChange ? Say(new Flaw(null, Flaws.Ranking))

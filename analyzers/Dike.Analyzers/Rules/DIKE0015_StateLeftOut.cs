@@ -35,8 +35,8 @@ internal static class DIKE0015_StateLeftOut
 
         foreach (IFieldSymbol field in MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic && !field.IsConst))
         {
-            ISymbol member = field.AssociatedSymbol ?? field;
-            if (!field.IsTransient() && !used.Contains(member) && !used.Contains(field) && (CanBeState(field) || IsSeenToCarry(member, uses)))
+            ISymbol member = (field.AssociatedSymbol ?? field).OriginalDefinition;
+            if (!field.IsTransient() && !used.Contains(member) && !used.Contains(field.OriginalDefinition) && (CanBeState(field) || IsSeenToCarry(member, uses)))
             {
                 yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), member.Name, machine.Name);
             }

@@ -62,7 +62,7 @@ internal static class DIKE0018_UnreplicatedState
         var links = new TransientLinks(constructor, restore, uses);
         return links.FaultsOfComparers().Concat(
             from member in transient
-            let fault = links.FaultOfTransient(member) ?? (machine.Levels().Any(member.ContainingType.IsSame) ? null : links.FaultOfPart(member, [.. commands.Value?[member] ?? []]))
+            let fault = links.FaultOfTransient(member) ?? (uses.IsOwn(member) ? null : links.FaultOfPart(member, [.. commands.Value?[member] ?? []]))
             where fault is not null
             select (member, "is transient, yet " + fault));
     }

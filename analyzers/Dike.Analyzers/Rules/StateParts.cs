@@ -15,9 +15,9 @@ internal sealed class StateParts
     public StateParts(MachineShape machine)
     {
         Name = machine.Type.Name;
-        _levels = new(MachineLevels.Of(machine.Type), SymbolEqualityComparer.Default);
+        _levels = new(MachineLevels.Of(machine.Type).Select(level => level.OriginalDefinition), SymbolEqualityComparer.Default);
         _members = new(machine.State.Where(member => member.Problem is null).Select(member => member.Field.Type), SymbolEqualityComparer.Default);
-        _assignable = new(machine.State.Where(member => !member.Field.IsReadOnly).Select(member => member.Field.AssociatedSymbol ?? member.Field), SymbolEqualityComparer.Default);
+        _assignable = new(machine.State.Where(member => !member.Field.IsReadOnly).Select(member => (member.Field.AssociatedSymbol ?? member.Field).OriginalDefinition), SymbolEqualityComparer.Default);
         var open = new Stack<ITypeSymbol>(_members);
         while (open.Count > 0)
         {
@@ -40,7 +40,7 @@ internal sealed class StateParts
     public bool IsNested(ITypeSymbol type) => _nested.Contains(type);
 
     /// <summary>Whether it is a member of the machine that commands can assign. Its comparer has to equal that of a new machine.</summary>
-    public bool IsAssignable(ISymbol member) => _assignable.Contains(member);
+    public bool IsAssignable(ISymbol member) => _assignable.Contains(member.OriginalDefinition);
 
     /// <summary>Whether it is the machine, or a type of its state.</summary>
     public bool Has(ITypeSymbol type) => _levels.Contains(type) || IsOfState(type);

@@ -21,7 +21,10 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
 
     /// <summary>The member of the machine in which an operation stands; null if it is in another type.</summary>
     public ISymbol? OwnMemberAround(IOperation use) =>
-        use.SemanticModel!.GetEnclosingSymbol(use.Syntax.SpanStart, engine.Cancellation) is { } member && machine.Levels().Any(member.ContainingType.IsSame) ? member : null;
+        use.SemanticModel!.GetEnclosingSymbol(use.Syntax.SpanStart, engine.Cancellation) is { } member && IsOwn(member) ? member : null;
+
+    /// <summary>Whether the machine or one of its base classes declares it.</summary>
+    public bool IsOwn(ISymbol member) => machine.Levels().Any(level => level.OriginalDefinition.IsSame(member.ContainingType.OriginalDefinition));
 
     public ILookup<ISymbol?, IOperation>? InCommands() => Behind(Methods().Where(engine.Types.IsCommand));
 
@@ -37,7 +40,7 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
 
     private IEnumerable<IMethodSymbol> Methods() => MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>();
 
-    private Callee StartAt(IMethodSymbol root) => Callee.Of(root) with { Self = machine };
+    private Callee StartAt(IMethodSymbol root) => Callee.Closed(root) with { Self = machine };
 
     private Exploration Reach(Callee root) => new(engine, root, CheckOptions.Defaults, _ => true);
 

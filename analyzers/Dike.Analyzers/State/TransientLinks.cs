@@ -106,6 +106,7 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
     private IEnumerable<ISymbol> ReplacedIn(IOperation value) => uses.AliasesOf(value).Where(IsReplaced).Select(alias => alias.Hops[0].Member!);
 
     /// <summary>The collections of .NET that can be refilled are, but with new items.</summary>
-    private static bool IsReplaced(Alias alias) => alias is { Root: null, Hops.Length: > 0, CanChange: true } && alias.Hops[0] is { Member: { } member, Type: var type } && !member.IsTransient()
+    private static bool IsReplaced(Alias alias) => alias is { Root: null, Hops.Length: > 0 } && (alias.CanChange || alias.Hops[0].Type is ITypeParameterSymbol)
+        && alias.Hops[0] is { Member: { } member, Type: var type } && !member.IsTransient()
         && (!(type is { TypeKind: TypeKind.Class, ContainingNamespace.Name: "Generic" } && type.IsOfFramework()) || alias is { Hops.Length: > 1, IsItself: true });
 }

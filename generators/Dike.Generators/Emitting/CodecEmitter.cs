@@ -107,8 +107,11 @@ internal sealed class CodecEmitter
     public void EmitMethod(string signature, string body) => _writer.Open("internal static " + signature).Line(body).Close().Line();
 
     /// <summary>Emits a class whose method gives a reference to a field that generated code may not assign.</summary>
-    public void EmitAccessor(string name, FieldModel field, bool isOfClass) => _writer
-        .Open($"private static class {name}{field.Generics.Parameters}{field.Generics.Constraints}")
+    public void EmitAccessor(string name, FieldModel field, bool isOfClass) => EmitAccessor(_writer, "private", name, field, isOfClass);
+
+    /// <inheritdoc cref="EmitAccessor(string, FieldModel, bool)"/>
+    public static void EmitAccessor(CodeWriter writer, string access, string name, FieldModel field, bool isOfClass) => writer
+        .Open($"{access} static class {name}{field.Generics.Parameters}{field.Generics.Constraints}")
         .Line(FieldAccessor(field.Name)).Line($"internal static extern ref {field.Type} {field.Method}({(isOfClass ? "" : "ref ")}{field.Owner} owner);")
         .Close().Line();
 

@@ -176,6 +176,12 @@ internal static class StateEmitter
 
         foreach (StateMemberModel member in hidden)
         {
+            if (member.InGeneric is { } field)
+            {
+                CodecEmitter.EmitAccessor(writer, "internal", AccessorOf(member), field, isOfClass: true);
+                continue;
+            }
+
             writer.Line(FieldAccessor(member.FieldName));
             writer.Line($"internal static extern ref {codecs[member.Codec].Type} {AccessorOf(member)}({member.Class} machine);").Line();
         }
@@ -216,7 +222,9 @@ internal static class StateEmitter
             : Reference(member, "machine");
 
     public static string Reference(StateMemberModel member, string machine) =>
-        member.Access == StateAccess.Accessor ? $"{PrivateClass}.{AccessorOf(member)}({machine})" : $"{machine}.{member.Name}";
+        member.InGeneric is { } field ? $"{PrivateClass}.{AccessorOf(member)}{field.TypeArguments}.{field.Method}({machine})"
+        : member.Access == StateAccess.Accessor ? $"{PrivateClass}.{AccessorOf(member)}({machine})"
+        : $"{machine}.{member.Name}";
 
     /// <summary>The name of a property that implements an interface explicitly contains dots, and that interface's type arguments.</summary>
     private static string AccessorOf(StateMemberModel member) => "FieldOf" + string.Concat(member.Name.TrimStart('@').Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'));

@@ -24,6 +24,9 @@ internal sealed record StateMemberModel(string Name, string FieldName, string Cl
 {
     public decimal Id { get; init; }
 
+    /// <summary>Null unless a generic base class declares it.</summary>
+    public FieldModel? InGeneric { get; init; }
+
     /// <summary>From 1: its place among the sorted collections whose comparer may look at other members, and that an import fills behind those. 0 for any other member.</summary>
     public int Ranking { get; init; }
 

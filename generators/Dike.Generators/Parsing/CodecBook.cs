@@ -189,11 +189,14 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         _ => new(codec, "", index + 1),
     };
 
-    private static FieldModel ToModel(ObjectMember member, ComparerSource comparer)
+    private static FieldModel ToModel(ObjectMember member, ComparerSource comparer) => ToModel(member.Symbol, member.Field?.Name ?? member.ForeignField!, comparer);
+
+    /// <summary>How the field of this name is reached, which is the member or stands behind it.</summary>
+    public static FieldModel ToModel(ISymbol member, string field, ComparerSource comparer)
     {
-        ISymbol declared = member.Symbol.OriginalDefinition;
+        ISymbol declared = member.OriginalDefinition;
         var levels = new Stack<INamedTypeSymbol>();
-        for (INamedTypeSymbol? level = member.Symbol.ContainingType; level is not null; level = level.ContainingType)
+        for (INamedTypeSymbol? level = member.ContainingType; level is not null; level = level.ContainingType)
         {
             levels.Push(level);
         }
@@ -207,7 +210,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 
         return new FieldModel(
             method,
-            member.Field?.Name ?? member.ForeignField!,
+            field,
             TypeNames.ForCodec(declared is IPropertySymbol property ? property.Type : ((IFieldSymbol)declared).Type),
             TypeNames.ForCodec(declared.ContainingType),
             TypeNames.Declare(parameters),

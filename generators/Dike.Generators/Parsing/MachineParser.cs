@@ -131,7 +131,10 @@ internal static class MachineParser
         member.IsProperty || !SymbolEqualityComparer.Default.Equals(member.Field.ContainingType, machine) ? StateAccess.Accessor
             : member.Field.IsReadOnly ? StateAccess.ReadOnlyField
             : StateAccess.Field,
-        member.Field.IsReadOnly);
+        member.Field.IsReadOnly)
+    {
+        InGeneric = member.Field.ContainingType.IsGenericType ? CodecBook.ToModel(member.Field, member.Field.Name, ComparerSource.Default) : null,
+    };
 
     /// <summary>A stub must compile, so a client name that is no identifier or is taken gives way to one that surely works.</summary>
     private static ClientModel ClientOf(MachineShape machine)

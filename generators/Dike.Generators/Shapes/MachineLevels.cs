@@ -17,6 +17,9 @@ internal static class MachineLevels
         }
     }
 
+    /// <summary>The base classes that are generic, with the type arguments that the machine gives them.</summary>
+    public static IEnumerable<INamedTypeSymbol> GenericOf(INamedTypeSymbol machine) => Of(machine).Skip(1).Where(level => level.IsGenericType);
+
     /// <summary>The method that runs behind a restore: the machine's own, or else the one that it inherits. Null if there is none.</summary>
     public static IMethodSymbol? OnRestoredOf(INamedTypeSymbol machine) => Of(machine).SelectMany(level => level.GetMembers(KnownNames.OnRestored)).OfType<IMethodSymbol>().FirstOrDefault(method =>
         method is { Parameters.IsEmpty: true, Arity: 0, IsStatic: false } && (method.DeclaredAccessibility != Accessibility.Private || SymbolEqualityComparer.Default.Equals(method.ContainingType, machine)));
@@ -31,9 +34,9 @@ internal static class MachineLevels
                 return $"its base class {level.Name} is in another assembly, whose private fields cannot be seen from here and would be lost; move the class into this project, or use a member instead";
             }
 
-            if (!level.IsAbstract || level.IsGenericType)
+            if (!level.IsAbstract)
             {
-                return $"its base class {level.Name} is {(level.IsGenericType ? "generic" : "not abstract")}; a machine derives from nothing, or from an abstract class that is not generic";
+                return $"its base class {level.Name} is not abstract; a machine derives from nothing, or from an abstract class";
             }
         }
 

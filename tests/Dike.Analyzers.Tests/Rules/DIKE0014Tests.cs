@@ -14,7 +14,6 @@ public sealed class DIKE0014Tests
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|}(int n) { public M() : this(1) { } [Command] public int A() => n; }")]
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|}(IComparable service) { [Command] public bool A() => service is null; }")]
     [InlineData("public class Base { } [StateMachine] public partial class {|DIKE0014:M|} : Base { [Command] public void A() { } }")]
-    [InlineData("public abstract class Base<T> { } [StateMachine] public partial class {|DIKE0014:M|} : Base<int> { [Command] public void A() { } }")]
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|} : MarshalByRefObject { [Command] public void A() { } }")]
     [InlineData("[StateMachine(\"no good\")] public partial class {|DIKE0014:M|} { [Command] public void A() { } }")]
     [InlineData("[StateMachine(MinVersion = 2)] public partial class {|DIKE0014:M|} { [Command] public void A() { } }")]
