@@ -52,13 +52,17 @@ internal sealed class CodecEmitter
         }
     }
 
-    /// <summary>What follows the verb in the names of what writes a whole result: a collection of the state may be returned whatever its comparer.</summary>
-    public static string ResultNameOf(CodecModel codec) => (CollectionForms.IsAnsweredWithoutComparer(codec.Form) ? "EntriesOf" : "") + codec.Name;
+    /// <summary>
+    /// What follows the verb in the names of what writes a whole result. A collection with texts as keys may be returned whatever its comparer: they differ for the default one, too. A sorted one
+    /// would come in another order.
+    /// </summary>
+    public static string ResultNameOf(CodecModel codec, Dictionary<string, CodecModel> codecs) =>
+        (CollectionForms.HasComparer(codec.Form) && !CollectionForms.IsSorted(codec.Form) && codecs[codec.Parts[0].Codec].Scalar == "String" ? "EntriesOf" : "") + codec.Name;
 
     private void EmitDelegates(CodecModel codec)
     {
         string read = codec.IsRecursive ? $"static (ref {Reader} reader) => Read{codec.Name}(ref reader, 0)" : $"Read{codec.Name}";
-        foreach (string name in CollectionForms.IsAnsweredWithoutComparer(codec.Form) ? [codec.Name, ResultNameOf(codec)] : new[] { codec.Name })
+        foreach (string name in new[] { codec.Name, ResultNameOf(codec, _codecs) }.Distinct())
         {
             string write = codec.IsRecursive ? $"static (ref {Writer} writer, {codec.Type} value) => Write{name}(ref writer, value, 0)" : $"Write{name}";
             _writer.Line($"internal static readonly global::Dike.Encode<{codec.Type}> Encode{name} = {write};");

@@ -134,7 +134,7 @@ internal static class PartEmitter
         {
             ResultForm.Void => $"{invocation};\ncall.Complete();",
             ResultForm.Reply => $"call.Complete({invocation});",
-            _ => $"call.Complete({invocation}, {machine.CodecClass}.Encode{CodecEmitter.ResultNameOf(codecs[handler.ResultCodec!])});",
+            _ => $"call.Complete({invocation}, {machine.CodecClass}.Encode{CodecEmitter.ResultNameOf(codecs[handler.ResultCodec!], codecs)});",
         });
         writer.Line("return;");
     }

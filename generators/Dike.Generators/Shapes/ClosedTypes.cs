@@ -16,13 +16,9 @@ internal static class ClosedTypes
         && MachineLevels.Of(type).Last().BaseType?.SpecialType is SpecialType.System_Object or SpecialType.System_ValueType
         && FieldsOf(type).Count(field => !field.IsStatic) == members.Count;
 
-    /// <summary>A factory of another project may hand out the same few objects, which are then told apart by <c>==</c>. What its private static fields hold cannot be seen.</summary>
-    public static bool MayBeInterned(INamedTypeSymbol type, IFieldSymbol[] fields) => type is { IsReferenceType: true, IsRecord: false } && !Overrides(type, nameof(Equals))
-        && !type.InstanceConstructors.Any(constructor => constructor.DeclaredAccessibility == Accessibility.Public) && Array.Exists(fields, field => field is { IsStatic: true, IsConst: false });
-
     private static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>();
 
-    private static bool Overrides(INamedTypeSymbol type, string method) =>
+    public static bool Overrides(INamedTypeSymbol type, string method) =>
         MachineLevels.Of(type).Any(level => level.GetMembers(method).Any(member => member is { IsOverride: true, IsImplicitlyDeclared: false }));
 
     private static ISymbol? FindLeftOut(ITypeSymbol type, HashSet<ITypeSymbol> seen)
@@ -35,12 +31,8 @@ internal static class ClosedTypes
         ISymbol[] members = ObjectShapes.IsOfBaseLibrary(named) || !seen.Add(named.OriginalDefinition) ? []
             : [.. MachineLevels.Of(named.OriginalDefinition).SelectMany(level => level.GetMembers()).Where(member => !member.IsStatic)];
         return Array.Find(members, member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || (member is IEventSymbol subscribed && HiddenFields.HasField(subscribed)))
-            ?? members.Select(HeldBy).OfType<ITypeSymbol>().Concat(named.TypeArguments).Select(part => FindLeftOut(part, seen)).FirstOrDefault(found => found is not null);
+            ?? members.OfType<IFieldSymbol>().Select(field => field.Type).Concat(named.TypeArguments).Select(part => FindLeftOut(part, seen)).FirstOrDefault(found => found is not null);
     }
-
-    /// <summary>Of a compiled class the fields behind properties are not seen.</summary>
-    private static ITypeSymbol? HeldBy(ISymbol member) => (member as IFieldSymbol)?.Type
-        ?? (member is IPropertySymbol { DeclaringSyntaxReferences.IsEmpty: true, GetMethod: { } getter } property && SymbolNames.HasAttribute(getter, KnownNames.CompilerGenerated) ? property.Type : null);
 
     /// <summary>A class whose objects are a fixed few, as the names of an enum are, and are told apart by <c>==</c>; a single one is an <c>Empty</c> or a <c>Zero</c>. A record goes by identity as far as it holds a collection.</summary>
     private static bool IsKnownByIdentity(INamedTypeSymbol type) => type.IsReferenceType
@@ -55,6 +47,6 @@ internal static class ClosedTypes
     private static bool Holds(ITypeSymbol whole, ITypeSymbol part) => IsSame(whole, part)
         || (whole is IArrayTypeSymbol array ? Holds(array.ElementType, part) : IsCollection(whole) && ((INamedTypeSymbol)whole).TypeArguments.Any(argument => Holds(argument, part)));
 
-    private static bool IsCollection(ITypeSymbol type) =>
+    public static bool IsCollection(ITypeSymbol type) =>
         type is IArrayTypeSymbol || (type is INamedTypeSymbol { SpecialType: not SpecialType.System_String } && type.AllInterfaces.Any(role => role.SpecialType == SpecialType.System_Collections_IEnumerable));
 }

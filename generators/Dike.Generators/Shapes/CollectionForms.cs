@@ -38,8 +38,5 @@ internal static class CollectionForms
         _ => "",
     };
 
-    /// <summary>Whether a caller can do without its comparer: all that it loses is how keys are looked up. A sorted one would come in another order.</summary>
-    public static bool IsAnsweredWithoutComparer(TypeForm form) => HasComparer(form) && !IsSorted(form);
-
     private static bool IsHashed(TypeForm form) => form is TypeForm.HashSet or TypeForm.Dictionary or TypeForm.OrderedDictionary;
 }

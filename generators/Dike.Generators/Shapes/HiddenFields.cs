@@ -62,11 +62,8 @@ internal static class HiddenFields
         : member is IFieldSymbol ? member.Name
         : "<" + member.Name + Backing;
 
-    /// <summary>
-    /// All fields, private and static ones too, of the levels of a type that stand in other projects. Null if some may be unseen, as in a reference assembly, or are no content: a constructor
-    /// may have made those of what a reader would replace.
-    /// </summary>
-    public static IFieldSymbol[]? OfOtherProjects(INamedTypeSymbol? level, Compilation compilation)
+    /// <summary>All members, private ones too, of the levels of a type that stand in other projects. Null if some may be unseen, as in a reference assembly, or are no content.</summary>
+    public static ISymbol[]? OfOtherProjects(INamedTypeSymbol? level, Compilation compilation)
     {
         if (level is not { SpecialType: SpecialType.None })
         {
@@ -77,12 +74,12 @@ internal static class HiddenFields
             : !level.DeclaringSyntaxReferences.IsEmpty ? level.GetMembers()
             : SymbolNames.HasAttribute(level.ContainingAssembly, "System.Runtime.CompilerServices.ReferenceAssemblyAttribute") ? null
             : Opened(level, compilation)?.GetMembers();
-        return members?.Any(member => !member.IsStatic && IsNoContent(member)) == false && OfOtherProjects(level.BaseType, compilation) is { } above ? [.. members.OfType<IFieldSymbol>(), .. above] : null;
+        return members?.Any(member => !member.IsStatic && IsNoContent(member)) == false && OfOtherProjects(level.BaseType, compilation) is { } above ? [.. members, .. above] : null;
     }
 
-    /// <summary>Of such fields the one that C# has made for a member.</summary>
-    public static IFieldSymbol? Behind(ISymbol member, IFieldSymbol[] fields) => Array.Find(fields, field => !field.IsStatic && field.ContainingType.Name == member.ContainingType.Name
-        && field.Name == (member is IFieldSymbol ? member.Name : "<" + member.Name + Backing));
+    /// <summary>Whether C# has made the field for the member. They may be symbols of different compilations.</summary>
+    public static bool IsBehind(IFieldSymbol field, ISymbol member) =>
+        field.ContainingType.Name == member.ContainingType.Name && field.Name == (member is IFieldSymbol ? member.Name : "<" + member.Name + Backing);
 
     private static INamedTypeSymbol? Opened(INamedTypeSymbol level, Compilation compilation) =>
         level.DeclaringSyntaxReferences.IsEmpty && compilation.GetMetadataReference(level.ContainingAssembly) is PortableExecutableReference reference

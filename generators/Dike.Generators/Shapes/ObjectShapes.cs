@@ -74,24 +74,18 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             : TypeShape.OfObject(type, WithoutOwnCode(shape));
     }
 
-    /// <summary>
-    /// For the entities of a domain project, with private setters and factories. A constructor with parameters is left out where it can be: what it checks or computes cannot be seen,
-    /// and holds for a new object.
-    /// </summary>
+    /// <summary>A constructor is left out where it can be, unless it is the only one and takes nothing: what it checks or computes cannot be seen, and holds only for a new object.</summary>
     private ObjectShape? ThroughForeignFields(INamedTypeSymbol type, List<ObjectMember> members)
     {
-        if (ClosedTypes.FindObstacle(type) is not null || HiddenFields.OfOtherProjects(type, compilation) is not { Length: > 0 } fields)
+        if (members.Exists(member => member.Field is null && IsOverridden(member.Symbol, type)) || OpenedType.Of(type, members, compilation) is not { } opened)
         {
             return null;
         }
 
-        List<ObjectMember> opened = members.ConvertAll(member => member.Field is null && !IsOverridden(member.Symbol, type) && HiddenFields.Behind(member.Symbol, fields) is { } field
-            ? member with { ForeignField = field.Name, IsOpened = true, HasHiddenSetter = !field.IsReadOnly }
-            : member);
-        ObjectShape? constructed = FindConstruction(type, opened);
-        return constructed is { Constructor.Parameters.IsEmpty: true } || !opened.TrueForAll(member => member.IsOpened) || ClosedTypes.MayBeInterned(type, fields)
+        ObjectShape? constructed = FindConstruction(type, opened.Members);
+        return (opened.HasOneConstructor && constructed is { Constructor.Parameters.IsEmpty: true }) || !opened.Members.TrueForAll(member => member.IsOpened)
             ? constructed
-            : new ObjectShape(type.InstanceConstructors.FirstOrDefault() ?? compilation.ObjectType.InstanceConstructors[0], [.. opened], [], [], []) { IsNeverConstructed = true };
+            : new ObjectShape(type.InstanceConstructors.FirstOrDefault() ?? compilation.ObjectType.InstanceConstructors[0], [.. opened.Members], [], [], []) { IsNeverConstructed = true };
     }
 
     /// <summary>Names the members of another project that neither a setter nor any constructor takes, and says what helps.</summary>
@@ -320,7 +314,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
     public static bool IsPrimary(IMethodSymbol constructor) =>
         !constructor.IsImplicitlyDeclared && constructor.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is TypeDeclarationSyntax);
 
-    private static bool IsAutomaticInMetadata(IPropertySymbol property) =>
+    public static bool IsAutomaticInMetadata(IPropertySymbol property) =>
         property.DeclaringSyntaxReferences.IsEmpty
         && !property.IsImplicitlyDeclared
         && property is { Name: not KnownNames.EqualityContract, GetMethod: { } getter }

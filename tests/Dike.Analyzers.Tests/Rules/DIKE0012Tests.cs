@@ -171,6 +171,13 @@ public sealed class DIKE0012Tests
     [InlineData("public class Shared { public Part Part { get; } = new(); public Shared() => Part.Inner.Rate = 2; } public class Part { public Inner Inner { get; set; } = new(); } "
         + "public class Inner { public int N; [Transient] public int Rate; }", false)]
     [InlineData("public class B { public virtual int N { get; protected set; } } public class Shared : B { public override int N => base.N + 1; }", false)]
+    [InlineData("public sealed record Shared { Shared() { } public List<int> All { get; } = []; public static readonly Shared One = new(), Two = new(); }", false)]
+    [InlineData("public class Shared { Shared() { } public int N { get; } public static class Known { public static Shared One { get; } = new(); } }", false)]
+    [InlineData("public class Shared { internal Shared() { } public int N { get; } }", false)]
+    [InlineData("public class Shared { internal Shared() { } public int N { get; private set; } public const decimal Most = 1; public int Twice() => new[] { N }.Sum(n => 2 * n); }", true)]
+    [InlineData("public class Shared { public List<Line> All { get; } = []; } public class Line { public int N; internal event Action? Grows; public void Grow() => Grows?.Invoke(); }", false)]
+    [InlineData("public class Shared { int _N; public int N { get; private set; } public int Next() => ++_N; }", false)]
+    [InlineData("public class Shared { public List<int> All { get; } = []; public IReadOnlyList<int> View { get; } public Shared() => View = All.AsReadOnly(); }", false)]
     public async Task ClosedType_InAnotherProject_IsServedAlikeInEditorAndBuild(string shared, bool isServed)
     {
         foreach (SeenAs seenAs in (SeenAs[])[SeenAs.Source, SeenAs.Assembly])

@@ -53,10 +53,12 @@ public sealed class ComparerTests
         Assert.Equal(probe.Invoke(probe.Create(), WireNames.TagOf("Plain"), []).Value, probe.Invoke(probe.Create(), WireNames.TagOf("Held"), []).Value);
     }
 
-    [Fact]
-    public void Invoke_ResultIsSortedByAComparer_IsRefused()
+    [Theory]
+    [InlineData("SortedSet<string> Held() => new(StringComparer.OrdinalIgnoreCase);")]
+    [InlineData("HashSet<Equal> Held() => new(ReferenceEqualityComparer.Instance) { new(1), new(1) };")]
+    public void Invoke_ResultWouldBeAnotherWithoutItsComparer_IsRefused(string query)
     {
-        MachineProbe probe = MachineProbe.Of(Consumer.Of(Comparers + "[StateMachine] public partial class M { [Query] public SortedSet<int> Held() => new(new By(-1)); }").Load(), "M");
+        MachineProbe probe = MachineProbe.Of(Consumer.Of($"{Comparers} [StateMachine] public partial class M {{ [Query] public {query} }}").Load(), "M");
 
         Assert.Throws<MemoryPackSerializationException>(() => probe.Invoke(probe.Create(), WireNames.TagOf("Held"), []));
     }

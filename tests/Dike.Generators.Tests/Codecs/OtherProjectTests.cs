@@ -35,6 +35,20 @@ public sealed class OtherProjectTests
     public void Import_ClosedTypeOfAProjectThatIsWhollySeen_HasWhatWasExported(string types, string value, string holds) =>
         AssertRestored(MachineProbe.Of(Consumer.LoadWithProject(MachineOf(value, holds), "public " + types), "M"));
 
+    /// <summary>With a second constructor one of them would stand for both, and nobody would be told. A member that reads as its type's default has a warning.</summary>
+    [Theory]
+    [InlineData("", "t.IsActive")]
+    [InlineData("public T(long n) => IsActive = n > 0;", "!t.IsActive")]
+    public void Import_MemberWasAppendedToAClosedTypeOfAProject_IsWhatANewObjectHasOnlyIfAllBeginAlike(string constructor, string holds)
+    {
+        MachineProbe old = MachineProbe.Of(Consumer.LoadWithProject(MachineOf("new()", "true"), "public class T { public int A { get; private set; } }"), "M");
+        string later = $"public class T {{ public T() {{ }} {constructor} public int A {{ get; private set; }} public bool IsActive {{ get; private set; }} = true; }}";
+
+        object restored = MachineProbe.Of(Consumer.LoadWithProject(MachineOf("new()", holds), later, old.Contract.Text), "M").Import(old.Export(old.Create()));
+
+        Assert.Equal(true, restored.GetType().GetMethod("Holds")!.Invoke(restored, null));
+    }
+
     [Fact]
     public void Import_OwnClassWithAClosedBaseClassInAProject_HasWhatWasExported() => AssertRestored(MachineProbe.Of(
         Consumer.LoadWithProject(

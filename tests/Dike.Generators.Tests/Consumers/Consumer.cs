@@ -131,11 +131,11 @@ internal sealed class Consumer
     }
 
     /// <summary>The same against the library's whole assembly, as a build has it for a project reference.</summary>
-    public static Assembly LoadWithProject(string source, string library)
+    public static Assembly LoadWithProject(string source, string library, string contracts = "")
     {
         CSharpCompilation other = Compile(library).WithAssemblyName("Library");
         using MemoryStream reference = Emit(other);
-        return Load(other, Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)))._output);
+        return Load(other, Run(Driver().AddAdditionalTexts([new ContractFile(contracts)]), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)))._output);
     }
 
     /// <summary>A project that has a library under these aliases.</summary>
