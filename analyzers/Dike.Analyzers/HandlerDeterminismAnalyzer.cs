@@ -115,7 +115,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         MachineLevels.GenericOf(machine).SelectMany(level => level.GetMembers()).Where(member => engine.Types.IsRoot(member.Definition()));
 
     private static IEnumerable<Diagnostic> AsInherited(ISymbol root, INamedTypeSymbol machine, DeterminismEngine engine, CheckOptions options) =>
-        Check(root.Definition(), new RootCheck(engine, root, options), new(() => false), MachineLocation.Of(machine, root));
+        Check(root.Definition(), new RootCheck(engine, root, options, machine), new(() => false), MachineLocation.Of(machine, root));
 
     private static bool IsSame(Diagnostic inherited, Diagnostic own) => (inherited.Id, inherited.Severity, inherited.AdditionalLocations[0]) == (own.Id, own.Severity, own.Location);
 

@@ -62,6 +62,7 @@ internal sealed class BodyHashes
         // Other classes can name the members of the written types, but not those of the machine.
         Follow(reached.SelectMany(part => Known(part.Code).Names).Where(name => name.StartsWith(OfType, StringComparison.Ordinal)));
         texts.AddRange(reached.Where(part => !part.Code.AncestorsAndSelf().Any(named.Contains)).Select(part => part.Name + Known(part.Code).Text).Concat(shown));
+        texts.AddRange(MachineLevels.GenericOf(_machine.Type).SelectMany(level => level.TypeArguments).Select((given, place) => place + given.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat)));
         if (asksForVersion)
         {
             AskingForVersion.Add(handler.WireName);

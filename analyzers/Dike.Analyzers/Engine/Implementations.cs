@@ -57,9 +57,9 @@ internal sealed class Implementations(Compilation compilation)
         IMethodSymbol[] bodies =
         [
             .. types.Select(type => type.TypeKind == TypeKind.Interface ? method : Running(method, type)).DefaultIfEmpty(method.IsAbstract ? null : method).OfType<IMethodSymbol>()
-                .GroupBy(body => body.Definition(), SymbolEqualityComparer.Default).Select(same => same.First()),
+                .Distinct<IMethodSymbol>(SymbolEqualityComparer.Default),
         ];
-        bool isDoubtful = edge.IsDoubtful || (bodies.Count(body => !body.IsAbstract) > 1 && IsPublic(receiver));
+        bool isDoubtful = edge.IsDoubtful || (bodies.Where(body => !body.IsAbstract).Select(body => body.Definition()).Distinct(SymbolEqualityComparer.Default).Skip(1).Any() && IsPublic(receiver));
 
         // Every machine runs the handlers that it inherits, so there is no doubt about its overrides.
         return bodies.Where(body => !body.IsOfFramework())

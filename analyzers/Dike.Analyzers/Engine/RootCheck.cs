@@ -14,6 +14,7 @@ internal sealed class RootCheck
 {
     private readonly DeterminismEngine _engine;
     private readonly ISymbol _root;
+    private readonly INamedTypeSymbol _machine;
     private readonly CheckOptions _options;
     private readonly bool _isQuery;
     private readonly EffectSearch _search;
@@ -24,13 +25,16 @@ internal sealed class RootCheck
     /// <param name="engine">The engine.</param>
     /// <param name="root">Of a generic base class as it is declared, or with the type arguments of one machine.</param>
     /// <param name="options">The limits.</param>
-    public RootCheck(DeterminismEngine engine, ISymbol root, CheckOptions options)
+    /// <param name="heir">That machine.</param>
+    public RootCheck(DeterminismEngine engine, ISymbol root, CheckOptions options, INamedTypeSymbol? heir = null)
     {
+        _machine = heir ?? root.ContainingType;
         (_engine, _root, _options, _isQuery) = (engine, root.Definition(), options, engine.Types.IsQuery(root));
         _search = new EffectSearch(engine, options);
         _converted = root is IMethodSymbol { IsStatic: true, Parameters.IsEmpty: false } method && engine.Types.ConvertingMethods.Contains(root, SymbolEqualityComparer.Default) ? method.Parameters[0] : null;
         Reached = new Exploration(
-            engine, root.IsDefinition ? Callee.Of(root) : Callee.Closed(root), options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && MadeTypes.Allow(link, root.ContainingType, engine));
+            engine, heir is null ? Callee.Of(root) : Callee.Closed(root) with { Self = heir },
+            options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && MadeTypes.Allow(link, root.ContainingType, engine));
     }
 
     public Exploration Reached { get; }
@@ -108,7 +112,8 @@ internal sealed class RootCheck
     };
 
     /// <summary>Whether it is a type parameter of a base class, for which this machine gives what can change.</summary>
-    private bool CanChangeHere(ITypeSymbol? type) => type is ITypeParameterSymbol && Mutability.CanChange(Reached.Visits[0].Visit.Callee.Resolve(type));
+    private bool CanChangeHere(ITypeSymbol? type) => type is ITypeParameterSymbol && MachineLevels.GenericOf(_machine).Any(level =>
+        level.OriginalDefinition.TypeParameters.Zip(level.TypeArguments, (open, given) => open.IsSame(type) && Mutability.CanChange(given)).Contains(true));
 
     /// <summary>Handlers and the initialization of a machine are roots themselves; a second report through a caller would only repeat the first. Queries are held to less than their callers.</summary>
     private bool IsJudgedElsewhere(ISymbol target) =>

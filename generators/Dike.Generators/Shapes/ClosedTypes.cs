@@ -48,5 +48,5 @@ internal static class ClosedTypes
         || (whole is IArrayTypeSymbol array ? Holds(array.ElementType, part) : IsCollection(whole) && ((INamedTypeSymbol)whole).TypeArguments.Any(argument => Holds(argument, part)));
 
     public static bool IsCollection(ITypeSymbol type) =>
-        type is IArrayTypeSymbol || (type is INamedTypeSymbol { SpecialType: not SpecialType.System_String } && type.AllInterfaces.Any(role => role.SpecialType == SpecialType.System_Collections_IEnumerable));
+        type is IArrayTypeSymbol || (type is INamedTypeSymbol { SpecialType: not SpecialType.System_String } && type.AllInterfaces.Prepend(type).Any(role => role.SpecialType == SpecialType.System_Collections_IEnumerable));
 }

@@ -34,6 +34,11 @@ internal static class MachineLevels
                 return $"its base class {level.Name} is in another assembly, whose private fields cannot be seen from here and would be lost; move the class into this project, or use a member instead";
             }
 
+            if (level.TypeParameters.Where((open, place) => open.ConstraintTypes.Any(ClosedTypes.IsCollection) && IsHashed(level.TypeArguments[place])).FirstOrDefault() is { } items)
+            {
+                return $"its base class {level.Name} can enumerate {items.Name}, a hash collection, without the check of order seeing it; give it a sorted collection, or make the items the type parameter";
+            }
+
             if (!level.IsAbstract)
             {
                 return $"its base class {level.Name} is not abstract; a machine derives from nothing, or from an abstract class";
@@ -42,6 +47,9 @@ internal static class MachineLevels
 
         return null;
     }
+
+    private static bool IsHashed(ITypeSymbol type) =>
+        type.Name is "HashSet" or "Dictionary" or "ImmutableHashSet" or "ImmutableDictionary" or "FrozenSet" or "FrozenDictionary" && ObjectShapes.IsOfBaseLibrary((INamedTypeSymbol)type);
 
     private static bool IsBeside(INamedTypeSymbol level, INamedTypeSymbol machine) =>
         SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, machine.ContainingAssembly);

@@ -34,6 +34,8 @@ public sealed class GenericBaseTests
     [InlineData("Quiet", "protected int left; [Command] public int A() => ++left;", "} partial class M : ISnapshotState<Quiet> { public Quiet Export() => state; public void Import(Quiet snapshot) { }", "DIKE0015")]
     [InlineData("Quiet", "protected int left; [Command] public int A() => ++left;", "} partial class M : ISnapshotState<int> { public int Export() => left + state.Next(); public void Import(int snapshot) => left = snapshot - 1;", "")]
     [InlineData("Quiet", "static int calls; [Command] public void A() => calls++;", "", "DIKE0016")]
+    [InlineData("Cart", "protected T State => state;", "[Command] public Reply A() { Cart held = State; return Reply.Done.Then(reply => GC.KeepAlive(held)); }", "DIKE0053")]
+    [InlineData("Cart", "protected T State => state;", "[Command] public Reply A() => Reply.Done.Then(reply => GC.KeepAlive(State.N));", "DIKE0051")]
     public async Task Base_WithATypeArgument_DrawsWhatItDoesWithout(string argument, string members, string own, string expected)
     {
         string level = $"{{ protected readonly T state = new(); {members} }}";
@@ -48,6 +50,31 @@ public sealed class GenericBaseTests
         [StateMachine] public partial class Right : Base<Quiet>;
         [StateMachine] public partial class {|DIKE0001:Wrong|} : Base<Timed>;
         """);
+
+    [Theory]
+    [InlineData("public abstract class Base<T> { readonly List<T> all = []; protected virtual void Tidy() => all.Sort(); [Command] public void A() => Tidy(); }", "{|DIKE0032:Wrong|}")]
+    [InlineData("public abstract class Top { protected abstract void Tidy(); [Command] public void A() => {|DIKE0032:Tidy()|}; } "
+        + "public abstract class Base<T> : Top { readonly List<T> all = []; protected override void Tidy() => all.Sort(); }", "Wrong")]
+    public Task VirtualMethod_OfTwoMachines_IsCheckedForEach(string bases, string wrong) =>
+        Verify.SourceAsync($"{bases} [StateMachine] public partial class Right : Base<int>; [StateMachine] public partial class {wrong} : Base<string>;");
+
+    [Theory]
+    [InlineData("where T : IEnumerable<int>", "HashSet<int>", "DIKE0014")]
+    [InlineData("where T : IEnumerable<int>", "SortedSet<int>", "")]
+    [InlineData("", "HashSet<int>", "")]
+    public async Task Base_ThatCouldEnumerateAHashCollectionUnseen_IsRefused(string constraint, string argument, string expected) =>
+        Assert.Equal(expected, await IdsAsync($"public abstract class Base<T> {constraint} {{ protected T? all; }} [StateMachine] public partial class M : Base<{argument}>;"));
+
+    [Fact]
+    public async Task TypeArgument_IsChanged_IsAChangeOfTheCommands()
+    {
+        using UserProject project = await UserProject.ShippedAsync(
+            "abstract class Base<T> where T : System.Numerics.INumber<T> { [Command] public long A(int n) => long.CreateChecked(T.CreateSaturating(n)); } [StateMachine] partial class M : Base<short>;");
+
+        await project.EditAsync("Base<short>", "Base<byte>");
+
+        Assert.Equal("DIKE0023", Assert.Single(await project.DiagnosticsAsync()).Id);
+    }
 
     [Fact]
     public async Task Command_OfAMachineWithAGenericBase_IsNotProven() => Assert.Equal(
