@@ -59,6 +59,22 @@ public sealed class RehearsalTests
             [Command] public int Answer() => ++calls + left++;
         }
 
+        [MemoryPack.MemoryPackable]
+        public sealed class Unsteady : MemoryPack.IMemoryPackable<Unsteady>
+        {
+            private static int writes;
+            public static void RegisterFormatter() { }
+            public static void Serialize<T>(ref MemoryPack.MemoryPackWriter<T> writer, scoped ref Unsteady? value) where T : System.Buffers.IBufferWriter<byte> => writer.WriteUnmanaged(writes++);
+            public static void Deserialize(ref MemoryPack.MemoryPackReader reader, scoped ref Unsteady? value) => (_, value) = (reader.ReadUnmanaged<int>(), new());
+        }
+
+        [StateMachine]
+        public sealed partial class Packing
+        {
+            private Unsteady? held;
+            [Command] public bool Put() => (held = new()) is not null;
+        }
+
         [StateMachine]
         public sealed partial class Counted
         {
@@ -134,6 +150,16 @@ public sealed class RehearsalTests
         replica.Apply("Answer", []);
 
         Assert.Equal(["Answer at 2 gives another answer"], _said);
+    }
+
+    [Fact]
+    public void State_WhoseBytesMayVary_IsNotCompared()
+    {
+        LoneReplica replica = Rehearsing("Packing");
+        replica.Apply("Put", []);
+
+        Assert.True(replica.Apply("Put", []).KeepsChanges);
+        Assert.Empty(_said);
     }
 
     [Theory]

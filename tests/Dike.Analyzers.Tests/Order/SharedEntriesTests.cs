@@ -77,6 +77,7 @@ public sealed class SharedEntriesTests
     [InlineData("foreach (Line l in lines.Values) { int some = Math.Min(stock[l.Sku], l.Count); stock[l.Sku] -= some; l.Got = 1; }")]
     [InlineData("var due = new PriorityQueue<Line, int>(); foreach (Line l in lines.Values) due.Enqueue(l, l.Count); while (due.TryDequeue(out Line? next, out _)) next.Fill();")]
     [InlineData("foreach (Line l in lines.Values) if (stock[l.Sku] > 0) stock[l.Sku] += l.Count;")]
+    [InlineData("var open = new PriorityQueue<Line, int>(); while (count < 3) { foreach (Line l in lines.Values) open.Enqueue(l, l.Count); count++; } count = open.Dequeue().Count;")]
     public Task NearMiss_IsQuiet(string body) => Shop.IsQuietAsync(Command(body));
 
     [Fact]

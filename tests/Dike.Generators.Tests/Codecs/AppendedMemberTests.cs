@@ -1,4 +1,6 @@
 using Dike.Generators.Tests.Consumers;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Tests.Codecs;
 
@@ -156,6 +158,21 @@ public sealed class AppendedMemberTests
         Assert.Equal(TextOf(one), TextOf(other));
 
         static string TextOf(string member) => Builds($"class T(int z) {{ public int Z = z; «public {member}» }}", "").Next.Contract.Text;
+    }
+
+    [Theory]
+    [InlineData("Limits.cs", true)]
+    [InlineData("Limits.g.cs", false)]
+    public void Contract_DefaultIsAConstantOfAnotherFile_CountsUnlessThatIsGenerated(string path, bool hasDefault)
+    {
+        const string Machine = "[StateMachine] public partial class M { public T? Held; } public class T(int z) { public int Z = z; ";
+        CSharpCompilation next = Consumer.Compile(Machine + "public int A = Limits.Usual; }")
+            .AddSyntaxTrees(CSharpSyntaxTree.ParseText("static class Limits { public const int Usual = 3; }", Consumer.ParseOptions, path, cancellationToken: TestContext.Current.CancellationToken));
+        ContractFile recorded = new(MachineProbe.Of(Consumer.Of(Machine + "}").Load(), "M").Contract.Text);
+
+        GeneratorDriver driver = Consumer.Driver().AddAdditionalTexts([recorded]).RunGenerators(next, TestContext.Current.CancellationToken);
+
+        Assert.Equal(hasDefault, Assert.Single(driver.GetRunResult().GeneratedTrees).ToString().Contains("Int32 = 3", StringComparison.Ordinal));
     }
 
     /// <summary>To try each overload that has as many parameters took minutes for seven of them, and would never end for these.</summary>

@@ -143,6 +143,14 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
         isGuarded,
         Before("_ = H1();", string.Concat(Enumerable.Range(1, helpers).Select(n => $"private int H{n}() => {(n < helpers ? $"H{n + 1}()" : "items.Count")};"))).Files.ContainsKey("DikeGuards.g.cs"));
 
+    [Theory]
+    [InlineData("", "", true)]
+    [InlineData("<T>", "<int>", false)]
+    public void Generate_MachineWithAGenericBase_IsNotGuarded(string parameter, string argument, bool isGuarded) => Assert.Equal(isGuarded, Build($$"""
+        public abstract class B{{parameter}} { protected readonly List<int> Items = []; }
+        [StateMachine] public partial class M : B{{argument}} { [Command] public Reply Do() => Reply.Reject("no"); }
+        """).Files.ContainsKey("DikeGuards.g.cs"));
+
     [Fact]
     public void Generate_ConditionOfThousandsOfParts_GivesUp() =>
         Assert.DoesNotContain("DikeGuards.g.cs", Before($"if ({string.Join(" && ", Enumerable.Repeat("items.Count > 0", 3_000))}) return Reply.Done;", "").Files.Keys);
