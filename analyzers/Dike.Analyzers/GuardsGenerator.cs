@@ -43,8 +43,8 @@ public sealed class GuardsGenerator : IIncrementalGenerator
 
     private static string PartOf(MachineShape machine, Compilation compilation, BodyLocator bodies, CancellationToken cancellation)
     {
-        // The search knows no type arguments.
-        if (machine.Problem != MachineProblem.None || MachineLevels.GenericOf(machine.Type).Any() || UndoKinds.Of(machine, compilation) == UndoKind.Fields)
+        // The search knows neither type arguments nor the code of other projects.
+        if (machine.Problem != MachineProblem.None || MachineLevels.GenericOf(machine.Type).Concat(MachineLevels.ForeignOf(machine.Type)).Any() || UndoKinds.Of(machine, compilation) == UndoKind.Fields)
         {
             return "";
         }

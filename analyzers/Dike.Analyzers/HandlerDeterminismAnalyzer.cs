@@ -92,7 +92,8 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
 
         // What an abstract class leaves to its heirs may stand in their export, so each machine answers for all that it is made of.
         var uses = new MemberUses(engine, machine);
-        return ofRoots.Concat(file == marked ? OfTypeArguments(machine, engine, options) : []).Concat(DIKE0015_StateLeftOut.Check(machine, uses).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
+        return ofRoots.Concat(file == marked ? OfTypeArguments(machine, engine, options).Concat(OfOtherProjects(machine, file, engine, options)) : []).Concat(DIKE0015_StateLeftOut.Check(machine, uses, engine.Compilation)
+            .Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
             .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));
     }
 
@@ -111,6 +112,15 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         where !OfEveryHeir(root.Definition(), engine, options, new(() => false)).Any(own => IsSame(fault, own))
         select fault;
 
+    /// <summary>What a machine inherits from another project is checked with its overrides and type arguments. A report stands in the override if that is in the machine's file.</summary>
+    private static IEnumerable<Diagnostic> OfOtherProjects(INamedTypeSymbol machine, SyntaxTree file, DeterminismEngine engine, CheckOptions options) =>
+        from root in MachineLevels.MembersOf(machine).Concat(SnapshotShape.MethodsOf(machine)).OfType<IMethodSymbol>().Distinct<IMethodSymbol>(SymbolEqualityComparer.Default)
+        where root.MethodKind != MethodKind.Constructor && !root.IsOf(engine.Compilation) && engine.Types.IsRoot(root) && !root.IsAbstract
+        let wording = new PathWording(machine)
+        from finding in new RootCheck(engine, root, options, machine).Findings(new(() => false))
+        let heir = finding.Site?.SyntaxTree == file ? null : MachineLocation.Of(machine, root)
+        select HandlerRules.Say(finding, heir ?? finding.Site!.GetLocation(), wording.NameOf(root), wording.PathOf(finding.Steps.Prepend(new Step(root, null))), heir);
+
     private static IEnumerable<ISymbol> RootsOfGenericBases(INamedTypeSymbol machine, DeterminismEngine engine) =>
         MachineLevels.GenericOf(machine).SelectMany(level => level.GetMembers()).Where(member => engine.Types.IsRoot(member.Definition()));
 
@@ -121,7 +131,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
 
     /// <summary>A member that cannot be state has its one diagnostic for that, whatever its initializer does.</summary>
     private static bool IsRefused(ISymbol root, Lazy<MachineShape?> shape) =>
-        root is not IMethodSymbol && shape.Value?.State.Any(member => member.Problem is not null && root.IsSame(member.Field.AssociatedSymbol ?? member.Field)) == true;
+        root is not IMethodSymbol && shape.Value?.State.Any(member => member.Problem is not null && root.IsSame(member.Field.Declared)) == true;
 
     private static IEnumerable<Diagnostic> Check(ISymbol root, RootCheck check, Lazy<bool> isUndoCostly, Location? heir = null)
     {
@@ -133,7 +143,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
             if (said.Add((finding.Fault, finding.Site, finding.Fault == Fault.Order ? "" : path)))
             {
                 // A seeded generator that is kept loses its position in a snapshot.
-                yield return HandlerRules.Say(finding.Fault == Fault.Random && root is not IMethodSymbol ? finding with { Verdict = Verdict.Error } : finding, root, wording.NameOf(root), path, heir);
+                yield return HandlerRules.Say(finding.Fault == Fault.Random && root is not IMethodSymbol ? finding with { Verdict = Verdict.Error } : finding, root.Locations[0], wording.NameOf(root), path, heir);
             }
         }
 

@@ -252,7 +252,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
-    public async Task PrivateState_InAnotherProject_IsFoundAndInItsReferenceAssemblySuspected()
+    public async Task PrivateState_InAnotherProject_IsWrittenWithFactsRefusedWithoutAndInItsReferenceAssemblySuspected()
     {
         string types = feed.MakeProject("Types", "Dike", "");
         string till = feed.MakeProject("Till", "Dike", """<ItemGroup><ProjectReference Include="../Types/Types.csproj" /></ItemGroup>""");
@@ -261,7 +261,10 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         await File.WriteAllTextAsync(
             Path.Combine(till, "Owner's (50%), drawer.cs"), "namespace Till; [Dike.StateMachine] internal sealed partial class Drawer { public Types.Money Held { get; } = new(); }", TestContext.Current.CancellationToken);
 
-        Assert.Contains("what it keeps in _cents", await feed.DotnetAsync(till, 1, Build), StringComparison.Ordinal);
+        await feed.DotnetAsync(till, 0, [.. Build, "-p:EmitCompilerGeneratedFiles=true"]);
+        string generated = Assert.Single(Directory.GetFiles(till, "Till.Drawer.*.g.cs", SearchOption.AllDirectories));
+        Assert.Contains("member {Types.Money}._cents", await File.ReadAllTextAsync(generated, TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        Assert.Contains("what it keeps in _cents", await feed.DotnetAsync(till, 1, [.. Build, "-p:DikeFacts=false"]), StringComparison.Ordinal);
         Assert.Contains("error DIKE0019", await feed.DotnetAsync(till, 1, [.. Build, "-p:CompileUsingReferenceAssemblies=true"]), StringComparison.Ordinal);
     }
 

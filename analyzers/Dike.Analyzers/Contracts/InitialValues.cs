@@ -58,8 +58,7 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
         string name = line.Member.Name;
         if (line.Kind == LineKind.State)
         {
-            IFieldSymbol field = machine.State.First(member => member.Name == name).Field;
-            return (machine.Type, field.AssociatedSymbol ?? field);
+            return (machine.Type, machine.State.First(member => member.Name == name).Field.Declared);
         }
 
         TypeShape owner = _types.Value[line.Owner].First().Shape;

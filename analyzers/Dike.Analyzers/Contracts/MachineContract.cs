@@ -101,8 +101,7 @@ internal sealed class MachineContract
 
     private Location LocationOf(ContractChange change)
     {
-        IFieldSymbol? field = Machine.State.FirstOrDefault(member => member.Name == change.Subject)?.Field;
-        ISymbol? subject = Machine.Handlers.FirstOrDefault(handler => handler.WireName == change.Subject)?.Method ?? field?.AssociatedSymbol ?? field;
+        ISymbol? subject = Machine.Handlers.FirstOrDefault(handler => handler.WireName == change.Subject)?.Method ?? Machine.State.FirstOrDefault(member => member.Name == change.Subject)?.Field.Declared;
         return subject is null ? MachineLocation.Of(Machine) : MachineLocation.Of(Machine, subject);
     }
 }

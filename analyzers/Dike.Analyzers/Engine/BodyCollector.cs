@@ -46,7 +46,7 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
         ISymbol used = reference.Member;
         bool isJudged = Judge(used, reference) || (used.IsStatic && LanguageFaults.TryJudgeStatic(reference, this));
         TextWriters.AddReference(reference, this);
-        if (used.IsOf(Engine.Compilation))
+        if (used.IsOf(Engine.Compilation) || reference.Instance.IsThis())
         {
             Summary.MemberUses.Add(reference);
         }

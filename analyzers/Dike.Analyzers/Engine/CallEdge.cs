@@ -26,6 +26,12 @@ internal sealed record CallEdge(ISymbol Target, SyntaxNode? Site)
     /// <summary>Whether the call is only possible: code that cannot be seen would make it.</summary>
     public bool IsDoubtful { get; init; }
 
+    /// <summary>Whether the facts of another assembly name it, for they could not follow it.</summary>
+    public bool IsLeftToHeirs { get; init; }
+
+    /// <summary>Whether the receiver is the caller's own object.</summary>
+    public bool IsOnThis => IsLeftToHeirs ? Receiver is not ITypeParameterSymbol : Call.Receiver().IsThis();
+
     /// <summary>What is handed to each parameter; <see cref="Alias.Receiver"/> is the ordinal of <c>this</c>.</summary>
     public ImmutableArray<(int Ordinal, Alias Value)> Passed { get; init; } = [];
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Libraries;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 
@@ -32,7 +33,7 @@ internal sealed class CallNode
         {
             findings.AddRange(OfChosenType(engine, callee, edge));
             int before = Links.Count;
-            foreach (Link link in engine.Implementations.Resolve(edge, callee))
+            foreach (Link link in engine.Implementations.Resolve(edge, callee).Where(link => !edge.IsLeftToHeirs || HeirCalls.IsNews(link, callee, engine.Compilation)))
             {
                 CatalogueRow? row = edge.IsJudged || edge.IsReply || link.Target.Member.IsNestedFunction() ? null : engine.Catalogue.Find(link.Target.Member);
                 Links.Add(row is null ? link : link with { IsJudged = true });
@@ -65,8 +66,8 @@ internal sealed class CallNode
     public List<TypeUse> OpenUses { get; }
 
     /// <summary>What an abstract machine leaves to its heirs is checked in those.</summary>
-    private static bool IsLeftToMachines(DeterminismEngine engine, Callee callee, CallEdge edge) =>
-        edge.Call.Receiver().IsThis() && engine.Types.IsPartOfMachine(callee.Self as INamedTypeSymbol ?? callee.Member.ContainingType);
+    private static bool IsLeftToMachines(DeterminismEngine engine, Callee callee, CallEdge edge) => edge.IsLeftToHeirs
+        || ((edge.IsOnThis || (edge.Receiver is ITypeParameterSymbol { DeclaringType: not null } open && callee.Resolve(open) is ITypeParameterSymbol)) && engine.Types.IsPartOfMachine(callee.Self as INamedTypeSymbol ?? callee.Member.ContainingType));
 
     /// <summary>How a text is written does not matter to whoever must move the output of it anyway.</summary>
     private static ImmutableArray<Finding> Sifted(List<Finding> findings)

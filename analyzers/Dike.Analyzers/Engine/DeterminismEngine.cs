@@ -29,7 +29,7 @@ internal sealed class DeterminismEngine
         Bodies = new BodyLocator(compilation);
         Implementations = new Implementations(compilation);
         States = new StateTypes(compilation, types);
-        Libraries = new LibraryShelf(compilation);
+        Libraries = new LibraryShelf(compilation, types);
     }
 
     public Compilation Compilation { get; }

@@ -41,7 +41,7 @@ internal sealed class Implementations(Compilation compilation)
 
     public IEnumerable<Link> Resolve(CallEdge edge, Callee caller)
     {
-        ITypeSymbol? receiver = (edge.Call.Receiver().IsThis() ? caller.Self : null) ?? (edge.Receiver is null ? null : caller.Resolve(edge.Receiver));
+        ITypeSymbol? receiver = (edge.IsOnThis ? caller.Self : null) ?? (edge.Receiver is null ? null : caller.Resolve(edge.Receiver));
         return edge is { Dispatch: not Dispatch.Direct, Target: IMethodSymbol method }
             ? Resolve(edge, caller, method, receiver is INamedTypeSymbol or IArrayTypeSymbol ? receiver : method.ContainingType)
             : [new Link(edge, caller.Calling(edge.Target, receiver), edge.IsDoubtful)];

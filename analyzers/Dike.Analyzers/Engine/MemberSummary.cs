@@ -20,7 +20,7 @@ internal sealed class MemberSummary
 
     public List<CallEdge> Edges { get; } = [];
 
-    /// <summary>Its uses of fields and properties of the compilation, and of <c>this</c> as a whole.</summary>
+    /// <summary>Its uses of fields and properties of the compilation or of its own object, and of <c>this</c> as a whole.</summary>
     public List<IOperation> MemberUses { get; } = [];
 
     /// <summary>Its calls of <c>Reply.Reject</c>.</summary>

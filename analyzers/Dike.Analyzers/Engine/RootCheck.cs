@@ -23,7 +23,7 @@ internal sealed class RootCheck
     private readonly IParameterSymbol? _converted;
 
     /// <param name="engine">The engine.</param>
-    /// <param name="root">Of a generic base class as it is declared, or with the type arguments of one machine.</param>
+    /// <param name="root">Of a generic base class as it is declared, or with the type arguments of one machine; of a base class in another project only the latter.</param>
     /// <param name="options">The limits.</param>
     /// <param name="heir">That machine.</param>
     public RootCheck(DeterminismEngine engine, ISymbol root, CheckOptions options, INamedTypeSymbol? heir = null)
@@ -34,10 +34,12 @@ internal sealed class RootCheck
         _converted = root is IMethodSymbol { IsStatic: true, Parameters.IsEmpty: false } method && engine.Types.ConvertingMethods.Contains(root, SymbolEqualityComparer.Default) ? method.Parameters[0] : null;
         Reached = new Exploration(
             engine, heir is null ? Callee.Of(root) : Callee.Closed(root) with { Self = heir },
-            options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && MadeTypes.Allow(link, root.ContainingType, engine));
+            options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && MadeTypes.Allow(link, Maker, engine));
     }
 
     public Exploration Reached { get; }
+
+    private INamedTypeSymbol Maker => _root.IsOf(_engine.Compilation) ? _root.ContainingType : _machine;
 
     /// <summary>The limit at which something was left unchecked; known once the findings have been gone through.</summary>
     public (string Option, int Limit)? Cut => Reached.Cut ?? _search.Cut;
@@ -62,7 +64,7 @@ internal sealed class RootCheck
         _ => true,
     };
 
-    private bool Holds(Premise? premise) => premise is null || (premise.Role is null ? _engine.States.Holds(premise.Class) : MadeTypes.Allow(premise, _root.ContainingType, _engine));
+    private bool Holds(Premise? premise) => premise is null || (premise.Role is null ? _engine.States.Holds(premise.Class) : MadeTypes.Allow(premise, Maker, _engine));
 
     /// <summary>Whether it is done by a delegate that is only stored: a restore has to hook those up again.</summary>
     private static bool IsPutOff(ReachedEffect reached)
@@ -85,7 +87,7 @@ internal sealed class RootCheck
         var kept = new List<Finding>();
         foreach (Finding finding in findings.OrderBy(one => one.Fault == Fault.Order).ThenBy(one => one.Verdict).ThenBy(one => one.Steps.Length))
         {
-            if (!kept.Any(other => other.Site!.Span.OverlapsWith(finding.Site!.Span)))
+            if (!kept.Any(other => other.Site is null || finding.Site is null ? other.Site == finding.Site : other.Site.Span.OverlapsWith(finding.Site.Span)))
             {
                 kept.Add(finding);
             }
@@ -97,6 +99,7 @@ internal sealed class RootCheck
     private Finding? Judge(ReachedEffect reached) => (reached.Effect.Kind, reached.Visit.IsInReply) switch
     {
         (EffectKind.Write, _) when reached.IsTransient => null,
+        _ when reached.Visit.From is null && !_root.IsOf(_engine.Compilation) => null,
         (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
         (EffectKind.Write, false) when _converted is not null => reached.As(Fault.SnapshotWrite, Verdict.Warning, "what a converter is given may be a part of the state, so work on a copy"),
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
@@ -116,8 +119,10 @@ internal sealed class RootCheck
         level.OriginalDefinition.TypeParameters.Zip(level.TypeArguments, (open, given) => open.IsSame(type) && Mutability.CanChange(given)).Contains(true));
 
     /// <summary>Handlers and the initialization of a machine are roots themselves; a second report through a caller would only repeat the first. Queries are held to less than their callers.</summary>
+    /// <remarks>A constructor of another project is no root here, and may run overrides.</remarks>
     private bool IsJudgedElsewhere(ISymbol target) =>
         target is { IsStatic: false, ContainingType: { } type }
+        && (target is not IMethodSymbol { MethodKind: MethodKind.Constructor } || !type.IsAbstract || target.IsOf(_engine.Compilation))
         && _engine.Types.IsPartOfMachine(type)
         && _engine.Types.IsRoot(target)
         && (_isQuery || !_engine.Types.IsQuery(target));

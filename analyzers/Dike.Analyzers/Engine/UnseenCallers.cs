@@ -1,3 +1,4 @@
+using Dike.Analyzers.Libraries;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
@@ -5,11 +6,12 @@ namespace Dike.Analyzers.Engine;
 /// <summary>Code of the project that runs although no call in it says so: another assembly calls it back. Whether it does cannot be seen, so what is found there is at most a warning.</summary>
 internal static class UnseenCallers
 {
-    /// <summary>A method of a base class from another assembly may run whatever heirs override for it.</summary>
+    /// <summary>A method of a base class from another assembly may run whatever heirs override for it, unless its facts say which of those it does.</summary>
     public static void AddOverrides(IMethodSymbol method, ITypeSymbol? receiver, SyntaxNode site, BodyCollector body)
     {
         if (receiver is not INamedTypeSymbol { TypeKind: TypeKind.Class } || receiver.IsOfFramework() || method.IsOf(body.Engine.Compilation) || method.IsAbstract || method.MethodKind == MethodKind.Constructor
-            || method.ContainingType.SpecialType == SpecialType.System_Object || method.AssociatedSymbol?.IsStored() == true || (method.MethodKind == MethodKind.PropertyGet && method.IsOfFramework()))
+            || method.ContainingType.SpecialType == SpecialType.System_Object || method.AssociatedSymbol?.IsStored() == true || (method.MethodKind == MethodKind.PropertyGet && method.IsOfFramework())
+            || (HeirCalls.AreAllSeenFrom(method) && body.Engine.Libraries.HasFactsOf(method)))
         {
             return;
         }

@@ -2,6 +2,7 @@ using System.Globalization;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -13,41 +14,49 @@ namespace Dike.Analyzers.Libraries;
 /// </summary>
 internal static class Facts
 {
-    /// <summary>The key of the <c>AssemblyMetadata</c> attributes. Another format gets another number, and is then unknown rather than misread.</summary>
-    public const string Key = "Dike.Facts.1";
-
     private const char Cell = '¦';
 
     /// <summary>In the place of a rule or an effect: the result has the order of a hash collection, which is a fault only for some callers.</summary>
     private const string Returned = "Returned";
+
+    /// <summary>Likewise: one of the <see cref="HeirCalls"/>.</summary>
+    private const string Calls = "Calls";
 
     private static readonly PathWording Wording = new(null);
 
     /// <summary>The facts that an assembly carries, by the ids of its members.</summary>
     public static ILookup<string, string> Of(IAssemblySymbol assembly) => (
         from attribute in assembly.GetAttributes()
-        where attribute.AttributeClass.Is("System.Reflection.AssemblyMetadataAttribute") && attribute.ConstructorArguments.FirstOrDefault().Value is Key
+        where attribute.AttributeClass.Is("System.Reflection.AssemblyMetadataAttribute") && attribute.ConstructorArguments.FirstOrDefault().Value is KnownNames.Facts
         from line in (attribute.ConstructorArguments.Last().Value as string ?? "").Split('\n')
         select line.Split(['\t'], 2)).ToLookup(parts => parts[0], parts => parts.ElementAtOrDefault(1) ?? "");
 
     public static string Write(DeterminismEngine engine, ISymbol member)
     {
         var call = new CallEdge(member, null) { Dispatch = member is IMethodSymbol && member.CanBeOverridden() ? Dispatch.Virtual : Dispatch.Direct };
-        return string.Join("\t", engine.Implementations.Resolve(call, Callee.Of(member)).SelectMany(body => Of(engine, body)).Distinct());
+        return string.Join("\t", engine.Implementations.Resolve(call, Callee.Of(member)).Concat(HeirCalls.AreMadeBy(member) && !member.IsAbstract ? [new Link(call, Callee.Of(member), false)] : [])
+            .SelectMany(body => Of(engine, body, body.Target.Member.IsSame(member.Definition()))).Distinct());
     }
 
-    public static MemberSummary Read(string facts, ISymbol member)
+    public static MemberSummary Read(string facts, ISymbol member, Compilation compilation)
     {
         var summary = new MemberSummary();
         foreach (string fact in facts.Split(['\t'], StringSplitOptions.RemoveEmptyEntries))
         {
-            if (fact.Split(Cell) is not { Length: 5 } cells || !Enum.TryParse(cells[1], out Verdict verdict) || !TryAdd(summary, member, cells, verdict))
+            if (fact.Split(Cell) is not { Length: 5 } cells || !Enum.TryParse(cells[1], out Verdict verdict) || !(TryAdd(summary, member, cells, verdict) || TryAddCall(cells)))
             {
                 summary.Findings.Add(new Finding(Fault.Unknown, Verdict.Info, $"{member.ContainingAssembly.Name} says '{fact}' of it; build both with the same version of Dike", []));
             }
         }
 
         return summary;
+
+        bool TryAddCall(string[] cells)
+        {
+            CallEdge? call = cells[0] == Calls ? HeirCalls.Read(cells[4], cells[2], member, compilation) : null;
+            summary.Edges.AddRange(call is null ? [] : [call]);
+            return call is not null;
+        }
     }
 
     /// <summary>The cells: what, verdict, to which parameter or type parameter or under which premise, path, advice or format.</summary>
@@ -79,7 +88,7 @@ internal static class Facts
         return true;
     }
 
-    private static IEnumerable<string> Of(DeterminismEngine engine, Link body)
+    private static IEnumerable<string> Of(DeterminismEngine engine, Link body, bool isOwnBody)
     {
         if (engine.Catalogue.Find(body.Target.Member) is { Verdict: not Verdict.Allowed } declared)
         {
@@ -88,9 +97,10 @@ internal static class Facts
 
         var reached = new Exploration(engine, body.Target, CheckOptions.Defaults, link => !link.IsJudged);
         var search = new EffectSearch(engine, CheckOptions.Defaults);
+        (IMethodSymbol Target, string Receiver)[] calls = isOwnBody ? [.. HeirCalls.In(reached, body.Target.Member)] : [];
         IEnumerable<string> findings =
-            from finding in engine.Catalogue.Find(body.Target.Member) is null ? FindingsOf(engine, reached, search) : []
-            where !finding.IsInArgument
+            from finding in engine.Catalogue.Find(body.Target.Member) is null && !IsReportedAtHome(body.Target.Member, engine.Types) ? FindingsOf(engine, reached, search) : []
+            where !finding.IsInArgument && !(finding.Fault == Fault.Unknown && calls.Any(call => call.Target.IsSame(finding.Steps.LastOrDefault()?.Member?.OriginalDefinition)))
             orderby finding.Verdict
             group finding by (finding.Fault, finding.Premise, finding.IsInResult) into ofRule
             select Line(ofRule.Key.Fault, ofRule.Key.Premise?.ToString() ?? "", body.IsDoubtful ? ofRule.First().AtMost(Verdict.Warning) : ofRule.First());
@@ -106,8 +116,11 @@ internal static class Facts
             from pair in reached.Visits
             from use in pair.Node.OpenUses.Where(use => !use.HasCulture)
             select Line(use.Behaviour, use.Type.Name, pair.Visit.Lead(new Finding(default, default, use.Format, [use.Step])));
-        return findings.Concat(effects).Concat(uses);
+        return findings.Concat(effects).Concat(uses).Concat(calls.Select(call => $"{Calls}{Cell}{default(Verdict)}{Cell}{call.Receiver}{Cell}{Cell}{call.Target.GetDocumentationCommentId()}"));
     }
+
+    /// <summary>What a machine inherits has had its diagnostics in its own project, where they may have been suppressed.</summary>
+    private static bool IsReportedAtHome(ISymbol member, KnownTypes types) => HeirCalls.AreMadeBy(member) && types.IsRoot(member) && types.IsPartOfMachine(member.ContainingType);
 
     /// <summary>What only one class of an argument leads to is told apart from the rest: the <c>SystemClock</c> of a library is no fault of who gives it a clock of their own.</summary>
     private static IEnumerable<Finding> FindingsOf(DeterminismEngine engine, Exploration reached, EffectSearch search)

@@ -12,15 +12,20 @@ namespace Dike.Analyzers.Libraries;
 /// What is known of members of other assemblies, whose bodies the compiler does not show: their <see cref="Facts"/>, or else that the whole library uses nothing
 /// suspect, or else nothing, which is then said.
 /// </summary>
-internal sealed class LibraryShelf(Compilation compilation)
+internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
 {
     private readonly ConcurrentDictionary<IAssemblySymbol, Lazy<Library>> _libraries = new(SymbolEqualityComparer.Default);
 
     public MemberSummary SummaryOf(ISymbol member, CancellationToken cancellation)
     {
-        Library library = _libraries.GetOrAdd(member.ContainingAssembly, assembly => new(() => Open(assembly))).Value;
+        Library library = LibraryOf(member);
         string? facts = library.Project is { } project ? OfProject(project.With(cancellation), member) : library.Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault();
-        MemberSummary summary = facts is null ? new() : Facts.Read(facts, member);
+        MemberSummary summary = facts is null ? new() : Facts.Read(facts, member, compilation);
+        if (facts is null && HeirCalls.AreMadeBy(member) && !member.IsAbstract && known.IsHandler(member))
+        {
+            summary.Edges.AddRange(HeirCalls.PossibleIn(member));
+        }
+
         if (facts is null && !IsMadeByCompiler(member) && (library.Doubt.Value ?? DoubtAboutArguments(member, library)) is { } doubt)
         {
             var unknown = new Finding(Fault.Unknown, Verdict.Info, library.IsOfUser ? $"{doubt}; {ToCheck(member.ContainingAssembly.Name)}; or {Vouch()}" : $"{doubt}; {Vouch()}", []);
@@ -42,6 +47,11 @@ internal sealed class LibraryShelf(Compilation compilation)
         Finding Raised(Finding unknown, (string Assembly, string Use) alarm) =>
             unknown with { Verdict = Verdict.Warning, Advice = $"some code of {alarm.Assembly} uses {alarm.Use}; {ToCheck(facts is null ? member.ContainingAssembly.Name : alarm.Assembly)}; or {Vouch()}" };
     }
+
+    /// <summary>Whether its summary comes from what its code does.</summary>
+    public bool HasFactsOf(ISymbol member) => LibraryOf(member) is var library && (library.Project is not null || library.Facts.Contains(member.OriginalDefinition.GetDocumentationCommentId() ?? ""));
+
+    private Library LibraryOf(ISymbol member) => _libraries.GetOrAdd(member.ContainingAssembly, assembly => new(() => Open(assembly))).Value;
 
     private static string ToCheck(string project) => $"to have it checked, let {project} reference Dike and set DikeFacts to true";
 

@@ -37,6 +37,7 @@ internal static class CommandProofs
             .Concat(state.Shapes.Select(ConstructorOf).OfType<IMethodSymbol>().Where(setUp.HasBody));
         Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport))
             : MachineLevels.GenericOf(machine.Type).Any() ? Say(new Flaw(null, Flaws.GenericBase))
+            : MachineLevels.ForeignOf(machine.Type).Any() ? Say(new Flaw(null, Flaws.ForeignBase))
             : HoldsConverted(state.Shapes) ? Say(new Flaw(null, Flaws.Converted))
             : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque))
             : state.RanksWhatCanChange ? Say(new Flaw(null, Flaws.Ranking))

@@ -16,6 +16,7 @@ internal static class Flaws
     public const string Arguments = "code that is not followed makes a part of its arguments; copy the values that the state needs";
     public const string Converted = "a converter writes a part of its state";
     public const string GenericBase = "the machine has a generic base class, whose code is not proven for its type arguments";
+    public const string ForeignBase = "the machine has a base class in another project, whose code is not seen";
     public const string OwnExport = "code of the machine's own takes part in its export";
     public const string Ranking = "the constructor makes a sorted collection of keys that can change, whose comparer may look at any member; make it in an initializer";
     public const string Static = "it reads a static member that can be assigned";

@@ -35,7 +35,7 @@ internal sealed class StateGraph
         }
 
         // A collection that only the constructor assigns has the right comparer, whichever that is.
-        _watched.AddRange(machine.State.Where(member => !member.Field.IsReadOnly).Select(member => member.Field.Type).Where(HasComparer));
+        _watched.AddRange(machine.State.Where(member => !member.IsReadOnly).Select(member => member.Field.Type).Where(HasComparer));
     }
 
     public TypeShape[] Shapes { get; }

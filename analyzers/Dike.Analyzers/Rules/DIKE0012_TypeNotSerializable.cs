@@ -25,7 +25,7 @@ internal static class DIKE0012_TypeNotSerializable
     {
         foreach (StateMember member in machine.State.Where(member => member.Problem is not null))
         {
-            ISymbol declared = member.Field.AssociatedSymbol ?? member.Field;
+            ISymbol declared = member.Field.Declared;
             string where = FaultPath.Of(member.Name, member.Field.Type, inState: true, machine.Types);
             ShapeEdit edit = HoldsData(member.Field.Type) ? ShapeEdit.None : ShapeEdit.MarkTransient;
             yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, member.Problem!, ShapeFix.Of(edit, machine, declared));

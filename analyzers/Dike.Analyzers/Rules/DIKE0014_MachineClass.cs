@@ -43,7 +43,7 @@ internal static class DIKE0014_MachineClass
         MachineProblem.FileLocal => "it is local to its file, and the generated part is in another one; make it internal",
         MachineProblem.Static => "it is static, so it has no state; remove 'static'",
         MachineProblem.Abstract => "it is abstract, and the runtime has to make instances; remove 'abstract'",
-        MachineProblem.HasBaseClass => MachineLevels.FindProblem(machine.Type),
+        MachineProblem.HasBaseClass => machine.BaseProblem,
         MachineProblem.NoEmptyConstructor => "it has no constructor without parameters, or has required members; that constructor makes the initial state",
         MachineProblem.HiddenState => "parameters of a primary constructor would be hidden state; use a constructor without parameters",
         MachineProblem.ReservedName => $"it or a member of it is named {KnownNames.PrivateClass}, as a class is that is generated into it; rename that",

@@ -25,7 +25,7 @@ internal static class DIKE0015_StateLeftOut
         helpLinkUri: RuleCategory.HelpLink(Id));
 
     /// <summary>The forgotten members of a machine that exports itself.</summary>
-    public static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, MemberUses uses)
+    public static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, MemberUses uses, Compilation compilation)
     {
         // If the whole object is handed to somebody, they may look at everything.
         if (!SnapshotShape.MethodsOf(machine).Any() || uses.InRestore() is not { } used || used.Contains(machine))
@@ -39,6 +39,14 @@ internal static class DIKE0015_StateLeftOut
             if (!field.IsTransient() && !used.Contains(member) && !used.Contains(field.OriginalDefinition) && (CanBeState(field) || IsSeenToCarry(member, uses)))
             {
                 yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), member.Name, machine.Name);
+            }
+        }
+
+        foreach (LevelField field in MachineLevels.ForeignOf(machine).SelectMany(level => WholeTypes.FieldsOf(level, compilation)).Where(field => !field.IsTransient && CanBeState(field.Symbol)))
+        {
+            if (!field.Level.GetMembers(field.Name).Any(member => used.Contains(member.OriginalDefinition)) && !uses.RestoreLeavesTheProject())
+            {
+                yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, field.Declared), field.Name, machine.Name);
             }
         }
     }

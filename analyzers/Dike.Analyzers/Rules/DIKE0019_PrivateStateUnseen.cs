@@ -36,7 +36,7 @@ internal static class DIKE0019_PrivateStateUnseen
     {
         for (INamedTypeSymbol? level = type; level is { SpecialType: SpecialType.None }; level = level.BaseType)
         {
-            if (level.DeclaringSyntaxReferences.IsEmpty && SymbolNames.HasAttribute(level.ContainingAssembly, "System.Runtime.CompilerServices.ReferenceAssemblyAttribute"))
+            if (!WholeTypes.IsSeen(level))
             {
                 yield return level;
             }

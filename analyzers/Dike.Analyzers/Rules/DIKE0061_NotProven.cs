@@ -43,7 +43,7 @@ internal static class DIKE0061_NotProven
     private static IEnumerable<Diagnostic> Prove(INamedTypeSymbol machine, SyntaxTree file, DeterminismEngine engine)
     {
         bool IsHere(IMethodSymbol command) => ReportedAt(Implementations.Running(command, machine)!, machine).Locations[0].SourceTree == file;
-        if (!MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>().Any(method => method.GetAttributes().Any(HandlerShape.SaysProven) && IsHere(method)))
+        if (!MachineLevels.MembersOf(machine).OfType<IMethodSymbol>().Any(method => method.GetAttributes().Any(HandlerShape.SaysProven) && IsHere(method)))
         {
             return [];
         }

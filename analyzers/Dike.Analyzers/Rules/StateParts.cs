@@ -17,7 +17,7 @@ internal sealed class StateParts
         Name = machine.Type.Name;
         _levels = new(MachineLevels.Of(machine.Type).Select(level => level.OriginalDefinition), SymbolEqualityComparer.Default);
         _members = new(machine.State.Where(member => member.Problem is null).Select(member => member.Field.Type), SymbolEqualityComparer.Default);
-        _assignable = new(machine.State.Where(member => !member.Field.IsReadOnly).Select(member => (member.Field.AssociatedSymbol ?? member.Field).OriginalDefinition), SymbolEqualityComparer.Default);
+        _assignable = new(machine.State.Where(member => !member.IsReadOnly).Select(member => member.Field.Declared.OriginalDefinition), SymbolEqualityComparer.Default);
         var open = new Stack<ITypeSymbol>(_members);
         while (open.Count > 0)
         {

@@ -17,7 +17,7 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
     public static List<TypePart> AllOf(MachineShape machine) => Behind(
         machine,
         [
-            .. machine.State.Where(member => member.Problem is null).Select(member => new Root(member.Field.Type, member.Name, member.Field.AssociatedSymbol ?? member.Field, IsCompared: true)),
+            .. machine.State.Where(member => member.Problem is null).Select(member => new Root(member.Field.Type, member.Name, member.Field.Declared, IsCompared: true)),
             .. machine.Snapshots.Where(snapshot => snapshot.Problem is null).Select(snapshot => new Root(snapshot.Type, "snapshot", machine.Type, IsCompared: true)),
             .. HandlersOf(machine).Where(handler => handler.Result is not null).Select(handler => new Root(handler.Result!, "result", handler.Method, !handler.IsQuery)),
             .. ArgumentsOf(machine),

@@ -9,8 +9,11 @@ namespace Dike.Analyzers.State;
 internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol machine)
 {
     /// <summary>In export, import and <c>OnRestored</c>.</summary>
-    public ILookup<ISymbol?, IOperation>? InRestore() =>
-        Behind(SnapshotShape.MethodsOf(machine).Select(method => Implementations.Running(method, machine) ?? method).Append(MachineLevels.OnRestoredOf(machine)).OfType<IMethodSymbol>());
+    public ILookup<ISymbol?, IOperation>? InRestore() => Behind(Restoring());
+
+    /// <summary>Whether those run code of a base class in another project, whose uses are not seen.</summary>
+    public bool RestoreLeavesTheProject() => Restoring().SelectMany(root => Reach(StartAt(root)).Visits).Select(pair => pair.Visit.Callee.Member)
+        .Any(member => !member.IsOf(engine.Compilation) && IsOwn(member) && (member as IMethodSymbol)?.AssociatedSymbol?.IsStored() != true);
 
     public ILookup<ISymbol?, IOperation>? InConstructor() => Behind(machine.InstanceConstructors.Where(constructor => constructor is { Parameters.IsEmpty: true }));
 
@@ -38,7 +41,10 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
         where link.Edge.IsReply
         select link.Target);
 
-    private IEnumerable<IMethodSymbol> Methods() => MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>();
+    private IEnumerable<IMethodSymbol> Restoring() =>
+        SnapshotShape.MethodsOf(machine).Select(method => Implementations.Running(method, machine) ?? method).Append(MachineLevels.OnRestoredOf(machine)).OfType<IMethodSymbol>();
+
+    private IEnumerable<IMethodSymbol> Methods() => MachineLevels.MembersOf(machine).OfType<IMethodSymbol>();
 
     private Callee StartAt(IMethodSymbol root) => Callee.Closed(root) with { Self = machine };
 

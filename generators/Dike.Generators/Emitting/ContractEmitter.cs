@@ -91,9 +91,11 @@ internal static class ContractEmitter
     /// <summary>Analyzers can be turned off, and types can be others at run time.</summary>
     private static IEnumerable<string> FaultsOf(MachineModel machine) => !machine.IsValid
         ? ["Fault = " + Text("its class has faults, so only a stub was generated. The analyzers of Dike name them, unless they are turned off or the class stands in a generated file")]
-        : from codec in machine.Codecs
-          where codec.Growing is not null
-          let members = string.Join(", ", codec.Parts.Select(part => Text(part.Member.TrimStart('@'))))
-          group $"global::Dike.WrittenFields.FindLack(typeof({codec.Growing}), new string[] {{ {members} }}{string.Concat(codec.Transients.Select(name => ", " + Text(name)))})" by codec.Travels into checks
-          select (checks.Key ? "Fault = " : "FindFaultOfState = static () => ") + string.Join("\n    ?? ", checks);
+        : machine.Codecs.Where(codec => codec.Growing is not null).Select(codec => (codec.Travels, Code: FindLack(codec.Growing!, codec.Parts.Select(part => part.Member), codec.Transients)))
+            .Concat(machine.ForeignBase is { } level ? [(false, FindLack(level.Type, level.Members, level.Transients))] : [])
+            .GroupBy(check => check.Travels, check => check.Code)
+            .Select(checks => (checks.Key ? "Fault = " : "FindFaultOfState = static () => ") + string.Join("\n    ?? ", checks));
+
+    private static string FindLack(string type, IEnumerable<string> members, IEnumerable<string> transients) =>
+        $"global::Dike.WrittenFields.FindLack(typeof({type}), new string[] {{ {string.Join(", ", members.Select(name => Text(name.TrimStart('@'))))} }}{string.Concat(transients.Select(name => ", " + Text(name)))})";
 }

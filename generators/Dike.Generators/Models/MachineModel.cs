@@ -120,6 +120,9 @@ internal sealed record MachineModel(
     /// <inheritdoc cref="Shapes.MachineShape.OmitsPartialOnRestored"/>
     public bool OmitsPartialOnRestored { get; init; }
 
+    /// <summary>Null unless the fields of a class of another project are a part of the state.</summary>
+    public ForeignBaseModel? ForeignBase { get; init; }
+
     /// <summary>Whether a constructor or setter that an import runs may refuse the state.</summary>
     public bool NeedsTrialImport { get; init; }
 
@@ -141,3 +144,9 @@ internal sealed record MachineModel(
     /// <summary>The file-local class of the contract, as other generated code spells it.</summary>
     public string ContractClass => Client.ContractClass;
 }
+
+/// <summary>The nearest base class of a machine in another project. When it runs that may be a later version, with more fields.</summary>
+/// <param name="Type">As <c>typeof</c> can name it.</param>
+/// <param name="Members">The names of what the state has of it and of its base classes.</param>
+/// <param name="Transients">Those of their transient properties.</param>
+internal sealed record ForeignBaseModel(string Type, EquatableArray<string> Members, EquatableArray<string> Transients);

@@ -153,7 +153,8 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         };
     }
 
-    private string? GrowingOf(INamedTypeSymbol? level) => level is null || !MayGrow(level) ? null
+    /// <inheritdoc cref="CodecModel.Growing"/>
+    public string? GrowingOf(INamedTypeSymbol? level) => level is null || !MayGrow(level) ? null
         : SymbolNames.IsVisibleIn(compilation, level) ? TypeNames.ForCodec(level)
         : SymbolNames.IsVisibleIn(compilation, level.OriginalDefinition) ? TypeNames.ForCodec(level.ConstructUnboundGenericType())
         : GrowingOf(level.BaseType);
@@ -189,14 +190,14 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         _ => new(codec, "", index + 1),
     };
 
-    private static FieldModel ToModel(ObjectMember member, ComparerSource comparer) => ToModel(member.Symbol, member.Field?.Name ?? member.ForeignField!, comparer);
+    private static FieldModel ToModel(ObjectMember member, ComparerSource comparer) => ToModel(member.Symbol, member.Level, member.Field?.Name ?? member.ForeignField!, comparer);
 
     /// <summary>How the field of this name is reached, which is the member or stands behind it.</summary>
-    public static FieldModel ToModel(ISymbol member, string field, ComparerSource comparer)
+    public static FieldModel ToModel(ISymbol member, INamedTypeSymbol owner, string field, ComparerSource comparer)
     {
         ISymbol declared = member.OriginalDefinition;
         var levels = new Stack<INamedTypeSymbol>();
-        for (INamedTypeSymbol? level = member.ContainingType; level is not null; level = level.ContainingType)
+        for (INamedTypeSymbol? level = owner; level is not null; level = level.ContainingType)
         {
             levels.Push(level);
         }

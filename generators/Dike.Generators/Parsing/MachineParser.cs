@@ -60,6 +60,7 @@ internal static class MachineParser
             valid)
         {
             OmitsPartialOnRestored = machine.OmitsPartialOnRestored,
+            ForeignBase = valid && snapshot is null ? ForeignBaseOf(machine, book) : null,
             NeedsTrialImport = isTried,
             ExportMayVary = isTried && TrialImports.MayVary(machine),
         };
@@ -112,7 +113,7 @@ internal static class MachineParser
     {
         foreach (StateMember member in state)
         {
-            book.Add(member.Field.Type, isReplaceable: !member.Field.IsReadOnly, isRefilledLast: ranked.Contains(member));
+            book.Add(member.Field.Type, isReplaceable: !member.IsReadOnly, isRefilledLast: ranked.Contains(member));
             if (undo == UndoKind.Export)
             {
                 book.AddSearched(member.Field.Type);
@@ -120,20 +121,24 @@ internal static class MachineParser
         }
     }
 
+    private static ForeignBaseModel? ForeignBaseOf(MachineShape machine, CodecBook book) => MachineLevels.ForeignOf(machine.Type).FirstOrDefault() is { } level && book.GrowingOf(level) is { } name
+        ? new(name, new(machine.State.Where(member => member.IsForeign).Select(member => member.Name)), new(HiddenFields.TransientsOf(level, machine.Types.Compilation)))
+        : null;
+
     private static SnapshotModel ToModel(SnapshotShape snapshot, TypeClassifier types, CodecBook book) =>
         new(book.NameOf(snapshot.Type), TypeNames.ExcludesNull(snapshot.Type), SkippedConstructors.Below([snapshot.Type], types).Any(part => part.Form == TypeForm.Converted));
 
     private static StateMemberModel ToModel(StateMember member, INamedTypeSymbol machine, CodecBook book) => new(
         TypeNames.Identifier(member.Name),
-        member.Field.Name,
-        TypeNames.ForCodec(member.Field.ContainingType),
+        member.Field.Symbol.Name,
+        TypeNames.ForCodec(member.Field.Level),
         book.NameOf(member.Field.Type),
-        member.IsProperty || !SymbolEqualityComparer.Default.Equals(member.Field.ContainingType, machine) ? StateAccess.Accessor
-            : member.Field.IsReadOnly ? StateAccess.ReadOnlyField
+        member.Field.Declared is IPropertySymbol || !SymbolEqualityComparer.Default.Equals(member.Field.Level, machine) ? StateAccess.Accessor
+            : member.IsReadOnly ? StateAccess.ReadOnlyField
             : StateAccess.Field,
-        member.Field.IsReadOnly)
+        member.IsReadOnly)
     {
-        InGeneric = member.Field.ContainingType.IsGenericType ? CodecBook.ToModel(member.Field, member.Field.Name, ComparerSource.Default) : null,
+        InGeneric = member.Field.Level.IsGenericType ? CodecBook.ToModel(member.Field.Symbol, member.Field.Level, member.Field.Symbol.Name, ComparerSource.Default) : null,
     };
 
     /// <summary>A stub must compile, so a client name that is no identifier or is taken gives way to one that surely works.</summary>

@@ -17,7 +17,7 @@ internal static class Obsolescence
         machine.Handlers.Any(handler => IsError(handler.Obsolete))
         || IsError(machine.Type)
         || machine.Type.InstanceConstructors.Any(IsError)
-        || machine.State.Any(member => IsError(member.Field))
+        || machine.State.Any(member => IsError(member.Field.Symbol))
         || written.Any(shape => shape.Form is TypeForm.Object or TypeForm.Enum or TypeForm.Packable or TypeForm.Union or TypeForm.Converted && HasError(shape));
 
     private static AttributeData? Nearest(INamedTypeSymbol? type, string attribute) => type is null ? null : SymbolNames.FindAttribute(type, attribute) ?? Nearest(type.ContainingType, attribute);

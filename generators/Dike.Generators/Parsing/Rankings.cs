@@ -8,9 +8,18 @@ namespace Dike.Generators.Parsing;
 internal static class Rankings
 {
     /// <summary>In the order in which the constructors make them, since one may be ranked by another. Those that a helper may replace come first, those that it must make last, unless they can rank a set.</summary>
+    /// <remarks>The constructor of a base class in another project runs first, and may have made any of its collections so.</remarks>
     public static StateMember[] Of(MachineShape machine)
     {
         StateMember[] sorted = [.. machine.State.Where(member => CollectionForms.IsSorted(machine.Types.Classify(member.Field.Type).Form))];
+        StateMember[] own = MadeHere(machine, sorted);
+        return [.. sorted.Where(member => member.IsForeign).Except(own).OrderBy(member => IsSet(member, machine)), .. own];
+    }
+
+    private static bool IsSet(StateMember member, MachineShape machine) => CollectionForms.IsSet(machine.Types.Classify(member.Field.Type).Form);
+
+    private static StateMember[] MadeHere(MachineShape machine, StateMember[] sorted)
+    {
         if (sorted.Length == 0 || !UndoKinds.HasConstructor(machine.Type))
         {
             return [];
@@ -24,15 +33,15 @@ internal static class Rankings
         AssignmentExpressionSyntax[] assignments = [.. code.OfType<AssignmentExpressionSyntax>().Where(assignment => assignment.Parent is not InitializerExpressionSyntax)];
         bool callsHelper = code.OfType<IdentifierNameSyntax>().Any(name => MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers(name.Identifier.ValueText)).Any(member => member is IMethodSymbol { IsStatic: false }));
         IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member)));
-        ILookup<bool, StateMember> isUnset = sorted.Where(member => !assignments.Any(assignment => Assigns(assignment, member))).ToLookup(member =>
-            ObjectMember.InitializerOf(member.Field.AssociatedSymbol ?? member.Field) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax });
+        ILookup<bool, StateMember> isUnset = sorted.Where(member => !member.IsForeign && !assignments.Any(assignment => Assigns(assignment, member))).ToLookup(member =>
+            ObjectMember.InitializerOf(member.Field.Declared) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax });
 
         // What a helper does is not looked at, for a model is kept while only the bodies of methods are edited. A set is more likely ranked by a dictionary than the other way round.
-        IEnumerable<StateMember> replaceable = isUnset[false].Where(member => callsHelper && !member.Field.IsReadOnly);
+        IEnumerable<StateMember> replaceable = isUnset[false].Where(member => callsHelper && !member.IsReadOnly);
         IEnumerable<StateMember> scores = isUnset[true].Where(member => !IsSet(member) && made.Any(IsSet));
         return [.. replaceable.Concat(scores).OrderBy(IsSet).Concat(made).Concat(isUnset[true]).Distinct()];
 
-        bool IsSet(StateMember member) => CollectionForms.IsSet(machine.Types.Classify(member.Field.Type).Form);
+        bool IsSet(StateMember member) => Rankings.IsSet(member, machine);
     }
 
     /// <summary>Whether it makes a collection without being given a comparer.</summary>

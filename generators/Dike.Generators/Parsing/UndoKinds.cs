@@ -22,14 +22,14 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
         }
 
         var kinds = new UndoKinds(machine.Types, compilation);
-        IFieldSymbol[] changing = [.. machine.State.Select(member => member.Field).Where(field => kinds.Of(field) != UndoKind.Fields)];
+        StateMember[] changing = [.. machine.State.Where(member => kinds.Of(member) != UndoKind.Fields)];
         return changing.Length > 1 && kinds.ByWhatTheyHold(changing).Any(alike => alike.Count() > 1 && MayShare(machine.Type, alike))
             ? UndoKind.Export
             : changing.Select(kinds.Of).Append(UndoKind.Fields).Min();
     }
 
     /// <summary>Whether the machine's export or import runs code of its own, apart from constructor and <c>OnRestored</c>.</summary>
-    public static bool RunsOwnCode(MachineShape machine) => !machine.Snapshots.IsEmpty || machine.State.Any(member => ObjectMember.HasAccessorBody(member.Field.AssociatedSymbol));
+    public static bool RunsOwnCode(MachineShape machine) => !machine.Snapshots.IsEmpty || machine.State.Any(member => member.Field.HasAccessorBody);
 
     /// <summary>Whether an object of exactly this type is its members and no more. Of a class of another assembly not all fields can be seen, and a transient one may hold anything.</summary>
     public static bool IsAllSeen(INamedTypeSymbol type, ObjectShape shape) =>
@@ -37,9 +37,9 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
 
     public static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic);
 
-    /// <summary>An initializer cannot name another field; a constructor or a handler can.</summary>
-    private static bool MayShare(INamedTypeSymbol machine, IEnumerable<IFieldSymbol> fields) =>
-        fields.Any(field => !field.IsReadOnly) || HasConstructor(machine);
+    /// <summary>An initializer cannot name another field; a constructor or a handler can. A compiled class does not show which of them it has.</summary>
+    private static bool MayShare(INamedTypeSymbol machine, IEnumerable<StateMember> members) =>
+        members.Any(member => !member.IsReadOnly || member.IsForeign) || HasConstructor(machine);
 
     public static bool HasConstructor(INamedTypeSymbol machine) => MachineLevels.Of(machine).Any(level => level.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared));
 
@@ -73,14 +73,14 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
     /// <summary>
     /// Fields of different classes never hold one object, for none of these classes derives from another. But arrays can be cast and lie under a memory, and behind an interface may be anything.
     /// </summary>
-    private IEnumerable<IGrouping<string, IFieldSymbol>> ByWhatTheyHold(IFieldSymbol[] fields)
+    private IEnumerable<IGrouping<string, StateMember>> ByWhatTheyHold(StateMember[] members)
     {
-        bool hasInterface = fields.Any(field => field.Type.TypeKind == TypeKind.Interface);
-        return fields.GroupBy(field => hasInterface || types.Classify(field.Type).Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory ? "" : TypeNames.ForCodec(field.Type));
+        bool hasInterface = members.Any(member => member.Field.Type.TypeKind == TypeKind.Interface);
+        return members.GroupBy(member => hasInterface || types.Classify(member.Field.Type).Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory ? "" : TypeNames.ForCodec(member.Field.Type));
     }
 
     /// <summary>A collection that only the constructor assigns has the right comparer.</summary>
-    private UndoKind Of(IFieldSymbol field) => field.IsReadOnly ? WithParts(types.Classify(field.Type)) : Of(field.Type);
+    private UndoKind Of(StateMember member) => member.IsReadOnly ? WithParts(types.Classify(member.Field.Type)) : Of(member.Field.Type);
 
     private UndoKind Of(ITypeSymbol type)
     {

@@ -24,7 +24,8 @@ internal sealed class HandlerShapes(TypeClassifier types)
 
     public ImmutableArray<HandlerShape> Find(INamedTypeSymbol machine)
     {
-        HandlerShape[] marked = [.. MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>().Select(Inspect).OfType<HandlerShape>()];
+        HandlerShape[] marked = [.. MachineLevels.MembersOf(machine).OfType<IMethodSymbol>().Select(Inspect).OfType<HandlerShape>()
+            .Where(handler => handler.Problem != HandlerProblem.NotAccessible || SymbolEqualityComparer.Default.Equals(handler.Method.ContainingAssembly, machine.ContainingAssembly))];
         var overridden = new HashSet<ISymbol>(marked.SelectMany(handler => OverriddenBy(handler.Method)), SymbolEqualityComparer.Default);
         List<HandlerShape> handlers =
         [

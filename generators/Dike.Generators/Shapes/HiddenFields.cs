@@ -1,18 +1,12 @@
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Shapes;
 
-/// <summary>
-/// Finds the fields of a class that its members do not stand for. Of another assembly the compiler imports only what a caller may use, so that is opened once more, with everything.
-/// A reference assembly has no private fields of classes left: there none is found.
-/// </summary>
+/// <summary>Finds the fields of a class that its members do not stand for. A reference assembly has no private fields of classes left: there none is found.</summary>
 internal static class HiddenFields
 {
-    private const string Backing = ">k__BackingField";
-
-    private static readonly CSharpCompilationOptions Everything = new(OutputKind.DynamicallyLinkedLibrary, metadataImportOptions: MetadataImportOptions.All);
+    public const string Backing = ">k__BackingField";
 
     /// <summary>What the first such field is called in the source; null if there is none.</summary>
     /// <param name="level">A type, or one of its base classes.</param>
@@ -20,16 +14,16 @@ internal static class HiddenFields
     /// <param name="compilation">The machine's.</param>
     public static string? Find(INamedTypeSymbol level, List<ObjectMember> members, Compilation compilation)
     {
-        INamedTypeSymbol whole = Opened(level, compilation) ?? level;
+        INamedTypeSymbol whole = WholeTypes.Of(level, compilation);
         return whole.GetMembers().OfType<IFieldSymbol>()
-            .Where(field => !field.IsStatic && !members.Exists(member => IsOf(field, member.Name)))
-            .Select(field => (Field: field, Name: SourceNameOf(field)))
+            .Where(field => !field.IsStatic && !members.Exists(member => IsOf(field, member)))
+            .Select(field => (Field: field, Name: WholeTypes.SourceNameOf(field)))
             .FirstOrDefault(hidden => !whole.GetMembers(hidden.Name).Append(hidden.Field).Any(IsNoContent)).Name;
     }
 
     /// <summary>The names of the transient properties of a type and its base classes, also of private ones, in ordinal order.</summary>
     public static IEnumerable<string> TransientsOf(INamedTypeSymbol? type, Compilation compilation) => type is not { SpecialType: SpecialType.None } ? []
-        : (Opened(type, compilation) ?? type).GetMembers().OfType<IPropertySymbol>().Where(IsNoContent).Select(member => member.Name)
+        : WholeTypes.Of(type, compilation).GetMembers().OfType<IPropertySymbol>().Where(IsNoContent).Select(member => member.Name)
             .Concat(TransientsOf(type.BaseType, compilation)).OrderBy(name => name, StringComparer.Ordinal);
 
     /// <summary>
@@ -37,7 +31,7 @@ internal static class HiddenFields
     /// so they would take for state what is not.
     /// </summary>
     public static string? FindWithTransientField(INamedTypeSymbol level, Compilation compilation) => SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, compilation.Assembly) ? null
-        : (Opened(level, compilation) ?? level).GetMembers().OfType<IFieldSymbol>().Where(field => !field.IsStatic && field.Name.EndsWith(Backing, StringComparison.Ordinal) && IsNoContent(field)).Select(SourceNameOf)
+        : WholeTypes.Of(level, compilation).GetMembers().OfType<IFieldSymbol>().Where(field => !field.IsStatic && field.Name.EndsWith(Backing, StringComparison.Ordinal) && IsNoContent(field)).Select(WholeTypes.SourceNameOf)
             .FirstOrDefault(name => level.GetMembers(name).Any(member => SymbolNames.IsSeenByBuilds(member, compilation.Assembly) && !IsNoContent(member)));
 
     /// <summary>The events of a type and its base classes that have a field.</summary>
@@ -58,7 +52,7 @@ internal static class HiddenFields
     public static string? CompiledFieldOf(ISymbol member, Compilation compilation) =>
         !member.DeclaringSyntaxReferences.IsEmpty ? null
         : !SymbolNames.HasAttribute(member.ContainingModule, KnownNames.RefSafetyRules)
-            ? Opened(member.ContainingType, compilation)?.GetMembers().OfType<IFieldSymbol>().FirstOrDefault(field => field.Name == (member is IFieldSymbol ? member.Name : "<" + member.Name + Backing))?.Name
+            ? WholeTypes.Of(member.ContainingType, compilation).GetMembers().OfType<IFieldSymbol>().FirstOrDefault(field => field.Name == (member is IFieldSymbol ? member.Name : "<" + member.Name + Backing))?.Name
         : member is IFieldSymbol ? member.Name
         : "<" + member.Name + Backing;
 
@@ -71,9 +65,8 @@ internal static class HiddenFields
         }
 
         IEnumerable<ISymbol>? members = SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, compilation.Assembly) ? []
-            : !level.DeclaringSyntaxReferences.IsEmpty ? level.GetMembers()
-            : SymbolNames.HasAttribute(level.ContainingAssembly, "System.Runtime.CompilerServices.ReferenceAssemblyAttribute") ? null
-            : Opened(level, compilation)?.GetMembers();
+            : WholeTypes.IsSeen(level) ? WholeTypes.Of(level, compilation).GetMembers()
+            : null;
         return members?.Any(member => !member.IsStatic && IsNoContent(member)) == false && OfOtherProjects(level.BaseType, compilation) is { } above ? [.. members, .. above] : null;
     }
 
@@ -81,17 +74,9 @@ internal static class HiddenFields
     public static bool IsBehind(IFieldSymbol field, ISymbol member) =>
         field.ContainingType.Name == member.ContainingType.Name && field.Name == (member is IFieldSymbol ? member.Name : "<" + member.Name + Backing);
 
-    private static INamedTypeSymbol? Opened(INamedTypeSymbol level, Compilation compilation) =>
-        level.DeclaringSyntaxReferences.IsEmpty && compilation.GetMetadataReference(level.ContainingAssembly) is PortableExecutableReference reference
-            ? (CSharpCompilation.Create(null, references: [reference], options: Everything).GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol)
-                ?.GetTypeByMetadataName(SymbolNames.MetadataNameOf(level.OriginalDefinition))
-            : null;
-
     /// <summary>The member itself, or the field behind it as C#, Visual Basic and F# name it.</summary>
-    private static bool IsOf(IFieldSymbol field, string member) => field.Name == member || field.Name == "<" + member + Backing || field.Name == "_" + member || field.Name == member + "@";
-
-    /// <summary>The compiler puts the name of a property, or of a captured parameter, between angle brackets.</summary>
-    private static string SourceNameOf(IFieldSymbol field) => field.Name.LastIndexOf('>') is > 0 and int end ? field.Name.Substring(1, end - 1) : field.Name;
+    private static bool IsOf(IFieldSymbol field, ObjectMember member) => field.Name == member.Name || field.Name == "<" + member.Name + Backing
+        || ((field.Name == "_" + member.Name || field.Name == member.Name + "@") && member.Symbol is IPropertySymbol && field.ContainingType.GetMembers("<" + member.Name + Backing).IsEmpty);
 
     private static bool IsNoContent(ISymbol member) => member is IEventSymbol || SymbolNames.HasAttribute(member, KnownNames.TransientAttribute);
 }

@@ -39,4 +39,7 @@ internal static class KnownNames
     public const string PrivateClass = "DikeState";
     public const string OnRestored = "OnRestored";
     public const string CancellationToken = "System.Threading.CancellationToken";
+
+    /// <summary>The key of the <c>AssemblyMetadata</c> attributes with a library's facts. Another format gets another number, and is then unknown rather than misread.</summary>
+    public const string Facts = "Dike.Facts.1";
 }

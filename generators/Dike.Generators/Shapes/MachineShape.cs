@@ -30,11 +30,15 @@ internal enum MachineProblem
 }
 
 /// <summary>A member of the replicated state.</summary>
-/// <param name="Name">The name of the field or property.</param>
-/// <param name="Field">The field, or the one behind the property; of the machine's own class or a base class.</param>
-/// <param name="IsProperty">Whether it is the field behind a property.</param>
+/// <param name="Field">Of the machine's own class or a base class.</param>
+/// <param name="IsForeign">Whether that stands in another project, so that no code of it may be looked at: a build would not see it.</param>
 /// <param name="Problem">Why it is not serializable; null if it is.</param>
-internal sealed record StateMember(string Name, IFieldSymbol Field, bool IsProperty, string? Problem);
+internal sealed record StateMember(LevelField Field, bool IsForeign, string? Problem)
+{
+    public string Name => Field.Name;
+
+    public bool IsReadOnly => Field.Symbol.IsReadOnly;
+}
 
 /// <summary>
 /// A class marked as state machine, as generator and analyzers understand it: identity, state members and handlers, each with what is wrong with it.
@@ -53,7 +57,13 @@ internal sealed class MachineShape
         Version = SymbolNames.NamedArgument(attribute, "Version", 1);
         MinVersion = SymbolNames.NamedArgument(attribute, "MinVersion", 1);
         Snapshots = SnapshotShape.Find(type, types);
-        State = Snapshots.IsEmpty ? FindState(type, types) : [];
+        BaseProblem = MachineLevels.FindProblem(type, types.Compilation);
+        Fields =
+        [
+            .. MachineLevels.Of(type).Concat(BaseProblem is null ? MachineLevels.ForeignOf(type) : [])
+                .SelectMany(level => WholeTypes.FieldsOf(level, types.Compilation)).OrderBy(field => field.Name, StringComparer.Ordinal),
+        ];
+        State = Snapshots.IsEmpty ? FindState() : [];
         Handlers = new HandlerShapes(types).Find(type);
     }
 
@@ -71,6 +81,12 @@ internal sealed class MachineShape
     public int Version { get; }
 
     public int MinVersion { get; }
+
+    /// <summary>Why it cannot derive from what it does; null if it can.</summary>
+    public string? BaseProblem { get; }
+
+    /// <summary>Those of all its levels, whether they are state or not, in ordinal order of names.</summary>
+    public ImmutableArray<LevelField> Fields { get; }
 
     /// <summary>In ordinal order of names; empty if the machine exports its state itself.</summary>
     public ImmutableArray<StateMember> State { get; }
@@ -93,7 +109,7 @@ internal sealed class MachineShape
     public string? TakenName { get; }
 
     /// <summary>Whether it has fields that are no members of the state.</summary>
-    public bool HasOtherFields => MachineLevels.Of(Type).SelectMany(level => level.GetMembers()).Count(member => member is IFieldSymbol { IsStatic: false }) > State.Length;
+    public bool HasOtherFields => Fields.Length > State.Length;
 
     /// <summary>Whether no partial <c>OnRestored</c> can be declared: it has or inherits an ordinary one, which is called in its place, or has something else of that name, which is a fault.</summary>
     public bool OmitsPartialOnRestored => MisusesOnRestored || (MachineLevels.OnRestoredOf(Type) is { } found && (!SymbolEqualityComparer.Default.Equals(found.ContainingType, Type)
@@ -134,7 +150,7 @@ internal sealed class MachineShape
         {
             { Snapshots.Length: > 1 } => MachineProblem.SeveralSnapshots,
             { Type.IsAbstract: true } => MachineProblem.Abstract,
-            _ when MachineLevels.FindProblem(Type) is not null => MachineProblem.HasBaseClass,
+            _ when BaseProblem is not null => MachineProblem.HasBaseClass,
             _ when HasHiddenState() => MachineProblem.HiddenState,
             _ when !HasEmptyConstructor() => MachineProblem.NoEmptyConstructor,
             _ when Type.Name == KnownNames.PrivateClass || !Type.GetMembers(KnownNames.PrivateClass).All(IsGenerated) => MachineProblem.ReservedName,
@@ -180,8 +196,7 @@ internal sealed class MachineShape
     /// <summary>A required member would have to be set by whoever makes the machine, and the runtime cannot know to what.</summary>
     private bool HasEmptyConstructor() =>
         Type.InstanceConstructors.Any(constructor => constructor.Parameters.IsEmpty)
-        && !MachineLevels.Of(Type).SelectMany(level => level.GetMembers())
-            .Any(member => member is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true });
+        && !MachineLevels.MembersOf(Type).Any(member => member is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true });
 
     private bool TakesTheName(INamedTypeSymbol other) =>
         other.Arity == 0 && !other.IsFileLocal && SymbolEqualityComparer.Default.Equals(other.ContainingAssembly, Type.ContainingAssembly) && !IsGenerated(other);
@@ -189,36 +204,27 @@ internal sealed class MachineShape
     /// <summary>Analyzers see what the generator has made for the machine, which does not take its own name.</summary>
     private static bool IsGenerated(ISymbol symbol) => SymbolNames.FindAttribute(symbol, KnownNames.GeneratedCode)?.ConstructorArguments.FirstOrDefault().Value is KnownNames.Generator;
 
-    /// <summary>The fault is the primary constructor, whatever the type of its parameter.</summary>
-    private static bool IsCapturedParameter(IFieldSymbol field) => field is { IsImplicitlyDeclared: true, AssociatedSymbol: null } && field.Name.EndsWith(">P", StringComparison.Ordinal);
-
-    private static ImmutableArray<StateMember> FindState(INamedTypeSymbol machine, TypeClassifier types)
+    /// <summary>A base class that is refused has its one diagnostic for that. So has a primary constructor, whatever the type of its parameter.</summary>
+    private ImmutableArray<StateMember> FindState()
     {
-        // The order is stable, so a member of the machine's own class comes before one of the same name in a base class.
         StateMember[] members =
         [
-            .. MachineLevels.Of(machine).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>()
-                .Where(field => !field.IsStatic && !field.IsConst && !IsTransient(field) && !IsCapturedParameter(field))
-                .Select(field => new StateMember(
-                    (field.AssociatedSymbol ?? field).Name,
-                    field,
-                    field.AssociatedSymbol is IPropertySymbol,
-                    types.FindProblem(field.Type, inState: true)))
-                .OrderBy(member => member.Name, StringComparer.Ordinal),
+            .. from field in Fields
+               let isForeign = !SymbolEqualityComparer.Default.Equals(field.Level.ContainingAssembly, Type.ContainingAssembly)
+               where !field.IsTransient && (isForeign || !field.IsCaptured)
+               select new StateMember(field, isForeign, Types.FindProblem(field.Type, inState: true)),
         ];
+
+        // The order is stable, so a member of the machine's own class comes before one of the same name in a base class.
         for (int index = 1; index < members.Length; index++)
         {
             if (members[index].Name == members[index - 1].Name)
             {
-                string owner = members[index].Field.ContainingType.Name;
+                string owner = members[index].Field.Level.Name;
                 members[index] = members[index] with { Problem = $"the base class {owner} has a member of the same name, and the state knows members by name; rename one of them" };
             }
         }
 
         return [.. members];
     }
-
-    private static bool IsTransient(IFieldSymbol field) =>
-        SymbolNames.HasAttribute(field, KnownNames.TransientAttribute)
-        || (field.AssociatedSymbol is { } property && SymbolNames.HasAttribute(property, KnownNames.TransientAttribute));
 }

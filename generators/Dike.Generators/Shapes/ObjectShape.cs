@@ -13,9 +13,12 @@ namespace Dike.Generators.Shapes;
 /// <param name="Field">The field, or the one behind the property; null in another assembly, whose next version may have another.</param>
 internal sealed record ObjectMember(ISymbol Symbol, ITypeSymbol Type, bool IsSettable, bool IsRequired, IFieldSymbol? Field)
 {
-    public string Name => Symbol.Name;
+    public string Name { get; init; } = Symbol.Name;
 
-    /// <summary>False if generated code has no other way to it than its <see cref="Field"/>.</summary>
+    /// <summary>The type that declares it, which the symbol of a private member of a compiled type does not lead to.</summary>
+    public INamedTypeSymbol Level { get; init; } = Symbol.ContainingType;
+
+    /// <summary>False if generated code has no other way to it than its <see cref="Field"/> or <see cref="ForeignField"/>.</summary>
     public bool IsReadable { get; init; } = true;
 
     /// <summary>Whether code that was written by hand stands between the member and its <see cref="Field"/>. It may throw, or store something else, or change other members.</summary>

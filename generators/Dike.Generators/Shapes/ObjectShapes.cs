@@ -61,8 +61,20 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return TypeShape.Unsupported(type, $"its member {closed.Name} cannot be read from outside, and {obstacle}");
         }
 
-        if ((FindConstruction(type, members) ?? ThroughForeignFields(type, members)) is not { } shape)
+        return WithConstruction(type, members);
+    }
+
+    private TypeShape WithConstruction(INamedTypeSymbol type, List<ObjectMember> members)
+    {
+        // A constructor that takes a private member of another project would leave its writer without a way to it.
+        ObjectMember? foreign = members.Find(member => member is { IsReadable: false, Field: null });
+        if (((foreign is null ? FindConstruction(type, members) : null) ?? ThroughForeignFields(type, members)) is not { } shape)
         {
+            if (foreign is not null)
+            {
+                return TypeShape.Unsupported(type, $"what it keeps in {foreign.Name} cannot be read from outside, and {OpenedType.Demands}");
+            }
+
             const string Lack = "it has no accessible constructor from which all members can be set, by parameters of their names or by setters";
             return ClosedTypes.FindObstacle(type) is { } reason ? TypeShape.Unsupported(type, $"{Lack}, and {reason}")
                 : !ClosedTypes.CanDoWithoutConstructor(type, members) ? TypeShape.Unsupported(type, Lack + OutOfReach(type, members))
@@ -77,14 +89,14 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
     /// <summary>A constructor is left out where it can be, unless it is the only one and takes nothing: what it checks or computes cannot be seen, and holds only for a new object.</summary>
     private ObjectShape? ThroughForeignFields(INamedTypeSymbol type, List<ObjectMember> members)
     {
-        if (members.Exists(member => member.Field is null && IsOverridden(member.Symbol, type)) || OpenedType.Of(type, members, compilation) is not { } opened)
+        if (members.Exists(member => member.Field is null && IsOverridden(member, type)) || OpenedType.Of(type, members, compilation) is not { } opened)
         {
             return null;
         }
 
         ObjectShape? constructed = FindConstruction(type, opened.Members);
         return (opened.HasOneConstructor && constructed is { Constructor.Parameters.IsEmpty: true }) || !opened.Members.TrueForAll(member => member.IsOpened)
-            ? constructed
+            ? constructed?.ConstructorMembers.Any(index => opened.Members[index] is { IsReadable: false, Field: null }) == true ? null : constructed
             : new ObjectShape(type.InstanceConstructors.FirstOrDefault() ?? compilation.ObjectType.InstanceConstructors[0], [.. opened.Members], [], [], []) { IsNeverConstructed = true };
     }
 
@@ -163,17 +175,12 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             }
 
             var own = new List<ObjectMember>();
-            if (level.GetMembers().Select(member => FindMember(member, own)).FirstOrDefault(found => found is not null) is { } problem)
+            if (FindOwn(level, own) is { } problem)
             {
                 return problem;
             }
 
-            if (HiddenFields.Find(level, own, compilation) is { } hidden)
-            {
-                return $"what it keeps in {hidden} cannot be read from outside";
-            }
-
-            if (own.Find(member => IsHidden(member.Symbol, type)) is { } covered)
+            if (own.Find(member => IsHidden(member, type) || (!member.IsReadable && members.Exists(other => other.Name == member.Name))) is { } covered)
             {
                 return $"its member {covered.Name} hides the one of its base class {level.Name}, and members are known by name; rename one of them";
             }
@@ -181,8 +188,8 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             // What is there already overrides the one here. An override without a field of its own is code in front of this one's.
             members.AddRange([.. own.Where(member => !members.Exists(other => other.Name == member.Name)).Select(member => member with
             {
-                RunsCode = member.Field is not null && (ObjectMember.HasAccessorBody(member.Symbol) || IsOverridden(member.Symbol, type)),
-                ForeignField = IsOverridden(member.Symbol, type) ? null : HiddenFields.CompiledFieldOf(member.Symbol, compilation),
+                RunsCode = member.Field is not null && (ObjectMember.HasAccessorBody(member.Symbol) || IsOverridden(member, type)),
+                ForeignField = IsOverridden(member, type) ? null : member.ForeignField ?? HiddenFields.CompiledFieldOf(member.Symbol, compilation),
                 Owner = type,
             })]);
         }
@@ -190,11 +197,19 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         return null;
     }
 
-    private static bool IsHidden(ISymbol member, INamedTypeSymbol level) =>
-        !SymbolEqualityComparer.Default.Equals(level, member.ContainingType) && (level.GetMembers(member.Name).Any(other => !other.IsOverride) || IsHidden(member, level.BaseType!));
+    /// <summary>The members that one level declares. Of those that another project keeps to itself an editor sees all and a build none, so both take them from the whole type.</summary>
+    private string? FindOwn(INamedTypeSymbol level, List<ObjectMember> own)
+    {
+        string? problem = level.GetMembers().Select(member => FindMember(member, own)).ToList().Find(found => found is not null)
+            ?? (HiddenFields.Find(level, own, compilation) is { } hidden ? $"what it keeps in {hidden} cannot be read from outside" : null);
+        return problem is null || SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, machine.ContainingAssembly) ? problem : PrivateMembers.AddTo(own, level, problem, compilation);
+    }
 
-    private static bool IsOverridden(ISymbol member, INamedTypeSymbol level) =>
-        !SymbolEqualityComparer.Default.Equals(level, member.ContainingType) && (!level.GetMembers(member.Name).IsEmpty || IsOverridden(member, level.BaseType!));
+    private static bool IsHidden(ObjectMember member, INamedTypeSymbol level) =>
+        !SymbolEqualityComparer.Default.Equals(level, member.Level) && (level.GetMembers(member.Name).Any(other => !other.IsOverride) || IsHidden(member, level.BaseType!));
+
+    private static bool IsOverridden(ObjectMember member, INamedTypeSymbol level) =>
+        !SymbolEqualityComparer.Default.Equals(level, member.Level) && (!level.GetMembers(member.Name).IsEmpty || IsOverridden(member, level.BaseType!));
 
     private string? FindMember(ISymbol member, List<ObjectMember> members)
     {

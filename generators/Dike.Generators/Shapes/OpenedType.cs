@@ -10,6 +10,9 @@ namespace Dike.Generators.Shapes;
 /// <param name="HasOneConstructor">Whether every object began in the same way.</param>
 internal sealed record OpenedType(List<ObjectMember> Members, bool HasOneConstructor)
 {
+    /// <summary>For messages, as the second half of a sentence.</summary>
+    public const string Demands = "the fields are assigned only of a type that neither has nor holds transient members or events, has no stored view beside a collection, and is not known by its static objects";
+
     /// <summary>Null if it has no part in another project, or may not be opened.</summary>
     public static OpenedType? Of(INamedTypeSymbol type, List<ObjectMember> members, Compilation compilation)
     {

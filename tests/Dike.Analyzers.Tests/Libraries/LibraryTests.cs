@@ -4,7 +4,7 @@ using Dike.Analyzers.Libraries;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Microsoft.CodeAnalysis.Emit;
+using static Dike.Analyzers.Tests.Libraries.OtherAssemblies;
 
 namespace Dike.Analyzers.Tests.Libraries;
 
@@ -173,11 +173,13 @@ public sealed class LibraryTests
             public static class Use { public static int Of<T>(T clock) where T : IClock => clock.Now(); public static T Make<T>() where T : new() => default!; }
             """)));
 
-    [Fact]
-    public Task Facts_OfWhatCallsAnAbstractMethod_SayThatItIsUnknown() => ExpectAsync(
-        "DIKE0007 A → Policy.Run → Policy.Of",
-        "[Command] public int A() => new Late().Run(); class Late : Policy { public override int Of() => Environment.TickCount; }",
-        Compiled(WithFacts(Library("public abstract class Policy { public int Run() => Of(); public abstract int Of(); }"), FactsGenerator.Always)));
+    [Theory]
+    [InlineData("new Late().Run()", "DIKE0001 A → Policy.Run → Late.Of → Environment.TickCount")]
+    [InlineData("Policy.Run(null!)", "DIKE0007 A → Policy.Run → Policy.Of")]
+    public Task Facts_OfWhatCallsAnAbstractMethod_LeadToTheOverrideOrSayThatItIsUnknown(string call, string expected) => ExpectAsync(
+        expected,
+        $"[Command] public int A() => {call};" + "class Late : Policy { public override int Of() => Environment.TickCount; }",
+        Compiled(WithFacts(Library("public abstract class Policy { public int Run() => Of(); public static int Run(Policy one) => one.Of(); public abstract int Of(); }"), FactsGenerator.Always)));
 
     [Fact]
     public Task Package_OnlyNamedLikeTheFramework_IsScreened() => ExpectAsync(
@@ -228,7 +230,7 @@ public sealed class LibraryTests
     [InlineData(FactsGenerator.Always, 1, true)]
     public void Facts_OfALargeLibraryThatHasNotAsked_AreThoseOfItsMachinesAndTheirData(string symbol, int tooMany, bool hasHelpers)
     {
-        string helpers = string.Concat(Enumerable.Range(0, FactsGenerator.MostUnasked - 3 + tooMany).Select(number => $"public static int F{number}() => 1;"));
+        string helpers = string.Concat(Enumerable.Range(0, FactsGenerator.MostUnasked - 4 + tooMany).Select(number => $"public static int F{number}() => 1;"));
         CSharpCompilation library = Library($$"""
             public static class Rules { {{helpers}} }
             public class Kept { public int G() => 1; }
@@ -305,35 +307,10 @@ public sealed class LibraryTests
                 + "public static int Size(string text) => text.Length; }"),
             path: path));
 
-    private static CSharpCompilation Library(string source) => AnalyzerRun.Compile(Verify.WithUsings(source)).WithAssemblyName("Library");
-
-    private static Compilation WithFacts(CSharpCompilation library, params string[] symbols)
-    {
-        SyntaxTree tree = library.SyntaxTrees[0];
-        CSharpGeneratorDriver.Create([new FactsGenerator().AsSourceGenerator()], parseOptions: AnalyzerRun.Parse).RunGeneratorsAndUpdateCompilation(
-            library.ReplaceSyntaxTree(tree, tree.WithRootAndOptions(tree.GetRoot(Token), AnalyzerRun.Parse.WithPreprocessorSymbols(symbols))), out Compilation result, out ImmutableArray<Diagnostic> failures, Token);
-        Assert.Empty(failures);
-        return result;
-    }
-
-    private static PortableExecutableReference Compiled(Compilation library, bool isReference = false, string? path = null)
-    {
-        using var image = new MemoryStream();
-        EmitResult result = library.Emit(image, options: new EmitOptions(metadataOnly: isReference, includePrivateMembers: !isReference), cancellationToken: Token);
-        Assert.True(result.Success, string.Join('\n', result.Diagnostics));
-        return MetadataReference.CreateFromImage(image.ToArray(), filePath: path);
-    }
-
     private static async Task ExpectAsync(string expected, string members, params MetadataReference[] libraries)
     {
         CSharpCompilation compilation = AnalyzerRun.Compile(Shop.Source(members)).AddReferences(libraries);
         Assert.DoesNotContain(compilation.GetDiagnostics(Token), one => one.Severity == DiagnosticSeverity.Error);
         AssertSays(expected, await AnalyzerRun.DiagnosticsAsync(compilation));
-    }
-
-    private static void AssertSays(string expected, ImmutableArray<Diagnostic> said)
-    {
-        string[] texts = [.. said.Select(one => $"{one.Id} {one.GetMessage(null).Split(": ", 2)[1]}")];
-        Assert.True(texts.Length == Math.Sign(expected.Length) && texts.All(text => text.StartsWith(expected, StringComparison.Ordinal)), $"Expected '{expected}', said: {string.Join('\n', texts)}");
     }
 }

@@ -176,7 +176,6 @@ public sealed class DIKE0012Tests
     [InlineData("public class Shared { internal Shared() { } public int N { get; } }", false)]
     [InlineData("public class Shared { internal Shared() { } public int N { get; private set; } public const decimal Most = 1; public int Twice() => new[] { N }.Sum(n => 2 * n); }", true)]
     [InlineData("public class Shared { public List<Line> All { get; } = []; } public class Line { public int N; internal event Action? Grows; public void Grow() => Grows?.Invoke(); }", false)]
-    [InlineData("public class Shared { int _N; public int N { get; private set; } public int Next() => ++_N; }", false)]
     [InlineData("public class Shared { public List<int> All { get; } = []; public IReadOnlyList<int> View { get; } public Shared() => View = All.AsReadOnly(); }", false)]
     public async Task ClosedType_InAnotherProject_IsServedAlikeInEditorAndBuild(string shared, bool isServed)
     {

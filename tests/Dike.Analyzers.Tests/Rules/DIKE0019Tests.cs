@@ -18,16 +18,16 @@ public sealed class DIKE0019Tests
     [InlineData("public record Shared(int Id) { private readonly List<int> lines = []; public List<int> Lines => lines; }", "lines", "Lines")]
     [InlineData("public class Base<T> { private T? kept; public void Keep(T one) => kept = one; } public class Shared : Base<int> { public int Id { get; set; } }", "kept", "Keep")]
     [InlineData("public class Shared { public int Id { get; set; } private int Count { get; set; } public void Up() => Count++; }", "Count", "Up")]
-    public async Task Class_WithPrivateState_IsRefusedOrSuspected(string types, string hidden, string? wayIn)
+    public async Task Class_WithPrivateState_IsWrittenWhereItsCodeIsCheckedAndElseRefusedOrSuspected(string types, string hidden, string? wayIn)
     {
-        AssertSays("DIKE0012", hidden, await SharedProject.DiagnosticsAsync(types, SeenAs.Source));
+        Assert.Empty(await SharedProject.DiagnosticsAsync(types, SeenAs.Source));
         AssertSays("DIKE0012", hidden, await SharedProject.DiagnosticsAsync(types, SeenAs.Assembly));
         AssertSays("DIKE0019", wayIn, await SharedProject.DiagnosticsAsync(types, SeenAs.ReferenceAssembly));
     }
 
     [Theory]
-    [InlineData("public struct Shared { public int Id; private int Count { get; set; } public void Up() => Count++; }", "Count")]
-    [InlineData("public class Shared { public int Id { get; set; } protected int Count { get; set; } }", "Count")]
+    [InlineData("public struct Shared { public int Id; [Transient] public int Seen; private int Count { get; set; } public void Up() => Count++; }", "Count")]
+    [InlineData("public class Shared { public int Id { get; set; } protected int Count { get; set; } [Transient] public int Seen; }", "Count")]
     [InlineData("public class Base { public int Id { get; set; } } public class Shared : Base { public new int Id { get; set; } }", "Id")]
     [InlineData("public class Shared { public List<int> Lines { get; } = []; [Transient] public int Seen; }", "constructor")]
     public async Task Type_WhoseLossShowsInEveryForm_IsRefused(string types, string words)

@@ -5,6 +5,9 @@ namespace Dike.Generators.Tests.Codecs;
 /// <summary>Of a type in another project a build sees neither code nor private fields.</summary>
 public sealed class OtherProjectTests
 {
+    /// <summary>The start of a library in whose build Dike has written facts.</summary>
+    private const string Checked = "[assembly: System.Reflection.AssemblyMetadata(\"Dike.Facts.1\", \"\")] public ";
+
     [Theory]
     [InlineData("class T { public T(string id) => Id = \"o-\" + id; public string Id { get; } }", "new(\"1\")", "t.Id == \"o-1\"")]
     [InlineData("class T { public T(string name) => Name = name.Trim(); public string Name { get; set; } }", "new(\"a\") { Name = \" b \" }", "t.Name == \" b \"")]
@@ -34,6 +37,32 @@ public sealed class OtherProjectTests
     [InlineData("class T { public int N { get; private set => field = value + 1; } public T Set() { N = 1; return this; } }", "new T().Set()", "t.N == 2")]
     public void Import_ClosedTypeOfAProjectThatIsWhollySeen_HasWhatWasExported(string types, string value, string holds) =>
         AssertRestored(MachineProbe.Of(Consumer.LoadWithProject(MachineOf(value, holds), "public " + types), "M"));
+
+    [Theory]
+    [InlineData("class T { readonly List<int> _lines = []; public T(string id) => Id = id; public string Id { get; } public IReadOnlyList<int> Lines => _lines; public T Add() { _lines.Add(4); return this; } }",
+        "new T(\"a\").Add()", "t is { Id: \"a\", Lines: [4] }")]
+    [InlineData("class T { readonly HashSet<string> tags = new(StringComparer.OrdinalIgnoreCase); public bool Add(string tag) => tags.Add(tag); public T With() => Add(\"a\") ? this : null!; }", "new T().With()", "!t.Add(\"A\")")]
+    [InlineData("readonly struct T { readonly long cents; public T(long cents) => this.cents = 100 * cents; public long Cents => cents; }", "new(2)", "t.Cents == 200")]
+    [InlineData("class T { int _N; public int N { get; set; } public int Up() => ++_N; public T Once() => Up() > 0 ? this : null!; }", "new T().Once()", "t.Up() == 2")]
+    [InlineData("class T(int left) { public int Take() => left--; }", "new(5)", "t.Take() == 5")]
+    [InlineData("class B<X> { X? Last { get; set; } internal int Version = 2; protected (X?, int) Swap(X next) => (Last, Version) is var old && (Last = next) != null ? old : default; } "
+        + "public class T : B<string> { public T() => Swap(\"a\"); public T(int n) : this() => Swap(\"b\" + n); public (string?, int) Peek() => Swap(\"\"); }", "new(1)", "t.Peek() == (\"b1\", 2)")]
+    public void Import_TypeOfAProjectWithDikeHasPrivateFields_HasWhatWasExported(string types, string value, string holds)
+    {
+        MachineProbe probe = MachineProbe.Of(Consumer.LoadWithProjectAsEdited(MachineOf(value, holds), Checked + types), "M");
+        probe.Register();
+
+        AssertRestored(probe);
+    }
+
+    [Theory]
+    [InlineData("public class T { int n; public int Next() => n++; }")]
+    [InlineData(Checked + "class T { int? _hashCode; public override int GetHashCode() => _hashCode ??= 1; }")]
+    [InlineData(Checked + "class T { readonly List<int> all = []; readonly IReadOnlyList<int> view; public T() => view = all; public int Size => view.Count; }")]
+    [InlineData(Checked + "class T { int n; [Transient] int twice; public int Next() => twice = 2 * n++; }")]
+    [InlineData(Checked + "class B { int n; public int Up() => n++; } public class T : B { int n; public int Down() => n--; }")]
+    public void Contract_PrivateFieldsOfAProjectMayNotBeAllThereIs_IsAStub(string library) =>
+        Assert.NotNull(MachineProbe.Of(Consumer.LoadWithProject(MachineOf("new()", "true"), library), "M").Contract.Fault);
 
     /// <summary>With a second constructor one of them would stand for both, and nobody would be told. A member that reads as its type's default has a warning.</summary>
     [Theory]

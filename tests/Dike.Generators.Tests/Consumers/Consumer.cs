@@ -131,11 +131,21 @@ internal sealed class Consumer
     }
 
     /// <summary>The same against the library's whole assembly, as a build has it for a project reference.</summary>
-    public static Assembly LoadWithProject(string source, string library, string contracts = "")
+    public static Assembly LoadWithProject(string source, string library, string contracts = "", string? later = null)
+    {
+        using MemoryStream reference = Emit(Compile(library).WithAssemblyName("Library"));
+        Consumer project = Run(Driver().AddAdditionalTexts([new ContractFile(contracts)]), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)));
+        return Load(Compile(later ?? library).WithAssemblyName("Library"), project._output);
+    }
+
+    /// <summary>The same, after it was made sure that an editor, which has the library's source, generates the same.</summary>
+    public static Assembly LoadWithProjectAsEdited(string source, string library)
     {
         CSharpCompilation other = Compile(library).WithAssemblyName("Library");
         using MemoryStream reference = Emit(other);
-        return Load(other, Run(Driver().AddAdditionalTexts([new ContractFile(contracts)]), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)))._output);
+        Consumer built = Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)));
+        Assert.Equal(built.SingleFile(), Run(Driver(), Compile(source).AddReferences(other.ToMetadataReference())).SingleFile());
+        return Load(other, built._output);
     }
 
     /// <summary>A project that has a library under these aliases.</summary>

@@ -1,0 +1,87 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Dike.Generators.Shapes;
+
+/// <summary>A field of a class or struct, of whichever project.</summary>
+/// <param name="Name">What it, or the property in front of it, is called in the source.</param>
+/// <param name="Symbol">Of a compiled type it belongs to another compilation, and is equal to nothing of the machine's.</param>
+/// <param name="Declared">That property, or else the field; likewise.</param>
+/// <param name="Type">Its type, in the machine's compilation.</param>
+/// <param name="Level">The type that declares it, likewise.</param>
+internal sealed record LevelField(string Name, IFieldSymbol Symbol, ISymbol Declared, ITypeSymbol Type, INamedTypeSymbol Level)
+{
+    public bool IsTransient => SymbolNames.HasAttribute(Symbol, KnownNames.TransientAttribute) || SymbolNames.HasAttribute(Declared, KnownNames.TransientAttribute);
+
+    /// <summary>Whether it keeps a parameter of a primary constructor.</summary>
+    public bool IsCaptured => !Symbol.CanBeReferencedByName && Symbol.Name.EndsWith(">P", StringComparison.Ordinal);
+
+    /// <summary>Whether code that was written by hand stands in front of it. An editor sees that in the source, a build by an attribute.</summary>
+    public bool HasAccessorBody => Declared is IPropertySymbol { DeclaringSyntaxReferences.IsEmpty: true } compiled
+        ? new[] { compiled.GetMethod, compiled.SetMethod }.Any(accessor => accessor is not null && !SymbolNames.HasAttribute(accessor, KnownNames.CompilerGenerated))
+        : ObjectMember.HasAccessorBody(Declared);
+}
+
+/// <summary>Of another assembly the compiler imports only what a caller may use, so that is opened once more, with everything.</summary>
+internal static class WholeTypes
+{
+    private static readonly CSharpCompilationOptions Everything = new(OutputKind.DynamicallyLinkedLibrary, metadataImportOptions: MetadataImportOptions.All);
+
+    /// <summary>The type with all its members: itself if it has a source, and otherwise its definition in another compilation, where the types of other assemblies are mere names.</summary>
+    public static INamedTypeSymbol Of(INamedTypeSymbol level, Compilation compilation) => Open(level, compilation, hasOthers: false);
+
+    /// <summary>False for a type of a reference assembly, which has no private fields of classes left.</summary>
+    public static bool IsSeen(INamedTypeSymbol level) =>
+        !level.DeclaringSyntaxReferences.IsEmpty || !SymbolNames.HasAttribute(level.ContainingAssembly, "System.Runtime.CompilerServices.ReferenceAssemblyAttribute");
+
+    /// <summary>The instance fields that a type declares itself. Those of events are not among them.</summary>
+    public static IEnumerable<LevelField> FieldsOf(INamedTypeSymbol level, Compilation compilation)
+    {
+        INamedTypeSymbol whole = Open(level, compilation, hasOthers: true);
+        return from field in whole.GetMembers().OfType<IFieldSymbol>()
+               where !field.IsStatic
+               let name = field.AssociatedSymbol?.Name ?? SourceNameOf(field)
+               let property = field.AssociatedSymbol ?? (name == field.Name ? null : whole.GetMembers(name).FirstOrDefault(member => member is IPropertySymbol && field.Name.EndsWith(HiddenFields.Backing, StringComparison.Ordinal)))
+               select new LevelField(name, field, property ?? field, ReferenceEquals(whole, level) ? field.Type : Bring(field.Type, level, compilation), level);
+    }
+
+    /// <summary>The compiler puts the name of a property, or of a captured parameter, between angle brackets.</summary>
+    public static string SourceNameOf(IFieldSymbol field) => field.Name.LastIndexOf('>') is > 0 and int end ? field.Name.Substring(1, end - 1) : field.Name;
+
+    private static INamedTypeSymbol Open(INamedTypeSymbol level, Compilation compilation, bool hasOthers) =>
+        (level.DeclaringSyntaxReferences.IsEmpty && level.ContainingAssembly is { } assembly && compilation.GetMetadataReference(assembly) is PortableExecutableReference reference
+            ? (CSharpCompilation.Create(null, references: hasOthers ? compilation.References : [reference], options: Everything).GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol)
+                ?.GetTypeByMetadataName(SymbolNames.MetadataNameOf(level.OriginalDefinition))
+            : null) ?? level;
+
+    /// <summary>A type of the other compilation as the machine's has it, with the type arguments of <paramref name="level"/>. One that the machine's project does not reference is an error there, too.</summary>
+    private static ITypeSymbol Bring(ITypeSymbol type, INamedTypeSymbol level, Compilation compilation)
+    {
+        ITypeSymbol brought = type switch
+        {
+            IArrayTypeSymbol array => compilation.CreateArrayTypeSymbol(Bring(array.ElementType, level, compilation), array.Rank, array.ElementNullableAnnotation),
+            ITypeParameterSymbol parameter => ArgumentFor(parameter, level),
+            INamedTypeSymbol named => BringNamed(named, level, compilation),
+            _ => compilation.CreateErrorTypeSymbol(null, type.ToDisplayString(), 0),
+        };
+        return type is ITypeParameterSymbol { NullableAnnotation: not NullableAnnotation.Annotated } || brought.IsValueType ? brought : brought.WithNullableAnnotation(type.NullableAnnotation);
+    }
+
+    private static ITypeSymbol ArgumentFor(ITypeParameterSymbol parameter, INamedTypeSymbol level) =>
+        SymbolNames.MetadataNameOf(parameter.ContainingType) == SymbolNames.MetadataNameOf(level) ? level.TypeArguments[parameter.Ordinal] : ArgumentFor(parameter, level.ContainingType);
+
+    private static INamedTypeSymbol BringNamed(INamedTypeSymbol type, INamedTypeSymbol level, Compilation compilation)
+    {
+        INamedTypeSymbol? found = type.ContainingType is { } outer
+            ? BringNamed(outer, level, compilation).GetTypeMembers(type.Name, type.Arity).FirstOrDefault()
+            : compilation.SourceModule.ReferencedAssemblySymbols.FirstOrDefault(assembly => assembly.Identity.Equals(type.ContainingAssembly?.Identity))?.GetTypeByMetadataName(SymbolNames.MetadataNameOf(type));
+        if (found is null || type.Arity == 0)
+        {
+            return found ?? compilation.CreateErrorTypeSymbol(null, type.Name, 0);
+        }
+
+        ITypeSymbol[] arguments = [.. type.TypeArguments.Select(argument => Bring(argument, level, compilation))];
+        found = found.Construct([.. arguments], [.. arguments.Select(argument => argument.NullableAnnotation)]);
+        return type.IsTupleType ? compilation.CreateTupleTypeSymbol(found, [.. type.TupleElements.Select(element => element.IsExplicitlyNamedTupleElement ? element.Name : null)]) : found;
+    }
+}

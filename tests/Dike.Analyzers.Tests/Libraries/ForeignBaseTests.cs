@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using static Dike.Analyzers.Tests.Libraries.OtherAssemblies;
+
+namespace Dike.Analyzers.Tests.Libraries;
+
+/// <summary>A machine whose base class stands in another project, as an editor sees that and as a build does.</summary>
+public sealed class ForeignBaseTests
+{
+    private const string Template = """
+        public abstract class B
+        {
+            private int calls;
+            protected B() => OnStart();
+            [Command] public Reply Close() { calls++; Finish(); return Reply.Done.Then(_ => Tell()); }
+            [Query] public int Size() => calls + Count();
+            protected int Half() => Count() / 2;
+            protected int Next() => calls++;
+            protected virtual void OnStart() { }
+            protected virtual void OnClose() { }
+            protected virtual void Tell() { }
+            protected virtual int Count() => 0;
+            private void Finish() => OnClose();
+        }
+        """;
+
+    private const string Aggregate = """
+        public interface IState { void Apply(int change); int Peek(); }
+        public abstract class B<T> where T : IState, new()
+        {
+            private readonly T state = new();
+            [Command] public void Raise(int change) => state.Apply(change);
+            [Query] public int Peek() => state.Peek() + new T().Peek();
+        }
+        """;
+
+    [Theory]
+    [InlineData("protected override void OnClose() => n++; protected override int Count() => n; [Query] public int A() => Half();", "")]
+    [InlineData("protected override void Tell() => Console.WriteLine(); [Command] public int A() => Half();", "")]
+    [InlineData("protected override void OnClose() => n = Environment.TickCount;", "DIKE0001 B.Close → OnClose → Environment.TickCount")]
+    [InlineData("protected override void OnStart() => n = Environment.TickCount;", "DIKE0001 new M() → new B() → OnStart → Environment.TickCount")]
+    [InlineData("protected override int Count() => n++;", "DIKE0052 B.Size → Count → n")]
+    [InlineData("[Query] public int A() => Next();", "DIKE0052 A → B.Next → B.calls")]
+    public Task Override_IsJudgedAsAPartOfWhatRunsIt(string members, string expected) => ExpectAsync(expected, Template, $"[StateMachine] public partial class M : B {{ public int n; {members} }}");
+
+    [Theory]
+    [InlineData("N += change", "N", "")]
+    [InlineData("N = Environment.TickCount", "N", "DIKE0001 B.Raise → S.Apply → Environment.TickCount")]
+    [InlineData("N += change", "N++", "DIKE0052 B.Peek → S.Peek → S.N")]
+    public Task TypeArgument_IsJudgedAsAPartOfWhatRunsIt(string apply, string peek, string expected) => ExpectAsync(
+        expected, Aggregate, $"public sealed class S : IState {{ public int N; public void Apply(int change) => {apply}; public int Peek() => {peek}; }} [StateMachine] public partial class M : B<S>;");
+
+    [Theory]
+    [InlineData("class B { protected void Raise(int n) => Apply(n); protected abstract void Apply(int n); }", "protected override void Apply(int n) { } [Command] public void A() => Raise(1);", "")]
+    [InlineData("class B { protected void Raise(int n) => Apply(n); protected abstract void Apply(int n); }", "protected override void Apply(int n) => Guid.NewGuid(); [Command] public void A() => Raise(1);",
+        "DIKE0003 A → B.Raise → Apply")]
+    [InlineData("class B : A { protected override int Now() => Environment.TickCount; } public abstract class A { [Command] public int F() => Now(); protected abstract int Now(); }", "", "DIKE0001 A.F → B.Now")]
+    [InlineData("class B { private readonly int born = Environment.TickCount; }", "", "DIKE0001 new M() → new B()")]
+    [InlineData("class B { [Transient] private int born; protected void OnRestored() => born = Environment.TickCount; }", "", "DIKE0001 B.OnRestored")]
+    [InlineData("class B {\n#pragma warning disable DIKE0001\n[Command] public int F() => Environment.TickCount; }", "", "")]
+    [InlineData("class B { [Command] internal void F() { } }", "", "DIKE0014 its base class B has the handler F, which cannot be called")]
+    [InlineData("class B { [Command] protected void F() { } }", "", "DIKE0014 its base class B has the handler F, which cannot be called")]
+    [InlineData("class B { private void OnRestored() { } }", "", "DIKE0014 its base class B has an OnRestored that cannot be called")]
+    [InlineData("class B { private event Action? Changed; private Task? task; }", "", "DIKE0014 its base class B has the event Changed")]
+    [InlineData("class B { private Task? task; }", "", "DIKE0012 System.Threading.Tasks.Task? is not serializable")]
+    [InlineData("class B { private Row? row; private sealed record Row(int N); }", "", "DIKE0012 B.Row? is not serializable")]
+    [InlineData("class B { private int n; }", "private int n;", "DIKE0012 the base class B has a member of the same name")]
+    [InlineData("class B { public required int N; }", "", "DIKE0014 it has no constructor without parameters, or has required members")]
+    [InlineData("class B { private DateTime at; [Command(Proven = true)] public void F() { } }", "", "DIKE0061 the machine has a base class in another project")]
+    public Task BaseClass_HasOneDiagnosticForAFault(string level, string members, string expected) =>
+        ExpectAsync(expected, "public abstract " + level, $"[StateMachine] public partial class M : B {{ {members} }}");
+
+    [Theory]
+    [InlineData("private int n;", "0", "n")]
+    [InlineData("protected int N { get; set; }", "0", "N")]
+    [InlineData("protected int N { get; set; } private int n;", "N", "n")]
+    [InlineData("protected int N;", "N", "")]
+    [InlineData("private int n; protected int Save() => n;", "Save()", "")]
+    [InlineData("[Transient] private int n; private readonly int limit = 3;", "0", "")]
+    public async Task OwnExport_LeavesOutAFieldOfTheBaseClass_IsReported(string members, string export, string lost) => Assert.All(
+        await DiagnosticsAsync($"public abstract class B {{ {members} }}", $"[StateMachine] public partial class M : B, ISnapshotState<int> {{ public int Export() => {export}; public void Import(int snapshot) {{ }} }}"),
+        said => Assert.Equal(lost, string.Concat(said.Select(one => one.Id == "DIKE0015" ? one.GetMessage(null).Split('\'')[1] : one.Id))));
+
+    [Fact]
+    public async Task Fault_InAnOverrideBesideTheMachine_StandsThere() => Assert.All(
+        await DiagnosticsAsync(Template, "[StateMachine] public partial class M : B { protected override void OnClose() => Guid.NewGuid(); }"),
+        said => Assert.Equal("Guid.NewGuid()", Assert.Single(said).Location.SourceTree!.ToString().Substring(said[0].Location.SourceSpan.Start, said[0].Location.SourceSpan.Length)));
+
+    [Fact]
+    public async Task BaseClass_InAReferenceAssembly_IsRefused() => AssertSays(
+        "DIKE0014 its base class B is in a reference assembly",
+        await AnalyzerRun.DiagnosticsAsync(Project("[StateMachine] public partial class M : B;", Compiled(WithFacts(Library(Template), FactsGenerator.Always), isReference: true))));
+
+    [Fact]
+    public async Task InheritedHandler_WithoutFacts_MayRunEachOverride() => AssertSays("DIKE0003 B.F → G", await AnalyzerRun.DiagnosticsAsync(Project(
+        "[StateMachine] public partial class M : B { protected override void G() => Guid.NewGuid(); }",
+        Compiled(Library("public abstract class B { [Command] public void F() => G(); protected abstract void G(); }")))));
+
+    [Fact]
+    public Task Override_ThatAClassOfDotNetRunsBehindTheLibrary_IsFollowed() => ExpectAsync(
+        "DIKE0003 A → Items.InsertItem",
+        "public abstract class B : System.Collections.ObjectModel.Collection<int> { public void Put() => Add(1); }",
+        "class Items : B { protected override void InsertItem(int index, int item) => Guid.NewGuid(); } [StateMachine] public partial class M { [Command] public void A() => new Items().Put(); }");
+
+    [Fact]
+    public async Task GenericBaseClass_WithoutHeirsInItsProject_IsQuiet() => Assert.Empty(await AnalyzerRun.DiagnosticsAsync(Library(Aggregate)));
+
+    private static CSharpCompilation Project(string source, MetadataReference library) => AnalyzerRun.Compile(Verify.WithUsings(source)).AddReferences(library);
+
+    private static async Task<ImmutableArray<Diagnostic>[]> DiagnosticsAsync(string library, string source)
+    {
+        CSharpCompilation[] projects = [Project(source, Library(library).ToMetadataReference()), Project(source, Compiled(WithFacts(Library(library), FactsGenerator.Unasked)))];
+        Assert.DoesNotContain(projects[1].GetDiagnostics(TestContext.Current.CancellationToken), one => one.Severity == DiagnosticSeverity.Error);
+        return await Task.WhenAll(projects.Select(project => AnalyzerRun.DiagnosticsAsync(project)));
+    }
+
+    private static async Task ExpectAsync(string expected, string library, string source) => Assert.All(await DiagnosticsAsync(library, source), said => AssertSays(expected, said));
+}
