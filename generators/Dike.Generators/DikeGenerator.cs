@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Compatibility;
 using Dike.Generators.Emitting;
 using Dike.Generators.Models;
@@ -46,8 +47,12 @@ public sealed class DikeGenerator : IIncrementalGenerator
         IncrementalValuesProvider<MachineModel> recorded = machines.Combine(contracts.Combine(displaced))
             .Select(static (all, _) => RecordedIds.Apply(all.Right.Right.Contains(all.Left.Type) ? MachineParser.StepAside(all.Left) : all.Left, all.Right.Left))
             .WithTrackingName(RecordedStep);
-        IncrementalValuesProvider<FileModel> files = recorded.Collect().SelectMany(static (all, _) => FileModel.Of(all)).WithTrackingName(FilesStep);
+        IncrementalValueProvider<ImmutableArray<MachineModel>> together = recorded.Collect();
+        IncrementalValuesProvider<FileModel> files = together.SelectMany(static (all, _) => FileModel.Of(all)).WithTrackingName(FilesStep);
         context.RegisterSourceOutput(files.Select(BeginText), static (output, file) => output.AddSource(file.HintName, file.Text.Value));
+        context.RegisterSourceOutput(
+            together.SelectMany(static (all, _) => all.Where(machine => machine.NeedsRegistrationStub).Take(1)),
+            static (output, _) => output.AddSource(RegistrationEmitter.HintName, RegistrationEmitter.Emit()));
     }
 
     /// <summary>

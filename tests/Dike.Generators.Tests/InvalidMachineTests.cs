@@ -141,6 +141,19 @@ public sealed class InvalidMachineTests
         Assert.DoesNotContain(consumer.Problems, diagnostic => diagnostic.Location.SourceTree?.FilePath.EndsWith(".g.cs", StringComparison.Ordinal) == true);
     }
 
+    [Theory]
+    [InlineData("[StateMachine] public sealed class M; [StateMachine] public class Other;", true)]
+    [InlineData("[StateMachine] public partial struct M;", true)]
+    [InlineData("[StateMachine] public partial class Other; public class M;", false)]
+    public void Generate_ClassWithoutAGeneratedPartIsRegistered_CompilesOnlyIfItHasADiagnosticOfItsOwn(string source, bool compiles)
+    {
+        CSharpCompilation host = Consumer
+            .Compile(source, "namespace App; static class Host { static void Add(Dike.Node.DikeBuilder dike) => dike.AddStateMachine<M>(_ => { }).Configure(options => options.StateMachines.Add<M>()); }")
+            .AddReferences(MetadataReference.CreateFromFile(typeof(Node.DikeBuilder).Assembly.Location));
+
+        Assert.Equal(compiles ? [] : ["CS0311"], Consumer.Generated(host).GetDiagnostics(TestContext.Current.CancellationToken).Where(said => said.Severity >= DiagnosticSeverity.Warning).Select(said => said.Id).Distinct());
+    }
+
     private static MachineShape MachineOf(string source)
     {
         CSharpCompilation compilation = Consumer.Compile(source);

@@ -120,6 +120,9 @@ internal sealed record MachineModel(
     /// <inheritdoc cref="Shapes.MachineShape.OmitsPartialOnRestored"/>
     public bool OmitsPartialOnRestored { get; init; }
 
+    /// <summary>Whether it has no generated part, in a project that may register it with a node.</summary>
+    public bool NeedsRegistrationStub { get; init; }
+
     /// <summary>Null unless the fields of a class of another project are a part of the state.</summary>
     public ForeignBaseModel? ForeignBase { get; init; }
 

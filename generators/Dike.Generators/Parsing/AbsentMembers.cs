@@ -35,9 +35,12 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
             : member.Initializer is null ? PlainValues.Default : PlainValues.Unknown(member.Initializer);
         return made is null ? null
             : shape.IsMadeOfNothing ? ContractPart.Initial
-            : PlainValues.IsUnknown(made) ? null
+            : PlainValues.IsUnknown(made) ? IsLeftAsInitialized(out EqualsValueClauseSyntax? initializer) ? new ComputedValues(types.Compilation).Of(initializer!) : null
             : parameter is not null ? made == values.Final(values.OfOmitted(parameter)!) ? DefaultValues.Of(parameter) : made
             : member.IsRequired || (made == PlainValues.Default && TypeNames.ExcludesNull(member.Type)) ? null : made;
+
+        bool IsLeftAsInitialized(out EqualsValueClauseSyntax? initializer) => (initializer = member.Initializer as EqualsValueClauseSyntax) is not null
+            && member is { IsRequired: false, Field: not null } && parameter is null && made == Unknown(initializer.Value, [], _ => "");
     }
 
     /// <summary>A hidden one beside others, by which commands make their objects: it is empty, as mappers for databases want one, or is where those end.</summary>

@@ -59,7 +59,7 @@ internal sealed class ContractLines
             foreach (CodecPart part in codec.Form == TypeForm.Enum ? codec.Names : codec.Parts)
             {
                 string type = codec.Form == TypeForm.Enum ? ContractDiff.EnumValue : Spell(part.Codec);
-                yield return ContractLine.OfMember(name, NameOf(codec), new ContractPart(part.Member.TrimStart('@'), part.Id, type, part.IsAppended ? WithoutType(part.Absent!) : null));
+                yield return ContractLine.OfMember(name, NameOf(codec), new ContractPart(part.Member.TrimStart('@'), part.Id, type, !part.IsAppended ? null : ComputedValues.Are(part.Absent!) ? ContractPart.Initial : WithoutType(part.Absent!)));
             }
         }
     }

@@ -60,6 +60,7 @@ internal static class MachineParser
             valid)
         {
             OmitsPartialOnRestored = machine.OmitsPartialOnRestored,
+            NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,
             ForeignBase = valid && snapshot is null ? ForeignBaseOf(machine, book) : null,
             NeedsTrialImport = isTried,
             ExportMayVary = isTried && TrialImports.MayVary(machine),

@@ -3,6 +3,7 @@ namespace Dike.Generators.Shapes;
 /// <summary>The metadata names of what generator and analyzers look for. The one place where a renamed contract type is followed.</summary>
 internal static class KnownNames
 {
+    public const string Builder = "Dike.Node.DikeBuilder";
     public const string StateMachineAttribute = "Dike.StateMachineAttribute";
     public const string CommandAttribute = "Dike.CommandAttribute";
     public const string QueryAttribute = "Dike.QueryAttribute";

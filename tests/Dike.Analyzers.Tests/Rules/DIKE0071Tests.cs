@@ -14,6 +14,7 @@ public sealed class DIKE0071Tests
     [InlineData("class T { public Guid A = Ids.Next(); «public Guid Z = Ids.Next();» }", "new T() → T.Z → Ids.Next → Guid.NewGuid")]
     [InlineData("class T { public DateTime A; «public DateTime Z;» public T() { var now = DateTime.UtcNow; A = now; «Z = now;» } }", "new T() → DateTime.UtcNow")]
     [InlineData("class T { public Guid A = Guid.NewGuid(); «public Guid Z; public T() => Z = A;» }", "new T() → T.A → Guid.NewGuid")]
+    [InlineData("record T(int A) { «public Guid Z { get; init; } = Ids.Next();» }", "new T() → T.Z → Ids.Next")]
     [InlineData("class T : B<int> { public T() : base(1) { } } public class B<V> { public int A; «public Guid Z = Ids.Next();» protected B(int a) => A = a; }", "Ids.Next")]
     public async Task AppendedMember_IsMadeByChance_IsAnErrorThatRecordingDoesNotEnd(string type, string path)
     {
@@ -26,6 +27,7 @@ public sealed class DIKE0071Tests
 
     [Theory]
     [InlineData("class T { public Guid A = Guid.NewGuid(); «public TimeSpan Z = TimeSpan.FromSeconds(1);» }")]
+    [InlineData("record T(int A) { public Guid B = Ids.Next(); «public Version Z = new(1, 2);» }")]
     [InlineData("class T { public Guid A; «public int Z;» public T() { A = Ids.Next(); «Z = 1;» } }")]
     [InlineData("class T { public Guid A; «public int Z;» public T() { A = Guid.NewGuid(); «Z = 1;» } }")]
     [InlineData("class T { public T(Guid? a«, int[]? z = null») { A = a ?? Guid.NewGuid(); «Z = z ?? [];» } public Guid? A { get; } «public int[] Z { get; }» }")]

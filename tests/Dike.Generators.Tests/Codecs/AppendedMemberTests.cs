@@ -84,14 +84,36 @@ public sealed class AppendedMemberTests
     public void Import_MemberWithAPlainInitializerWasAppended_HasThatValue(string member, string pattern) => AssertAppended($"record T(int Z) {{ {Check} «public {member}» }}", "A: " + pattern);
 
     [Theory]
+    [InlineData("Options A { get; init; } = new();", "{ Tries: 3 }")]
+    [InlineData("Options A = new() { Tries = 5, Names = [\"a\", null] };", "{ Tries: 5, Names: [\"a\", null] }")]
+    [InlineData("Money A = new(Unit: DayOfWeek.Friday, Amount: -1);", "{ Amount: -1, Unit: DayOfWeek.Friday }")]
+    [InlineData("Money? A = Money.Zero.Plus(2);", "{ Amount: 2, Unit: null }")]
+    [InlineData("int A = Letter; const char Letter = 'a';", "97")]
+    [InlineData("DayOfWeek A = Mine.Monday; public static class Mine { public static readonly DayOfWeek Monday = DayOfWeek.Friday; }", "DayOfWeek.Friday")]
+    [InlineData("Money A = 7;", "{ Amount: 7 }")]
+    [InlineData("ImmutableDictionary<string, int> A = ImmutableDictionary<string, int>.Empty;", "{ Count: 0 }")]
+    [InlineData("ImmutableArray<long> A = ImmutableArray.Create<long>(1, 2, 3, 4, 5);", "[1, .., 5]")]
+    [InlineData("IReadOnlyList<byte> A = new List<byte> { 1, 2 };", "[1, 2]")]
+    [InlineData("int[][] A = { new int[3] };", "[[0, 0, 0]]")]
+    [InlineData("(long, string?) A = (1, null);", "(1, null)")]
+    [InlineData("TimeSpan A = TimeSpan.FromMinutes(1.5);", "{ TotalSeconds: 90 }")]
+    public void Import_MemberWithAComputedInitializerWasAppended_HasWhatThatGives(string member, string pattern) => AssertAppended(
+        $"record T(int Z) {{ {Check} «public {member}» }} public sealed class Options {{ public int Tries = 3; public List<string?> Names = []; }} "
+        + "public record struct Money(decimal Amount, DayOfWeek? Unit = null) { public static Money Zero => default; public Money Plus(int n) => new(Amount + n); public static implicit operator Money(long n) => new(n); }",
+        "A: " + pattern);
+
+    [Fact]
+    public void Import_DictionaryWithAComparerWasAppended_HasThat() => AssertAppended(
+        "class T(int z) { public int Z = z; «public Dictionary<string, int> A { get; } = new(StringComparer.OrdinalIgnoreCase) { [\"a\"] = 1 }; public int Found => A[\"A\"];» }", "Found: 1");
+
+    [Theory]
     [InlineData("class T(int z«, int? a = null») { public int Z = z; «public int? A = a ?? 2 * z;» }")]
     [InlineData("class T { public T(int z«, int? a = null») { Z = z; «A = a ?? Z;» } " + Settable + " «public int? A;» }")]
     [InlineData("class T(int z) { public int Z = z; «public int A = z;» }")]
-    [InlineData("class T(int z) { public int Z = z; «public List<int> A = [1];» }")]
+    [InlineData("class T(int z) { public int Z = z; «public List<int> A = Usual(); static List<int> Usual() => [1];» }")]
+    [InlineData("class T(int z) { public int Z = z; «public List<int> A = new(z);» }")]
+    [InlineData("class T { public T(int z) => Z = z; public T(long z) { Z = (int)z; «A = [2];» } " + Settable + " «public List<int> A = [1];» }")]
     [InlineData("class T(int z) { public int Z = z; «public string A = null!;» }")]
-    [InlineData("class T(int z) { public int Z = z; «public DayOfWeek A = Mine.Monday;» } public static class Mine { public static readonly DayOfWeek Monday = DayOfWeek.Friday; }")]
-    [InlineData("class T(int z) { public int Z = z; «public int A = Letter; const char Letter = 'a';» }")]
-    [InlineData("class T(int z) { public int Z = z; «public TimeSpan A = TimeSpan.FromSeconds(0.5);» }")]
     [InlineData("class T { public T(int z«, int a = 0») { " + Guard + " «A = a > 0 ? a : 9;» } " + Settable + " «public int A;» }")]
     [InlineData("class T { public T(int z«, int a = 0») { " + Guard + " «if (a == 0) a = z; A = a;» } " + Settable + " «public int A;» }")]
     [InlineData("class T { public T(int z«, int a = 3») { " + Guard + " «if (a > 5) A = a;» } " + Settable + " «public int A;» }")]
