@@ -13,7 +13,10 @@ namespace Dike.CodeFixes;
 public sealed class DIKE0002Fix() : ContextFixProvider(DIKE0002_RandomnessInHandler.Id, "Use context.Random")
 {
     private protected override string? Replacement(ISymbol member, IOperation use) =>
-        member.ContainingType.Is("System.Random") && use.Arguments().IsEmpty && use.Syntax is not ImplicitObjectCreationExpressionSyntax && IsServed(use) ? "Random" : null;
+        member.ContainingType.Is("System.Random") && use.Arguments().IsEmpty && use.Syntax is not ImplicitObjectCreationExpressionSyntax && IsServed(use) ? "Random"
+        : member is { Name: "GetInt32", ContainingType.Name: "RandomNumberGenerator" } && use.Syntax is InvocationExpressionSyntax { ArgumentList: var bounds }
+            && !bounds.DescendantNodes().Any(part => part is NameColonSyntax or InvocationExpressionSyntax) ? "Random.Next" + bounds
+        : null;
 
     private static bool IsServed(IOperation generator) => generator.Parent switch
     {

@@ -1,5 +1,6 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.State;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -80,6 +81,17 @@ internal static class ConstructorSteps
             }
         }
     }
+
+    /// <summary>
+    /// Whether it is a member whose initial value nobody sees, as in <c>new Entry { At = context.Time }</c> of an <c>At</c> that begins as <c>DateTime.UtcNow</c>: its initializer only asks .NET for a
+    /// value, and no code runs that could read it before it is replaced.
+    /// </summary>
+    public static bool IsReplaced(ISymbol member, IObjectOrCollectionInitializerOperation given, DeterminismEngine engine) =>
+        member is IFieldSymbol or IPropertySymbol && member is { IsStatic: false, ContainingType.BaseType.SpecialType: SpecialType.System_Object or SpecialType.System_ValueType }
+        && given.Initializers.Any(entry => entry is ISimpleAssignmentOperation set && member.IsSame(set.Target.Symbol()?.OriginalDefinition))
+        && given.Initializers.All(entry => entry is ISimpleAssignmentOperation set && set.Target.Symbol() is { } target && target.IsStored() && !ObjectMember.HasAccessorBody(target))
+        && member.ContainingType.InstanceConstructors.All(constructor => constructor.IsImplicitlyDeclared || ObjectShapes.IsPrimary(constructor))
+        && engine.BodyOf(member).OfType<ISymbolInitializerOperation>().FirstOrDefault()?.Value.Unconverted().Symbol() is { IsStatic: true, Name: "UtcNow" or "Now" or "NewGuid" or "CreateVersion7" } source && source.IsOfFramework();
 
     /// <summary>The copy constructor of a record copies fields instead of initializing them.</summary>
     public static bool IsCopyConstructor(IMethodSymbol constructor) =>

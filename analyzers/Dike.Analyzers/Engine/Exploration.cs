@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Engine;
 
@@ -14,12 +15,14 @@ internal sealed class Exploration
     /// <param name="follows">Whether a link is taken.</param>
     public Exploration(DeterminismEngine engine, Callee root, CheckOptions options, Func<Link, bool> follows)
     {
-        HashSet<(Callee, bool)> seen = [];
+        HashSet<(Callee, bool, IOperation?)> seen = [];
         (Queue<Visit> certain, Queue<Visit> doubtful) = (new([new Visit(root)]), new());
         while (certain.Count + doubtful.Count > 0)
         {
             Visit visit = (certain.Count > 0 ? certain : doubtful).Dequeue();
-            if (!seen.Add((visit.Callee, visit.IsInStaticInitializer)))
+            IObjectOrCollectionInitializerOperation? given = (visit.Link?.Edge.Call as IObjectCreationOperation)?.Initializer;
+            Link[] replaced = given is null ? [] : [.. engine.NodeOf(visit.Callee).Links.Where(link => ConstructorSteps.IsReplaced(link.Target.Member, given, engine))];
+            if (!seen.Add((visit.Callee, visit.IsInStaticInitializer, replaced.Length > 0 ? given : null)))
             {
                 continue;
             }
@@ -34,7 +37,7 @@ internal sealed class Exploration
             Visits.Add((visit, node));
             foreach (Link link in node.Links)
             {
-                if (!link.Edge.IsReply && follows(link))
+                if (!link.Edge.IsReply && follows(link) && Array.IndexOf(replaced, link) < 0)
                 {
                     (visit.IsDoubtful || link.IsDoubtful ? doubtful : certain).Enqueue(visit.Along(link));
                 }

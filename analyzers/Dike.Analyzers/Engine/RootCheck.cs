@@ -5,6 +5,7 @@ using Dike.Analyzers.Order;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Engine;
@@ -51,18 +52,24 @@ internal sealed class RootCheck
         IEnumerable<Finding> late = _engine.Types.IsCommand(_root) ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value) : [];
 
         return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
-            .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding) && Holds(finding.Premise));
+            .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding) && Holds(finding.Premise))
+            .Select(finding => _isQuery && finding.Fault == Fault.Order ? finding.AtMost(Verdict.Warning) with { Advice = "pages that two replicas cut miss some items and repeat others; OrderBy on the key first" } : finding);
     }
 
-    /// <summary>Whoever queries gets the items in some order, and nothing keeps it. A handler that is async has its one diagnostic for that. A machine's own import can restore references.</summary>
+    /// <summary>Whoever queries gets the items in some order, and nothing keeps it but the next page. A handler that is async has its one diagnostic for that. A machine's own import can restore references.</summary>
     private bool Concerns(Finding finding) => finding.Fault switch
     {
-        Fault.Order => !_isQuery && !(finding is { IsInResult: true, IsInArgument: false } && SequenceTypes.IsSentSorted(_root.TypeOfValue())),
+        Fault.Order => (!_isQuery || IsPaged(finding)) && !(finding is { IsInResult: true, IsInArgument: false } && SequenceTypes.IsSentSorted(_root.TypeOfValue())),
         Fault.Thread => _root is not IMethodSymbol { IsAsync: true } || !_engine.Types.IsHandler(_root),
         Fault.SameObject => !SnapshotShape.MethodsOf(_root.ContainingType).Any(),
         Fault.CommandCall or Fault.DiscardedReply => _engine.Types.IsHandler(_root),
         _ => true,
     };
+
+    private static bool IsPaged(Finding order) => order.Steps.Select(step => step.Site).OfType<ExpressionSyntax>()
+        .SelectMany(site => site.AncestorsAndSelf().TakeWhile(outer => outer is InvocationExpressionSyntax or MemberAccessExpressionSyntax).LastOrDefault()?.DescendantNodesAndSelf(node => node is not ArgumentListSyntax) ?? [])
+        .Any(node => node is InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: nameof(Enumerable.Skip) }, ArgumentList.Arguments: { Count: 1 } given }
+            && given[0].Expression is not LiteralExpressionSyntax);
 
     private bool Holds(Premise? premise) => premise is null || (premise.Role is null ? _engine.States.Holds(premise.Class) : MadeTypes.Allow(premise, Maker, _engine));
 

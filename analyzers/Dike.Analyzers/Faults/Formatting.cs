@@ -22,9 +22,12 @@ internal static class Formatting
             : "";
 
     /// <summary>Whether the value goes into an exception or an assertion. Of what a handler throws only the type is replicated.</summary>
-    public static bool IsOfException(IOperation value, BodyCollector body) =>
+    public static bool IsOfException(IOperation value, BodyCollector body) => IsOfException(value, body.Member);
+
+    /// <inheritdoc cref="IsOfException(IOperation, BodyCollector)"/>
+    public static bool IsOfException(IOperation value, ISymbol member) =>
         value.Ancestors().Any(outer => outer.Kind == OperationKind.Throw || (outer.Symbol() is IMethodSymbol method && (IsOfException(method) || method.ContainingType.Is("System.Diagnostics.Debug"))))
-        || (body.Member is IMethodSymbol own && IsOfException(own));
+        || (member is IMethodSymbol own && IsOfException(own));
 
     public static bool NeedsCulture(ITypeSymbol type, string format) => type.Name switch
     {
@@ -79,12 +82,26 @@ internal static class Formatting
         int index = 0;
         foreach (IArgumentOperation argument in call.Arguments().Where(argument => argument.Parameter?.Name.TrimEnd('0', '1', '2', 's') is "arg" or "value"))
         {
-            foreach (IOperation value in (argument.Value as IArrayCreationOperation)?.Initializer?.ElementValues ?? (argument.Value.Unconverted() as ICollectionExpressionOperation)?.Elements ?? [argument.Value])
+            foreach (IOperation value in ValuesOf(argument))
             {
-                AddValue(value, Regex.Match(FormatOf(call), $@"\{{{index++}(?:,[^:}}]*)?:([^}}]*)\}}").Groups[1].Value, hasCulture, body);
+                AddValue(value, FormatAt(index++, FormatOf(call)), hasCulture, body);
             }
         }
     }
+
+    /// <summary>The same for a method of the project, whose format is that among its arguments, if any.</summary>
+    public static void AddObjects(IMethodSymbol method, IOperation call, BodyCollector body)
+    {
+        foreach (IOperation value in FormattedObjects.In(method, call, body))
+        {
+            int index = ValuesOf((IArgumentOperation)value.Ancestors().First(outer => outer is IArgumentOperation)).ToList().IndexOf(value);
+            AddValue(value, FormatAt(index, string.Concat(call.Arguments().Select(argument => argument.Value.ConstantValue.Value as string))), hasCulture: false, body);
+        }
+    }
+
+    /// <summary>The value of an argument, or those that stand for <c>params</c>.</summary>
+    public static IEnumerable<IOperation> ValuesOf(IArgumentOperation argument) =>
+        (argument.Value as IArrayCreationOperation)?.Initializer?.ElementValues ?? (argument.Value.Unconverted() as ICollectionExpressionOperation)?.Elements ?? [argument.Value];
 
     /// <summary>A <c>DateTime</c> has no offset, so a format that shows one, or the universal time, takes the host's.</summary>
     public static void AddZone(IOperation? value, string format, SyntaxNode site, BodyCollector body)
@@ -96,9 +113,13 @@ internal static class Formatting
         }
     }
 
+    private static string FormatAt(int index, string format) => Regex.Match(format, $@"\{{{index}(?:,[^:}}]*)?:([^}}]*)\}}").Groups[1].Value;
+
     private static void AddValue(IOperation shown, string format, bool hasCulture, BodyCollector body)
     {
-        IOperation value = shown is IConversionOperation { OperatorMethod: null, Type.SpecialType: SpecialType.System_Object } boxing ? boxing.Operand : shown;
+        IOperation value = shown is IConversionOperation { OperatorMethod: null, Type.SpecialType: SpecialType.System_Object } boxing ? boxing.Operand
+            : shown.Type?.SpecialType == SpecialType.System_Object ? body.Aliases.Variables.OnlyValueOf(shown)
+            : shown;
         AddZone(value, format, value.Syntax, body);
         TextWriters.AddShown(value, body);
         if (value.Type is { SpecialType: not (SpecialType.System_String or SpecialType.System_Char) } type && NeedsCulture(value, type, format, body) && !IsOfException(value, body))

@@ -14,7 +14,7 @@ internal static class Recursion
 {
     public static IEnumerable<Finding> Find(Exploration reached, StateTypes states)
     {
-        Dictionary<Callee, CallNode> unseen = reached.Visits.Where(pair => !pair.Visit.IsInStaticInitializer).ToDictionary(pair => pair.Visit.Callee, pair => pair.Node);
+        Dictionary<Callee, CallNode> unseen = reached.Visits.Where(pair => !pair.Visit.IsInStaticInitializer).GroupBy(pair => pair.Visit.Callee).ToDictionary(same => same.Key, same => same.First().Node);
         var open = new HashSet<ISymbol>(SymbolEqualityComparer.Default) { reached.Visits[0].Visit.Callee.Member };
         var stack = new Stack<(Visit Visit, CallNode Node, int Next)>([(reached.Visits[0].Visit, reached.Visits[0].Node, 0)]);
         while (stack.Count > 0)

@@ -79,8 +79,11 @@ internal sealed class AliasFinder
     public IEnumerable<Alias> Changed(IOperation? value) => value is { Type.IsValueType: true } && !Mutability.IsWindow(value.Type) ? Owners(value) : Of(value);
 
     /// <summary>A copy of a struct is nobody's, but it refers to the objects that its original does: unless it may have been given others.</summary>
-    public IEnumerable<Alias> OfCopiedStruct(IOperation? value) => value is not { Type: { IsValueType: true } type } || Mutability.IsWindow(type) || Of(value).Length == 0 || Owners(value).Any() ? [] :
-        from stored in type.GetMembers().OfType<IFieldSymbol>()
+    public IEnumerable<Alias> OfCopiedStruct(IOperation? value) => value is not { Type: { IsValueType: true } type } || Mutability.IsWindow(type) || Of(value).Length == 0 || Owners(value).Any() ? [] : OfClone(value);
+
+    /// <summary>The same of any copy that is made field by field.</summary>
+    public IEnumerable<Alias> OfClone(IOperation? value) => value?.Type is not { } type ? [] :
+        from stored in type.Levels().SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>()
         let member = stored.AssociatedSymbol ?? stored
         where !stored.IsStatic && !Mutability.IsPlain(stored.Type) && (stored.IsReadOnly || ((type.IsTupleType || member.IsOf(_engine.Compilation)) && !IsAssignedLater(member)))
         from shared in Of(value).Enter(stored.Type, member).HeldAs(stored.Type, member)

@@ -67,7 +67,12 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
     {
         if (RunBy(call) is not { MethodKind: not MethodKind.DelegateInvoke } method)
         {
-            return [];
+            return output is null && call.Receiver() is { } function && aliases.Variables.OnlyValueOf(function) is IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda } ? ResultsOf(lambda) : [];
+        }
+
+        if (method is { Name: "MemberwiseClone", ContainingType.SpecialType: SpecialType.System_Object })
+        {
+            return aliases.OfClone(call.Receiver());
         }
 
         if (method.IsOfFramework())

@@ -22,8 +22,14 @@ internal static class LateRejections
         change is not null
         && (change is not IInvocationOperation { Parent: not IExpressionStatementOperation } call || call.TargetMethod.Name is "Dequeue" or "Pop")
         && !IsMadeOnDemand(change)
+        && !IsAllThatIsTried(change, rejection)
         && ControlOrder.MayFollow(change, rejection)
         && !(change.Parent?.Parent is IBlockOperation branch && !branch.Contains(rejection) && branch.Descendants().Any(flag => flag is ILocalReferenceOperation && flag.Assignment() is not null));
+
+    /// <summary><c>try { sum = checked(sum + n); } catch …</c>: what ends a <c>try</c> has not been assigned if that throws.</summary>
+    private static bool IsAllThatIsTried(IOperation change, IOperation rejection) => (change.Assignment() ?? change) is IAssignmentOperation or IIncrementOrDecrementOperation
+        && (change.Assignment() ?? change).Parent is IExpressionStatementOperation { Parent: IBlockOperation { Parent: ITryOperation attempt } tried } last && tried.Operations.Last() == last
+        && attempt.Catches.Any(handler => handler.Contains(rejection)) && !attempt.Ancestors().Any(outer => outer is ILoopOperation);
 
     /// <summary>To get an entry or make it is how one begins to check it, and what is just made is seldom refused.</summary>
     private static bool IsMadeOnDemand(IOperation change) => change.Ancestors().OfType<IConditionalOperation>().Any(test =>

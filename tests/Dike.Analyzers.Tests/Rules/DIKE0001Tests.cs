@@ -17,6 +17,18 @@ public sealed class DIKE0001Tests
         [Command] public void Bid(CommandContext context) => at = context.Time;
         """);
 
+    [Theory]
+    [InlineData("new Entry { At = context.Time }.At", "")]
+    [InlineData("new Entry { At = context.Time }.At + ([|new Entry { N = 1 }|].At - context.Time)", "")]
+    [InlineData("[|new Entry { At = context.Time }|].Seen", "public Entry() => Seen = At;")]
+    [InlineData("[|new Entry { Mark = 1, At = context.Time }|].Seen", "public int Mark { set => Seen = At; }")]
+    public Task InitialValue_IsNoFaultIfItIsReplacedUnseen(string value, string more)
+    {
+        string members = $"[Command] public DateTimeOffset A(CommandContext context) => {value}; "
+            + $"sealed class Entry {{ public int N; public DateTimeOffset Seen; public DateTimeOffset At {{ get; init; }} = DateTimeOffset.UtcNow; {more} }}";
+        return value.Contains("[|", StringComparison.Ordinal) ? Shop.FlagsAsync("DIKE0001", members) : Shop.IsQuietAsync(members);
+    }
+
     [Fact]
     public Task Query_ReadsClock_IsFlagged() => Verify.MachineAsync("""
         [Query] public long Age() => {|DIKE0001:Environment.TickCount64|};

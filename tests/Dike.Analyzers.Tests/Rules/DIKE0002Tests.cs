@@ -1,4 +1,5 @@
 using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests.Rules;
@@ -35,6 +36,12 @@ public sealed class DIKE0002Tests
         private int[] cards = [1, 2, 3];
         [Command] public void Deal() => cards = {|DIKE0002:cards.Shuffle()|}.ToArray();
         """);
+
+    [Theory]
+    [InlineData("1, count + 6", "[Command] public int A(CommandContext context) => context.Random.Next(1, count + 6);")]
+    [InlineData("toExclusive: 6", null)]
+    public Task Fix_OfASecureNumber_KeepsItsBounds(string bounds, string? expected) =>
+        Shop.FixesAsync<DIKE0002Fix>($"[Command] public int A() => System.Security.Cryptography.RandomNumberGenerator.GetInt32({bounds});", expected);
 
     [Fact]
     public Task Handler_MakesKey_IsFlagged() => Verify.MachineAsync("""

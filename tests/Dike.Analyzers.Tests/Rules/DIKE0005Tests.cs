@@ -80,6 +80,8 @@ public sealed class DIKE0005Tests
     [InlineData("public Auction() { names.Add(\"a\"); list = names.ToList(); }")]
     [InlineData("private static readonly Dictionary<string, int> Prices = new() { [\"a\"] = 1 }; [Command] public string[] A() => Prices.Keys.ToArray();")]
     [InlineData("[Command] public Reply<IImmutableSet<string>> A(IImmutableSet<string> given) => Reply.With(given); [Command] public IImmutableSet<string> B(ImmutableHashSet<string> given) => given;")]
+    [InlineData("[Query] public List<string> A(int n) => orders.Keys.Order(StringComparer.Ordinal).Skip(n).Take(10).ToList();")]
+    [InlineData("[Query] public string[] A(int n) => [.. orders.Keys.Take(n), .. names.Where(name => list.Skip(n).Contains(name))];")]
     public Task Order_DoesNotMatter_IsQuiet(string members) => FlagsAsync(members);
 
     /// <summary>An error, but for the search of an item that may be the only one. Order by hash codes differs between any two processes, so there an argument is as bad as the state.</summary>
@@ -92,6 +94,8 @@ public sealed class DIKE0005Tests
     [InlineData("[Command] public Order? A(string id) => orders.Values.FirstOrDefault(o => o.Id != id);", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public Order? A(string id) { foreach (Order o in orders.Values) { if (o.Id == id) return o; } return null; }", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public void A() { foreach (Order o in orders.Values) if (o.Count == 7) last = o.Id; }", DiagnosticSeverity.Warning)]
+    [InlineData("[Query] public List<string> A(int n) => orders.Keys.Skip(n).Take(10).ToList();", DiagnosticSeverity.Warning)]
+    [InlineData("[Query] public Order[] A(int n) => [.. orders.Values.OrderByDescending(o => o.Count).Skip(10 * n).Take(10)];", DiagnosticSeverity.Warning)]
     public async Task Severity_OnlyASearchMayBeRight(string members, DiagnosticSeverity severity)
     {
         Diagnostic diagnostic = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Source(members)));

@@ -54,6 +54,10 @@ public sealed class DIKE0032Tests
     [InlineData("[Command] public int A([|SortedSet<(string, int)> all|]) => all.Min.Item2;")]
     [InlineData("public sealed record Name(string Text) : IComparable<Name> { public int CompareTo(Name? other) => Text.CompareTo(other!.Text); } [Command] public void A([|List<SortedDictionary<Name, int>> all|]) { }")]
     [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = []; } [Query] public int A([|Batch batch|]) => batch.All.Min.Item2;")]
+    [InlineData("""[Command] public string A(decimal d) => Line("{0}", [|d|]); static string Line(string format, params object[] all) => string.Format(format, all);""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(double d) => Show([|d|]); static string Show(object? one) => Inner(one); static string Inner(object? one) => $"<{one}>";""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(double d) => Show([|d|]); static string Show(params ReadOnlySpan<object> all) => string.Join(",", all);""", DiagnosticSeverity.Warning)]
+    [InlineData("""[Command] public string A(decimal d) { object boxed = [|d|]; return "at " + boxed; }""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
 
     [Theory]
@@ -101,6 +105,11 @@ public sealed class DIKE0032Tests
     [InlineData("[Command] public int A() { var all = ImmutableSortedSet.CreateBuilder<string>(); all.KeyComparer = StringComparer.Ordinal; return all.Count; }")]
     [InlineData("[Command] public int A(SortedSet<string> names, SortedSet<(long, int)> pairs, HashSet<(string, int)> loose) => pairs.Min.Item2;")]
     [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = new(Comparer<(string, int)>.Create((a, b) => a.Item2 - b.Item2)); } [Query] public int A(Batch batch) => batch.All.Count;")]
+    [InlineData("""[Command] public string A(decimal d) => Line("{0}", d); static string Line(string format, params object[] all) => string.Format(CultureInfo.InvariantCulture, format, all);""")]
+    [InlineData("""[Command] public string A(int n, Guid id) => Line("{0} {1:x} {2} {3}", id, n, open.Count, name); static string Line(string format, params object[] all) => string.Format(format, all);""")]
+    [InlineData("""[Command] public void A(decimal d) => Require(d > 0, d); static void Require(bool holds, object shown) { if (!holds) throw new ArgumentException($"{shown}"); }""")]
+    [InlineData("""[Command] public Reply A(decimal d) => Tell(d); static Reply Tell(object shown) => Reply.Done.Then(_ => Console.WriteLine("at " + shown));""")]
+    [InlineData("""[Command] public string A(decimal d) => Show(d); static string Show(object one) => one is IFormattable f ? f.ToString(null, CultureInfo.InvariantCulture) : "" + one;""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

@@ -53,6 +53,8 @@ public sealed class DIKE0052Tests
     [InlineData("[Query] public int A() { var all = new List<Order>(); Fill(all); [|all[0].Amount = 0|]; return 0; } void Fill(List<Order> to) => to.AddRange(open);")]
     [InlineData("[Query] public int A() { List<Order> all = []; Pass(current, all); [|all[0].Amount = 0|]; return 0; } static void Pass(Order o, List<Order> on) => Put(on, o); static void Put(List<Order> to, Order o) => to.Add(o);")]
     [InlineData("interface IPick { Order Of(List<Order> all); } sealed class Pick : IPick { public Order Of(List<Order> all) => all[0]; } static readonly IPick By = new Pick(); [Query] public int A() => [|By.Of(open).Amount++|];")]
+    [InlineData("[Query] public int A() { Func<int, Order> at = i => open[i]; return [|at(0).Amount++|]; }")]
+    [InlineData("Cart cart = new(); [Query] public int A() { var copy = cart.Clone(); [|copy.Items.Add(1)|]; return 0; } public sealed class Cart { public List<int> Items { get; set; } = []; public Cart Clone() => (Cart)MemberwiseClone(); }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", members);
 
     [Theory]
@@ -96,5 +98,8 @@ public sealed class DIKE0052Tests
     [InlineData("[Query] public int A() { var all = new List<Order>(); Copy(all); all[0].Amount = 0; Fill(all); return 0; } void Fill(List<Order> to) => to.AddRange(open); void Copy(List<Order> to) => to.Add(current.Copy());")]
     [InlineData("[Query] public int A() { List<Order> all = [new()]; Fill(all); return all[0].Amount++; } void Fill(List<Order> to) { to = []; to.AddRange(open); }")]
     [InlineData("interface IPick { Order Of(List<Order> all); } sealed class Pick : IPick { public Order Of(List<Order> all) => all[0].Copy(); } static readonly IPick By = new Pick(); [Query] public int A() => By.Of(open).Amount++;")]
+    [InlineData("[Query] public int A() { Func<int, Order> at = i => open[i].Copy(); return at(0).Amount++; }")]
+    [InlineData("Cart cart = new(); [Query] public int A() => cart.Clone().Size++; public sealed class Cart { public int Size; public List<int> Items = []; public Cart Clone() => (Cart)MemberwiseClone(); }")]
+    [InlineData("Cart cart = new(); [Query] public bool A() => cart.Clone().Items.Remove(1); public sealed class Cart { public List<int> Items = []; public Cart Clone() { var c = (Cart)MemberwiseClone(); c.Items = [.. Items]; return c; } }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

@@ -8,6 +8,7 @@ public sealed class DIKE0059Tests
     [InlineData("""[Command] public Reply A(int n) { count -= n; if (count < 0) return [|Reply.Reject("no")|]; return Reply.Done; }""")]
     [InlineData("""[Command] public Reply A(int[] all) { foreach (int n in all) { if (n < 0) return [|Reply.Reject("no")|]; Keep(n); } return Reply.Done; } """
         + "private void Keep(int n) => numbers.Add(n);")]
+    [InlineData("""[Command] public Reply A(int n) { try { name = ""; count = checked(count + n); } catch (OverflowException) { return [|Reply.Reject("x")|]; } return Reply.Done; }""")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0059", members);
 
     [Theory]
@@ -18,5 +19,6 @@ public sealed class DIKE0059Tests
     [InlineData("""[StateMachine] public partial class Small { private int left; [Command] public Reply A() { left--; return left < 0 ? Reply.Reject("no") : Reply.Done; } }""")]
     [InlineData("""[Command] public Reply A() { bool found = false; foreach (Order o in open) if (o.Amount == 0) { o.Grow(); found = true; } return found ? Reply.Done : Reply.Reject("none"); }""")]
     [InlineData("""[Command] public Reply A(string id) { if (!orders.TryGetValue(id, out Order? o)) orders[id] = o = new(); return o.Amount > 9 ? Reply.Reject("full") : Reply.Done; }""")]
+    [InlineData("""[Command] public Reply A(int n) { try { count = checked(count + n); } catch (OverflowException) { return Reply.Reject("x"); } return Reply.Done; }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }

@@ -1,0 +1,44 @@
+using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Faults;
+
+/// <summary>
+/// Finds the parameters through which a method of the project turns objects into text without a culture, as <c>Line(string format, params object[] values)</c> does.
+/// The method itself does not know their types, so each value is judged where it becomes an object.
+/// </summary>
+internal static class FormattedObjects
+{
+    /// <summary>The values of a call that end so.</summary>
+    public static IEnumerable<IOperation> In(IMethodSymbol method, IOperation call, BodyCollector body) => !method.IsOf(body.Engine.Compilation) ? [] :
+        from argument in call.Arguments()
+        where argument.Parameter is { } parameter && TakesObjects(parameter.Type) && IsFormatted(parameter, body.Engine, DeterminismEngine.ValueDepth)
+        from value in Formatting.ValuesOf(argument)
+        where value is IConversionOperation { Operand.Type.IsValueType: true }
+        select value;
+
+    private static bool TakesObjects(ITypeSymbol type) => type.SpecialType == SpecialType.System_Object || (type.Parts() is { Length: 1 } items && items[0].SpecialType == SpecialType.System_Object);
+
+    private static bool IsFormatted(IParameterSymbol parameter, DeterminismEngine engine, int depth) => depth > 0 && parameter.OriginalDefinition is var declared && engine.Remember(declared, depth, () =>
+    {
+        IOperation[] uses = [.. engine.BodyOf(declared.ContainingSymbol).SelectMany(code => code.Descendants()).Where(use => use is IParameterReferenceOperation && use.Symbol().IsSame(declared))];
+
+        // One that asks for the type first may treat numbers in its own way.
+        return new Answer(!uses.Any(use => use.Assignment() is not null || use.User() is IIsPatternOperation or IIsTypeOperation or ISwitchOperation or ISwitchExpressionOperation)
+            && uses.Any(use => !engine.Types.IsInReply(use) && !Formatting.IsOfException(use, declared.ContainingSymbol) && Formats(use, engine, depth)));
+    }).IsFormatted;
+
+    private static bool Formats(IOperation use, DeterminismEngine engine, int depth) => use.User() switch
+    {
+        IInterpolationOperation { Parent.Parent: not IConversionOperation } or IBinaryOperation { OperatorMethod: null, Type.SpecialType: SpecialType.System_String } => true,
+        IInvocationOperation { TargetMethod.Name: nameof(ToString), Arguments.IsEmpty: true } => use.Type!.SpecialType == SpecialType.System_Object,
+        IInvocationOperation { TargetMethod: var method } call when method.IsOfFramework() =>
+            call.Parent is not IInterpolatedStringAppendOperation && !Formatting.HasCulture(call) && engine.Catalogue.Find(method)?.Condition == Catalogue.Condition.Formats,
+        IInvocationOperation call => call.TargetMethod.IsOf(engine.Compilation)
+            && call.Arguments.Any(given => given.Value.Unconverted() == use && TakesObjects(given.Parameter!.Type) && IsFormatted(given.Parameter, engine, depth - 1)),
+        _ => false,
+    };
+
+    private sealed record Answer(bool IsFormatted);
+}
