@@ -83,8 +83,10 @@ internal sealed class KnownTypes
         && (SnapshotShape.MethodsOf(method.ContainingType).Contains(method, SymbolEqualityComparer.Default) || (method.OverriddenMethod is { } overridden && IsOfSnapshot(overridden)));
 
     /// <summary>Whether it is an export, or runs behind an import that has restored all of the state. Behind a machine's own import any field may be left to rebuild.</summary>
-    public bool MustKeepState(ISymbol root) => root is IMethodSymbol { Parameters.IsEmpty: true } method && !IsHandler(method)
-        && (IsOfSnapshot(method) || (IsOnRestored(method) && MachinesMadeOf(method.ContainingType).Any(machine => !SnapshotShape.MethodsOf(machine).Any())));
+    /// <param name="root">A method of a machine or of its base class.</param>
+    /// <param name="level">The class that has it, or the machine that inherits it from another project.</param>
+    public bool MustKeepState(ISymbol root, INamedTypeSymbol level) => root is IMethodSymbol { Parameters.IsEmpty: true } method && !IsHandler(method)
+        && (IsOfSnapshot(method) || (IsOnRestored(method) && MachinesMadeOf(level).Any(machine => !SnapshotShape.MethodsOf(machine).Any())));
 
     private IEnumerable<INamedTypeSymbol> MachinesMadeOf(INamedTypeSymbol level) =>
         IsMachine(level) ? [level] : level.ContainingAssembly.GlobalNamespace.AllTypes().Where(type => IsMachine(type) && MachineLevels.Of(type).Any(above => above.OriginalDefinition.IsSame(level.OriginalDefinition)));

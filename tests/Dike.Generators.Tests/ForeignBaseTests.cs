@@ -60,7 +60,7 @@ public sealed class ForeignBaseTests
     {
         MachineProbe old = MachineProbe.Of(Consumer.LoadWithProject(Own, "public abstract class B;"), "M");
 
-        object restored = MachineProbe.Of(Consumer.LoadWithProject(Own, "public abstract class B { public int Limit { get; } = 7; }", old.Contract.Text), "M").Import(old.Export(old.Create()));
+        object restored = MachineProbe.Of(Consumer.LoadWithProject(Own, "public abstract class B { public int Limit { get; } = 7; }", old.Contract.Text, hasFacts: true), "M").Import(old.Export(old.Create()));
 
         Assert.Equal(7, restored.GetType().GetProperty("Limit")!.GetValue(restored));
     }

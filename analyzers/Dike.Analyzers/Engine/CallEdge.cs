@@ -30,7 +30,7 @@ internal sealed record CallEdge(ISymbol Target, SyntaxNode? Site)
     public bool IsLeftToHeirs { get; init; }
 
     /// <summary>Whether the receiver is the caller's own object.</summary>
-    public bool IsOnThis => IsLeftToHeirs ? Receiver is not ITypeParameterSymbol : Call.Receiver().IsThis();
+    public bool IsOnThis { get => field || Call.Receiver().IsThis(); init; }
 
     /// <summary>What is handed to each parameter; <see cref="Alias.Receiver"/> is the ordinal of <c>this</c>.</summary>
     public ImmutableArray<(int Ordinal, Alias Value)> Passed { get; init; } = [];

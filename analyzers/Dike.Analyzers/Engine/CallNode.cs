@@ -24,7 +24,7 @@ internal sealed class CallNode
 {
     public CallNode(DeterminismEngine engine, Callee callee, MemberSummary summary)
     {
-        Summary = summary;
+        Summary = summary = callee.Self?.IsOf(engine.Compilation) != true ? summary : summary.OwnBody ?? summary;
         MemberSummary? implied = summary.TypeUses.Count == 0 ? null : TypeBehaviour.Of(summary.TypeUses, engine, callee);
         OpenUses = implied?.TypeUses ?? summary.TypeUses;
         List<Finding> findings = [.. summary.Findings, .. implied?.Findings ?? []];
@@ -33,7 +33,7 @@ internal sealed class CallNode
         {
             findings.AddRange(OfChosenType(engine, callee, edge));
             int before = Links.Count;
-            foreach (Link link in engine.Implementations.Resolve(edge, callee).Where(link => !edge.IsLeftToHeirs || HeirCalls.IsNews(link, callee, engine.Compilation)))
+            foreach (Link link in engine.Implementations.Resolve(edge, callee).Where(link => !edge.IsLeftToHeirs || HeirCalls.CanRun(link, callee, engine.Types)))
             {
                 CatalogueRow? row = edge.IsJudged || edge.IsReply || link.Target.Member.IsNestedFunction() ? null : engine.Catalogue.Find(link.Target.Member);
                 Links.Add(row is null ? link : link with { IsJudged = true });

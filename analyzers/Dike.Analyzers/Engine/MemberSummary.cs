@@ -1,3 +1,4 @@
+using Dike.Analyzers.Libraries;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 
@@ -25,6 +26,15 @@ internal sealed class MemberSummary
 
     /// <summary>Its calls of <c>Reply.Reject</c>.</summary>
     public List<IOperation> Rejections { get; } = [];
+
+    /// <summary>Of a virtual member of another assembly: the same without the overrides there, which an heir in this project does not run. Null if there are none.</summary>
+    public MemberSummary? OwnBody { get; set; }
+
+    /// <summary>Of a member of another assembly: what its result has to do with its object and its arguments.</summary>
+    public List<SharedResult> Results { get; } = [];
+
+    /// <summary>Of a member of an abstract class there: the names of the fields and properties of its object that it uses.</summary>
+    public List<string> NamesUsed { get; } = [];
 
     /// <summary>Whether part of it does not compile, or is yet to be generated.</summary>
     public bool IsIncomplete { get; set; }

@@ -106,11 +106,11 @@ internal sealed class RootCheck
     private Finding? Judge(ReachedEffect reached) => (reached.Effect.Kind, reached.Visit.IsInReply) switch
     {
         (EffectKind.Write, _) when reached.IsTransient => null,
-        _ when reached.Visit.From is null && !_root.IsOf(_engine.Compilation) => null,
+        _ when reached.Visit.From is null && !_root.IsOf(_engine.Compilation) && _root.Name != KnownNames.OnRestored => null,
         (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
         (EffectKind.Write, false) when _converted is not null => reached.As(Fault.SnapshotWrite, Verdict.Warning, "what a converter is given may be a part of the state, so work on a copy"),
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
-        (EffectKind.Write, false) when _engine.Types.MustKeepState(_root) && !IsPutOff(reached) && !SubscribesAgain(reached.Effect) =>
+        (EffectKind.Write, false) when _engine.Types.MustKeepState(_root, Maker) && !IsPutOff(reached) && !SubscribesAgain(reached.Effect) =>
             reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),
         (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
         (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) || CanChangeHere(reached.Effect.Operation!.Type) =>

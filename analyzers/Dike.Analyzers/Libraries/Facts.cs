@@ -19,8 +19,11 @@ internal static class Facts
     /// <summary>In the place of a rule or an effect: the result has the order of a hash collection, which is a fault only for some callers.</summary>
     private const string Returned = "Returned";
 
-    /// <summary>Likewise: one of the <see cref="HeirCalls"/>.</summary>
-    private const string Calls = "Calls";
+    /// <summary>Likewise: one of the <see cref="HeirCalls"/>, a <see cref="SharedResult"/>, and <see cref="MemberSummary.NamesUsed"/>.</summary>
+    private const string Calls = "Calls", Gives = "Gives", Uses = "Uses";
+
+    /// <summary>A fact by itself. Those behind it are of overrides of the member.</summary>
+    private const string Overrides = "Overrides";
 
     private static readonly PathWording Wording = new(null);
 
@@ -34,8 +37,14 @@ internal static class Facts
     public static string Write(DeterminismEngine engine, ISymbol member)
     {
         var call = new CallEdge(member, null) { Dispatch = member is IMethodSymbol && member.CanBeOverridden() ? Dispatch.Virtual : Dispatch.Direct };
-        return string.Join("\t", engine.Implementations.Resolve(call, Callee.Of(member)).Concat(HeirCalls.AreMadeBy(member) && !member.IsAbstract ? [new Link(call, Callee.Of(member), false)] : [])
-            .SelectMany(body => Of(engine, body, body.Target.Member.IsSame(member.Definition()))).Distinct());
+        Link[] bodies = [.. engine.Implementations.Resolve(call, Callee.Of(member))];
+        if (!HeirCalls.AreMadeBy(member) || member.IsAbstract)
+        {
+            return string.Join("\t", bodies.SelectMany(body => Of(engine, body, owner: null)).Distinct());
+        }
+
+        string[] others = [.. bodies.Where(body => !body.Target.Member.IsSame(member.Definition())).SelectMany(body => Of(engine, body, owner: null))];
+        return string.Join("\t", Of(engine, new Link(call, Callee.Of(member), IsDoubtful: false), member.ContainingType).Concat(others.Length == 0 ? [] : others.Prepend(Overrides)).Distinct());
     }
 
     public static MemberSummary Read(string facts, ISymbol member, Compilation compilation)
@@ -43,19 +52,34 @@ internal static class Facts
         var summary = new MemberSummary();
         foreach (string fact in facts.Split(['\t'], StringSplitOptions.RemoveEmptyEntries))
         {
-            if (fact.Split(Cell) is not { Length: 5 } cells || !Enum.TryParse(cells[1], out Verdict verdict) || !(TryAdd(summary, member, cells, verdict) || TryAddCall(cells)))
+            if (fact == Overrides)
+            {
+                summary.OwnBody = Read(string.Join("\t", facts.Split('\t').TakeWhile(own => own != Overrides)), member, compilation);
+            }
+            else if (fact.Split(Cell) is not { Length: 5 } cells || !Enum.TryParse(cells[1], out Verdict verdict) || !(TryAdd(summary, member, cells, verdict) || TryAddOther(summary, member, cells, compilation)))
             {
                 summary.Findings.Add(new Finding(Fault.Unknown, Verdict.Info, $"{member.ContainingAssembly.Name} says '{fact}' of it; build both with the same version of Dike", []));
             }
         }
 
         return summary;
+    }
 
-        bool TryAddCall(string[] cells)
+    private static bool TryAddOther(MemberSummary summary, ISymbol member, string[] cells, Compilation compilation)
+    {
+        switch (cells[0])
         {
-            CallEdge? call = cells[0] == Calls ? HeirCalls.Read(cells[4], cells[2], member, compilation) : null;
-            summary.Edges.AddRange(call is null ? [] : [call]);
-            return call is not null;
+            case Calls when HeirCalls.Read(cells[4], cells[2], member, compilation) is { } call:
+                summary.Edges.Add(call);
+                return true;
+            case Gives when int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal):
+                summary.Results.Add(new SharedResult(ordinal, cells[4]));
+                return true;
+            case Uses:
+                summary.NamesUsed.AddRange(cells[4].Split(' '));
+                return true;
+            default:
+                return false;
         }
     }
 
@@ -88,18 +112,22 @@ internal static class Facts
         return true;
     }
 
-    private static IEnumerable<string> Of(DeterminismEngine engine, Link body, bool isOwnBody)
+    /// <param name="engine">The engine.</param>
+    /// <param name="body">The member's own, or that of an override.</param>
+    /// <param name="owner">The abstract class whose <see cref="HeirCalls"/> are named instead of followed; null for none.</param>
+    private static IEnumerable<string> Of(DeterminismEngine engine, Link body, INamedTypeSymbol? owner)
     {
         if (engine.Catalogue.Find(body.Target.Member) is { Verdict: not Verdict.Allowed } declared)
         {
             return [Line(Fault.Declared, "", new Finding(declared, new Step(body.Target.Member, null)))];
         }
 
-        var reached = new Exploration(engine, body.Target, CheckOptions.Defaults, link => !link.IsJudged);
+        Func<Link, bool> isFollowed = link => owner is null || !HeirCalls.Is(link.Edge, owner);
+        var reached = new Exploration(engine, body.Target, CheckOptions.Defaults, link => !link.IsJudged && isFollowed(link));
         var search = new EffectSearch(engine, CheckOptions.Defaults);
-        (IMethodSymbol Target, string Receiver)[] calls = isOwnBody ? [.. HeirCalls.In(reached, body.Target.Member)] : [];
+        (IMethodSymbol Target, string Receiver)[] calls = owner is null ? [] : [.. HeirCalls.In(reached, owner)];
         IEnumerable<string> findings =
-            from finding in engine.Catalogue.Find(body.Target.Member) is null && !IsReportedAtHome(body.Target.Member, engine.Types) ? FindingsOf(engine, reached, search) : []
+            from finding in engine.Catalogue.Find(body.Target.Member) is null && !IsReportedAtHome(body.Target.Member, engine.Types) ? FindingsOf(engine, reached, search, isFollowed) : []
             where !finding.IsInArgument && !(finding.Fault == Fault.Unknown && calls.Any(call => call.Target.IsSame(finding.Steps.LastOrDefault()?.Member?.OriginalDefinition)))
             orderby finding.Verdict
             group finding by (finding.Fault, finding.Premise, finding.IsInResult) into ofRule
@@ -107,7 +135,7 @@ internal static class Facts
         IEnumerable<string> effects =
             from parameter in ((body.Target.Member as IMethodSymbol)?.Parameters ?? []).Prepend<IParameterSymbol?>(null)
             where parameter is null ? !body.Target.Member.IsStatic : parameter.RefKind != RefKind.None || !Mutability.IsPlain(parameter.Type)
-            from effect in search.Of(reached.Visits[0].Visit, parameter).Where(IsOfCaller).GroupBy(one => (one.Effect.Kind, one.Effect.Finding?.IsInResult)).Select(same => same.First())
+            from effect in search.Of(reached.Visits[0].Visit, parameter, parameter is null ? isFollowed : null).Where(IsOfCaller).GroupBy(one => (one.Effect.Kind, one.Effect.Finding?.IsInResult)).Select(same => same.First())
             select Line(
                 effect.Effect.Kind,
                 (parameter?.Ordinal ?? Alias.Receiver).ToString(CultureInfo.InvariantCulture),
@@ -116,19 +144,22 @@ internal static class Facts
             from pair in reached.Visits
             from use in pair.Node.OpenUses.Where(use => !use.HasCulture)
             select Line(use.Behaviour, use.Type.Name, pair.Visit.Lead(new Finding(default, default, use.Format, [use.Step])));
-        return findings.Concat(effects).Concat(uses).Concat(calls.Select(call => $"{Calls}{Cell}{default(Verdict)}{Cell}{call.Receiver}{Cell}{Cell}{call.Target.GetDocumentationCommentId()}"));
+        IEnumerable<SharedResult> results = body.Target.Member is IMethodSymbol method && method.IsOf(engine.Compilation) ? SharedResult.Of(method, engine) : [];
+        string[] names = owner is null ? [] : [.. MemberUses.NamesIn(reached).Distinct()];
+        return findings.Concat(effects).Concat(uses).Concat(calls.Select(call => Line(Calls, call.Receiver, call.Target.GetDocumentationCommentId()!)))
+            .Concat(results.Select(result => Line(Gives, result.OrdinalAsText, result.Way))).Concat(names.Length == 0 ? [] : [Line(Uses, "", string.Join(" ", names))]);
     }
 
     /// <summary>What a machine inherits has had its diagnostics in its own project, where they may have been suppressed.</summary>
     private static bool IsReportedAtHome(ISymbol member, KnownTypes types) => HeirCalls.AreMadeBy(member) && types.IsRoot(member) && types.IsPartOfMachine(member.ContainingType);
 
     /// <summary>What only one class of an argument leads to is told apart from the rest: the <c>SystemClock</c> of a library is no fault of who gives it a clock of their own.</summary>
-    private static IEnumerable<Finding> FindingsOf(DeterminismEngine engine, Exploration reached, EffectSearch search)
+    private static IEnumerable<Finding> FindingsOf(DeterminismEngine engine, Exploration reached, EffectSearch search, Func<Link, bool> isFollowed)
     {
         Callee root = reached.Visits[0].Visit.Callee;
         IEnumerable<Finding> gaps = reached.Visits.Where(pair => pair.Node.Summary.IsIncomplete || reached.Cut is not null).Take(1)
             .Select(pair => pair.Visit.Lead(new Finding(Fault.Unknown, Verdict.Info, "it is too large, or calls what another generator writes; mark it [Deterministic] if it is", [])));
-        Exploration always = reached.Visits.Any(pair => pair.Node.Links.Any(IsChosen)) ? new(engine, root, CheckOptions.Defaults, link => !link.IsJudged && !IsChosen(link)) : reached;
+        Exploration always = reached.Visits.Any(pair => pair.Node.Links.Any(IsChosen)) ? new(engine, root, CheckOptions.Defaults, link => !link.IsJudged && isFollowed(link) && !IsChosen(link)) : reached;
         IEnumerable<Finding> chosen =
             from pair in always.Visits
             from link in pair.Node.Links.Where(IsChosen)
@@ -141,7 +172,7 @@ internal static class Facts
             .Any(value => value.Type is { } type && Premise.NameOf(type) == role && !value.IsNull()
                 && value.Unconverted() is not IParameterReferenceOperation { Parameter.ContainingSymbol: not IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } });
 
-        bool IsChosen(Link link) => link is { IsJudged: false, Edge.IsReply: false } && Premise.Of(link, root.Member) is not null;
+        bool IsChosen(Link link) => link is { IsJudged: false, Edge.IsReply: false } && isFollowed(link) && Premise.Of(link, root.Member) is not null;
 
         IEnumerable<Finding> In(Exploration part) => part.Findings.Concat(new StaticChanges(engine, CheckOptions.Defaults, search).In(part));
     }
@@ -149,6 +180,8 @@ internal static class Facts
     private static bool IsOfCaller(ReachedEffect reached) =>
         reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } }
             or { Effect: { Kind: EffectKind.Order, Finding.IsInArgument: false }, Visit.From: null });
+
+    private static string Line(string what, string whose, string text) => $"{what}{Cell}{default(Verdict)}{Cell}{whose}{Cell}{Cell}{text}";
 
     private static string Line(Enum what, string whose, Finding finding) =>
         $"{(finding.IsInResult ? Returned : what.ToString())}{Cell}{finding.Verdict}{Cell}{whose}{Cell}{Wording.PathOf(finding.Steps)}{Cell}{string.Join(" ", finding.Advice.Split('\t', '\n', Cell))}";

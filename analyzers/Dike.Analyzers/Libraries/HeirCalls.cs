@@ -6,12 +6,15 @@ namespace Dike.Analyzers.Libraries;
 
 /// <summary>
 /// The calls of an abstract class that only its heirs can resolve, which may stand in other projects: those of its own virtual members, and of what its type parameters promise. They go into its
-/// <see cref="Facts"/> and come back as edges, so that an override is judged as a part of the command or query that runs it.
+/// <see cref="Facts"/> instead of what they lead to in its own project, and come back as edges. So an override is judged as a part of the command or query that runs it, and what it overrides is not.
 /// </summary>
 internal static class HeirCalls
 {
     /// <summary>In front of the name of a type parameter, or alone for <c>this</c>: the receiver is the object itself, or a part of it.</summary>
     private const string OfObject = ".";
+
+    /// <summary>The receiver is of the class, and may be another object.</summary>
+    private const string OfAnother = "?";
 
     public static bool AreMadeBy(ISymbol member) => member is { IsStatic: false, ContainingType: { IsAbstract: true, TypeKind: TypeKind.Class } };
 
@@ -23,38 +26,48 @@ internal static class HeirCalls
     public static IEnumerable<CallEdge> PossibleIn(ISymbol handler) =>
         from hook in handler.ContainingType.Levels().Where(level => !level.IsOfFramework()).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>()
         where hook.IsAbstract || hook.IsVirtual
-        select new CallEdge(hook, null) { Receiver = handler.ContainingType, Dispatch = Dispatch.Virtual, IsLeftToHeirs = true, IsDoubtful = true };
+        select new CallEdge(hook, null) { Receiver = handler.ContainingType, Dispatch = Dispatch.Virtual, IsLeftToHeirs = true, IsOnThis = true, IsDoubtful = true };
 
-    /// <summary>Those in all that a member reaches within its class and the base classes of that.</summary>
-    public static IEnumerable<(IMethodSymbol Target, string Receiver)> In(Exploration reached, ISymbol member) =>
-        from pair in AreMadeBy(member) ? reached.Visits : []
-        where member.ContainingType.Levels().Any(level => level.OriginalDefinition.IsSame(pair.Visit.Callee.Member.ContainingType))
-        from edge in pair.Node.Summary.Edges
-        where edge is { IsReply: false, IsJudged: false, Dispatch: Dispatch.Virtual, Target: IMethodSymbol } && Implementations.IsPublic(edge.Target)
-        let receiver = ReceiverOf(edge, pair.Visit.Callee, member.ContainingType)
+    /// <summary>Whether an edge in what a member of <paramref name="owner"/> reaches is one of them.</summary>
+    public static bool Is(CallEdge edge, INamedTypeSymbol owner) => IsOpen(edge)
+        && ((!edge.Target.IsOfFramework() && owner.Levels().Any(level => level.OriginalDefinition.IsSame(edge.Target.ContainingType.OriginalDefinition)))
+            || (edge.Receiver as ITypeParameterSymbol)?.ContainingSymbol.IsSame(owner) == true);
+
+    public static IEnumerable<(IMethodSymbol Target, string Receiver)> In(Exploration reached, INamedTypeSymbol owner) =>
+        from pair in reached.Visits
+        from edge in pair.Node.Summary.Edges.Where(IsOpen)
+        let receiver = ReceiverOf(edge, pair.Visit, owner)
         where receiver is not null
         select ((IMethodSymbol)edge.Target.OriginalDefinition, receiver);
 
     /// <summary>Null if this compilation has no such method or type parameter.</summary>
     public static CallEdge? Read(string target, string receiver, ISymbol member, Compilation compilation)
     {
-        ITypeSymbol? type = receiver == OfObject ? member.ContainingType : member.ContainingType.TypeParameters.FirstOrDefault(parameter => parameter.Name == receiver.TrimStart(OfObject[0]));
+        ITypeSymbol? type = receiver is OfObject or OfAnother ? member.ContainingType : member.ContainingType.TypeParameters.FirstOrDefault(parameter => parameter.Name == receiver.TrimStart(OfObject[0]));
         return type is null || DocumentationCommentId.GetFirstSymbolForDeclarationId(target, compilation) is not IMethodSymbol method ? null : new CallEdge(method, null)
         {
             Receiver = type,
             Dispatch = Dispatch.Virtual,
             IsLeftToHeirs = true,
+            IsOnThis = receiver == OfObject,
             Passed = receiver.StartsWith(OfObject, StringComparison.Ordinal) ? [(Alias.Receiver, Alias.This)] : [],
         };
     }
 
-    /// <summary>Whether the facts that name the call do not hold already what it leads to here.</summary>
-    public static bool IsNews(Link link, Callee caller, Compilation compilation) => !link.Target.Member.IsSame(link.Edge.Target.OriginalDefinition)
-        && (link.Target.Member.IsOf(compilation) || caller.Self?.IsOf(compilation) == true || !link.Target.Member.ContainingAssembly.IsSame(caller.Member.ContainingAssembly));
+    /// <summary>Whatever other object a machine's base class asks, that is no machine of another class.</summary>
+    public static bool CanRun(Link link, Callee caller, KnownTypes types) => caller.Self is not { } self || !types.IsMachine(link.Target.Member.ContainingType)
+        || link.Target.Member.ContainingType.IsSame(self) || Implementations.IsBelow(link.Target.Member.ContainingType, self);
 
-    private static string? ReceiverOf(CallEdge edge, Callee caller, INamedTypeSymbol owner) =>
-        edge.IsOnThis ? OfObject
-        : edge.Receiver is not null && caller.Resolve(edge.Receiver) is ITypeParameterSymbol open && open.ContainingSymbol.IsSame(owner)
-            ? (edge.Passed.Any(passed => passed is { Ordinal: Alias.Receiver, Value: { Root: null, IsItself: true } }) ? OfObject : "") + open.Name
-        : null;
+    private static bool IsOpen(CallEdge edge) => edge is { IsReply: false, IsJudged: false, Dispatch: Dispatch.Virtual, Target: IMethodSymbol } && Implementations.IsPublic(edge.Target);
+
+    private static string? ReceiverOf(CallEdge edge, Visit caller, INamedTypeSymbol owner) =>
+        edge.Receiver is not null && caller.Callee.Resolve(edge.Receiver) is ITypeParameterSymbol open && open.ContainingSymbol.IsSame(owner)
+            ? (IsOnObject(caller) && edge.Passed.Any(passed => passed is { Ordinal: Alias.Receiver, Value: { Root: null, IsItself: true } }) ? OfObject : "") + open.Name
+        : !Is(edge, owner) ? null
+        : edge.IsOnThis && IsOnObject(caller) ? OfObject
+        : OfAnother;
+
+    /// <summary>Whether <c>this</c> is there what it was at the start.</summary>
+    private static bool IsOnObject(Visit visit) =>
+        visit.From is null || ((visit.Link!.Edge is { IsOnThis: true } or { Call: null, IsLeftToHeirs: false } || visit.Callee.Member.IsNestedFunction()) && IsOnObject(visit.From));
 }

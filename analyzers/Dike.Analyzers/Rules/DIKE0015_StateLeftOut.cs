@@ -42,9 +42,10 @@ internal static class DIKE0015_StateLeftOut
             }
         }
 
+        var names = new Lazy<HashSet<string>>(uses.NamesInRestore);
         foreach (LevelField field in MachineLevels.ForeignOf(machine).SelectMany(level => WholeTypes.FieldsOf(level, compilation)).Where(field => !field.IsTransient && CanBeState(field.Symbol)))
         {
-            if (!field.Level.GetMembers(field.Name).Any(member => used.Contains(member.OriginalDefinition)) && !uses.RestoreLeavesTheProject())
+            if (!names.Value.Contains(field.Name) && !names.Value.Contains(MemberUses.Whole) && !field.IsCaptured)
             {
                 yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, field.Declared), field.Name, machine.Name);
             }

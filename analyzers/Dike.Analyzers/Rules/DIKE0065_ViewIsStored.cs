@@ -38,7 +38,8 @@ internal static class DIKE0065_ViewIsStored
                let holder = HolderOf(view, engine, MostLocals)
                where holder is not null && engine.States.IsExported(holder.ContainingType)
                let source = MemberBehind(shown!, code)
-               where source is not null && engine.States.IsExported(source.ContainingType) && !source.IsSame(holder) && !IsReplacedBehind(view, source, engine)
+               where source is not null && (engine.States.IsExported(source.ContainingType) || Implementations.IsBelow(type, source.ContainingType))
+                   && !source.IsSame(holder) && !IsReplacedBehind(view, source, engine)
                    && (view is { Type.Name: "Memory" } or IConversionOperation { Operand.Type.Name: "List" } || MayChange(source, code))
                select Diagnostic.Create(Descriptor, view.Syntax.GetLocation(), holder.Name, source.Name);
     }

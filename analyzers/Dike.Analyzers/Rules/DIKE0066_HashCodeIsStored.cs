@@ -1,5 +1,7 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -51,6 +53,15 @@ internal static class DIKE0066_HashCodeIsStored
             }
         }
     }
+
+    /// <summary>For the types of a state that stand in other projects, by their facts.</summary>
+    public static IEnumerable<Diagnostic> OfOtherProjects(MachineShape machine, DeterminismEngine engine) =>
+        from part in TypePart.AllOf(machine)
+        where part is { IsState: true, Shape.Object: { } shape } && shape.Members.Any(member => member is { IsReadable: false, Field: null })
+        let hashing = part.Shape.Type.Parameterless(nameof(GetHashCode))
+        where hashing is not null && !hashing.IsOf(engine.Compilation) && !hashing.IsOfFramework()
+        from write in engine.NodeOf(Callee.Of(hashing)).Summary.Effects.Where(effect => effect.Kind == EffectKind.Write).Take(1)
+        select Diagnostic.Create(Descriptor, part.Location, write.Step.Text, "changes when GetHashCode is called, which replicas do at different times");
 
     private static bool IsWrittenNumber(ISymbol? member, INamedTypeSymbol type) =>
         member is { IsStatic: false } && member.IsStored() && !member.IsTransient() && type.Levels().Any(level => level.OriginalDefinition.IsSame(member.ContainingType.OriginalDefinition))

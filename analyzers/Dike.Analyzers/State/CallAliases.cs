@@ -83,7 +83,11 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         var definition = (IMethodSymbol)method.Definition();
         int added = ((output?.ContainingSymbol as IMethodSymbol)?.Parameters.Length ?? 0) - definition.Parameters.Length;
         IParameterSymbol? declared = output is null ? null : definition.Parameters[output.Ordinal - added];
-        return Depth == 0 || !method.IsOf(engine.Compilation) ? [] : AtCall(call, engine.Remember((ISymbol?)declared ?? definition, Depth, () => AliasFinder.Few(Returned(definition, declared))));
+        return Depth == 0 ? []
+            : method.IsOf(engine.Compilation) ? AtCall(call, engine.Remember((ISymbol?)declared ?? definition, Depth, () => AliasFinder.Few(Returned(definition, declared))))
+            : output is null && call is not IMethodReferenceOperation
+                ? AtCall(call, engine.NodeOf(Callee.Of(definition)).Summary.Results.SelectMany(result => result.AliasesOf(definition, call.Type!, engine.Compilation)))
+            : [];
     }
 
     /// <summary>Aliases of the callee as the caller has them.</summary>
@@ -165,7 +169,8 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         }).ToLookup(passed => passed.Ordinal, passed => passed.Value);
     }
 
-    private Alias[] Returned(IMethodSymbol method, IParameterSymbol? output)
+    /// <summary>What a method of the project returns, or gives to an <c>out</c> parameter.</summary>
+    public Alias[] Returned(IMethodSymbol method, IParameterSymbol? output)
     {
         var inner = new AliasFinder(engine, method, Depth - 1);
         ImmutableArray<IOperation> bodies = engine.BodyOf(method);

@@ -16,7 +16,8 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
     /// <summary>What is done to an object, and to all inside it, in a body and below.</summary>
     /// <param name="start">The body.</param>
     /// <param name="root">A parameter of it or a static member; null for <c>this</c>.</param>
-    public IEnumerable<ReachedEffect> Of(Visit start, ISymbol? root)
+    /// <param name="follows">Whether a link is taken; all are without it.</param>
+    public IEnumerable<ReachedEffect> Of(Visit start, ISymbol? root, Func<Link, bool>? follows = null)
     {
         HashSet<Entry> seen = [];
         HashSet<Callee> bodies = [];
@@ -50,7 +51,7 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
 
             foreach (Link link in node.Links)
             {
-                if (!DeadBranches.Contain(link.Edge.Call, flagged))
+                if (follows?.Invoke(link) != false && !DeadBranches.Contain(link.Edge.Call, flagged))
                 {
                     Pass(reach, link, pending);
                 }

@@ -8,12 +8,17 @@ namespace Dike.Analyzers.State;
 /// <summary>The uses of fields and properties in all that some methods of one machine reach. Null where that is too much to look at.</summary>
 internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol machine)
 {
+    public const string Whole = "this";
+
     /// <summary>In export, import and <c>OnRestored</c>.</summary>
     public ILookup<ISymbol?, IOperation>? InRestore() => Behind(Restoring());
 
-    /// <summary>Whether those run code of a base class in another project, whose uses are not seen.</summary>
-    public bool RestoreLeavesTheProject() => Restoring().SelectMany(root => Reach(StartAt(root)).Visits).Select(pair => pair.Visit.Callee.Member)
-        .Any(member => !member.IsOf(engine.Compilation) && IsOwn(member) && (member as IMethodSymbol)?.AssociatedSymbol?.IsStored() != true);
+    /// <summary>The same by name, also of what a base class in another project does.</summary>
+    public HashSet<string> NamesInRestore() => [.. Restoring().SelectMany(root => NamesIn(Reach(StartAt(root))))];
+
+    /// <summary>The names of the members of an object that are used; <see cref="Whole"/> if it is handed on.</summary>
+    public static IEnumerable<string> NamesIn(Exploration reached) => reached.Visits.Select(pair => pair.Node.Summary).SelectMany(summary =>
+        summary.MemberUses.Where(use => use.IsThis() || use.Symbol() is { IsStatic: false }).Select(use => use.Symbol()?.Name ?? Whole).Concat(summary.NamesUsed));
 
     public ILookup<ISymbol?, IOperation>? InConstructor() => Behind(machine.InstanceConstructors.Where(constructor => constructor is { Parameters.IsEmpty: true }));
 

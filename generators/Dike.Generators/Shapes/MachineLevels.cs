@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Generators.Shapes;
@@ -76,7 +77,13 @@ internal static class MachineLevels
             return "is in a reference assembly, whose private fields cannot be seen and would be lost; set CompileUsingReferenceAssemblies to false, or move the class into this project";
         }
 
-        return WholeTypes.Of(level, compilation).GetMembers().Select(member => member switch
+        ImmutableArray<ISymbol> members = WholeTypes.Of(level, compilation).GetMembers();
+        if (members.Any(member => member is IFieldSymbol { IsStatic: false }) && !WholeTypes.IsChecked(level, compilation))
+        {
+            return $"has fields, and no facts say what its code does with them; {WholeTypes.HowToCheck(level)}";
+        }
+
+        return members.Select(member => member switch
         {
             IMethodSymbol method when IsMarked(method) && !IsOpen(method) => $"has the handler {method.Name}, which cannot be called from this project; make it public",
             IMethodSymbol method when IsOnRestored(method) && !IsOpen(method) && method.DeclaredAccessibility is not (Accessibility.Protected or Accessibility.ProtectedOrInternal) =>

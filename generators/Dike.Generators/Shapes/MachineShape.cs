@@ -46,6 +46,8 @@ internal sealed record StateMember(LevelField Field, bool IsForeign, string? Pro
 /// </summary>
 internal sealed class MachineShape
 {
+    private const string ViewProblem = "it may be a view of another member, which a restore would cut off from that; make the view in a getter, or use an ImmutableArray";
+
     private MachineShape(INamedTypeSymbol type, AttributeData attribute, TypeClassifier types)
     {
         Type = type;
@@ -204,6 +206,10 @@ internal sealed class MachineShape
     /// <summary>Analyzers see what the generator has made for the machine, which does not take its own name.</summary>
     private static bool IsGenerated(ISymbol symbol) => SymbolNames.FindAttribute(symbol, KnownNames.GeneratedCode)?.ConstructorArguments.FirstOrDefault().Value is KnownNames.Generator;
 
+    /// <summary>In the machine's own project the analyzers see what it is made of.</summary>
+    private bool MayBeAView(LevelField field) => field is { Symbol.IsReadOnly: true, Type.Name: "IReadOnlyList" or "Memory" or "ReadOnlyMemory" }
+        && Fields.Any(other => other.Type is IArrayTypeSymbol or { Name: "List" });
+
     /// <summary>A base class that is refused has its one diagnostic for that. So has a primary constructor, whatever the type of its parameter.</summary>
     private ImmutableArray<StateMember> FindState()
     {
@@ -212,7 +218,7 @@ internal sealed class MachineShape
             .. from field in Fields
                let isForeign = !SymbolEqualityComparer.Default.Equals(field.Level.ContainingAssembly, Type.ContainingAssembly)
                where !field.IsTransient && (isForeign || !field.IsCaptured)
-               select new StateMember(field, isForeign, Types.FindProblem(field.Type, inState: true)),
+               select new StateMember(field, isForeign, Types.FindProblem(field.Type, inState: true) ?? (isForeign && MayBeAView(field) ? ViewProblem : null)),
         ];
 
         // The order is stable, so a member of the machine's own class comes before one of the same name in a base class.

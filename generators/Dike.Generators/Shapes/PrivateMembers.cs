@@ -21,26 +21,13 @@ internal static class PrivateMembers
             return problem;
         }
 
-        if (!IsChecked(level.ContainingAssembly, compilation))
+        if (!WholeTypes.IsChecked(level, compilation))
         {
-            return $"{problem}; if {level.ContainingAssembly.Name} is a project of yours, let it reference Dike and set DikeFacts to true";
-        }
-
-        if (Array.Find(hidden, SeemsToBeAHashCode) is { } hash)
-        {
-            return $"{problem}, and {hash.Name} seems to be a hash code, which differs on every replica";
+            return $"{problem}; {WholeTypes.HowToCheck(level)}";
         }
 
         members.AddRange(hidden.Select(field =>
             new ObjectMember(field.Symbol, field.Type, IsSettable: false, IsRequired: false, Field: null) { Name = field.Name, Level = level, IsReadable = false, ForeignField = field.Symbol.Name }));
         return null;
     }
-
-    /// <summary>A build finds the facts that Dike has written into the assembly, an editor the reference.</summary>
-    private static bool IsChecked(IAssemblySymbol assembly, Compilation compilation) => compilation.GetMetadataReference(assembly) is CompilationReference project
-        ? project.Compilation.GetTypeByMetadataName(KnownNames.StateMachineAttribute) is not null
-        : assembly.GetAttributes().Any(attribute => attribute.ConstructorArguments.FirstOrDefault() is { Kind: TypedConstantKind.Primitive, Value: KnownNames.Facts });
-
-    /// <summary>Nobody sees what a hash collection has <c>GetHashCode</c> store.</summary>
-    private static bool SeemsToBeAHashCode(LevelField field) => field.Name.IndexOf("hash", StringComparison.OrdinalIgnoreCase) >= 0 && field.Type.ToDisplayString() is "int" or "int?";
 }

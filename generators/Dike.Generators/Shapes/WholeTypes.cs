@@ -34,6 +34,18 @@ internal static class WholeTypes
     public static bool IsSeen(INamedTypeSymbol level) =>
         !level.DeclaringSyntaxReferences.IsEmpty || !SymbolNames.HasAttribute(level.ContainingAssembly, "System.Runtime.CompilerServices.ReferenceAssemblyAttribute");
 
+    /// <summary>Whether analyzers know what its members do. A build finds their facts in the assembly, an editor has the source of a project with Dike.</summary>
+    public static bool IsChecked(INamedTypeSymbol level, Compilation compilation)
+    {
+        string start = $"M{level.OriginalDefinition.GetDocumentationCommentId()!.Substring(1)}.";
+        return compilation.GetMetadataReference(level.ContainingAssembly) is CompilationReference project
+            ? project.Compilation.GetTypeByMetadataName(KnownNames.StateMachineAttribute) is not null
+            : level.ContainingAssembly.GetAttributes().Any(attribute => attribute.ConstructorArguments is { Length: 2 } given
+                && given[0] is { Kind: TypedConstantKind.Primitive, Value: KnownNames.Facts } && given[1].Value is string lines && (lines.StartsWith(start, StringComparison.Ordinal) || lines.Contains("\n" + start)));
+    }
+
+    public static string HowToCheck(INamedTypeSymbol level) => $"if {level.ContainingAssembly.Name} is a project of yours, let it reference Dike and set DikeFacts to true";
+
     /// <summary>The instance fields that a type declares itself. Those of events are not among them.</summary>
     public static IEnumerable<LevelField> FieldsOf(INamedTypeSymbol level, Compilation compilation)
     {

@@ -73,11 +73,55 @@ public sealed class ForeignBaseTests
         ExpectAsync(expected, "public abstract " + level, $"[StateMachine] public partial class M : B {{ {members} }}");
 
     [Theory]
+    [InlineData("protected virtual long Now() => DateTime.UtcNow.Ticks; protected long Stamp() => Now(); }", "protected override long Now() => 1; [Command] public long A() => Stamp();", "")]
+    [InlineData("protected virtual long Now() => DateTime.UtcNow.Ticks; protected long Stamp() => Now(); }", "[Command] public long A() => Stamp();", "DIKE0001 A → B.Stamp → B.Now")]
+    [InlineData("protected virtual long Now() => 1; protected long Stamp() => Now(); } public class Real : B { long n; protected override long Now() => n = DateTime.UtcNow.Ticks; }", "[Query] public long A() => Stamp();", "")]
+    [InlineData("public virtual long Now() => 1; public long Stamp() => Now(); public static B Make() => new Real(); } class Real : B { public override long Now() => DateTime.UtcNow.Ticks; }",
+        "[Query] public long A() => Make().Stamp();", "DIKE0001 A → B.Stamp → B.Now")]
+    [InlineData("protected void Raise(Change one) => one.ApplyTo(this); public virtual void On() { } } public class Change { public void ApplyTo(B all) => all.On(); }",
+        "public override void On() => Guid.NewGuid(); [Command] public void A() => Raise(new());", "DIKE0003 A → B.Raise → On")]
+    [InlineData("protected void Raise(Change one) => one.ApplyTo(this); public virtual void On() { } } public class Change { public void ApplyTo(B all) => all.On(); }",
+        "[Command] public void A() => Raise(new()); [StateMachine] public partial class Other : B { public override void On() => Guid.NewGuid(); }", "")]
+    [InlineData("readonly List<int> log = []; protected abstract void Apply(int n); protected void OnRestored() => log.ForEach(Apply); }", "int sum; protected override void Apply(int n) => sum += n;",
+        "DIKE0062 B.OnRestored → Apply → sum")]
+    [InlineData("int restores; protected void OnRestored() => restores++; }", "", "DIKE0062 B.OnRestored → B.restores")]
+    public Task VirtualCall_OfTheBaseClass_LeadsToWhatTheMachineRuns(string level, string members, string expected) =>
+        ExpectAsync(expected, "public abstract class B { " + level, $"[StateMachine] public partial class M : B {{ {members} }}");
+
+    [Theory]
+    [InlineData("readonly List<int> all = []; protected List<int> All => all;", "[Query] public bool A() => All.Remove(1);", "DIKE0052 A → List.Remove")]
+    [InlineData("readonly List<int> all = []; protected List<int> All => [.. all];", "[Query] public bool A() => All.Remove(1);", "")]
+    [InlineData("readonly List<Line> all = []; protected List<Line> All => [.. all];", "[Query] public bool A() => All.Remove(new());", "")]
+    [InlineData("readonly List<Line> all = []; protected List<Line> All => [.. all];", "[Query] public int A() => All[0].N++;", "DIKE0052 A → Line.N")]
+    [InlineData("[Transient] readonly List<int> all = []; protected List<int> All => all;", "[Query] public bool A() => All.Remove(1);", "")]
+    [InlineData("protected static Line Same(Line one) => one;", "Line line = new(); [Query] public int A() => Same(new()).N++ + Same(line).N++;", "DIKE0052 A → Line.N")]
+    [InlineData("readonly Dictionary<int, int> all = []; protected IReadOnlyDictionary<int, int> All => all;", "[Command] public int A() => All.First().Key;", "DIKE0005 A → B.All")]
+    [InlineData("readonly SortedDictionary<int, int> all = []; protected IReadOnlyDictionary<int, int> All => all;", "[Command] public int A() => All.First().Key;", "")]
+    [InlineData("readonly List<int> all = []; protected B() => View = all.AsReadOnly(); public IReadOnlyList<int> View { get; }", "", "DIKE0012 it may be a view")]
+    [InlineData("protected readonly List<int> All = [];", "readonly IReadOnlyList<int> view; public M() => view = All.AsReadOnly();", "DIKE0065")]
+    [InlineData("public sealed class Key { int code; public string Text = \"\"; public override int GetHashCode() => code = Text.Length; }", "Key key = new();", "DIKE0066")]
+    public Task Member_OfTheBaseClass_IsKnownToBeState(string level, string members, string expected) =>
+        ExpectAsync(expected, $"public sealed class Line {{ public int N; }} public abstract class B {{ {level} }}", $"[StateMachine] public partial class M : B {{ {members} }}");
+
+    [Fact]
+    public async Task BaseClass_WithFieldsAndWithoutFactsOfItsOwn_IsRefused()
+    {
+        string helpers = string.Concat(Enumerable.Range(0, FactsGenerator.MostUnasked).Select(number => $"public static int F{number}() => 1;"));
+        CSharpCompilation library = Library($"public abstract class B {{ int n; }} public abstract class Big {{ [Command] public void A() {{ }} {helpers} }}");
+
+        AssertSays(
+            "DIKE0014 its base class B has fields, and no facts",
+            await AnalyzerRun.DiagnosticsAsync(Project("[StateMachine] public partial class M : B;", Compiled(WithFacts(library, FactsGenerator.Unasked)))));
+    }
+
+    [Theory]
     [InlineData("private int n;", "0", "n")]
     [InlineData("protected int N { get; set; }", "0", "N")]
     [InlineData("protected int N { get; set; } private int n;", "N", "n")]
     [InlineData("protected int N;", "N", "")]
     [InlineData("private int n; protected int Save() => n;", "Save()", "")]
+    [InlineData("private int n, version; protected int Save() => n;", "Save()", "version")]
+    [InlineData("private int n; protected int Save() => Of(this); static int Of(object all) => 0;", "Save()", "")]
     [InlineData("[Transient] private int n; private readonly int limit = 3;", "0", "")]
     public async Task OwnExport_LeavesOutAFieldOfTheBaseClass_IsReported(string members, string export, string lost) => Assert.All(
         await DiagnosticsAsync($"public abstract class B {{ {members} }}", $"[StateMachine] public partial class M : B, ISnapshotState<int> {{ public int Export() => {export}; public void Import(int snapshot) {{ }} }}"),

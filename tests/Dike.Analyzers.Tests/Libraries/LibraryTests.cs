@@ -182,6 +182,12 @@ public sealed class LibraryTests
         Compiled(WithFacts(Library("public abstract class Policy { public int Run() => Of(); public static int Run(Policy one) => one.Of(); public abstract int Of(); }"), FactsGenerator.Always)));
 
     [Fact]
+    public Task Override_ThatALibraryRunsOnAnotherObject_IsFollowed() => ExpectAsync(
+        "DIKE0001 A → Rule.Run → Mine.Of",
+        "[Command] public int A() => new Mine().Run(); class Mine : Rule { protected override int Of() => Environment.TickCount; }",
+        Compiled(WithFacts(Library("public abstract class Rule { public Rule? Next; public int Run() => (Next ?? this).Of(); protected virtual int Of() => 0; }"), FactsGenerator.Always)));
+
+    [Fact]
     public Task Package_OnlyNamedLikeTheFramework_IsScreened() => ExpectAsync(
         "DIKE0007 A → Rules.Now; some code of System.Reactive uses System.DateTime.UtcNow",
         "[Command] public long A() => Rules.Now();",

@@ -32,7 +32,7 @@ internal static class OtherAssemblies
 
     public static void AssertSays(string expected, ImmutableArray<Diagnostic> said)
     {
-        string[] texts = [.. said.Select(one => $"{one.Id} {one.GetMessage(null).Split(": ", 2)[1]}")];
+        string[] texts = [.. said.Select(one => $"{one.Id} {one.GetMessage(null).Split(": ", 2)[^1]}")];
         Assert.True(texts.Length == Math.Sign(expected.Length) && texts.All(text => text.StartsWith(expected, StringComparison.Ordinal)), $"Expected '{expected}', said: {string.Join('\n', texts)}");
     }
 }

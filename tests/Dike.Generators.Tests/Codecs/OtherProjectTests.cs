@@ -5,9 +5,6 @@ namespace Dike.Generators.Tests.Codecs;
 /// <summary>Of a type in another project a build sees neither code nor private fields.</summary>
 public sealed class OtherProjectTests
 {
-    /// <summary>The start of a library in whose build Dike has written facts.</summary>
-    private const string Checked = "[assembly: System.Reflection.AssemblyMetadata(\"Dike.Facts.1\", \"\")] public ";
-
     [Theory]
     [InlineData("class T { public T(string id) => Id = \"o-\" + id; public string Id { get; } }", "new(\"1\")", "t.Id == \"o-1\"")]
     [InlineData("class T { public T(string name) => Name = name.Trim(); public string Name { get; set; } }", "new(\"a\") { Name = \" b \" }", "t.Name == \" b \"")]
@@ -49,20 +46,19 @@ public sealed class OtherProjectTests
         + "public class T : B<string> { public T() => Swap(\"a\"); public T(int n) : this() => Swap(\"b\" + n); public (string?, int) Peek() => Swap(\"\"); }", "new(1)", "t.Peek() == (\"b1\", 2)")]
     public void Import_TypeOfAProjectWithDikeHasPrivateFields_HasWhatWasExported(string types, string value, string holds)
     {
-        MachineProbe probe = MachineProbe.Of(Consumer.LoadWithProjectAsEdited(MachineOf(value, holds), Checked + types), "M");
+        MachineProbe probe = MachineProbe.Of(Consumer.LoadWithProjectAsEdited(MachineOf(value, holds), "public " + types), "M");
         probe.Register();
 
         AssertRestored(probe);
     }
 
     [Theory]
-    [InlineData("public class T { int n; public int Next() => n++; }")]
-    [InlineData(Checked + "class T { int? _hashCode; public override int GetHashCode() => _hashCode ??= 1; }")]
-    [InlineData(Checked + "class T { readonly List<int> all = []; readonly IReadOnlyList<int> view; public T() => view = all; public int Size => view.Count; }")]
-    [InlineData(Checked + "class T { int n; [Transient] int twice; public int Next() => twice = 2 * n++; }")]
-    [InlineData(Checked + "class B { int n; public int Up() => n++; } public class T : B { int n; public int Down() => n--; }")]
-    public void Contract_PrivateFieldsOfAProjectMayNotBeAllThereIs_IsAStub(string library) =>
-        Assert.NotNull(MachineProbe.Of(Consumer.LoadWithProject(MachineOf("new()", "true"), library), "M").Contract.Fault);
+    [InlineData("public class T { int n; public int Next() => n++; }", false)]
+    [InlineData("public class T { readonly List<int> all = []; readonly IReadOnlyList<int> view; public T() => view = all; public int Size => view.Count; }")]
+    [InlineData("public class T { int n; [Transient] int twice; public int Next() => twice = 2 * n++; }")]
+    [InlineData("public class B { int n; public int Up() => n++; } public class T : B { int n; public int Down() => n--; }")]
+    public void Contract_PrivateFieldsOfAProjectMayNotBeAllThereIs_IsAStub(string library, bool hasFacts = true) =>
+        Assert.NotNull(MachineProbe.Of(Consumer.LoadWithProject(MachineOf("new()", "true"), library, hasFacts: hasFacts), "M").Contract.Fault);
 
     /// <summary>With a second constructor one of them would stand for both, and nobody would be told. A member that reads as its type's default has a warning.</summary>
     [Theory]

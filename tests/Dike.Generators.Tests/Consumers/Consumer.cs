@@ -85,7 +85,7 @@ internal sealed class Consumer
         CSharpParseOptions options = ParseOptions.WithPreprocessorSymbols(symbol);
         return Run(
             Driver().AddGenerators([new Analysis::Dike.Analyzers.GuardsGenerator().AsSourceGenerator()]).WithUpdatedParseOptions(options),
-            project.RemoveAllSyntaxTrees().AddSyntaxTrees(project.SyntaxTrees.Select(tree => CSharpSyntaxTree.ParseText(tree.GetText(), options, tree.FilePath))));
+            ParsedWith(options, project));
     }
 
     /// <summary>The project with what is generated for it, as analyzers see it.</summary>
@@ -131,18 +131,18 @@ internal sealed class Consumer
     }
 
     /// <summary>The same against the library's whole assembly, as a build has it for a project reference.</summary>
-    public static Assembly LoadWithProject(string source, string library, string contracts = "", string? later = null)
+    public static Assembly LoadWithProject(string source, string library, string contracts = "", string? later = null, bool hasFacts = false)
     {
-        using MemoryStream reference = Emit(Compile(library).WithAssemblyName("Library"));
+        using MemoryStream reference = Emit(hasFacts ? WithFacts(library) : Compile(library).WithAssemblyName("Library"));
         Consumer project = Run(Driver().AddAdditionalTexts([new ContractFile(contracts)]), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)));
         return Load(Compile(later ?? library).WithAssemblyName("Library"), project._output);
     }
 
-    /// <summary>The same, after it was made sure that an editor, which has the library's source, generates the same.</summary>
+    /// <summary>The same with its facts, after it was made sure that an editor, which has the library's source, generates the same.</summary>
     public static Assembly LoadWithProjectAsEdited(string source, string library)
     {
         CSharpCompilation other = Compile(library).WithAssemblyName("Library");
-        using MemoryStream reference = Emit(other);
+        using MemoryStream reference = Emit(WithFacts(library));
         Consumer built = Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)));
         Assert.Equal(built.SingleFile(), Run(Driver(), Compile(source).AddReferences(other.ToMetadataReference())).SingleFile());
         return Load(other, built._output);
@@ -166,6 +166,16 @@ internal sealed class Consumer
 
     /// <summary>As <see cref="Load()"/>, with code that the generator has not seen, as that of another one is.</summary>
     public Assembly LoadBeside(string unseen) => Load(_output.AddSyntaxTrees(CSharpSyntaxTree.ParseText(unseen, ParseOptions)));
+
+    private static CSharpCompilation WithFacts(string library)
+    {
+        CSharpParseOptions options = ParseOptions.WithPreprocessorSymbols("DIKE_FACTS");
+        return Run(
+            CSharpGeneratorDriver.Create([new Analysis::Dike.Analyzers.FactsGenerator().AsSourceGenerator()], parseOptions: options), ParsedWith(options, Compile(library)).WithAssemblyName("Library"))._output;
+    }
+
+    private static CSharpCompilation ParsedWith(CSharpParseOptions options, CSharpCompilation project) =>
+        project.RemoveAllSyntaxTrees().AddSyntaxTrees(project.SyntaxTrees.Select(tree => CSharpSyntaxTree.ParseText(tree.GetText(), options, tree.FilePath)));
 
     /// <summary>Loads all into one context and gives the last.</summary>
     private static Assembly Load(params CSharpCompilation[] compilations)
