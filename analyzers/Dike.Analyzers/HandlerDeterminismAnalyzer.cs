@@ -93,7 +93,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         // What an abstract class leaves to its heirs may stand in their export, so each machine answers for all that it is made of.
         var uses = new MemberUses(engine, machine);
         return ofRoots.Concat(file == marked ? OfTypeArguments(machine, engine, options).Concat(OfOtherProjects(machine, file, engine, options)) : []).Concat(DIKE0015_StateLeftOut.Check(machine, uses, engine.Compilation)
-            .Concat(engine.States.HoldsForeign ? DIKE0066_HashCodeIsStored.OfOtherProjects(shape.Value!, engine) : []).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
+            .Concat(engine.Libraries.HasAnyFacts ? DIKE0066_HashCodeIsStored.OfOtherProjects(shape.Value!, engine) : []).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
             .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));
     }
 

@@ -66,10 +66,12 @@ internal sealed class RootCheck
         _ => true,
     };
 
-    private static bool IsPaged(Finding order) => order.Steps.Select(step => step.Site).OfType<ExpressionSyntax>()
-        .SelectMany(site => site.AncestorsAndSelf().TakeWhile(outer => outer is InvocationExpressionSyntax or MemberAccessExpressionSyntax).LastOrDefault()?.DescendantNodesAndSelf(node => node is not ArgumentListSyntax) ?? [])
-        .Any(node => node is InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: nameof(Enumerable.Skip) }, ArgumentList.Arguments: { Count: 1 } given }
-            && given[0].Expression is not LiteralExpressionSyntax);
+    private static bool IsPaged(Finding order) => order.Steps.Any(step => IsSkippedIn(step.Site));
+
+    /// <summary>Whether a chain of calls goes on from it to a <c>Skip</c> of a number that varies.</summary>
+    private static bool IsSkippedIn(SyntaxNode? items) => items?.Parent is MemberAccessExpressionSyntax access && access.Expression == items && (access.Parent is InvocationExpressionSyntax call
+        ? (access.Name.Identifier.ValueText == nameof(Enumerable.Skip) && call.ArgumentList.Arguments.FirstOrDefault()?.Expression is not LiteralExpressionSyntax) || IsSkippedIn(call)
+        : IsSkippedIn(access));
 
     private bool Holds(Premise? premise) => premise is null || (premise.Role is null ? _engine.States.Holds(premise.Class) : MadeTypes.Allow(premise, Maker, _engine));
 

@@ -92,9 +92,8 @@ internal static class Formatting
     /// <summary>The same for a method of the project, whose format is that among its arguments, if any.</summary>
     public static void AddObjects(IMethodSymbol method, IOperation call, BodyCollector body)
     {
-        foreach (IOperation value in FormattedObjects.In(method, call, body))
+        foreach ((IOperation value, int index) in FormattedObjects.In(method, call, body))
         {
-            int index = ValuesOf((IArgumentOperation)value.Ancestors().First(outer => outer is IArgumentOperation)).ToList().IndexOf(value);
             AddValue(value, FormatAt(index, string.Concat(call.Arguments().Select(argument => argument.Value.ConstantValue.Value as string))), hasCulture: false, body);
         }
     }
@@ -117,9 +116,7 @@ internal static class Formatting
 
     private static void AddValue(IOperation shown, string format, bool hasCulture, BodyCollector body)
     {
-        IOperation value = shown is IConversionOperation { OperatorMethod: null, Type.SpecialType: SpecialType.System_Object } boxing ? boxing.Operand
-            : shown.Type?.SpecialType == SpecialType.System_Object ? body.Aliases.Variables.OnlyValueOf(shown)
-            : shown;
+        IOperation value = shown is IConversionOperation { OperatorMethod: null, Type.SpecialType: SpecialType.System_Object } boxing ? boxing.Operand : FormattedObjects.Unboxed(shown, body);
         AddZone(value, format, value.Syntax, body);
         TextWriters.AddShown(value, body);
         if (value.Type is { SpecialType: not (SpecialType.System_String or SpecialType.System_Char) } type && NeedsCulture(value, type, format, body) && !IsOfException(value, body))

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Faults;
 
@@ -41,9 +40,7 @@ internal static class FrameworkCalls
         }
 
         AddPattern(method, call, body);
-        ITypeSymbol? type = call.Receiver() is { Syntax: not Microsoft.CodeAnalysis.CSharp.Syntax.BaseExpressionSyntax } receiver
-            ? (receiver is ILocalReferenceOperation { Type.SpecialType: SpecialType.System_Object } ? body.Aliases.Variables.OnlyValueOf(receiver) : receiver).Type
-            : null;
+        ITypeSymbol? type = call.Receiver() is { Syntax: not Microsoft.CodeAnalysis.CSharp.Syntax.BaseExpressionSyntax } receiver ? FormattedObjects.Unboxed(receiver, body).Type : null;
         (Behaviour Behaviour, ITypeSymbol? Type) asked = (method.Name, method.Parameters.Length) switch
         {
             ("GetHashCode", 0) => (Behaviour.Hash, type),

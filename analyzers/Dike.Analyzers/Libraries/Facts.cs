@@ -30,9 +30,11 @@ internal static class Facts
     /// <summary>The facts that an assembly carries, by the ids of its members.</summary>
     public static ILookup<string, string> Of(IAssemblySymbol assembly) => (
         from attribute in assembly.GetAttributes()
-        where attribute.AttributeClass.Is("System.Reflection.AssemblyMetadataAttribute") && attribute.ConstructorArguments.FirstOrDefault().Value is KnownNames.Facts
+        where HoldsFacts(attribute)
         from line in (attribute.ConstructorArguments.Last().Value as string ?? "").Split('\n')
         select line.Split(['\t'], 2)).ToLookup(parts => parts[0], parts => parts.ElementAtOrDefault(1) ?? "");
+
+    public static bool AreIn(IAssemblySymbol assembly) => assembly.GetAttributes().Any(HoldsFacts);
 
     public static string Write(DeterminismEngine engine, ISymbol member)
     {
@@ -64,6 +66,9 @@ internal static class Facts
 
         return summary;
     }
+
+    private static bool HoldsFacts(AttributeData attribute) =>
+        attribute.AttributeClass.Is("System.Reflection.AssemblyMetadataAttribute") && attribute.ConstructorArguments.FirstOrDefault().Value is KnownNames.Facts;
 
     private static bool TryAddOther(MemberSummary summary, ISymbol member, string[] cells, Compilation compilation)
     {
@@ -135,7 +140,8 @@ internal static class Facts
         IEnumerable<string> effects =
             from parameter in ((body.Target.Member as IMethodSymbol)?.Parameters ?? []).Prepend<IParameterSymbol?>(null)
             where parameter is null ? !body.Target.Member.IsStatic : parameter.RefKind != RefKind.None || !Mutability.IsPlain(parameter.Type)
-            from effect in search.Of(reached.Visits[0].Visit, parameter, parameter is null ? isFollowed : null).Where(IsOfCaller).GroupBy(one => (one.Effect.Kind, one.Effect.Finding?.IsInResult)).Select(same => same.First())
+            from effect in search.Of(reached.Visits[0].Visit, parameter, (visit, edge, ordinal) => owner is null || !HeirCalls.HandsOn(edge, visit, owner, ordinal))
+                .Where(IsOfCaller).GroupBy(one => (one.Effect.Kind, one.Effect.Finding?.IsInResult)).Select(same => same.First())
             select Line(
                 effect.Effect.Kind,
                 (parameter?.Ordinal ?? Alias.Receiver).ToString(CultureInfo.InvariantCulture),

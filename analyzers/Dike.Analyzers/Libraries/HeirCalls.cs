@@ -1,3 +1,4 @@
+using System.Globalization;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
@@ -33,16 +34,24 @@ internal static class HeirCalls
         && ((!edge.Target.IsOfFramework() && owner.Levels().Any(level => level.OriginalDefinition.IsSame(edge.Target.ContainingType.OriginalDefinition)))
             || (edge.Receiver as ITypeParameterSymbol)?.ContainingSymbol.IsSame(owner) == true);
 
+    /// <summary>Behind the receiver stand the ordinals of the parameters that get a part of the object.</summary>
     public static IEnumerable<(IMethodSymbol Target, string Receiver)> In(Exploration reached, INamedTypeSymbol owner) =>
         from pair in reached.Visits
         from edge in pair.Node.Summary.Edges.Where(IsOpen)
         let receiver = ReceiverOf(edge, pair.Visit, owner)
         where receiver is not null
-        select ((IMethodSymbol)edge.Target.OriginalDefinition, receiver);
+        let given = edge.Passed.Where(passed => IsOnObject(pair.Visit) && passed is { Ordinal: >= 0, Value: { Root: null, IsItself: true } } && !passed.Value.Hops.Any(hop => hop.Member?.IsTransient() == true))
+        select ((IMethodSymbol)edge.Target.OriginalDefinition, string.Join(" ", given.Select(passed => passed.Ordinal.ToString(CultureInfo.InvariantCulture)).Distinct().Prepend(receiver)));
+
+    /// <summary>Whether the edge that is read back gives the object to its receiver, so that the facts need not say what becomes of it there.</summary>
+    public static bool HandsOn(CallEdge edge, Visit caller, INamedTypeSymbol owner, int ordinal) =>
+        ordinal == Alias.Receiver && Is(edge, owner) && ReceiverOf(edge, caller, owner)?.StartsWith(OfObject, StringComparison.Ordinal) == true;
 
     /// <summary>Null if this compilation has no such method or type parameter.</summary>
-    public static CallEdge? Read(string target, string receiver, ISymbol member, Compilation compilation)
+    public static CallEdge? Read(string target, string whose, ISymbol member, Compilation compilation)
     {
+        string[] words = whose.Split(' ');
+        string receiver = words[0];
         ITypeSymbol? type = receiver is OfObject or OfAnother ? member.ContainingType : member.ContainingType.TypeParameters.FirstOrDefault(parameter => parameter.Name == receiver.TrimStart(OfObject[0]));
         return type is null || DocumentationCommentId.GetFirstSymbolForDeclarationId(target, compilation) is not IMethodSymbol method ? null : new CallEdge(method, null)
         {
@@ -50,7 +59,11 @@ internal static class HeirCalls
             Dispatch = Dispatch.Virtual,
             IsLeftToHeirs = true,
             IsOnThis = receiver == OfObject,
-            Passed = receiver.StartsWith(OfObject, StringComparison.Ordinal) ? [(Alias.Receiver, Alias.This)] : [],
+            Passed =
+            [
+                .. receiver.StartsWith(OfObject, StringComparison.Ordinal) ? new[] { (Alias.Receiver, Alias.This) } : [],
+                .. method.Parameters.Where(parameter => words.Contains(parameter.Ordinal.ToString(CultureInfo.InvariantCulture))).Select(parameter => (parameter.Ordinal, Alias.This.Enter(new Hop(parameter.Type))!)),
+            ],
         };
     }
 

@@ -15,6 +15,11 @@ namespace Dike.Analyzers.Libraries;
 internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
 {
     private readonly ConcurrentDictionary<IAssemblySymbol, Lazy<Library>> _libraries = new(SymbolEqualityComparer.Default);
+    private readonly Lazy<bool> _hasAnyFacts = new(() => compilation.SourceModule.ReferencedAssemblySymbols.Any(assembly =>
+        !assembly.Name.StartsWith("System.", StringComparison.Ordinal) && (compilation.GetMetadataReference(assembly) is CompilationReference || Facts.AreIn(assembly))));
+
+    /// <summary>Whether any library has facts, or a source.</summary>
+    public bool HasAnyFacts => _hasAnyFacts.Value;
 
     public MemberSummary SummaryOf(ISymbol member, CancellationToken cancellation)
     {

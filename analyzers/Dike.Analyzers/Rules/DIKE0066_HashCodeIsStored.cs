@@ -12,6 +12,8 @@ internal static class DIKE0066_HashCodeIsStored
 {
     public const string Id = "DIKE0066";
 
+    private const string ChangesLate = "changes when GetHashCode is called, which replicas do at different times";
+
     /// <summary>Through how many constructors and factories a value is followed back.</summary>
     private const int MostCalls = 2;
 
@@ -49,24 +51,30 @@ internal static class DIKE0066_HashCodeIsStored
             }
             else if (engine.States.IsExported(type) && Array.Find(uses, use => use.Assignment() is not null && member.IsSame(use.Symbol()!.OriginalDefinition)) is { } late)
             {
-                yield return Diagnostic.Create(Descriptor, late.Syntax.GetLocation(), member.Name, "changes when GetHashCode is called, which replicas do at different times");
+                yield return Diagnostic.Create(Descriptor, late.Syntax.GetLocation(), member.Name, ChangesLate);
             }
         }
     }
 
-    /// <summary>For the types of a state that stand in other projects, by their facts.</summary>
+    /// <summary>For the types of other projects that have a private number, by their facts. Those do not say where a value goes, so any hash code that a constructor or factory gets counts.</summary>
     public static IEnumerable<Diagnostic> OfOtherProjects(MachineShape machine, DeterminismEngine engine) =>
         from part in TypePart.AllOf(machine)
-        where part is { IsState: true, Shape.Object: { } shape } && shape.Members.Any(member => member is { IsReadable: false, Field: null })
-        let hashing = part.Shape.Type.Parameterless(nameof(GetHashCode))
-        where hashing is not null && !hashing.IsOf(engine.Compilation) && !hashing.IsOfFramework()
-        from write in engine.NodeOf(Callee.Of(hashing)).Summary.Effects.Where(effect => effect.Kind == EffectKind.Write).Take(1)
-        select Diagnostic.Create(Descriptor, part.Location, write.Step.Text, "changes when GetHashCode is called, which replicas do at different times");
+        let number = part.Shape.Object?.Members.FirstOrDefault(member => member is { IsReadable: false, Field: null } && IsNumber(member.Type))
+        where number is not null && part.Shape.Type.Parameterless(nameof(GetHashCode)) is { } hashing && !hashing.IsOfFramework()
+        let fault = MakersOf(part.Shape.Type).Any(maker => engine.NodeOf(Callee.Of(maker)).Findings.Any(finding => finding.Fault == Fault.Identity)) ? "seems to get a hash code, which is another in each process"
+            : engine.NodeOf(Callee.Of(part.Shape.Type.Parameterless(nameof(GetHashCode))!)).Summary.Effects.Exists(effect => effect.Kind == EffectKind.Write) ? ChangesLate
+            : null
+        where fault is not null
+        select Diagnostic.Create(Descriptor, part.Location, $"{part.Path}.{number!.Name}", fault);
+
+    private static IEnumerable<IMethodSymbol> MakersOf(ITypeSymbol type) => type.GetMembers().OfType<IMethodSymbol>()
+        .Where(method => method.DeclaredAccessibility == Accessibility.Public && (method.MethodKind == MethodKind.Constructor || (method.IsStatic && method.ReturnType.IsSame(type))));
+
+    private static bool IsNumber(ITypeSymbol type) => type.IsValueType && (type.Parts().FirstOrDefault() ?? type).SpecialType is >= SpecialType.System_Int32 and <= SpecialType.System_UInt64;
 
     private static bool IsWrittenNumber(ISymbol? member, INamedTypeSymbol type) =>
         member is { IsStatic: false } && member.IsStored() && !member.IsTransient() && type.Levels().Any(level => level.OriginalDefinition.IsSame(member.ContainingType.OriginalDefinition))
-        && !IsIgnored(member) && member.TypeOfValue() is { IsValueType: true } value
-        && (value.Parts().FirstOrDefault() ?? value).SpecialType is >= SpecialType.System_Int32 and <= SpecialType.System_UInt64;
+        && !IsIgnored(member) && member.TypeOfValue() is { } value && IsNumber(value);
 
     /// <summary>MemoryPack writes a private member only if it is told to.</summary>
     private static bool IsIgnored(ISymbol member) => Has(member.ContainingType, "MemoryPackableAttribute")

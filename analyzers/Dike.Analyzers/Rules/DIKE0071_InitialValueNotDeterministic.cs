@@ -13,7 +13,7 @@ internal static class DIKE0071_InitialValueNotDeterministic
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Initial value of an appended member is not deterministic",
-        "In '{0}' data that lack the appended member {1} get it through {2}, so each replica has another; give it a constant or null, and let the sender set it",
+        "In '{0}' data that lack the appended member {1} get it through {2}, {3}; give it a constant or null, and let the sender set it",
         RuleCategory.Contract,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
@@ -28,17 +28,19 @@ internal static class DIKE0071_InitialValueNotDeterministic
     public static Diagnostic? Check(string machine, string member, (TypePart Owner, IMethodSymbol Constructor, SyntaxNode[] Unrelated) maker, DeterminismEngine engine, CheckOptions options)
     {
         Finding? worst = new Exploration(engine, Callee.Of(maker.Constructor), options, Follows).Findings
-            .Where(finding => finding is { Fault: <= Fault.Declared and not Fault.Log, Verdict: Verdict.Error or Verdict.Warning } && options.Wants(finding) && finding.Steps.All(step => Counts(step.Site)))
+            .Where(finding => finding is { Fault: <= Fault.Declared and not Fault.Log, Verdict: Verdict.Error or Verdict.Warning } or { Fault: Fault.Unknown }
+                && options.Wants(finding) && finding.Steps.All(step => Counts(step.Site)))
             .OrderBy(finding => finding.Verdict).FirstOrDefault();
         return worst is null ? null : Diagnostic.Create(
             Descriptor,
             maker.Owner.Location,
-            HandlerRules.SeverityOf(worst.Verdict),
+            HandlerRules.SeverityOf(worst.Fault == Fault.Unknown ? Verdict.Warning : worst.Verdict),
             worst.Steps.Select(step => step.Site?.GetLocation()).OfType<Location>(),
             properties: null,
             machine,
             member,
-            new PathWording(null).PathOf(worst.Steps.Prepend(new Step(maker.Constructor, null))));
+            new PathWording(null).PathOf(worst.Steps.Prepend(new Step(maker.Constructor, null))),
+            worst.Fault == Fault.Unknown ? "which cannot be checked and is not marked as deterministic" : "so each replica has another");
 
         // A base class of another project does not know the member.
         bool Follows(Link link) => !link.IsJudged && !options.Assumes(link.Target.Member) && Counts(link.Edge.Site)

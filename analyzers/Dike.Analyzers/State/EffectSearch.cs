@@ -16,8 +16,8 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
     /// <summary>What is done to an object, and to all inside it, in a body and below.</summary>
     /// <param name="start">The body.</param>
     /// <param name="root">A parameter of it or a static member; null for <c>this</c>.</param>
-    /// <param name="follows">Whether a link is taken; all are without it.</param>
-    public IEnumerable<ReachedEffect> Of(Visit start, ISymbol? root, Func<Link, bool>? follows = null)
+    /// <param name="follows">Whether it is followed from a body along an edge to the parameter of this ordinal; always without that.</param>
+    public IEnumerable<ReachedEffect> Of(Visit start, ISymbol? root, Func<Visit, CallEdge, int, bool>? follows = null)
     {
         HashSet<Entry> seen = [];
         HashSet<Callee> bodies = [];
@@ -51,15 +51,15 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
 
             foreach (Link link in node.Links)
             {
-                if (follows?.Invoke(link) != false && !DeadBranches.Contain(link.Edge.Call, flagged))
+                if (!DeadBranches.Contain(link.Edge.Call, flagged))
                 {
-                    Pass(reach, link, pending);
+                    Pass(reach, link, pending, follows);
                 }
             }
         }
     }
 
-    private void Pass(Reach reach, Link link, Queue<Reach> pending)
+    private void Pass(Reach reach, Link link, Queue<Reach> pending, Func<Visit, CallEdge, int, bool>? follows)
     {
         if (link.Target.Member.IsNestedFunction())
         {
@@ -69,7 +69,7 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
         ImmutableArray<IParameterSymbol> parameters = (link.Target.Member as IMethodSymbol)?.Parameters ?? [];
         foreach ((int ordinal, Alias given) in link.Edge.Passed)
         {
-            if (given.Root.IsSame(reach.Root) && ordinal < parameters.Length && reach.Value.Then(given) is { } passed)
+            if (given.Root.IsSame(reach.Root) && ordinal < parameters.Length && follows?.Invoke(reach.Visit, link.Edge, ordinal) != false && reach.Value.Then(given) is { } passed)
             {
                 pending.Enqueue(new(reach.Visit.Along(link), ordinal == Alias.Receiver ? null : parameters[ordinal], passed, reach.IsTakenOut || IsTakenOut(given, ordinal, link.Edge.Call)));
             }

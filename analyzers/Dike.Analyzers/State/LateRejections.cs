@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -29,6 +30,7 @@ internal static class LateRejections
     /// <summary><c>try { sum = checked(sum + n); } catch …</c>: what ends a <c>try</c> has not been assigned if that throws.</summary>
     private static bool IsAllThatIsTried(IOperation change, IOperation rejection) => (change.Assignment() ?? change) is IAssignmentOperation or IIncrementOrDecrementOperation
         && (change.Assignment() ?? change).Parent is IExpressionStatementOperation { Parent: IBlockOperation { Parent: ITryOperation attempt } tried } last && tried.Operations.Last() == last
+        && last.Descendants().All(part => part.Symbol() is not (IMethodSymbol or IPropertySymbol) || part.Symbol()!.IsOfFramework() || (part.Symbol()!.IsStored() && !ObjectMember.HasAccessorBody(part.Symbol())))
         && attempt.Catches.Any(handler => handler.Contains(rejection)) && !attempt.Ancestors().Any(outer => outer is ILoopOperation);
 
     /// <summary>To get an entry or make it is how one begins to check it, and what is just made is seldom refused.</summary>

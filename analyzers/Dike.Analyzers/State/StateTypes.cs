@@ -11,7 +11,6 @@ internal sealed class StateTypes(Compilation compilation, KnownTypes types)
     private readonly Lazy<HashSet<ITypeSymbol>> _all = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), compilation));
     private readonly Lazy<HashSet<ITypeSymbol>> _exported = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace).Select(SnapshotShape.ExportedBy), compilation));
     private readonly Lazy<HashSet<string>> _held = new(() => [.. Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), type => !type.IsOfFramework()).Select(Premise.NameOf)]);
-    private readonly Lazy<bool> _holdsForeign = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), type => !type.IsOfFramework()).Any(type => type is INamedTypeSymbol && !type.IsOf(compilation)));
     private readonly Lazy<HashSet<ITypeSymbol>> _arguments = new(() => Behind(
         from part in compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine)
         from handler in part.GetMembers().OfType<IMethodSymbol>().Where(types.IsHandler)
@@ -21,9 +20,6 @@ internal sealed class StateTypes(Compilation compilation, KnownTypes types)
 
     /// <summary>Those of exported states and of arguments.</summary>
     public IEnumerable<INamedTypeSymbol> Written => _exported.Value.Union<ITypeSymbol>(_arguments.Value, SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
-
-    /// <summary>Whether a state has a type of another assembly than .NET's.</summary>
-    public bool HoldsForeign => _holdsForeign.Value;
 
     /// <summary>Whether callers can send objects of the type, with any values in them.</summary>
     public bool IsInArguments(ITypeSymbol type) => type.IsOf(compilation) && _arguments.Value.Contains(type.OriginalDefinition);

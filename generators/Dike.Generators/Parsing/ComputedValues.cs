@@ -34,7 +34,7 @@ internal sealed class ComputedValues(Compilation compilation)
         IArrayCreationOperation { DimensionSizes.Length: 1, Type: IArrayTypeSymbol { ElementType: not IArrayTypeSymbol and var item } } array => Joined(array.DimensionSizes.Select(Of), size => $"new {TypeNames.ForCodec(item)}[{size}]"),
         ICollectionExpressionOperation collection => Joined(collection.Elements.Select(Of), all => $"[{all}]"),
         ITupleOperation tuple => Joined(tuple.Elements.Select(Of), all => all),
-        IFieldReferenceOperation or IPropertyReferenceOperation { Arguments.IsEmpty: true } when value is IMemberReferenceOperation read => MemberOf(read.Instance, read.Member),
+        IFieldReferenceOperation or IPropertyReferenceOperation { Arguments.IsEmpty: true } when value is IMemberReferenceOperation read => MemberOf(read.Instance, (read.Member as IFieldSymbol)?.CorrespondingTupleField ?? read.Member),
         IInvocationOperation { TargetMethod: var method } call when method.TypeArguments.All(CanName) =>
             MemberOf(call.Instance, method) is { } name && ArgumentsOf(call.Arguments) is { } given ? name + TypeNames.InBrackets([.. method.TypeArguments]) + given : null,
         _ => null,

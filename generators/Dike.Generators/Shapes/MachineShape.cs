@@ -208,7 +208,8 @@ internal sealed class MachineShape
 
     /// <summary>In the machine's own project the analyzers see what it is made of.</summary>
     private bool MayBeAView(LevelField field) => field is { Symbol.IsReadOnly: true, Type.Name: "IReadOnlyList" or "Memory" or "ReadOnlyMemory" }
-        && Fields.Any(other => other.Type is IArrayTypeSymbol or { Name: "List" });
+        && Fields.Any(other => !SymbolEqualityComparer.Default.Equals(other.Level.ContainingAssembly, Type.ContainingAssembly) && other.Type is IArrayTypeSymbol or { Name: "List" }
+            && Types.Compilation.HasImplicitConversion(Types.Classify(other.Type).Arguments.FirstOrDefault(), ((INamedTypeSymbol)field.Type).TypeArguments.FirstOrDefault()));
 
     /// <summary>A base class that is refused has its one diagnostic for that. So has a primary constructor, whatever the type of its parameter.</summary>
     private ImmutableArray<StateMember> FindState()

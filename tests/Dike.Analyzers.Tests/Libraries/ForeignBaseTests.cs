@@ -85,6 +85,10 @@ public sealed class ForeignBaseTests
     [InlineData("readonly List<int> log = []; protected abstract void Apply(int n); protected void OnRestored() => log.ForEach(Apply); }", "int sum; protected override void Apply(int n) => sum += n;",
         "DIKE0062 B.OnRestored → Apply → sum")]
     [InlineData("int restores; protected void OnRestored() => restores++; }", "", "DIKE0062 B.OnRestored → B.restores")]
+    [InlineData("readonly List<int> all = []; protected void Tidy() => Arrange(all); protected virtual void Arrange(List<int> items) => items.Reverse(); }", "[Query] public int A() { Tidy(); return 0; }", "DIKE0052 A → B.Tidy")]
+    [InlineData("readonly List<int> all = []; protected void Tidy() => Arrange(all); protected abstract void Arrange(List<int> items); }",
+        "protected override void Arrange(List<int> items) => items.Clear(); [Query] public int A() { Tidy(); return 0; }", "DIKE0052 A → B.Tidy → Arrange")]
+    [InlineData("int n; protected int Ask() => Go(this); static int Go(B one) => one.Next(); protected virtual int Next() => n++; }", "[Query] public int A() => Ask();", "DIKE0052 A → B.Ask")]
     public Task VirtualCall_OfTheBaseClass_LeadsToWhatTheMachineRuns(string level, string members, string expected) =>
         ExpectAsync(expected, "public abstract class B { " + level, $"[StateMachine] public partial class M : B {{ {members} }}");
 
@@ -100,6 +104,9 @@ public sealed class ForeignBaseTests
     [InlineData("readonly List<int> all = []; protected B() => View = all.AsReadOnly(); public IReadOnlyList<int> View { get; }", "", "DIKE0012 it may be a view")]
     [InlineData("protected readonly List<int> All = [];", "readonly IReadOnlyList<int> view; public M() => view = All.AsReadOnly();", "DIKE0065")]
     [InlineData("public sealed class Key { int code; public string Text = \"\"; public override int GetHashCode() => code = Text.Length; }", "Key key = new();", "DIKE0066")]
+    [InlineData("public sealed class Key(string text) { readonly int code = text.GetHashCode(); public override int GetHashCode() => code; }", "[Command] public void A(Key key) { }", "DIKE0066")]
+    [InlineData("public sealed class Key(int id) { readonly int id = id; public override int GetHashCode() => HashCode.Combine(id); }", "[Command] public void A(Key key) { }", "")]
+    [InlineData("readonly List<string> names = []; public IReadOnlyList<int> Sizes { get; } = [1];", "readonly List<int> own = [];", "")]
     public Task Member_OfTheBaseClass_IsKnownToBeState(string level, string members, string expected) =>
         ExpectAsync(expected, $"public sealed class Line {{ public int N; }} public abstract class B {{ {level} }}", $"[StateMachine] public partial class M : B {{ {members} }}");
 

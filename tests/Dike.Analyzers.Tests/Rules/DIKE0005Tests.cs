@@ -82,6 +82,7 @@ public sealed class DIKE0005Tests
     [InlineData("[Command] public Reply<IImmutableSet<string>> A(IImmutableSet<string> given) => Reply.With(given); [Command] public IImmutableSet<string> B(ImmutableHashSet<string> given) => given;")]
     [InlineData("[Query] public List<string> A(int n) => orders.Keys.Order(StringComparer.Ordinal).Skip(n).Take(10).ToList();")]
     [InlineData("[Query] public string[] A(int n) => [.. orders.Keys.Take(n), .. names.Where(name => list.Skip(n).Contains(name))];")]
+    [InlineData("[Query] public string[] A(int n) => list.Skip(n).Take(10).Concat(names).ToArray();")]
     public Task Order_DoesNotMatter_IsQuiet(string members) => FlagsAsync(members);
 
     /// <summary>An error, but for the search of an item that may be the only one. Order by hash codes differs between any two processes, so there an argument is as bad as the state.</summary>

@@ -110,6 +110,10 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public void A(decimal d) => Require(d > 0, d); static void Require(bool holds, object shown) { if (!holds) throw new ArgumentException($"{shown}"); }""")]
     [InlineData("""[Command] public Reply A(decimal d) => Tell(d); static Reply Tell(object shown) => Reply.Done.Then(_ => Console.WriteLine("at " + shown));""")]
     [InlineData("""[Command] public string A(decimal d) => Show(d); static string Show(object one) => one is IFormattable f ? f.ToString(null, CultureInfo.InvariantCulture) : "" + one;""")]
+    [InlineData("""[Command] public string A(CommandContext c) => Line(name, c.Time) + Also(c.Time); static string Line(object a, object b) => $"{a}@{b:O}"; static string Also(object a) => string.Format("{0:O}", a);""")]
+    [InlineData("""[Command] public string A(CommandContext c) => Line("{0} {1:O}", name, c.Time); static string Line(string format, object a, object b) => string.Format(format, a, b);""")]
+    [InlineData("""[Command] public string? A(decimal d) => Show(d); static string? Show(object one) => (one as IFormattable)?.ToString(null, CultureInfo.InvariantCulture) ?? one.ToString();""")]
+    [InlineData("""[Command] public string A(double d) { object boxed = (uint)d; return "at " + boxed + boxed.ToString(); }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

@@ -9,6 +9,7 @@ public sealed class DIKE0059Tests
     [InlineData("""[Command] public Reply A(int[] all) { foreach (int n in all) { if (n < 0) return [|Reply.Reject("no")|]; Keep(n); } return Reply.Done; } """
         + "private void Keep(int n) => numbers.Add(n);")]
     [InlineData("""[Command] public Reply A(int n) { try { name = ""; count = checked(count + n); } catch (OverflowException) { return [|Reply.Reject("x")|]; } return Reply.Done; }""")]
+    [InlineData("""[Command] public Reply A(int n) { try { count = Step(n); } catch (OverflowException) { return [|Reply.Reject("x")|]; } return Reply.Done; } int Step(int n) => checked(++count + n);""")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0059", members);
 
     [Theory]

@@ -40,11 +40,26 @@ public sealed class DIKE0071Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    private static async Task<UserProject> AppendAsync(string type)
+    [Fact]
+    public async Task AppendedMember_IsMadeByALibraryThatCannotBeChecked_IsAWarning()
+    {
+        using UserProject project = await AppendAsync(
+            "record T(int A) { «public Guid Z { get; } = Tickets.Next();» }", "public static class Tickets { public static Guid Next() => Guid.NewGuid(); }");
+
+        await project.AssertSaysAsync("DIKE0071", "Tickets.Next, which cannot be checked");
+        Assert.Equal(DiagnosticSeverity.Warning, (await project.DiagnosticsAsync())[0].Severity);
+    }
+
+    private static async Task<UserProject> AppendAsync(string type, string? library = null)
     {
         string[] parts = $"public {type}{Rest}".Split('«', '»');
         string before = string.Concat(parts.Where((_, index) => index % 2 == 0));
         UserProject project = await UserProject.ShippedAsync(before);
+        if (library is not null)
+        {
+            project.Reference(Libraries.OtherAssemblies.Compiled(Libraries.OtherAssemblies.Library(library)));
+        }
+
         await project.EditAsync(before, string.Concat(parts));
         Assert.DoesNotContain(await project.DiagnosticsAsync(), diagnostic => diagnostic.Id == "DIKE0021");
         await project.FixAllAsync(new ContractFixProvider());

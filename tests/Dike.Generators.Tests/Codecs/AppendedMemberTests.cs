@@ -97,6 +97,7 @@ public sealed class AppendedMemberTests
     [InlineData("int[][] A = { new int[3] };", "[[0, 0, 0]]")]
     [InlineData("(long, string?) A = (1, null);", "(1, null)")]
     [InlineData("TimeSpan A = TimeSpan.FromMinutes(1.5);", "{ TotalSeconds: 90 }")]
+    [InlineData("int A = Range.Max; public static readonly (int Min, int Max) Range = (1, 9);", "9")]
     public void Import_MemberWithAComputedInitializerWasAppended_HasWhatThatGives(string member, string pattern) => AssertAppended(
         $"record T(int Z) {{ {Check} «public {member}» }} public sealed class Options {{ public int Tries = 3; public List<string?> Names = []; }} "
         + "public record struct Money(decimal Amount, DayOfWeek? Unit = null) { public static Money Zero => default; public Money Plus(int n) => new(Amount + n); public static implicit operator Money(long n) => new(n); }",
