@@ -181,11 +181,13 @@ public sealed class LibraryTests
         $"[Command] public int A() => {call};" + "class Late : Policy { public override int Of() => Environment.TickCount; }",
         Compiled(WithFacts(Library("public abstract class Policy { public int Run() => Of(); public static int Run(Policy one) => one.Of(); public abstract int Of(); }"), FactsGenerator.Always)));
 
-    [Fact]
-    public Task Override_ThatALibraryRunsOnAnotherObject_IsFollowed() => ExpectAsync(
+    [Theory]
+    [InlineData("Of()")]
+    [InlineData("Ask()")]
+    public Task Override_ThatALibraryRunsOnAnotherObject_IsFollowed(string call) => ExpectAsync(
         "DIKE0001 A → Rule.Run → Mine.Of",
-        "[Command] public int A() => new Mine().Run(); class Mine : Rule { protected override int Of() => Environment.TickCount; }",
-        Compiled(WithFacts(Library("public abstract class Rule { public Rule? Next; public int Run() => (Next ?? this).Of(); protected virtual int Of() => 0; }"), FactsGenerator.Always)));
+        "[Command] public int A() => new First { Next = new Mine() }.Run(); sealed class First : Rule; class Mine : Rule { protected override int Of() => Environment.TickCount; }",
+        Compiled(WithFacts(Library($"public abstract class Rule {{ public Rule? Next; public int Run() => Next!.{call}; int Ask() => Of(); protected virtual int Of() => 0; }}"), FactsGenerator.Always)));
 
     [Fact]
     public Task Package_OnlyNamedLikeTheFramework_IsScreened() => ExpectAsync(

@@ -184,18 +184,20 @@ public sealed class AppendedMemberTests
     }
 
     [Theory]
-    [InlineData("Limits.cs", true)]
-    [InlineData("Limits.g.cs", false)]
-    public void Contract_DefaultIsAConstantOfAnotherFile_CountsUnlessThatIsGenerated(string path, bool hasDefault)
+    [InlineData("Limits.cs", "const", true)]
+    [InlineData("Limits.g.cs", "const", false)]
+    [InlineData("Limits.cs", "static readonly", true)]
+    [InlineData("Limits.g.cs", "static readonly", false)]
+    public void Contract_DefaultIsAValueOfAnotherFile_CountsUnlessThatIsGenerated(string path, string kind, bool hasDefault)
     {
         const string Machine = "[StateMachine] public partial class M { public T? Held; } public class T(int z) { public int Z = z; ";
         CSharpCompilation next = Consumer.Compile(Machine + "public int A = Limits.Usual; }")
-            .AddSyntaxTrees(CSharpSyntaxTree.ParseText("static class Limits { public const int Usual = 3; }", Consumer.ParseOptions, path, cancellationToken: TestContext.Current.CancellationToken));
+            .AddSyntaxTrees(CSharpSyntaxTree.ParseText($"static class Limits {{ public {kind} int Usual = 3; }}", Consumer.ParseOptions, path, cancellationToken: TestContext.Current.CancellationToken));
         ContractFile recorded = new(MachineProbe.Of(Consumer.Of(Machine + "}").Load(), "M").Contract.Text);
 
         GeneratorDriver driver = Consumer.Driver().AddAdditionalTexts([recorded]).RunGenerators(next, TestContext.Current.CancellationToken);
 
-        Assert.Equal(hasDefault, Assert.Single(driver.GetRunResult().GeneratedTrees).ToString().Contains("Int32 = 3", StringComparison.Ordinal));
+        Assert.Equal(hasDefault, Assert.Single(driver.GetRunResult().GeneratedTrees).ToString().Contains(kind == "const" ? "Int32 = 3" : "Int32 = ", StringComparison.Ordinal));
     }
 
     /// <summary>To try each overload that has as many parameters took minutes for seven of them, and would never end for these.</summary>

@@ -152,6 +152,16 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
         """).Files.ContainsKey("DikeGuards.g.cs"));
 
     [Fact]
+    public void Generate_MachineWithABaseClassInAnotherProject_IsNotGuarded()
+    {
+        Microsoft.CodeAnalysis.CSharp.CSharpCompilation project = Consumer
+            .Compile("""[StateMachine] public partial class M : B { public readonly List<int> Items = []; [Command] public Reply Do() => Reply.Reject("no"); }""")
+            .AddReferences(Consumer.Compile("public abstract class B;").WithAssemblyName("Library").ToMetadataReference());
+
+        Assert.DoesNotContain("DikeGuards.g.cs", Consumer.Built(project, "DIKE_GUARDS").Files.Keys);
+    }
+
+    [Fact]
     public void Generate_ConditionOfThousandsOfParts_GivesUp() =>
         Assert.DoesNotContain("DikeGuards.g.cs", Before($"if ({string.Join(" && ", Enumerable.Repeat("items.Count > 0", 3_000))}) return Reply.Done;", "").Files.Keys);
 
