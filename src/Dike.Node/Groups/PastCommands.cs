@@ -28,7 +28,6 @@ internal struct PastCommands()
 {
     private const int FindingBytes = 32;
 
-    private readonly List<BatchStretch> _stretches = [];
     private readonly Dictionary<Slot, CommandFindings> _findings = [];
     private readonly HashSet<Slot> _passed = [];
 
@@ -36,6 +35,11 @@ internal struct PastCommands()
     private Place[] _places = [];
     private ValueTuple<HeldCommand?>[] _held = [];
     private Slot _first;
+
+    // Not a list, whose checks would take as long as all else that a batch pays here.
+    private BatchStretch[] _stretches = [];
+    private int _count;
+    private Slot _latest;
 
     /// <summary>How many slots it spans.</summary>
     public int Slots { get; private set; }
@@ -47,14 +51,17 @@ internal struct PastCommands()
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Enter(in BatchStretch stretch, bool areLinked)
     {
-        Invariant.Require(_stretches.Count == 0 || stretch.First > _stretches[^1].First, $"slot {stretch.First} behind {Slots} slots");
-        _first = _stretches.Count == 0 ? stretch.First : _first;
+        Invariant.Require(stretch.First > _latest, $"slot {stretch.First} after {_latest}");
+        if (_count == 0 || _count == _stretches.Length)
+        {
+            BeginOrGrow(stretch.First);
+        }
 
-        // Not by Add: the JIT copies a whole struct with a reference into the heap by `rep movs`, which is slow to start.
-        CollectionsMarshal.SetCount(_stretches, _stretches.Count + 1);
-        CollectionsMarshal.AsSpan(_stretches)[^1] = new(stretch.Batch, stretch.First, stretch.Version, stretch.LogTime, stretch.Seed);
+        // Member by member: the JIT copies a whole struct with a reference into the heap by `rep movs`, which is slow to start.
+        _stretches[_count++] = new(stretch.Batch, stretch.First, stretch.Version, stretch.LogTime, stretch.Seed);
+        _latest = stretch.First;
         Bytes += stretch.Batch.Payload.Length;
-        Slots = checked((int)(stretch.Batch.Last.Value + 1 - _first.Value));
+        Slots = (int)(stretch.Batch.Last.Value + 1 - _first.Value);
         if (areLinked)
         {
             MakeRoomForLinks();
@@ -73,7 +80,7 @@ internal struct PastCommands()
     /// <summary>Where the command that runs at a slot notes one thing more that it has learnt.</summary>
     public CommandFindings NoteFinding(Slot slot)
     {
-        Invariant.Require(_stretches.Count > 0 && slot >= _stretches[^1].First, $"slot {slot} in {Slots} slots");
+        Invariant.Require(_count > 0 && slot >= _latest, $"slot {slot} in {Slots} slots");
         Bytes += FindingBytes;
         return CollectionsMarshal.GetValueRefOrAddDefault(_findings, slot, out _) ??= new();
     }
@@ -115,7 +122,7 @@ internal struct PastCommands()
     /// <summary>The command in the entry of a slot has not run there: a search must pass it over.</summary>
     public void Pass(Slot slot)
     {
-        Invariant.Require(_stretches.Count > 0 && slot >= _stretches[^1].First, $"slot {slot} in {Slots} slots");
+        Invariant.Require(_count > 0 && slot >= _latest, $"slot {slot} in {Slots} slots");
         _passed.Add(slot);
     }
 
@@ -123,7 +130,7 @@ internal struct PastCommands()
     public IEnumerable<PastCommand> Search(int count, Slot end, Predicate<string> isOfMachine, GroupId group)
     {
         var found = new Stack<PastCommand>();
-        for (int at = _stretches.Count - 1; at >= 0 && found.Count < count; end = _stretches[at--].First)
+        for (int at = _count - 1; at >= 0 && found.Count < count; end = _stretches[at--].First)
         {
             BatchStretch stretch = _stretches[at];
             ArraySegment<LogEntry> entries = BatchCodec.Decode(stretch.Batch.Payload).Entries;
@@ -160,10 +167,20 @@ internal struct PastCommands()
     public void Clear()
     {
         Array.Clear(_held, 0, Math.Min(Slots, _held.Length));
-        _stretches.Clear();
+        Array.Clear(_stretches, 0, _count);
         _findings.Clear();
         _passed.Clear();
-        (Bytes, Slots) = (0, 0);
+        (Bytes, Slots, _count, _latest) = (0, 0, 0, Slot.None);
+    }
+
+    private void BeginOrGrow(Slot first)
+    {
+        Invariant.Require(_count <= _stretches.Length, $"{_count} stretches in room for {_stretches.Length}");
+        _first = _count == 0 ? first : _first;
+        if (_count == _stretches.Length)
+        {
+            Array.Resize(ref _stretches, Math.Max(4, 2 * _count));
+        }
     }
 
     private void GrowAndHold(int index, HeldCommand held)
@@ -181,7 +198,7 @@ internal struct PastCommands()
     private PastCommand At(int index, GroupId group)
     {
         Slot slot = _first + index;
-        int found = CollectionsMarshal.AsSpan(_stretches).BinarySearch(new Wanted(slot));
+        int found = _stretches.AsSpan(0, _count).BinarySearch(new Wanted(slot));
         BatchStretch stretch = _stretches[found >= 0 ? found : Math.Max(0, ~found - 1)];
         Invariant.Require(stretch.First <= slot && slot <= stretch.Batch.Last, $"slot {slot} in {Slots} slots from {_first}");
         LogEntry entry = HeldAt(slot, group) ?? BatchCodec.CommandAt(stretch.Batch.Payload, _places[index].Offset);

@@ -66,6 +66,8 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
     /// <summary>A group that has applied so many slots between two snapshots will need its memory again.</summary>
     private const int BusySlots = 16_384;
 
+    private const long NotEntered = long.MinValue;
+
     private readonly bool _replays = type.Replays;
     private readonly List<UndoPoint> _points = [];
     private readonly SharedObjects _shared = new();
@@ -76,8 +78,10 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
     private long _era;
     private long _stamp;
     private long _timerBytes;
-    private TimeSpan _applied;
-    private TimeSpan? _entered;
+
+    // In ticks: a TimeSpan checks each sum for an overflow, and these are made for each batch.
+    private long _applied;
+    private long _entered = NotEntered;
     private int _next;
     private bool _wasFull;
     private bool _hasUndone;
@@ -87,6 +91,8 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
 
     /// <summary>Why the last export or settlement failed that did.</summary>
     public Exception? Failure { get; private set; }
+
+    private long Now => notes is null ? 0 : notes.Now.Ticks;
 
     /// <summary>The next commands are of this stretch.</summary>
     /// <param name="stretch">The stretch.</param>
@@ -100,24 +106,27 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
         }
 
         // Below the least that any bound can be, none has to be worked out.
-        if (timerBytes != _timerBytes || _commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes || _applied > MostTime)
+        if (timerBytes != _timerBytes || _commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes || _applied > MostTime.Ticks)
         {
             KeepBounds(timerBytes);
         }
 
         _commands.Enter(stretch, _hasUndone);
-        _entered ??= notes?.Now;
+        if (_entered == NotEntered)
+        {
+            _entered = Now;
+        }
     }
 
     /// <summary>The stretches that were entered have been applied.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Leave()
     {
-        if (_entered is { } entered)
+        if (_entered != NotEntered)
         {
-            TimeSpan now = notes!.Now;
-            Invariant.Require(now >= entered, $"{now} after {entered}");
-            (_applied, _entered) = (_applied + (now - entered), null);
+            long now = Now;
+            Invariant.Require(now >= _entered, $"{now} after {_entered}");
+            (_applied, _entered) = (_applied + (now - _entered), NotEntered);
         }
     }
 
@@ -171,11 +180,7 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
     public void Add(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, Slot slot)
     {
         // The first undo ends an era, so a machine whose commands were only counted is exported before one is linked.
-        if (kept.Last >= 0)
-        {
-            kept.Last = _hasUndone ? _commands.Link(slot, entry.Offset, kept.Last) : -1;
-        }
-
+        kept.Last = _hasUndone ? _commands.Link(slot, entry.Offset, kept.Last) : -1;
         kept.Credit--;
         if (held is not null)
         {
@@ -215,7 +220,7 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
         kept.Credit = kept.Last == 0 ? kept.Credit : 0;
         if (!_hasUndone)
         {
-            (_hasUndone, _applied, _entered) = (true, TimeSpan.Zero, notes?.Now);
+            (_hasUndone, _applied, _entered) = (true, 0, Now);
             _commands.MakeRoomForLinks();
             EndEra();
         }
@@ -254,7 +259,7 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
         _commands.Weigh(timerBytes - _timerBytes);
         _timerBytes = timerBytes;
         TimeSpan mostTime = (_hasUndone ? MostTime : MostTimeAtFirst) + TimeSpan.FromMicroseconds(Bytes / ExportBytesPerMicrosecond);
-        if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes || _applied > mostTime)
+        if (_commands.Slots >= MostSlots || _commands.Bytes > MostCommandBytes + Bytes || _applied > mostTime.Ticks)
         {
             _wasFull = true;
             DropCommands();
@@ -359,7 +364,7 @@ internal sealed class UndoPoints(MachineType type, IHandlerNotes? notes = null)
     private void DropCommands()
     {
         _commands.Clear();
-        _applied = TimeSpan.Zero;
+        _applied = 0;
         EndEra();
     }
 

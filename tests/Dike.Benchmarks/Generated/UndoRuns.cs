@@ -210,6 +210,8 @@ internal static class UndoRuns
             }
         }
 
+        // One body serves all loads. By the profile of the first, what only the others do would lie out of the way, which costs them 1 to 2 ns.
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
         public void WithReplay()
         {
             if (_next == _batches.Length)
