@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Dike;
@@ -13,8 +14,11 @@ public sealed class SharedObjects
     /// <summary>Clearing costs as much as the table is large, so one above this size is not kept for much smaller states.</summary>
     private const int SmallCount = 1_024;
 
-    /// <summary>Where each object was seen, and as which type if it may be nowhere else.</summary>
-    private readonly Dictionary<object, (string Member, string? Type)> _seen = new(ReferenceEqualityComparer.Instance);
+    /// <summary>For each object the number of its place. To store the two names with each would take as long as to find it.</summary>
+    private readonly Dictionary<Identity, int> _seen = [];
+
+    /// <summary>Where objects were seen, and as which type if they may be nowhere else.</summary>
+    private readonly List<(string Member, string? Type)> _places = [];
     private string _member = "";
 
     internal SharedObjects()
@@ -80,6 +84,7 @@ public sealed class SharedObjects
     {
         int count = _seen.Count;
         _seen.Clear();
+        _places.Clear();
         if (_seen.Capacity > SmallCount && count < _seen.Capacity / 4)
         {
             _seen.TrimExcess(count);
@@ -90,12 +95,12 @@ public sealed class SharedObjects
 
     private void Add(object value, string? type)
     {
-        if (_seen.TryAdd(value, (_member, type)))
+        if (_seen.TryAdd(new Identity(value), PlaceOf(type)))
         {
             return;
         }
 
-        (string first, string? firstType) = _seen[value];
+        (string first, string? firstType) = _places[_seen[new Identity(value)]];
         if ((type ?? firstType) is { } refused)
         {
             string places = first == _member ? $"both in '{first}'" : $"in '{first}' and in '{_member}'";
@@ -105,5 +110,29 @@ public sealed class SharedObjects
         }
 
         NeedsCopies = true;
+    }
+
+    /// <summary>Those of the member that is visited are the last ones, one for each of its types. Generated code gives literals, so references tell them apart.</summary>
+    private int PlaceOf(string? type)
+    {
+        ReadOnlySpan<(string Member, string? Type)> places = CollectionsMarshal.AsSpan(_places);
+        for (int index = places.Length - 1; index >= 0 && ReferenceEquals(places[index].Member, _member); index--)
+        {
+            if (ReferenceEquals(places[index].Type, type))
+            {
+                return index;
+            }
+        }
+
+        _places.Add((_member, type));
+        return places.Length;
+    }
+
+    /// <summary>A struct, so that the table gets code of its own, which calls no comparer.</summary>
+    private readonly record struct Identity(object Value)
+    {
+        public bool Equals(Identity other) => ReferenceEquals(Value, other.Value);
+
+        public override int GetHashCode() => RuntimeHelpers.GetHashCode(Value);
     }
 }

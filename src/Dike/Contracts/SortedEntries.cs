@@ -1,5 +1,7 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.ComponentModel;
+using System.Runtime.InteropServices;
 
 namespace Dike;
 
@@ -13,12 +15,16 @@ public sealed class SortedEntries : IDisposable
     /// <summary>A thread does not keep larger buffers: one large state would make those of all threads large.</summary>
     private const int KeptBytes = 1 << 20;
 
+    /// <summary>Entries that so many words have not told apart are compared as wholes: each word is a call more on the stack.</summary>
+    private const int MostWords = 8;
+
     [ThreadStatic]
     private static SortedEntries? s_free;
 
     private readonly List<(int Start, int Length, int Index)> _entries = [];
     private readonly Comparison<(int Start, int Length, int Index)> _byBytes;
     private ArrayBufferWriter<byte> _buffer = new();
+    private ulong[] _words = [];
     private SortedEntries? _next;
     private int _end;
     private bool _isFree;
@@ -49,7 +55,15 @@ public sealed class SortedEntries : IDisposable
     }
 
     /// <summary>Sorts the entries, which must all be in the <see cref="Buffer"/> by now.</summary>
-    public void Sort() => _entries.Sort(_byBytes);
+    public void Sort()
+    {
+        if (_words.Length < _entries.Count)
+        {
+            _words = new ulong[_entries.Capacity];
+        }
+
+        Sort(CollectionsMarshal.AsSpan(_entries), _words.AsSpan(0, _entries.Count), MostWords);
+    }
 
     /// <summary>The bytes of an entry.</summary>
     /// <param name="rank">Its place in the order, from 0 to below <see cref="Count"/>.</param>
@@ -69,6 +83,58 @@ public sealed class SortedEntries : IDisposable
             _buffer.ResetWrittenCount();
             _entries.Clear();
             (_end, _isFree, _next, s_free) = (0, true, s_free, this);
+        }
+    }
+
+    /// <summary>The next eight bytes as a number that sorts as they do, with zeros behind their end.</summary>
+    private static ulong WordOf(ReadOnlySpan<byte> bytes)
+    {
+        if (!BinaryPrimitives.TryReadUInt64BigEndian(bytes, out ulong word))
+        {
+            for (int index = 0; index < bytes.Length; index++)
+            {
+                word |= (ulong)bytes[index] << (8 * (sizeof(ulong) - 1 - index));
+            }
+        }
+
+        return word;
+    }
+
+    /// <summary>
+    /// By the first word in which they differ, and those with the same one again by that (most significant digit first; Knuth, The Art of Computer Programming 3, 5.2.5).
+    /// Numbers side by side are compared several times as fast as bytes all over a buffer.
+    /// </summary>
+    private void Sort(Span<(int Start, int Length, int Index)> entries, Span<ulong> words, int wordsLeft)
+    {
+        if (entries.Length < 2 || wordsLeft == 0)
+        {
+            entries.Sort(_byBytes);
+            return;
+        }
+
+        ReadOnlySpan<byte> bytes = _buffer.WrittenSpan, common = bytes.Slice(entries[0].Start, entries[0].Length);
+        for (int index = 1; index < entries.Length && !common.IsEmpty; index++)
+        {
+            common = common[..common.CommonPrefixLength(bytes.Slice(entries[index].Start, entries[index].Length))];
+        }
+
+        for (int index = 0; index < entries.Length; index++)
+        {
+            words[index] = WordOf(bytes.Slice(entries[index].Start + common.Length, entries[index].Length - common.Length));
+        }
+
+        words.Sort(entries);
+        for (int start = 0, end = 1; end <= entries.Length; end++)
+        {
+            if (end == entries.Length || words[end] != words[start])
+            {
+                if (end - start > 1)
+                {
+                    Sort(entries[start..end], words[start..end], wordsLeft - 1);
+                }
+
+                start = end;
+            }
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using CsCheck;
 
 namespace Dike.Tests.Contracts;
 
@@ -14,6 +15,16 @@ public sealed class SortedEntriesTests
         Assert.Equal(("ab", 1, "b", 0), Order(outer));
         Assert.Equal(("d", 0, "d1", 1), Order(inner));
     }
+
+    /// <summary>Runs of one byte give what is hard for words: long common beginnings, ends inside a word, zeros that look like the filling, and equal entries.</summary>
+    [Fact]
+    public void Sort_AnyEntries_AreInTheOrderOfTheirBytes() =>
+        Gen.Select(Gen.Byte.Select(bits => (byte)(bits & 0x81)), Gen.Int[0, 12], Enumerable.Repeat).Array[0, 4].Select(runs => runs.SelectMany(run => run).ToArray()).Array[0, 200].Sample(AssertSorted);
+
+    /// <summary>Each word tells only the shortest of those that are left from the rest.</summary>
+    [Fact]
+    public void Sort_EntriesThatDifferInThousandsOfWords_AreInOrder() =>
+        AssertSorted([.. Enumerable.Range(0, 2_000).Select(words => (byte[])[.. new byte[sizeof(ulong) * words], 1])]);
 
     [Fact]
     public void Rent_AfterASmallOneAndALargeOne_GivesBackTheSmallOneAlone()
@@ -37,6 +48,23 @@ public sealed class SortedEntriesTests
         using SortedEntries first = SortedEntries.Rent(), second = SortedEntries.Rent();
 
         Assert.NotSame(first, second);
+    }
+
+    private static void AssertSorted(byte[][] all)
+    {
+        using var entries = SortedEntries.Rent();
+        foreach (byte[] entry in all)
+        {
+            entries.Buffer.Write(entry);
+            entries.End(entries.Buffer.WrittenCount);
+        }
+
+        entries.Sort();
+
+        int[] ranks = [.. Enumerable.Range(0, entries.Count)];
+        Assert.Equal(all.Select(Convert.ToHexString).Order(StringComparer.Ordinal), ranks.Select(rank => Convert.ToHexString(entries.BytesAt(rank))));
+        Assert.Equal(ranks, ranks.Select(entries.IndexAt).Order());
+        Assert.All(ranks, rank => Assert.True(entries.BytesAt(rank).SequenceEqual(all[entries.IndexAt(rank)])));
     }
 
     private static SortedEntries Filled(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
