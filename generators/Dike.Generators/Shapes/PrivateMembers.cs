@@ -15,8 +15,8 @@ internal static class PrivateMembers
     /// <param name="compilation">The machine's.</param>
     public static string? AddTo(List<ObjectMember> members, INamedTypeSymbol level, string problem, Compilation compilation)
     {
-        LevelField[] hidden = [.. WholeTypes.FieldsOf(level, compilation).Where(field => !field.IsTransient && !members.Exists(member => member.Name == field.Name))];
-        if (!WholeTypes.IsSeen(level) || hidden.Length == 0 || Array.Exists(hidden, field => field.Symbol.IsFixedSizeBuffer || field.Symbol.RefKind != RefKind.None || field.Name.Contains('.')))
+        LevelField[] hidden = WholeTypes.IsSeen(level) ? [.. WholeTypes.FieldsOf(level, compilation).Where(field => !field.IsTransient && !members.Exists(member => member.Name == field.Name))] : [];
+        if (hidden.Length == 0 || Array.Exists(hidden, field => field.Symbol.IsFixedSizeBuffer || field.Symbol.RefKind != RefKind.None || field.Name.Contains('.')))
         {
             return problem;
         }
