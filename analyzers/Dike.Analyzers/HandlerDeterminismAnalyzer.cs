@@ -39,7 +39,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     {
         if (KnownTypes.IfMachinesIn(context.Compilation) is { } types)
         {
-            var engine = new DeterminismEngine(context.Compilation, types);
+            var engine = new DeterminismEngine(context.Compilation, types, new(context.Compilation, context.Options.AdditionalFiles));
             ILookup<SyntaxTree, INamedTypeSymbol> machines = context.Compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine).ByFile();
             var data = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() => engine.States.Written.Where(type => types.Converters.Find(type) is null).ByFile());
             context.RegisterSemanticModelAction(file => OnFile(file, machines[file.SemanticModel.SyntaxTree], data.Value[file.SemanticModel.SyntaxTree], engine));

@@ -176,20 +176,33 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         await feed.DotnetAsync(project, 10, "out/Club.dll");
     }
 
+    /// <summary>The middle one gets no machine, but a handler that is checked where it stands, in a file that was searched before.</summary>
     [Fact]
-    public async Task Helpers_InALargeProjectThatNamesDike_AreKnownByTheirFacts()
+    public async Task Helpers_InAnotherProject_AreKnownByTheirSourcesAndCostThatProjectNoFacts()
     {
-        string rules = feed.MakeProject("Rules", "Dike", "");
-        string auction = feed.MakeProject("Auction", "Dike", """<ItemGroup><ProjectReference Include="../Rules/Rules.csproj" /></ItemGroup>""");
+        string rules = feed.MakeProject("My-Rules.Core", "Dike", "<PropertyGroup><DefineConstants>$(DefineConstants);LATE</DefineConstants><TargetName>Our.Rules</TargetName></PropertyGroup>");
+        string bases = feed.MakeProject("Bases", "Dike", """<ItemGroup><ProjectReference Include="../My-Rules.Core/My-Rules.Core.csproj" /></ItemGroup>""");
+        string auction = feed.MakeProject("Auction", "Dike", """<ItemGroup><ProjectReference Include="../Bases/Bases.csproj" /></ItemGroup>""");
         await File.WriteAllTextAsync(
-            Path.Combine(rules, "Stamps.cs"), $"namespace Rules; public static class Stamps {{ public static int Now => System.Environment.TickCount; {ManyMethods} }}", TestContext.Current.CancellationToken);
+            Path.Combine(rules, "Owner's (50%), stamps.cs"),
+            "namespace Rules; public sealed class Stamps { private int _n; public int Next() => ++_n; public static int Of(int lastQuery) => Math.Clamp(0, lastQuery, 1); public static int Now =>\n#if LATE\nEnvironment.TickCount +\n#endif\n1; }",
+            TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(bases, "Sale.cs"), "", TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(
-            Path.Combine(auction, "Lot.cs"), "namespace Auction; [Dike.StateMachine] internal sealed partial class Lot { [Dike.Command] public int Bid() => Rules.Stamps.Now; }", TestContext.Current.CancellationToken);
+            Path.Combine(auction, "Lot.cs"),
+            "namespace Auction; [Dike.StateMachine] internal sealed partial class Lot { private readonly Rules.Stamps _all = new(); [Dike.Command] public int Bid() => _all.Next() + Rules.Stamps.Now; }",
+            TestContext.Current.CancellationToken);
 
         string said = await feed.DotnetAsync(auction, 1, Build);
+        await File.WriteAllTextAsync(
+            Path.Combine(bases, "Sale.cs"), "namespace Bases; public abstract class Sale { [Dike.Command] public int Open() => Rules.Stamps.Now; }", TestContext.Current.CancellationToken);
+        string atHome = await feed.DotnetAsync(auction, 1, [.. Build, "--no-restore"]);
 
+        Assert.Contains("Open → Stamps.Now → Environment.TickCount", atHome, StringComparison.Ordinal);
         Assert.Contains("error DIKE0001: 'Bid' reads a clock, which differs on every replica: Bid → Stamps.Now → Environment.TickCount", said, StringComparison.Ordinal);
         Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
+        Assert.Equal(-1, (await File.ReadAllBytesAsync(Path.Combine(auction, "out", "Our.Rules.dll"), TestContext.Current.CancellationToken)).IndexOf("Dike.Facts"u8));
+        Assert.Contains("warning DIKE0007: This package is made of a build without facts", await feed.DotnetAsync(rules, 0, "pack", "--no-build", "-c", "Debug", "-p:OutputPath=../Auction/out/", "-p:NoWarn=NU5104"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -199,6 +212,8 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         await File.WriteAllTextAsync(Path.Combine(stamps, "Clock.cs"), $"namespace Stamps; public static class Clock {{ public static int Now => System.Environment.TickCount; {ManyMethods} }} [Dike.StateMachine] public partial class Watch;", TestContext.Current.CancellationToken);
         await feed.DotnetAsync(stamps, 0, "build", "-c", "Release");
         await feed.DotnetAsync(stamps, 0, "pack", "-o", "packed", "-p:NoWarn=NU5104");
+        await feed.DotnetAsync(stamps, 0, "build", "--no-restore", "-o", "built", "-p:GeneratePackageOnBuild=true", "-p:NoWarn=NU5104");
+        Assert.Contains("M:Stamps.Clock.get_Now", await File.ReadAllTextAsync(Path.Combine(stamps, "built", "Stamps.dll"), TestContext.Current.CancellationToken), StringComparison.Ordinal);
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(stamps, "packed", "Stamps.1.0.0.nupkg"), Path.Combine(stamps, "packed"), TestContext.Current.CancellationToken);
         string sale = feed.MakeProject("Sale", "Dike", """<ItemGroup><Reference Include="../Stamps/packed/lib/net10.0/Stamps.dll" /></ItemGroup>""");
         await File.WriteAllTextAsync(
@@ -252,7 +267,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     }
 
     [Fact]
-    public async Task PrivateState_InAnotherProject_IsWrittenWithFactsRefusedWithoutAndInItsReferenceAssemblySuspected()
+    public async Task PrivateState_InAnotherProject_IsWrittenUnlessItsCodeIsHiddenAndInItsReferenceAssemblySuspected()
     {
         string types = feed.MakeProject("Types", "Dike", "");
         string till = feed.MakeProject("Till", "Dike", """<ItemGroup><ProjectReference Include="../Types/Types.csproj" /></ItemGroup>""");
@@ -261,7 +276,11 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         await File.WriteAllTextAsync(
             Path.Combine(till, "Owner's (50%), drawer.cs"), "namespace Till; [Dike.StateMachine] internal sealed partial class Drawer { public Types.Money Held { get; } = new(); }", TestContext.Current.CancellationToken);
 
+        await File.WriteAllTextAsync(Path.Combine(till, "Other.cs"), "", TestContext.Current.CancellationToken);
         await feed.DotnetAsync(till, 0, [.. Build, "-p:EmitCompilerGeneratedFiles=true"]);
+
+        // The next build searches this file alone, and must not forget the machine.
+        await File.WriteAllTextAsync(Path.Combine(till, "Other.cs"), "\n", TestContext.Current.CancellationToken);
         string generated = Assert.Single(Directory.GetFiles(till, "Till.Drawer.*.g.cs", SearchOption.AllDirectories));
         Assert.Contains("member {Types.Money}._cents", await File.ReadAllTextAsync(generated, TestContext.Current.CancellationToken), StringComparison.Ordinal);
         Assert.Contains("what it keeps in _cents", await feed.DotnetAsync(till, 1, [.. Build, "-p:DikeFacts=false"]), StringComparison.Ordinal);

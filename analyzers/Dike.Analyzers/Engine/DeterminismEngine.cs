@@ -21,7 +21,7 @@ internal sealed class DeterminismEngine
     private readonly ConcurrentDictionary<Callee, CallNode> _nodes;
     private readonly ConcurrentDictionary<(Callee, int, Type), object> _answers;
 
-    public DeterminismEngine(Compilation compilation, KnownTypes types)
+    public DeterminismEngine(Compilation compilation, KnownTypes types, ProjectSources? sources = null)
     {
         (Compilation, Types) = (compilation, types);
         (_summaries, _nodes, _answers) = (new(SymbolEqualityComparer.Default), new(), new());
@@ -29,7 +29,7 @@ internal sealed class DeterminismEngine
         Bodies = new BodyLocator(compilation);
         Implementations = new Implementations(compilation);
         States = new StateTypes(compilation, types);
-        Libraries = new LibraryShelf(compilation, types);
+        Libraries = new LibraryShelf(compilation, types, sources);
     }
 
     public Compilation Compilation { get; }
@@ -46,14 +46,17 @@ internal sealed class DeterminismEngine
 
     public LibraryShelf Libraries { get; }
 
+    /// <summary>Of a project that is made anew from its <see cref="ProjectSources"/>: the assemblies that it uses and that the build which asks has not got.</summary>
+    public string[] Unreferenced { get; init; } = [];
+
     /// <summary>Of the action that asks; looked at before each body.</summary>
     public CancellationToken Cancellation { get; private set; }
 
     /// <summary>An engine on a copy of a compilation that references Dike. The analysis of nulls changes no answer, and is half of what it takes to bind a body.</summary>
-    public static DeterminismEngine ForGenerator(Compilation compilation, CancellationToken cancellation)
+    public static DeterminismEngine ForGenerator(Compilation compilation, ImmutableArray<AdditionalText> files, CancellationToken cancellation)
     {
         compilation = compilation.WithOptions(((CSharpCompilationOptions)compilation.Options).WithNullableContextOptions(NullableContextOptions.Disable));
-        return new DeterminismEngine(compilation, KnownTypes.TryCreate(compilation)!) { Cancellation = cancellation };
+        return new DeterminismEngine(compilation, KnownTypes.TryCreate(compilation)!, new(compilation, files)) { Cancellation = cancellation };
     }
 
     /// <summary>The same knowledge for one action: an editor cancels one and goes on with others.</summary>

@@ -14,7 +14,7 @@ internal static class Symbols
 
     public static bool IsOf(this ISymbol symbol, Compilation compilation) => symbol.ContainingAssembly.IsSame(compilation.Assembly);
 
-    public static bool Defines(this Compilation compilation, string symbol) => compilation.SyntaxTrees.Take(1).Any(tree => tree.Options.PreprocessorSymbolNames.Contains(symbol));
+    public static bool Defines(this Compilation compilation, string symbol) => compilation.DefinedSymbols().Contains(symbol);
 
     /// <summary>Whether the catalogue speaks for it: what it does not name there is deterministic.</summary>
     public static bool IsOfFramework(this ISymbol symbol) => symbol.ContainingAssembly is not { } assembly || IsFramework(assembly);

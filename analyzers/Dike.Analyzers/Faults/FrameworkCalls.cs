@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Faults;
@@ -46,7 +47,7 @@ internal static class FrameworkCalls
             ("GetHashCode", 0) => (Behaviour.Hash, type),
             ("ToString", 0) when body.Engine.Catalogue.Find(method) is null && !Formatting.IsOfException(call, body) => (Behaviour.Format, type),
             ("CompareTo", 1) when type is ITypeParameterSymbol or { IsTupleType: true } => (Behaviour.Compare, type),
-            ("op_Equality" or "op_Inequality" or "Equals", _) when method.IsImplicitlyDeclared => (Behaviour.Equate, method.ContainingType),
+            ("op_Equality" or "op_Inequality" or "Equals", _) when method.IsImplicitlyDeclared || (method.Name != "Equals" && !method.IsOfFramework() && SameObjects.IsOfCompiler(method)) => (Behaviour.Equate, method.ContainingType),
             ("Equals", 2) when method.ContainingType.SpecialType == SpecialType.System_Object => (Behaviour.Equate, call.Subject()?.Unconverted().Type),
             _ when isOfFramework && (Equating.Contains(method.Name) || (method.Name, method.ContainingType.Name) is ("Add", "HashSet" or "Dictionary") or ("Add" or "Insert", "OrderedDictionary") or ("Join", "Enumerable"))
                 && (method.Name, method.ContainingType.Name) is not ("GetValueOrDefault", "Nullable") and not ("SetItem", "ImmutableList" or "ImmutableArray") => (Behaviour.Equate, KeyOf(method)),

@@ -39,6 +39,12 @@ internal static class GeneratedMembers
             return true;
         }
 
+        // For its facts: another assembly does not see a private setter.
+        if (method is { MethodKind: MethodKind.PropertyGet, IsStatic: true, AssociatedSymbol: { } property } && property.IsStored() && !property.IsFixed() && !body.Engine.Types.IsPartOfMachine(method.ContainingType))
+        {
+            body.Add(Fault.Static, Verdict.Error, LanguageFaults.StaticAdvice, new Step(null, null, "its setter"));
+        }
+
         body.Summary.IsIncomplete = method is { IsPartialDefinition: true, ReturnsVoid: false };
         return IsSchedule(method);
     }

@@ -11,6 +11,8 @@ namespace Dike.Analyzers.Faults;
 /// <summary>Faults that are a keyword or a kind of statement, not a member with a row: <c>await</c>, <c>lock</c>, <c>dynamic</c>, pointers, <c>catch</c>, endless loops, <c>static</c>.</summary>
 internal static class LanguageFaults
 {
+    public const string StaticAdvice = "keep it in the state, pass it as an argument, or make it readonly";
+
     private const string SkipLocalsInit = "System.Runtime.CompilerServices.SkipLocalsInitAttribute";
 
     public static void Add(IOperation operation, BodyCollector body)
@@ -67,7 +69,7 @@ internal static class LanguageFaults
             var step = new Step(member, reference.Syntax);
             body.Summary.Findings.Add(SymbolNames.HasAttribute(member, "System.ThreadStaticAttribute")
                 ? new Finding(CatalogueText.Rows["T:System.ThreadStaticAttribute"], step)
-                : new Finding(Fault.Static, Verdict.Error, "keep it in the state, pass it as an argument, or make it readonly", [step]));
+                : new Finding(Fault.Static, Verdict.Error, StaticAdvice, [step]));
         }
 
         return true;

@@ -164,7 +164,7 @@ internal static class Facts
     {
         Callee root = reached.Visits[0].Visit.Callee;
         IEnumerable<Finding> gaps = reached.Visits.Where(pair => pair.Node.Summary.IsIncomplete || reached.Cut is not null).Take(1)
-            .Select(pair => pair.Visit.Lead(new Finding(Fault.Unknown, Verdict.Info, "it is too large, or calls what another generator writes; mark it [Deterministic] if it is", [])));
+            .Select(pair => pair.Visit.Lead(GapIn(engine)));
         Exploration always = reached.Visits.Any(pair => pair.Node.Links.Any(IsChosen)) ? new(engine, root, CheckOptions.Defaults, link => !link.IsJudged && isFollowed(link) && !IsChosen(link)) : reached;
         IEnumerable<Finding> chosen =
             from pair in always.Visits
@@ -182,6 +182,11 @@ internal static class Facts
 
         IEnumerable<Finding> In(Exploration part) => part.Findings.Concat(new StaticChanges(engine, CheckOptions.Defaults, search).In(part));
     }
+
+    /// <summary>A warning where the project's own build would have seen the code.</summary>
+    private static Finding GapIn(DeterminismEngine engine) => engine is { Unreferenced: { Length: > 0 } unseen, Compilation.AssemblyName: var project }
+        ? new(Fault.Unknown, Verdict.Warning, $"it may call {string.Join(" or ", unseen)}, which {project} references and this build does not; to have it checked, set DikeFacts to true in {project}", [])
+        : new(Fault.Unknown, Verdict.Info, "it is too large, or calls what another generator writes; mark it [Deterministic] if it is", []);
 
     private static bool IsOfCaller(ReachedEffect reached) =>
         reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } }

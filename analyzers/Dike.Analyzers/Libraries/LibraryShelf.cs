@@ -9,13 +9,13 @@ using Microsoft.CodeAnalysis;
 namespace Dike.Analyzers.Libraries;
 
 /// <summary>
-/// What is known of members of other assemblies, whose bodies the compiler does not show: their <see cref="Facts"/>, or else that the whole library uses nothing
-/// suspect, or else nothing, which is then said.
+/// What is known of members of other assemblies, whose bodies the compiler does not show: their <see cref="Facts"/>, which they carry or their project's sources give, or else that the whole
+/// library uses nothing suspect, or else nothing, which is then said.
 /// </summary>
-internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
+internal sealed class LibraryShelf(Compilation compilation, KnownTypes known, ProjectSources? sources)
 {
     private readonly ConcurrentDictionary<IAssemblySymbol, Lazy<Library>> _libraries = new(SymbolEqualityComparer.Default);
-    private readonly Lazy<bool> _hasAnyFacts = new(() => compilation.SourceModule.ReferencedAssemblySymbols.Any(assembly =>
+    private readonly Lazy<bool> _hasAnyFacts = new(() => sources?.AreAny == true || compilation.SourceModule.ReferencedAssemblySymbols.Any(assembly =>
         !assembly.Name.StartsWith("System.", StringComparison.Ordinal) && (compilation.GetMetadataReference(assembly) is CompilationReference || Facts.AreIn(assembly))));
 
     /// <summary>Whether any library has facts, or a source.</summary>
@@ -24,7 +24,8 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
     public MemberSummary SummaryOf(ISymbol member, CancellationToken cancellation)
     {
         Library library = LibraryOf(member);
-        string? facts = library.Project is { } project ? OfProject(project.With(cancellation), member) : library.Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault();
+        string? facts = library.Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault()
+            ?? (InProject(library, member) is { } own ? Facts.Write(library.Project.Value!.With(cancellation), own) : null);
         MemberSummary summary = facts is null ? new() : Facts.Read(facts, member, compilation);
         if (facts is null && HeirCalls.AreMadeBy(member) && !member.IsAbstract && known.IsHandler(member))
         {
@@ -54,11 +55,12 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
     }
 
     /// <summary>Whether its summary comes from what its code does.</summary>
-    public bool HasFactsOf(ISymbol member) => LibraryOf(member) is var library && (library.Project is not null || library.Facts.Contains(member.OriginalDefinition.GetDocumentationCommentId() ?? ""));
+    public bool HasFactsOf(ISymbol member) =>
+        LibraryOf(member) is var library && (library.Facts.Contains(member.OriginalDefinition.GetDocumentationCommentId() ?? "") || InProject(library, member.OriginalDefinition) is not null);
 
     private Library LibraryOf(ISymbol member) => _libraries.GetOrAdd(member.ContainingAssembly, assembly => new(() => Open(assembly))).Value;
 
-    private static string ToCheck(string project) => $"to have it checked, let {project} reference Dike and set DikeFacts to true";
+    private static string ToCheck(string project) => $"to have it checked, let {project} reference Dike, and if that is not enough set DikeFacts to true";
 
     /// <summary>Screening does not show what a member changes, nor in which order it takes items. Of a package, which nobody can give facts, that is said only for collections.</summary>
     private static string? DoubtAboutArguments(ISymbol member, Library library) =>
@@ -71,24 +73,27 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
     private static bool IsMadeByCompiler(ISymbol member) =>
         member is IMethodSymbol method && (method is { IsImplicitlyDeclared: true, ContainingType.IsValueType: true } || SymbolNames.HasAttribute(method, "System.Runtime.CompilerServices.CompilerGeneratedAttribute"));
 
-    /// <summary>In an editor a referenced project is a compilation. It is asked what its build writes down with all facts.</summary>
-    private static string? OfProject(DeterminismEngine project, ISymbol member)
-    {
-        ISymbol? own = member.IsOf(project.Compilation)
-            ? member
-            : project.Compilation.Assembly.GetTypeByMetadataName(SymbolNames.MetadataNameOf(member.ContainingType))?.GetMembers(member.Name)
-                .FirstOrDefault(candidate => candidate.GetDocumentationCommentId() == member.GetDocumentationCommentId());
-        return own is null ? null : Facts.Write(project, own);
-    }
+    /// <summary>The member as the sources of its project have it. In a build those lack what generators write.</summary>
+    private static ISymbol? InProject(Library library, ISymbol member) => library.Project.Value is not { Compilation: var project } ? null
+        : member.IsOf(project) ? member
+        : PartsIn(project, member.ContainingType).SelectMany(type => type.GetMembers(member.Name)).FirstOrDefault(candidate => candidate.GetDocumentationCommentId() == member.GetDocumentationCommentId());
+
+    /// <summary>No name leads to an extension block.</summary>
+    private static IEnumerable<INamedTypeSymbol> PartsIn(Compilation project, INamedTypeSymbol type) => type.IsExtension
+        ? PartsIn(project, type.ContainingType).SelectMany(outer => outer.GetTypeMembers()).Where(block => block.IsExtension)
+        : project.Assembly.GetTypeByMetadataName(SymbolNames.MetadataNameOf(type)) is { } same ? [same] : [];
 
     private Library Open(IAssemblySymbol assembly)
     {
-        DeterminismEngine? project = compilation.GetMetadataReference(assembly) is CompilationReference { Compilation: { Language: LanguageNames.CSharp } source } && KnownTypes.TryCreate(source) is { } types
-            ? new DeterminismEngine(source, types)
-            : null;
         var screen = new LibraryScreen(compilation);
-        return new Library(project, Facts.Of(assembly), screen.IsOfUser(assembly), new(() => screen.DoubtAbout(assembly)), new(() => screen.AlarmsAbout(assembly)));
+        return new Library(new(() => ProjectOf(assembly)), Facts.Of(assembly), screen.IsOfUser(assembly), new(() => screen.DoubtAbout(assembly)), new(() => screen.AlarmsAbout(assembly)));
     }
 
-    private sealed record Library(DeterminismEngine? Project, ILookup<string, string> Facts, bool IsOfUser, Lazy<string?> Doubt, Lazy<List<(string Assembly, string Use)>> Alarms);
+    /// <summary>In an editor a referenced project is a compilation already.</summary>
+    private DeterminismEngine? ProjectOf(IAssemblySymbol assembly) =>
+        compilation.GetMetadataReference(assembly) is CompilationReference { Compilation: { Language: LanguageNames.CSharp } source } && KnownTypes.TryCreate(source) is { } types
+            ? new DeterminismEngine(source, types)
+            : sources?.EngineOf(assembly);
+
+    private sealed record Library(Lazy<DeterminismEngine?> Project, ILookup<string, string> Facts, bool IsOfUser, Lazy<string?> Doubt, Lazy<List<(string Assembly, string Use)>> Alarms);
 }

@@ -127,7 +127,7 @@ internal static class SameObjects
             ? type.Levels().SelectMany(level => level.GetMembers()).Select(StateTypes.StoredIn).OfType<ITypeSymbol>().Where(part => !part.IsSame(type))
             : [];
 
-    private static bool IsOfCompiler(IMethodSymbol method) => method.IsImplicitlyDeclared || SymbolNames.HasAttribute(method, KnownNames.CompilerGenerated);
+    public static bool IsOfCompiler(IMethodSymbol method) => method.IsImplicitlyDeclared || SymbolNames.HasAttribute(method, KnownNames.CompilerGenerated);
 
     /// <summary>Whether the class that has a set or dictionary gives any a comparer for such keys.</summary>
     private static bool MayHaveComparer(IOperation? collection, ITypeSymbol? key, BodyCollector body) => collection?.Unconverted() is IMemberReferenceOperation { Type.Name: not ("List" or "Queue" or "Stack") } held

@@ -8,6 +8,9 @@ internal static class SymbolNames
     /// <summary>Breaks ties so that the order of the source decides nothing. Slow, and asked only where there is a tie.</summary>
     public static readonly IComparer<ISymbol> ByDisplay = Comparer<ISymbol>.Create(static (one, other) => ReferenceEquals(one, other) ? 0 : string.CompareOrdinal(one.ToDisplayString(), other.ToDisplayString()));
 
+    /// <summary>Those of the project, as for <c>#if</c>.</summary>
+    public static IEnumerable<string> DefinedSymbols(this Compilation compilation) => compilation.SyntaxTrees.Take(1).SelectMany(tree => tree.Options.PreprocessorSymbolNames);
+
     /// <summary>The name with namespaces, containing types and arity, as <c>System.Collections.Generic.List`1</c>.</summary>
     public static string MetadataNameOf(ITypeSymbol type)
     {

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -25,6 +26,9 @@ internal sealed record LevelField(string Name, IFieldSymbol Symbol, ISymbol Decl
 /// <summary>Of another assembly the compiler imports only what a caller may use, so that is opened once more, with everything.</summary>
 internal static class WholeTypes
 {
+    /// <summary>How the symbol begins that <c>Dike.targets</c> defines for each project whose sources the analyzers are given. Its name follows, with <c>_</c> for all but ASCII's letters and digits.</summary>
+    public const string SourcesOf = "DIKE_SOURCES_OF_";
+
     private static readonly CSharpCompilationOptions Everything = new(OutputKind.DynamicallyLinkedLibrary, metadataImportOptions: MetadataImportOptions.All);
 
     /// <summary>The type with all its members: itself if it has a source, and otherwise its definition in another compilation, where the types of other assemblies are mere names.</summary>
@@ -34,17 +38,17 @@ internal static class WholeTypes
     public static bool IsSeen(INamedTypeSymbol level) =>
         !level.DeclaringSyntaxReferences.IsEmpty || !SymbolNames.HasAttribute(level.ContainingAssembly, "System.Runtime.CompilerServices.ReferenceAssemblyAttribute");
 
-    /// <summary>Whether analyzers know what its members do. A build finds their facts in the assembly, an editor has the source of a project with Dike.</summary>
+    /// <summary>Whether analyzers know what its members do. They have the sources of a project with Dike, and of any other assembly need facts.</summary>
     public static bool IsChecked(INamedTypeSymbol level, Compilation compilation)
     {
         string start = $"M{level.OriginalDefinition.GetDocumentationCommentId()!.Substring(1)}.";
         return compilation.GetMetadataReference(level.ContainingAssembly) is CompilationReference project
             ? project.Compilation.GetTypeByMetadataName(KnownNames.StateMachineAttribute) is not null
-            : level.ContainingAssembly.GetAttributes().Any(attribute => attribute.ConstructorArguments is { Length: 2 } given
+            : compilation.DefinedSymbols().Contains(SourcesOf + Regex.Replace(level.ContainingAssembly.Name, "[^A-Za-z0-9]", "_")) || level.ContainingAssembly.GetAttributes().Any(attribute => attribute.ConstructorArguments is { Length: 2 } given
                 && given[0] is { Kind: TypedConstantKind.Primitive, Value: KnownNames.Facts } && given[1].Value is string lines && (lines.StartsWith(start, StringComparison.Ordinal) || lines.Contains("\n" + start)));
     }
 
-    public static string HowToCheck(INamedTypeSymbol level) => $"if {level.ContainingAssembly.Name} is a project of yours, let it reference Dike and set DikeFacts to true";
+    public static string HowToCheck(INamedTypeSymbol level) => $"if {level.ContainingAssembly.Name} is a project of yours, let it reference Dike, and if that is not enough set DikeFacts to true";
 
     /// <summary>The instance fields that a type declares itself. Those of events are not among them.</summary>
     public static IEnumerable<LevelField> FieldsOf(INamedTypeSymbol level, Compilation compilation)

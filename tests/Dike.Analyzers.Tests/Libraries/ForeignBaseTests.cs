@@ -68,7 +68,7 @@ public sealed class ForeignBaseTests
     [InlineData("class B { private Row? row; private sealed record Row(int N); }", "", "DIKE0012 B.Row? is not serializable")]
     [InlineData("class B { private int n; }", "private int n;", "DIKE0012 the base class B has a member of the same name")]
     [InlineData("class B { public required int N; }", "", "DIKE0014 it has no constructor without parameters, or has required members")]
-    [InlineData("class B { private DateTime at; [Command(Proven = true)] public void F() { } }", "", "DIKE0061 the machine has a base class in another project")]
+    [InlineData("class B { private List<DateTime>? at; [Command(Proven = true)] public void F() { } }", "", "DIKE0061 the machine has a base class in another project")]
     public Task BaseClass_HasOneDiagnosticForAFault(string level, string members, string expected) =>
         ExpectAsync(expected, "public abstract " + level, $"[StateMachine] public partial class M : B {{ {members} }}");
 
@@ -162,9 +162,9 @@ public sealed class ForeignBaseTests
 
     private static async Task<ImmutableArray<Diagnostic>[]> DiagnosticsAsync(string library, string source)
     {
-        CSharpCompilation[] projects = [Project(source, Library(library).ToMetadataReference()), Project(source, Compiled(WithFacts(Library(library), FactsGenerator.Unasked)))];
+        CSharpCompilation[] projects = [Project(source, Library(library).ToMetadataReference()), Project(source, Compiled(WithFacts(Library(library), FactsGenerator.Always)))];
         Assert.DoesNotContain(projects[1].GetDiagnostics(TestContext.Current.CancellationToken), one => one.Severity == DiagnosticSeverity.Error);
-        return await Task.WhenAll(projects.Select(project => AnalyzerRun.DiagnosticsAsync(project)));
+        return await Task.WhenAll(projects.Select(project => AnalyzerRun.DiagnosticsAsync(project)).Append(BuildAsync(AnalyzerRun.Compile(Verify.WithUsings(source)), Library(library))));
     }
 
     private static async Task ExpectAsync(string expected, string library, string source) => Assert.All(await DiagnosticsAsync(library, source), said => AssertSays(expected, said));

@@ -49,11 +49,7 @@ public sealed class LibraryTests
     [InlineData("[Query] public int A() { Rules.Move(numbers, []); return 0; }", "")]
     [InlineData("[Query] public int A() { Rules.Move([], numbers); return 0; }", "DIKE0052 A → Rules.Move → List.AddRange")]
     [InlineData("#pragma warning disable DIKE0019\nprivate readonly Cart cart = new(); [Query] public int A() { cart.Grow(); return 0; }", "DIKE0052 A → Cart.Grow → Cart.Size")]
-    public async Task Project_SaysTheSameInTheEditorAndByItsFacts(string members, string expected)
-    {
-        await ExpectAsync(expected, members, Library(Helpers).ToMetadataReference());
-        await ExpectAsync(expected, members, Compiled(WithFacts(Library(Helpers), FactsGenerator.Always), isReference: true));
-    }
+    public Task Project_SaysTheSameInTheEditorByItsSourcesAndByItsFacts(string members, string expected) => ExpectInEachFormAsync(expected, members, Library(Helpers), isReference: true);
 
     [Theory]
     [InlineData("Ticket.Open(new Fixed())", "")]
@@ -86,10 +82,7 @@ public sealed class LibraryTests
             """);
         string members = $"[Command] public int A() => {value}; class Fixed : IClock {{ public int Now() => 1; }} class Late : IClock {{ public int Now() => Environment.TickCount; }}";
 
-        foreach (MetadataReference reference in (MetadataReference[])[library.ToMetadataReference(), Compiled(WithFacts(library, FactsGenerator.Always))])
-        {
-            await ExpectAsync(expected, members, reference);
-        }
+        await ExpectInEachFormAsync(expected, members, library);
     }
 
     [Theory]
@@ -108,9 +101,20 @@ public sealed class LibraryTests
             public sealed record Book(Invoice Last) { public bool IsOpen() => Last.IsOpen; }
             """);
 
-        await ExpectAsync(expected, members, library.ToMetadataReference());
-        await ExpectAsync(expected, members, Compiled(WithFacts(library, FactsGenerator.Always)));
+        await ExpectInEachFormAsync(expected, members, library);
     }
+
+    [Theory]
+    [InlineData("new Late(1) == new Late(2)", "DIKE0001 A → Late.Equals → Environment.TickCount")]
+    [InlineData("new Plain(1) != new Plain(2)", "")]
+    [InlineData("Rules.Hidden > 0", "DIKE0037 A → Rules.Hidden")]
+    [InlineData("Rules.Open > 0", "DIKE0037 A → Rules.Open")]
+    [InlineData("Rules.Fixed > 0", "")]
+    public Task Member_ThatTheCompilerWritesIntoALibrary_CountsAsAtHome(string value, string expected) => ExpectInEachFormAsync(expected, $"[Command] public bool A() => {value};", Library("""
+        public sealed record Late(int N) { public bool Equals(Late? other) => Environment.TickCount > N; public override int GetHashCode() => 0; }
+        public sealed record Plain(int N);
+        public static class Rules { public static int Hidden { get; private set; } public static int Open { get; set; } public static int Fixed { get; } = 1; }
+        """));
 
     [Theory]
     [InlineData("bin/Release/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Warning, "uses System.DateTime.UtcNow; to have it checked, let Library reference Dike")]
@@ -227,9 +231,11 @@ public sealed class LibraryTests
 
     [Theory]
     [InlineData("DEBUG", "[StateMachine] partial class M;", false)]
-    [InlineData(FactsGenerator.Unasked, "", true)]
+    [InlineData(FactsGenerator.Unasked, "", false)]
+    [InlineData(FactsGenerator.Always, "", true)]
+    [InlineData(FactsGenerator.Unasked, "public abstract class B { [Command] public void A() { } }", true)]
     [InlineData(FactsGenerator.Unasked, "[StateMachine] partial class M;", true)]
-    public void Facts_AreWrittenOnlyWhereTheBuildAsks(string symbol, string machine, bool areWritten) =>
+    public void Facts_AreWrittenBesideMachinesOrWhereTheProjectAsks(string symbol, string machine, bool areWritten) =>
         Assert.Equal(areWritten, WithFacts(Library(Helpers + machine), symbol).Assembly.GetAttributes().Any());
 
     [Theory]
@@ -252,33 +258,14 @@ public sealed class LibraryTests
         Assert.Equal([hasHelpers, true, true, true], ((string[])["M:Rules.F0", "M:Kept.G", "M:Sent.G", "M:Base.G"]).Select(facts.Contains));
     }
 
-    [Fact]
-    public void Facts_OfALargeLibraryWithoutMachines_AreNotWrittenUnasked()
-    {
-        CSharpCompilation library = Library($"public static class Rules {{ {string.Concat(Enumerable.Range(0, FactsGenerator.MostUnasked + 1).Select(number => $"public static int F{number}() => 1;"))} }}");
-
-        Assert.Equal(library.SyntaxTrees.Length, WithFacts(library, FactsGenerator.Unasked).SyntaxTrees.Count());
-    }
-
     [Theory]
-    [InlineData(FactsGenerator.Unasked, "Machines", "[StateMachine] partial class M;", "", false)]
-    [InlineData(FactsGenerator.Always, "Machines", "[StateMachine] partial class M;", "", true)]
-    [InlineData(FactsGenerator.Unasked, "Machines", "[StateMachine] partial class M;", "[StateMachine] partial class Own;", true)]
-    [InlineData(FactsGenerator.Unasked, "Dike.Node", "[StateMachine] partial class M;", "", true)]
-    [InlineData(FactsGenerator.Unasked, "Bases", "public abstract class B { [Command] public void A() { } }", "", true)]
-    public void Facts_OfALibraryThatOnlyCallsMachines_AreNotWrittenUnasked(string symbol, string name, string referenced, string own, bool areWritten) =>
-        Assert.Equal(areWritten, WithFacts(Library(Helpers + own).AddReferences(Compiled(Library(referenced).WithAssemblyName(name), isReference: true)), symbol).Assembly.GetAttributes().Any());
-
-    [Theory]
-    [InlineData(FactsGenerator.OwnReference, "public static int F{0}() => 1;", "", true)]
-    [InlineData(FactsGenerator.OwnReference, "public static int F{0}() => 1;", "[StateMachine] partial class M;", false)]
-    [InlineData("DEBUG", "public static int P{0} {{ get; set; }} = 1;", "", false)]
-    [InlineData("DEBUG", "public int P{0} {{ get; set; }}", "", true)]
-    public void Facts_OfManyMembers_AreWrittenIfTheLibraryHasDikeForThemOrTheyHaveNoCode(string symbol, string member, string machine, bool areWritten)
+    [InlineData("public static int P{0} {{ get; }} = 1;", false)]
+    [InlineData("public int P{0} {{ get; set; }}", true)]
+    public void Facts_OfManyMembersBesideAMachine_AreWrittenIfTheyHaveNoCode(string member, bool areWritten)
     {
         string members = string.Concat(Enumerable.Range(0, FactsGenerator.MostUnasked + 1).Select(number => string.Format(CultureInfo.InvariantCulture, member, number)));
 
-        Assert.Equal(areWritten, Facts.Of(WithFacts(Library($"public class Rules {{ public int G() => 1; {members} }} {machine}"), FactsGenerator.Unasked, symbol).Assembly).Contains("M:Rules.G"));
+        Assert.Equal(areWritten, Facts.Of(WithFacts(Library($"public class Rules {{ public int G() => 1; {members} }} [StateMachine] partial class M;"), FactsGenerator.Unasked).Assembly).Contains("M:Rules.G"));
     }
 
     [Theory]
@@ -287,10 +274,10 @@ public sealed class LibraryTests
     [InlineData("name = Rules.Fixed()[0];", "DIKE0005 A → Rules.Fixed")]
     [InlineData("count = Rules.Copy(stock).Count + Rules.Fixed().Length; name = Rules.Keys(stock).Order(StringComparer.Ordinal).First();", "")]
     [InlineData("name = Rules.Keys(new() { [name] = 1 }).First() + Rules.Sorted(stock)[0];", "")]
-    public Task Order_ThatALibraryReturns_IsJudgedByWhatItsCallerDoes(string body, string expected) => ExpectAsync(
+    public Task Order_ThatALibraryReturns_IsJudgedByWhatItsCallerDoes(string body, string expected) => ExpectInEachFormAsync(
         expected,
         $"[Command] public void A() {{ {body} }}",
-        Compiled(WithFacts(Library("""
+        Library("""
             public static class Rules
             {
                 public static IEnumerable<string> Keys(Dictionary<string, int> all) => all.Keys;
@@ -298,7 +285,7 @@ public sealed class LibraryTests
                 public static List<string> Sorted(Dictionary<string, int> all) => [.. all.Keys.Order(StringComparer.Ordinal)];
                 public static string[] Fixed() => [.. System.Collections.Immutable.ImmutableHashSet.Create("a", "b")];
             }
-            """), FactsGenerator.Always)));
+            """));
 
     [Theory]
     [InlineData("bin/Release/Library.dll", "Rules.Trim(numbers)", "DIKE0007 A → Rules.Trim; nothing says whether it changes what it is given")]
@@ -314,6 +301,13 @@ public sealed class LibraryTests
             Library("public class Rules { public int N; public int Grow() => N++; public static int Reset(Rules of) => of.N = 0; public static int Trim(List<int> all) => all.RemoveAll(n => n > 0); "
                 + "public static int Size(string text) => text.Length; }"),
             path: path));
+
+    private static async Task ExpectInEachFormAsync(string expected, string members, CSharpCompilation library, bool isReference = false)
+    {
+        await ExpectAsync(expected, members, library.ToMetadataReference());
+        await ExpectAsync(expected, members, Compiled(WithFacts(library, FactsGenerator.Always), isReference));
+        AssertSays(expected, await BuildAsync(AnalyzerRun.Compile(Shop.Source(members)), library));
+    }
 
     private static async Task ExpectAsync(string expected, string members, params MetadataReference[] libraries)
     {

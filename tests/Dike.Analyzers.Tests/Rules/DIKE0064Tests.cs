@@ -27,7 +27,7 @@ public sealed class DIKE0064Tests
     [InlineData($"[StateMachine] public partial class M {{ {Rows} [Command(Proven = false)] {Add} }}")]
     [InlineData($"public abstract class B {{ {Rows} [Command] {Add} }} [StateMachine] public partial class M : B;")]
     [InlineData("[StateMachine] public partial class M { readonly List<int> all = []; [Command] public void Add(int n) => all.Add(n); }")]
-    [InlineData("[StateMachine] public partial class M { DateTime at; int count; [Command] public void Add() => count++; }")]
+    [InlineData("[StateMachine] public partial class M { (DateTime, int) at; int count; [Command] public void Add() => count++; }")]
     public async Task NearMiss_IsQuiet(string source) => Assert.Empty(await SaidAsync(source));
 
     [Fact]

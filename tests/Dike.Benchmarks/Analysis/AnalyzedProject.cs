@@ -4,6 +4,7 @@ namespace Dike.Benchmarks.Analysis;
 internal static class AnalyzedProject
 {
     private const int Handlers = 20, Methods = 20;
+    private const string Item = "public sealed record Item(string Name, int Count);";
     private const string Usings = "using System; using System.Collections.Generic; using System.Linq; using Dike;";
 
     /// <summary>The last method of all reads the clock, so that a run shows whether the analyzer got there.</summary>
@@ -22,14 +23,21 @@ internal static class AnalyzedProject
     public static string WithoutMachines(string file) =>
         file.Replace("[StateMachine]", "", StringComparison.Ordinal).Replace("[Command]", "", StringComparison.Ordinal).Replace("internal", "public", StringComparison.Ordinal);
 
+    public static bool HasMachine(string file) => file.Contains("[StateMachine]", StringComparison.Ordinal);
+
+    /// <summary>The file of a machine up to the record that its helpers take.</summary>
+    public static string ItemOf(string file) => file[..file.IndexOf("[StateMachine]", StringComparison.Ordinal)];
+
+    public static string WithoutItem(string file) => file.Replace(Item, "", StringComparison.Ordinal);
+
     /// <summary>180 public methods, and the record that they take.</summary>
     public static IEnumerable<string> Helpers() =>
-        Enumerable.Range(0, 9).Select(handler => WithoutMachines(Rules(0, handler, isLast: false))).Append("namespace Shop0; public sealed record Item(string Name, int Count);");
+        Enumerable.Range(0, 9).Select(handler => WithoutMachines(Rules(0, handler, isLast: false))).Append("namespace Shop0; " + Item);
 
     private static string Machine(int machine) => $$"""
         {{Usings}}
         namespace Shop{{machine}};
-        public sealed record Item(string Name, int Count);
+        {{Item}}
         [StateMachine] public sealed partial class Machine{{machine}}
         {
             private long sum;

@@ -14,12 +14,12 @@ namespace Dike.Benchmarks.Analysis;
 /// of the framework, which a project cannot turn off (<c>least</c>), and beside the analyzers that the SDK runs in every build (<c>sdk</c>).
 /// With and without Dike's also the latter as a library whose helpers are all public (<c>library</c>), the same asking for the facts of all of them (<c>facts</c>),
 /// optimized and with items that can change and all commands marked, so that all of it has to be proven (<c>proofs</c>), with two guards in front of each command (<c>guards</c>),
-/// as a library without machines that has Dike through another (<c>idle</c>), as a small one that references machines (<c>callers</c>), and as the largest that gets facts only because it is small (<c>helpers</c>).
+/// as a library without machines (<c>idle</c>), as a small one (<c>helpers</c>), and as the machines alone, with their helpers in a project whose sources they are given (<c>split</c>).
 /// What an empty file takes, mostly the start of the client, is subtracted.
 /// </summary>
 internal sealed class CompileRuns
 {
-    public static readonly string[] Projects = ["bare", "least", "sdk", "library", "facts", "proofs", "guards", "idle", "callers", "helpers"];
+    public static readonly string[] Projects = ["bare", "least", "sdk", "library", "facts", "proofs", "guards", "idle", "helpers", "split"];
 
     private readonly CompilerServer _compiler;
     private readonly string[] _always;
@@ -78,9 +78,20 @@ internal sealed class CompileRuns
             [.. Write("Changing", AnalyzedProject.Files(machines).Select(AnalyzedProject.ToBeProven)), .. AnalyzersIn("NetAnalyzers"), "-optimize", "-d:DIKE_PROOFS"],
         "guards" => [.. Write("Guarded", AnalyzedProject.Files(machines).Select(AnalyzedProject.Guarded)), .. AnalyzersIn("NetAnalyzers")],
         "idle" => [.. Write("Idle", AnalyzedProject.Files(machines).Select(AnalyzedProject.WithoutMachines)), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_UNASKED"],
-        "callers" => [.. SourcesOf("helpers", machines), $"-r:\"{typeof(CompileRuns).Assembly.Location}\""],
+        "split" => [.. Write("Machines", AnalyzedProject.Files(machines).Where(AnalyzedProject.HasMachine).Select(AnalyzedProject.WithoutItem)), .. AnalyzersIn("NetAnalyzers"), .. ProjectOfHelpers(machines)],
         _ => [.. Write("Helpers", AnalyzedProject.Helpers()), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_UNASKED"],
     };
+
+    /// <summary>Compiles the helpers alone.</summary>
+    /// <returns>What a build gives the compiler of a project that references them.</returns>
+    private string[] ProjectOfHelpers(int machines)
+    {
+        string[] files = Write("Rules", AnalyzedProject.Files(machines).Select(text => AnalyzedProject.HasMachine(text) ? AnalyzedProject.ItemOf(text) : AnalyzedProject.WithoutMachines(text)));
+        _compiler.Compile([.. _always, .. files, "-out:Rules.dll"], "");
+        IEnumerable<string> references = Net100.ReferenceInfos.All.Select(one => one.FileName).Concat(EditRuns.Libraries).Select(path => Path.GetFileNameWithoutExtension(path));
+        string list = _compiler.Write("Rules.DikeSources.txt", Encoding.UTF8.GetBytes(string.Join('\n', files.Select(path => path.Trim('"')).Append($"#references {string.Join('|', references)}"))));
+        return ["-r:Rules.dll", $"-additionalfile:\"{list}\"", .. files.Select(path => $"-additionalfile:{path}")];
+    }
 
     private Figure[] Run(string project, int machines, int runs)
     {
@@ -93,7 +104,7 @@ internal sealed class CompileRuns
             // The server collects its garbage in a rhythm of its own, which a fixed order would charge to the same system again and again.
             foreach (((_, string[] arguments, string says), RunSet set) in systems.Zip(sets).Shuffle())
             {
-                set.Add(new() { [metric] = _compiler.Compile([.. _always, .. sources, .. arguments], project is "idle" or "callers" or "helpers" ? "" : says) - empty });
+                set.Add(new() { [metric] = _compiler.Compile([.. _always, .. sources, .. arguments], project is "idle" or "helpers" ? "" : says) - empty });
             }
 
             Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Run {run + 1} of {runs}: {project} with {machines} machines"));

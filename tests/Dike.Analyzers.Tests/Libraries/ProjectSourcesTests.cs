@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Libraries;
+using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Diagnostics;
+using static Dike.Analyzers.Tests.Libraries.OtherAssemblies;
+
+namespace Dike.Analyzers.Tests.Libraries;
+
+/// <summary>A build must read another project's sources as that project's own compiler has. What they come to stands in <see cref="LibraryTests"/>.</summary>
+public sealed class ProjectSourcesTests
+{
+    private const string Clock = "DIKE0001 A → Rules.Of → Environment.TickCount";
+    private const string Late = "public static class Rules { public static int Of() => Environment.TickCount; }";
+    private const string Outer = "public static class Outer { public static int Of() => Rules.Of(); }";
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("TRACE;LATE", Clock)]
+    [InlineData("TRACE", "")]
+    public async Task Symbols_OfTheProject_Count(string symbols, string expected) => AssertSays(expected, await BuildAsync(
+        Calling("Rules.Of()"),
+        Parsed(AnalyzerRun.Parse.WithPreprocessorSymbols(symbols.Split(';')), "public static class Rules { public static int Of() =>\n#if LATE\nEnvironment.TickCount +\n#endif\n1; }")));
+
+    [Theory]
+    [InlineData(LanguageVersion.CSharp12, "DIKE0001 A → Rules.Of → Rules.field → Environment.TickCount")]
+    [InlineData(LanguageVersion.CSharp14, "")]
+    public async Task LanguageVersion_OfTheProject_Counts(LanguageVersion version, string expected) => AssertSays(expected, await BuildAsync(
+        Calling("new Rules().Of"), Parsed(new CSharpParseOptions(version), "public class Rules { static int field => Environment.TickCount; public int Of => field + 1; }")));
+
+    [Theory]
+    [InlineData(true, "DIKE0001 A → Rules.Of → ")]
+    [InlineData(false, "")]
+    public async Task CheckForOverflow_InTheProject_Counts(bool isChecked, string expected)
+    {
+        CSharpCompilation library = Library("""
+            public static class Rules { public static int Of() => -new Sum(); }
+            public struct Sum { public static int operator -(Sum one) => 0; public static int operator checked -(Sum one) => Environment.TickCount; }
+            """);
+
+        AssertSays(expected, await BuildAsync(Calling("Rules.Of()"), library.WithOptions(library.Options.WithOverflowChecks(isChecked))));
+    }
+
+    [Fact]
+    public async Task Assembly_ThatOnlyTheMachineReferences_IsNotSeenByTheProject() => AssertSays("", await BuildAsync(
+        Calling("Rules.Of()"),
+        Library("public static class Rules { public static int Of() => 1.Next(); static int Next(this object any) => 1; }"),
+        Library("public static class Better { public static int Next(this int any) => Environment.TickCount; }").WithAssemblyName("Other")));
+
+    [Fact]
+    public async Task Project_BehindAnother_IsFollowed() => AssertSays(
+        "DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await BuildAsync(Calling("Outer.Of()"), Library(Late), Above(Library(Late))));
+
+    [Fact]
+    public async Task Project_BehindAnotherThatIsItsFriend_IsFollowed()
+    {
+        CSharpCompilation inner = Library("[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"Outer\")] " + Late.Replace("public", "internal", StringComparison.Ordinal));
+
+        AssertSays("DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await BuildAsync(Calling("Outer.Of()"), inner, Above(inner)));
+    }
+
+    [Fact]
+    public async Task Assembly_ThatOnlyTheProjectReferences_IsWarnedOf()
+    {
+        ImmutableArray<Diagnostic> said = await BuildAsync(Calling("Outer.Of()"), Above(Library(Late)));
+
+        AssertSays("DIKE0007 A → Outer.Of; it may call Library, which Outer references and this build does not", said);
+        Assert.Equal(DiagnosticSeverity.Warning, said[0].Severity);
+    }
+
+    [Fact]
+    public async Task Alias_OfAReferenceOfTheProject_Counts() => AssertSays("DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await BuildAsync(
+        Calling("Outer.Of()"),
+        Library(Late),
+        AnalyzerRun.Compile("extern alias Old; " + Outer.Replace("Rules", "Old::Rules", StringComparison.Ordinal)).WithAssemblyName("Outer").AddReferences(Compiled(Library(Late)).WithAliases(["New", "Old"]))));
+
+    [Theory]
+    [InlineData("Rules.Mapped()", "DIKE0007 A → Rules.Mapped")]
+    [InlineData("Rules.Of()", "DIKE0007 A → Rules.Of; it is too large, or calls what another generator writes")]
+    public async Task Code_ThatAGeneratorWritesIntoTheProject_IsUnknown(string call, string expected)
+    {
+        CSharpCompilation written = Library("public static partial class Rules { public static int Of() => Mapped(); }");
+        Compilation whole = written.AddSyntaxTrees(CSharpSyntaxTree.ParseText("partial class Rules { public static int Mapped() => System.Environment.TickCount; }", AnalyzerRun.Parse, cancellationToken: Token));
+
+        AssertSays(expected, await AnalyzerRun.DiagnosticsAsync(Calling(call).AddReferences(Compiled(whole)), new AnalyzerOptions([.. SourcesOf(written)])));
+    }
+
+    [Fact]
+    public async Task Facts_ThatAProjectCarries_SpareItsSources() => AssertSays(Clock, await AnalyzerRun.DiagnosticsAsync(
+        Calling("Rules.Of()").AddReferences(Compiled(WithFacts(Library(Late), FactsGenerator.Always))),
+        new AnalyzerOptions([.. SourcesOf(Library("public static class Rules { public static int Of() => 1; }"))])));
+
+    [Fact]
+    public void Facts_OfAPackage_GoOnIntoTheProjectsBehindIt()
+    {
+        CSharpCompilation outer = Parsed(AnalyzerRun.Parse.WithPreprocessorSymbols(FactsGenerator.Always), Outer).WithAssemblyName("Outer").AddReferences(Compiled(Library(Late), isReference: true));
+
+        CSharpGeneratorDriver.Create([new FactsGenerator().AsSourceGenerator()], SourcesOf(Library(Late)), AnalyzerRun.Parse)
+            .RunGeneratorsAndUpdateCompilation(outer, out Compilation packed, out ImmutableArray<Diagnostic> failures, Token);
+
+        Assert.Empty(failures);
+        Assert.Contains("Rules.Of → Environment.TickCount", Assert.Single(Facts.Of(packed.Assembly)["M:Outer.Of"]), StringComparison.Ordinal);
+    }
+
+    private static CSharpCompilation Calling(string value) => AnalyzerRun.Compile(Shop.Source($"[Command] public int A() => {value};"));
+
+    private static CSharpCompilation Above(CSharpCompilation inner) => Library(Outer).WithAssemblyName("Outer").AddReferences(Compiled(inner, isReference: true));
+
+    private static CSharpCompilation Parsed(CSharpParseOptions options, string source) =>
+        Library("").RemoveAllSyntaxTrees().AddSyntaxTrees(CSharpSyntaxTree.ParseText("using System;\n" + source, options, "Rules.cs", cancellationToken: Token));
+}
