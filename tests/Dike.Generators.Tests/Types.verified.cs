@@ -1391,8 +1391,7 @@ file static class AllCodec
     {
         if (value.Kind == global::System.DateTimeKind.Local)
         {
-            throw new global::MemoryPack.MemoryPackSerializationException(
-                "A DateTime of kind Local means another instant on another machine; use Utc, or DateTimeOffset.");
+            throw new global::MemoryPack.MemoryPackSerializationException("A DateTime of kind Local means another instant on another machine; use Utc, or DateTimeOffset.");
         }
 
         WriteNumber(ref writer, value.Ticks);
@@ -2904,6 +2903,7 @@ file static class AllCodec
         if (value is not null)
         {
             RequireComparer(value.KeyComparer, (object)global::System.Collections.Generic.EqualityComparer<string>.Default, "System.Collections.Immutable.ImmutableDictionary<string, int>");
+            RequireComparer(value.ValueComparer, (object)global::System.Collections.Generic.EqualityComparer<int>.Default, "System.Collections.Immutable.ImmutableDictionary<string, int>");
         }
 
         WriteEntriesOfImmutableDictionaryOfStringAndInt32(ref writer, value);
@@ -2914,6 +2914,7 @@ file static class AllCodec
         if (value is not null)
         {
             RequireComparer(value.KeyComparer, initial is null ? (object)global::System.Collections.Generic.EqualityComparer<string>.Default : initial.KeyComparer, "System.Collections.Immutable.ImmutableDictionary<string, int>");
+            RequireComparer(value.ValueComparer, initial is null ? (object)global::System.Collections.Generic.EqualityComparer<int>.Default : initial.ValueComparer, "System.Collections.Immutable.ImmutableDictionary<string, int>");
         }
 
         WriteEntriesOfImmutableDictionaryOfStringAndInt32(ref writer, value);
@@ -3199,6 +3200,7 @@ file static class AllCodec
         if (value is not null)
         {
             RequireComparer(value.KeyComparer, (object)global::System.Collections.Generic.Comparer<int>.Default, "System.Collections.Immutable.ImmutableSortedDictionary<int, string>");
+            RequireComparer(value.ValueComparer, (object)global::System.Collections.Generic.EqualityComparer<string>.Default, "System.Collections.Immutable.ImmutableSortedDictionary<int, string>");
         }
 
         WriteEntriesOfImmutableSortedDictionaryOfInt32AndString(ref writer, value);
@@ -3209,6 +3211,7 @@ file static class AllCodec
         if (value is not null)
         {
             RequireComparer(value.KeyComparer, initial is null ? (object)global::System.Collections.Generic.Comparer<int>.Default : initial.KeyComparer, "System.Collections.Immutable.ImmutableSortedDictionary<int, string>");
+            RequireComparer(value.ValueComparer, initial is null ? (object)global::System.Collections.Generic.EqualityComparer<string>.Default : initial.ValueComparer, "System.Collections.Immutable.ImmutableSortedDictionary<int, string>");
         }
 
         WriteEntriesOfImmutableSortedDictionaryOfInt32AndString(ref writer, value);

@@ -26,12 +26,30 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
         }
 
         emitter.EmitWriteMethod(codec, "WriteEntriesOf", "", Entries());
-        emitter.EmitWriteMethod(codec, "Write", "", $"{ComparerCheck(DefaultComparer())}\n{entries}");
+        emitter.EmitWriteMethod(codec, "Write", "", $"{ComparerCheck(initial: null)}\n{entries}");
         if (codec.IsReplaceable)
         {
-            string expected = $"initial is null ? {DefaultComparer()} : initial.{Comparer()}";
-            emitter.EmitWriteMethod(codec, "Export", $", {codec.Type} initial", $"{ComparerCheck(expected)}\n{entries}");
+            emitter.EmitWriteMethod(codec, "Export", $", {codec.Type} initial", $"{ComparerCheck("initial")}\n{entries}");
         }
+    }
+
+    /// <summary>The calls that refuse a collection, which is not null, with other comparers than a restore would give it.</summary>
+    /// <param name="value">The collection.</param>
+    /// <param name="initial">What a constructor has made for its place; null where a restore takes the default comparers.</param>
+    /// <param name="codec">Its codec.</param>
+    /// <param name="partAt">Those of its keys and values.</param>
+    public static IEnumerable<string> ComparerChecks(string value, string? initial, CodecModel codec, Func<int, CodecModel> partAt)
+    {
+        yield return Require(ComparerOf(codec), DefaultComparer(codec, partAt(0)));
+
+        // It decides whether an entry is replaced by an equal one.
+        if (codec.Form is TypeForm.ImmutableDictionary or TypeForm.ImmutableSortedDictionary)
+        {
+            yield return Require("ValueComparer", $"(object){Lists}.EqualityComparer<{partAt(1).Type}>.Default");
+        }
+
+        string Require(string comparer, string usual) =>
+            $"RequireComparer({value}.{comparer}, {(initial is null ? usual : $"{initial} is null ? {usual} : {initial}.{comparer}")}, {Text(codec.ContractType)});";
     }
 
     private string Entries()
@@ -103,24 +121,24 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
     /// A reader makes the collection with a comparer it knows: the default one, or the one that the machine's constructor chose. With another one
     /// a restored replica would find other keys than a live one, so writing fails instead, on all replicas alike.
     /// </summary>
-    private string ComparerCheck(string expected)
+    private string ComparerCheck(string? initial)
     {
-        string call = emitter.Shared(codec, $"RequireComparer(value.{Comparer()}, {expected}, {Text(codec.ContractType)});");
-        return new CodeWriter().Open("if (value is not null)").Line(call).Close().End();
+        IEnumerable<string> calls = ComparerChecks("value", initial, codec, index => emitter.Part(codec, index)).Select(call => emitter.Shared(codec, call));
+        return new CodeWriter().Open("if (value is not null)").Line(string.Join("\n", calls)).Close().End();
     }
 
     /// <summary>A key that was changed in place is not where it belongs. A restore would put it there, or fail on two that have become equal.</summary>
     private string KeyCheck()
     {
-        string keys = $"<{_key.Type}>({(_isSet ? "value" : "value.Keys")}, value.{Comparer()}, ";
+        string keys = $"<{_key.Type}>({(_isSet ? "value" : "value.Keys")}, value.{ComparerOf(codec)}, ";
         return (CollectionForms.IsSorted(codec.Form) ? $"RequireKeysInOrder{keys}" : $"RequireKeysFound{keys}value.{(_isSet ? "Contains" : "ContainsKey")}, ") + $"{Text(codec.ContractType)});";
     }
 
-    private string DefaultComparer()
+    private static string DefaultComparer(CodecModel codec, CodecModel key)
     {
-        string sorted = _key.Scalar == "String" ? "global::System.StringComparer.Ordinal" : $"{Lists}.Comparer<{_key.Type}>.Default";
-        return "(object)" + (CollectionForms.IsSorted(codec.Form) ? sorted : $"{Lists}.EqualityComparer<{_key.Type}>.Default");
+        string sorted = key.Scalar == "String" ? "global::System.StringComparer.Ordinal" : $"{Lists}.Comparer<{key.Type}>.Default";
+        return "(object)" + (CollectionForms.IsSorted(codec.Form) ? sorted : $"{Lists}.EqualityComparer<{key.Type}>.Default");
     }
 
-    private string Comparer() => CollectionForms.IsImmutableKeyed(codec.Form) ? "KeyComparer" : "Comparer";
+    private static string ComparerOf(CodecModel codec) => CollectionForms.IsImmutableKeyed(codec.Form) ? "KeyComparer" : "Comparer";
 }

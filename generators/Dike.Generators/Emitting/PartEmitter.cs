@@ -78,20 +78,30 @@ internal static class PartEmitter
         Dictionary<string, CodecModel> codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
         writer.Open($"static void {self}.Invoke({machine.Type} machine, ref global::Dike.MachineCall call)");
         string[] undone = machine.Undo == UndoKind.Fields ? [.. machine.State.Where(member => !member.IsReadOnly).Select(member => StateEmitter.Reference(member, "machine"))] : [];
+        string fields = undone.Length == 1 ? undone[0] : $"({string.Join(", ", undone)})";
         if (undone.Length == 0)
         {
             EmitSwitch(writer, machine, codecs);
         }
         else
         {
-            string fields = undone.Length == 1 ? undone[0] : $"({string.Join(", ", undone)})";
             writer.Line("// Nothing that the fields hold can change, so this is all it takes to undo a handler.").Line($"var before = {fields};");
             EmitSwitch(writer.Open("try"), machine, codecs);
             writer.Close().Open("finally").Open("if (!call.IsKept)").Line($"{fields} = before;").Close().Close();
         }
 
+        if (HasChecks(machine))
+        {
+            writer.Line().Line("// A command must not leave a state that no snapshot could hold.").Open("if (call.LeavesState)");
+            StateEmitter.EmitChecks(undone.Length == 0 ? writer : writer.Open("try"), machine, codecs);
+            (undone.Length == 0 ? writer : writer.Close().Open("catch").Line($"{fields} = before;").Line("throw;").Close()).Close();
+        }
+
         writer.Close().Line();
     }
+
+    /// <summary>Then commands, and they alone, go on behind the switch.</summary>
+    private static bool HasChecks(MachineModel machine) => machine.State.Any(member => member.IsCheckedInPlace) && machine.Handlers.Any(handler => handler is { IsValid: true, IsQuery: false });
 
     private static void EmitSwitch(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
     {
@@ -136,7 +146,7 @@ internal static class PartEmitter
             ResultForm.Reply => $"call.Complete({invocation});",
             _ => $"call.Complete({invocation}, {machine.CodecClass}.Encode{CodecEmitter.ResultNameOf(codecs[handler.ResultCodec!], codecs)});",
         });
-        writer.Line("return;");
+        writer.Line(!handler.IsQuery && HasChecks(machine) ? "break;" : "return;");
     }
 
     /// <summary>A local may not be called like a parameter of the method it stands in.</summary>

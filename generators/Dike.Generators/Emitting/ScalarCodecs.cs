@@ -107,11 +107,14 @@ internal static class ScalarCodecs
         return value;
         """;
 
-    private const string WriteDateTime = """
+    public const string RefuseLocalTime = """
+        throw new global::MemoryPack.MemoryPackSerializationException("A DateTime of kind Local means another instant on another machine; use Utc, or DateTimeOffset.");
+        """;
+
+    private const string WriteDateTime = $$"""
         if (value.Kind == global::System.DateTimeKind.Local)
         {
-            throw new global::MemoryPack.MemoryPackSerializationException(
-                "A DateTime of kind Local means another instant on another machine; use Utc, or DateTimeOffset.");
+            {{RefuseLocalTime}}
         }
 
         WriteNumber(ref writer, value.Ticks);

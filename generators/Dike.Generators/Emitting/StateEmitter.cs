@@ -33,6 +33,26 @@ internal static class StateEmitter
         EmitPrivateClass(writer, machine, codecs);
     }
 
+    /// <summary>Throws what an export would, for the members that are <see cref="StateMemberModel.IsCheckedInPlace"/>.</summary>
+    public static void EmitChecks(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
+    {
+        foreach (StateMemberModel member in machine.State.Where(member => member.IsCheckedInPlace))
+        {
+            (CodecModel codec, string value) = (codecs[member.Codec], Reference(member, "machine"));
+            if (MustCompare(member, codec))
+            {
+                IEnumerable<string> calls = KeyedWriter.ComparerChecks(value, Reference(member, Initial), codec, index => codecs[codec.Parts[index].Codec]);
+                writer.Open($"if ({value} is not null)").Line(string.Join("\n", calls.Select(call => $"{machine.CodecClass}.{call}"))).Close();
+            }
+            else
+            {
+                // An export writes the initial value of an appended member, too, to compare the bytes.
+                string[] times = member.IsAppended ? [value, Reference(member, Initial)] : [value];
+                writer.Open($"if ({string.Join(" || ", times.Select(time => time + " is { Kind: global::System.DateTimeKind.Local }"))})").Line(ScalarCodecs.RefuseLocalTime).Close();
+            }
+        }
+    }
+
     private static void EmitExport(CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs)
     {
         writer.Line(MarksOf(machine)).Line(HiddenFromEditor);

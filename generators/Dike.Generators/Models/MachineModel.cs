@@ -30,6 +30,9 @@ internal sealed record StateMemberModel(string Name, string FieldName, string Cl
     /// <summary>From 1: its place among the sorted collections whose comparer may look at other members, and that an import fills behind those. 0 for any other member.</summary>
     public int Ranking { get; init; }
 
+    /// <summary>Whether the dispatch table looks behind each command for what an export would refuse of it, because there is none.</summary>
+    public bool IsCheckedInPlace { get; init; }
+
     /// <summary>Whether the contract file says that states may lack it.</summary>
     public bool IsAppended { get; init; }
 }

@@ -51,7 +51,7 @@ internal static class MachineParser
             stateShape,
             undo,
             handlers,
-            new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1, Ranking = Array.IndexOf(ranked, member) + 1 })),
+            new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1, Ranking = Array.IndexOf(ranked, member) + 1, IsCheckedInPlace = IsChecked(member) })),
             snapshot is null ? null : ToModel(snapshot, machine.Types, book),
             codecs,
             new(book.Deferred),
@@ -65,6 +65,8 @@ internal static class MachineParser
             NeedsTrialImport = isTried,
             ExportMayVary = isTried && TrialImports.MayVary(machine),
         };
+
+        bool IsChecked(StateMember member) => undo != UndoKind.Export && UndoKinds.IsCheckedInPlace(member, machine.Types);
     }
 
     /// <summary>For a machine whose client would have the names of another one's: it gets names that nobody else has, so that the rest compiles.</summary>

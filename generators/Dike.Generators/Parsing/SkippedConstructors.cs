@@ -32,7 +32,7 @@ internal static class SkippedConstructors
         && !MachineLevels.Of(shape.Constructor.ContainingType).SelectMany(level => level.InstanceConstructors).SelectMany(constructor => constructor.Parameters)
             .Any(other => string.Equals(other.Name, parameter.Name, StringComparison.OrdinalIgnoreCase) && ParameterUses.MayAlter(other));
 
-    public static bool CanChange(ObjectMember member, TypeClassifier types) => member.Field is { IsReadOnly: false } || types.HasSetter(member.Symbol)
+    public static bool CanChange(ObjectMember member, TypeClassifier types) => (member.Field ?? member.Symbol as IFieldSymbol) is { IsReadOnly: false } || types.HasSetter(member.Symbol)
         || Below([member.Type], types).Any(part => part.Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory || SharingRules.Of(part, types) == Sharing.Refused);
 
     /// <summary>Whether every other constructor calls one of its class, and so this one in the end, and does nothing behind that.</summary>

@@ -28,6 +28,11 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
             : changing.Select(kinds.Of).Append(UndoKind.Fields).Min();
     }
 
+    /// <summary>Whether a look at the member itself tells that it can be written, so that the dispatch table can spare commands an export: the kind of a time, the comparer of a collection. A sorted set may be a view.</summary>
+    public static bool IsCheckedInPlace(StateMember member, TypeClassifier types) => types.Classify(member.Field.Type) is var shape
+        && ((shape.Form == TypeForm.Nullable ? types.Classify(shape.Arguments[0]) : shape) is { Form: TypeForm.Scalar, Scalar: "DateTime" }
+            || (!member.IsReadOnly && CollectionForms.HasComparer(shape.Form) && shape.Form != TypeForm.SortedSet));
+
     /// <summary>Whether the machine's export or import runs code of its own, apart from constructor and <c>OnRestored</c>.</summary>
     public static bool RunsOwnCode(MachineShape machine) => !machine.Snapshots.IsEmpty || machine.State.Any(member => member.Field.HasAccessorBody);
 
@@ -43,14 +48,15 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
 
     public static bool HasConstructor(INamedTypeSymbol machine) => MachineLevels.Of(machine).Any(level => level.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared));
 
-    /// <summary>What one level allows: <see cref="UndoKind.Export"/> if some of its values cannot be written, <see cref="UndoKind.Fields"/> if none can change once a field holds it.</summary>
+    /// <summary>What one level allows: <see cref="UndoKind.Export"/> if some of its values cannot be written or come back as others, <see cref="UndoKind.Fields"/> if none can change once a field holds it.</summary>
     private UndoKind OfLevel(TypeShape shape) => shape.Form switch
     {
         TypeForm.Scalar => shape.Scalar == "DateTime" ? UndoKind.Export : UndoKind.Fields,
         TypeForm.Enum or TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair => UndoKind.Fields,
-        _ when CollectionForms.IsImmutableSequence(shape.Form) => UndoKind.Fields,
+        TypeForm.FrozenSet or TypeForm.FrozenDictionary => UndoKind.Fields,
+        _ when CollectionForms.IsImmutableSequence(shape.Form) || CollectionForms.IsImmutableKeyed(shape.Form) => UndoKind.Fields,
         TypeForm.Object => OfObject((INamedTypeSymbol)shape.Type, shape.Object!),
-        TypeForm.Packable or TypeForm.Union or TypeForm.Converted => UndoKind.Export,
+        TypeForm.Packable or TypeForm.Union or TypeForm.Converted or TypeForm.ReadOnlyList => UndoKind.Export,
         _ => UndoKind.Replay,
     };
 
@@ -70,17 +76,16 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
     private static bool InvitesGenerators(INamedTypeSymbol type) => type.DeclaringSyntaxReferences.Any(
         reference => reference.GetSyntax() is TypeDeclarationSyntax declared && (declared.AttributeLists.Count > 0 || declared.Modifiers.Any(SyntaxKind.PartialKeyword)));
 
-    /// <summary>
-    /// Fields of different classes never hold one object, for none of these classes derives from another. But arrays can be cast and lie under a memory, and behind an interface may be anything.
-    /// </summary>
-    private IEnumerable<IGrouping<string, StateMember>> ByWhatTheyHold(StateMember[] members)
-    {
-        bool hasInterface = members.Any(member => member.Field.Type.TypeKind == TypeKind.Interface);
-        return members.GroupBy(member => hasInterface || types.Classify(member.Field.Type).Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory ? "" : TypeNames.ForCodec(member.Field.Type));
-    }
+    /// <summary>Fields of different classes never hold one object, for none of these classes derives from another. But arrays can be cast and lie under a memory.</summary>
+    private IEnumerable<IGrouping<string, StateMember>> ByWhatTheyHold(StateMember[] members) =>
+        members.GroupBy(member => types.Classify(member.Field.Type).Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory ? "" : TypeNames.ForCodec(member.Field.Type));
 
     /// <summary>A collection that only the constructor assigns has the right comparer.</summary>
-    private UndoKind Of(StateMember member) => member.IsReadOnly ? WithParts(types.Classify(member.Field.Type)) : Of(member.Field.Type);
+    private UndoKind Of(StateMember member) => (types.Classify(member.Field.Type), IsCheckedInPlace(member, types)) switch
+    {
+        ({ Form: TypeForm.Scalar or TypeForm.Nullable }, true) => UndoKind.Fields,
+        (var shape, var isChecked) => isChecked || member.IsReadOnly ? WithParts(shape) : Of(member.Field.Type),
+    };
 
     private UndoKind Of(ITypeSymbol type)
     {

@@ -35,6 +35,9 @@ public ref struct MachineCall
     /// <summary>Whether the handler has neither thrown nor rejected: what it has changed stays.</summary>
     public readonly bool IsKept => _scratch.IsCompleted && _scratch.Tail?.Code is null;
 
+    /// <summary>Whether the command <see cref="IsKept"/> and has not forgotten its key: its machine must be one that can be exported.</summary>
+    public readonly bool LeavesState => IsKept && _scratch.ContextIfUsed is not { IsForgotten: true };
+
     /// <summary>Says that all arguments were read.</summary>
     /// <exception cref="MemoryPackSerializationException">Bytes remain: caller and node disagree about the parameters.</exception>
     public readonly void EndOfArguments()

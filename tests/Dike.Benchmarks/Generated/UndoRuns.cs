@@ -22,6 +22,30 @@ internal sealed partial class FlatSum
     public long Add(long n) => _sum += n;
 }
 
+/// <summary>The same with a time, whose kind its dispatch table looks at.</summary>
+[StateMachine]
+internal sealed partial class TimedSum
+{
+    private long _sum;
+
+    public DateTime At { get; set; }
+
+    [Command]
+    public long Add(long n) => _sum += n;
+}
+
+/// <summary>With a dictionary that can be replaced, whose comparer its dispatch table looks at.</summary>
+[StateMachine]
+internal sealed partial class NamedSum
+{
+    private long _sum;
+
+    public Dictionary<string, long> Ballast { get; set; } = Enumerable.Range(0, 100).ToDictionary(count => new string('x', count), count => (long)count);
+
+    [Command]
+    public long Add(long n) => _sum += n;
+}
+
 /// <summary>The same command beside a collection: its dispatch table does nothing for an undo.</summary>
 [StateMachine]
 internal sealed partial class ListSum
@@ -114,6 +138,8 @@ internal static class UndoRuns
     public static IEnumerable<Figure> Measure(GeneratedOptions options) =>
     [
         .. Loops.Compare(options, "undo_fields", 0, new Load(new MachineType<FlatSum>(), new FlatSum(), Plain, isInLog: true).Dispatch, "dispatch", LoadOf(0).Dispatch, BatchSlots),
+        .. Loops.Compare(options, "undo_fields_time", 0, new Load(new MachineType<TimedSum>(), new TimedSum(), Plain, isInLog: true).Dispatch, "dispatch", LoadOf(0).Dispatch, BatchSlots),
+        .. Loops.Compare(options, "undo_replay_comparer", 100, new Load(new MachineType<NamedSum>(), new NamedSum(), Plain, isInLog: true).WithReplay, "dispatch", LoadOf(0).Dispatch, BatchSlots),
         .. Compare(options, "undo_replay", 100, load => load.WithReplay),
         .. Compare(options, "undo_replay_large", 10_000, load => load.WithReplay),
         .. Compare(options, "undo_replay_context", 100, load => load.WithReplay, WithContext),

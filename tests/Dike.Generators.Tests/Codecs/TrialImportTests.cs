@@ -89,6 +89,8 @@ public sealed class TrialImportTests
     [InlineData("class T { public int N { get; set; } public void Take() => N--; }", false)]
     [InlineData("class T(int n) { public int N { get; } = n; public override string ToString() => \"\"; }", false)]
     [InlineData("class T(int n) { public int N { get; set; } = n; }", true)]
+    [InlineData("class T(int n) { public int N = n; }", true)]
+    [InlineData("class T(int n) { public readonly int N = n; }", false)]
     [InlineData("class T { public int N { get; set => field = Math.Abs(value); } }", true)]
     [InlineData("class T(int n) { public T() : this(0) { } public int N { get; } = n; }", true)]
     public void Contract_TypeOfAnotherProject_AsksForATrialUnlessItIsPlainData(string library, bool isTried) => Assert.Equal(

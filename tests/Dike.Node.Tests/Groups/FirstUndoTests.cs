@@ -44,14 +44,14 @@ internal sealed partial class SharedTrail : Trail
 [StateMachine]
 internal sealed partial class ProvenTrail : Trail
 {
-    private DateTime _rested;
+    private readonly List<DateTime> _rested = [];
 
     static uint[] IStateMachine<ProvenTrail>.ProvenCommands => [TagOf<ProvenTrail>(nameof(Walk))];
 
     static uint[] IStateMachine<ProvenTrail>.GuardedCommands => [TagOf<ProvenTrail>(nameof(Stroll))];
 
     [Command]
-    public void Rest(long ticks) => _rested = _rested.AddTicks(ticks);
+    public void Rest(long ticks) => _rested.Add(DateTime.UnixEpoch.AddTicks(ticks));
 }
 
 /// <summary>Until a group's first undo nothing is noted of commands that succeed, so that one has to find them among all else that a log holds.</summary>
@@ -66,6 +66,7 @@ public sealed class FirstUndoTests
     public void Apply_TheFirstFailureBehindRepetitionsSkipsGuardsTimersLocksAndSnapshots_LeavesTheStateAsItWas(string machine)
     {
         MachineType type = new MachineType[] { new MachineType<OwnTrail>(), new MachineType<SharedTrail>(), new MachineType<ProvenTrail>() }.Single(one => one.Contract.Name == machine);
+        Assert.Equal(machine == nameof(ProvenTrail) ? UndoKind.Export : UndoKind.Replay, type.Contract.Undo);
         for (int seed = 1; seed <= 200; seed++)
         {
             var log = new Log(type, new Random(seed));
