@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
@@ -14,7 +15,7 @@ namespace Dike.Analyzers;
 /// <summary>
 /// Hosts the rules about what handlers do: one engine per compilation, every handler, constructor and initializer of a machine, and every converter, explored from its own line.
 /// Findings are reported with the file that they are in, never at the end of the compilation, so editors show them while one types.
-/// Generated files are followed but not reported in, for nobody could fix them; but a command that is marked as proven must be, wherever it stands.
+/// Generated files are followed but not reported in, for nobody could fix them; but a command that is marked as proven must be, wherever it stands: there, at the end.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
@@ -31,7 +32,9 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     public override void Initialize(AnalysisContext context)
     {
         context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.Analyze | GeneratedCodeAnalysisFlags.ReportDiagnostics);
+
+        // If one analyzer asks for generated files, the compiler binds their initializers once more for all, on one thread: a twentieth of a compile.
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.ReportDiagnostics);
         context.RegisterCompilationStartAction(OnCompilationStart);
     }
 
@@ -44,25 +47,31 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
             var data = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() => engine.States.Written.Where(type => types.Converters.Find(type) is null).ByFile());
             context.RegisterSemanticModelAction(file => OnFile(file, machines[file.SemanticModel.SyntaxTree], data.Value[file.SemanticModel.SyntaxTree], engine));
 
-            // An action of its own, which runs also if the other one fails.
-            context.RegisterSemanticModelAction(file => machines[file.SemanticModel.SyntaxTree].Where(types.IsMachine)
-                .SelectMany(machine => DIKE0061_NotProven.Check(machine, file.SemanticModel.SyntaxTree, engine.With(file.CancellationToken))).ToList().ForEach(file.ReportDiagnostic));
+            // An action of its own, which runs also if the other one fails. The files that it was not given are the generated ones.
+            var tried = new ConcurrentDictionary<SyntaxTree, bool>();
+            context.RegisterSemanticModelAction(file => Unproven(file.SemanticModel.SyntaxTree, file.CancellationToken).ForEach(file.ReportDiagnostic));
+            if (machines.SelectMany(part => part).Where(types.IsMachine).SelectMany(DIKE0061_NotProven.MarkedIn).Any())
+            {
+                context.RegisterCompilationEndAction(end =>
+                    machines.Select(part => part.Key).Where(file => !tried.ContainsKey(file)).SelectMany(file => Unproven(file, end.CancellationToken)).ToList().ForEach(end.ReportDiagnostic));
+            }
+
+            List<Diagnostic> Unproven(SyntaxTree file, CancellationToken cancellation)
+            {
+                tried[file] = true;
+                return [.. machines[file].Where(types.IsMachine).SelectMany(machine => DIKE0061_NotProven.Check(machine, file, engine.With(cancellation)))];
+            }
         }
 
         if (context.Compilation.Assembly.GetAttributes().Any(attribute => Declarations.RowOf(attribute) is not null))
         {
-            context.RegisterSemanticModelAction(file => (file.IsGeneratedCode ? [] : DIKE0008_FaultySetting.Check(file.SemanticModel)).ToList().ForEach(file.ReportDiagnostic));
+            context.RegisterSemanticModelAction(file => DIKE0008_FaultySetting.Check(file.SemanticModel).ToList().ForEach(file.ReportDiagnostic));
         }
     }
 
     /// <summary>By file, because in a build the compiler has bound all bodies by then. Actions at the start and end of types would cost a tenth of a compile by themselves.</summary>
     private static void OnFile(SemanticModelAnalysisContext context, IEnumerable<INamedTypeSymbol> machines, IEnumerable<INamedTypeSymbol> data, DeterminismEngine engine)
     {
-        if (context.IsGeneratedCode)
-        {
-            return;
-        }
-
         engine.Bodies.Keep(context.SemanticModel);
         SyntaxTree file = context.SemanticModel.SyntaxTree;
         engine = engine.With(context.CancellationToken);

@@ -40,10 +40,13 @@ internal static class DIKE0061_NotProven
         }
     }
 
+    public static IEnumerable<IMethodSymbol> MarkedIn(INamedTypeSymbol machine) =>
+        MachineLevels.MembersOf(machine).OfType<IMethodSymbol>().Where(method => method.GetAttributes().Any(HandlerShape.SaysProven));
+
     private static IEnumerable<Diagnostic> Prove(INamedTypeSymbol machine, SyntaxTree file, DeterminismEngine engine)
     {
         bool IsHere(IMethodSymbol command) => ReportedAt(Implementations.Running(command, machine)!, machine).Locations[0].SourceTree == file;
-        if (!MachineLevels.MembersOf(machine).OfType<IMethodSymbol>().Any(method => method.GetAttributes().Any(HandlerShape.SaysProven) && IsHere(method)))
+        if (!MarkedIn(machine).Any(IsHere))
         {
             return [];
         }

@@ -54,11 +54,15 @@ public sealed class ProjectSourcesTests
         "DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await BuildAsync(Calling("Outer.Of()"), Library(Late), Above(Library(Late))));
 
     [Fact]
-    public async Task Project_BehindAnotherThatIsItsFriend_IsFollowed()
+    public async Task Project_BehindAFriendWithAStrongName_IsFollowed()
     {
-        CSharpCompilation inner = Library("[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"Outer\")] " + Late.Replace("public", "internal", StringComparison.Ordinal));
+        byte[] key = typeof(object).Assembly.GetName().GetPublicKey()!;
+        CSharpCompilation inner = Signed(Library(
+            $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"Outer, PublicKey={Convert.ToHexString(key)}\")] " + Late.Replace("public", "internal", StringComparison.Ordinal)));
 
-        AssertSays("DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await BuildAsync(Calling("Outer.Of()"), inner, Above(inner)));
+        AssertSays("DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await BuildAsync(Calling("Outer.Of()"), inner, Signed(Above(inner))));
+
+        CSharpCompilation Signed(CSharpCompilation project) => project.WithOptions(project.Options.WithCryptoPublicKey([.. key]).WithPublicSign(true));
     }
 
     [Fact]
