@@ -16,7 +16,7 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
 
     public MemberSummary Summary { get; } = new();
 
-    public AliasFinder Aliases { get; } = new(engine, member, DeterminismEngine.ValueDepth);
+    public AliasFinder Aliases { get; } = new(engine, member);
 
     public void Add(Fault fault, Verdict verdict, string advice, Step step) => Summary.Findings.Add(new Finding(fault, verdict, advice, [step]));
 

@@ -14,9 +14,6 @@ namespace Dike.Analyzers.Engine;
 /// </summary>
 internal sealed class DeterminismEngine
 {
-    /// <summary>Through how many calls, one inside the other, it is followed what a method returns or enumerates. Writes and faults are followed through any number.</summary>
-    public const int ValueDepth = 8;
-
     private readonly ConcurrentDictionary<ISymbol, MemberSummary> _summaries;
     private readonly ConcurrentDictionary<Callee, CallNode> _nodes;
     private readonly ConcurrentDictionary<(Callee, int, Type), object> _answers;
@@ -79,11 +76,8 @@ internal sealed class DeterminismEngine
         return Bodies.OperationsOf(member.Definition(), Cancellation);
     }
 
-    /// <summary>
-    /// Keeps the answer to a question, told from others by its type, that asks the same of callees with one less of depth. The depth is part of the key: a cycle ends by itself,
-    /// and with the same answer wherever it is entered.
-    /// </summary>
-    public T Remember<T>(ISymbol subject, int depth, Func<T> answer)
+    /// <summary>Keeps the answer to a question, told from others by its type and by how far an <see cref="Inquiry"/> has followed it.</summary>
+    public T Remember<T>(ISymbol subject, Func<T> answer, int depth = 0)
         where T : notnull => (T)_answers.GetOrAdd((Callee.Of(subject), depth, typeof(T)), _ => answer());
 
     private MemberSummary Summarize(ISymbol member) => member.IsOf(Compilation) ? new SummaryBuilder(this, member).Build() : Libraries.SummaryOf(member, Cancellation);

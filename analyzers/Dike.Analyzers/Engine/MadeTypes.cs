@@ -21,12 +21,12 @@ internal static class MadeTypes
     /// <param name="premise">What it depends on.</param>
     /// <param name="machine">A machine, or an abstract class that machines derive from.</param>
     /// <param name="engine">The engine.</param>
-    public static bool Allow(Premise premise, INamedTypeSymbol machine, DeterminismEngine engine) => engine.Remember(machine, 0, () => Find(machine, engine)) is not { Types: { } made } all
+    public static bool Allow(Premise premise, INamedTypeSymbol machine, DeterminismEngine engine) => engine.Remember(machine, () => Find(machine, engine)) is not { Types: { } made } all
         || all.OfLibraries.Any(premise.IsMetBy) || !made.OfType<ITypeSymbol>().Any(premise.IsRival);
 
     private static bool CanExist(INamedTypeSymbol type, INamedTypeSymbol machine, DeterminismEngine engine) =>
         type.TypeKind != TypeKind.Class || !type.IsOf(engine.Compilation) || engine.States.IsData(type)
-        || engine.Remember(machine, 0, () => Find(machine, engine)).Types?.Contains(type.OriginalDefinition) != false;
+        || engine.Remember(machine, () => Find(machine, engine)).Types?.Contains(type.OriginalDefinition) != false;
 
     /// <summary>A constructor runs that of its base class, so those are among them.</summary>
     private static Made Find(INamedTypeSymbol machine, DeterminismEngine engine)

@@ -29,7 +29,7 @@ internal sealed class Origins(DeterminismEngine engine, Func<IOperation, bool> h
             return false;
         }
 
-        IOperation?[] values = engine.Remember(symbol, 0, () => Of(symbol).ToArray());
+        IOperation?[] values = engine.Remember(symbol, () => Of(symbol).ToArray());
         bool mayBeUnset = symbol.IsStored() && !(values.Any(one => one?.Parent is ISymbolInitializerOperation or IArgumentOperation) && (symbol.IsStatic || symbol.ContainingType.IsReferenceType));
 
         // What the source never sets, a serializer may.

@@ -18,7 +18,7 @@ internal sealed record SharedResult(int Ordinal, string Way)
     public string OrdinalAsText => Ordinal.ToString(CultureInfo.InvariantCulture);
 
     public static IEnumerable<SharedResult> Of(IMethodSymbol method, DeterminismEngine engine) => method.MethodKind == MethodKind.Constructor || Mutability.IsPlain(method.ReturnType) ? [] :
-        from alias in new AliasFinder(engine, method, DeterminismEngine.ValueDepth).Calls.Returned(method, null)
+        from alias in new AliasFinder(engine, method).Calls.Returned(method, null)
         where (alias.Root is null || alias.Root.ContainingSymbol.IsSame(method)) && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true)
         let way = alias.IsView ? View
             : alias.IsItself ? alias.Hops.IsEmpty ? Whole : Premise.NameOf(alias.Hops.Last().Type)

@@ -46,7 +46,7 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
             return OfCollection(operation, row, order);
         }
 
-        return aliases.Calls.Depth > 0 && MakerOf(operation)?.Definition() is { } helper && engine.Catalogue.Find(helper) is null ? OfResult(operation, helper) : [];
+        return MakerOf(operation)?.Definition() is { } helper && engine.Catalogue.Find(helper) is null ? OfResult(operation, helper) : [];
     }
 
     /// <summary>Behind an immutable interface may be a sorted collection, unless a caller has sent it.</summary>
@@ -75,7 +75,9 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
     }
 
     private IEnumerable<Unordered> OfResult(IOperation value, ISymbol helper) =>
-        from returned in _tables.GivenBy(value) is { Length: > 0 } given ? ReturnedBy(helper, given) : engine.Remember(helper, aliases.Calls.Depth, () => ReturnedBy(helper, []))
+        from returned in _tables.GivenBy(value) is { Length: > 0 } given
+            ? aliases.Calls.Inquiry.AskOnce([], inner => ReturnedBy(helper, given, inner))
+            : aliases.Calls.Inquiry.Ask(helper, [], inner => ReturnedBy(helper, [], inner))
         from collection in returned.Collection is not { } inner ? [null]
             : (helper.Name == "GetEnumerator" ? aliases.Of(value).Select(owner => owner.Then(inner)) : aliases.Calls.AtCall(value, [inner]).Cast<Alias?>()).Where(alias => alias is { IsItself: true })
         let shown = Followed(value, returned.Output)
@@ -92,7 +94,7 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
             && (SequenceTypes.IsCollection(value.Type) || SequenceTypes.WrapsAList(value.Type) || _tables.GivenBy(value).Length > 0
                 || method.Parameters.Append(method.ContainingType.ExtensionParameter).Any(list => SequenceTypes.KeepsOrderOfArrival(list?.Type))) ? method : null;
 
-    private Unordered[] ReturnedBy(ISymbol helper, IParameterSymbol[] given)
+    private Unordered[] ReturnedBy(ISymbol helper, IParameterSymbol[] given, Inquiry inquiry)
     {
         if (!helper.IsOf(engine.Compilation))
         {
@@ -100,7 +102,7 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
             return [.. facts.Effects.Select(one => new Unordered(one.Finding!, one.Target)).Concat(facts.Findings.Select(one => new Unordered(one, null))).Where(one => one.Finding.IsInResult)];
         }
 
-        var inner = new OrderFinder(engine, new AliasFinder(engine, helper, aliases.Calls.Depth - 1), given);
+        var inner = new OrderFinder(engine, new AliasFinder(engine, helper, inquiry), given);
         return [.. engine.BodyOf(helper).SelectMany(body => body.Descendants()).SelectMany(inner.Find).Where(one => one.Finding.IsInResult).GroupBy(one => (one.Collection, one.Output?.Name)).Select(same => same.First()).Take(8)];
     }
 

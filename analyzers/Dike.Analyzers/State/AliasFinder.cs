@@ -24,12 +24,12 @@ internal sealed class AliasFinder
 
     /// <param name="engine">The engine.</param>
     /// <param name="member">Whose body it is.</param>
-    /// <param name="depth">Through how many calls results are still followed.</param>
-    public AliasFinder(DeterminismEngine engine, ISymbol member, int depth)
+    /// <param name="inquiry">The one that has led here from a caller; null if none has.</param>
+    public AliasFinder(DeterminismEngine engine, ISymbol member, Inquiry? inquiry = null)
     {
         (_engine, _member) = (engine, member);
         _isReply = member is IMethodSymbol method && engine.Types.IsReplyCode(method);
-        Calls = new CallAliases(engine, this, depth);
+        Calls = new CallAliases(engine, this, inquiry ?? new(engine));
         Variables = new Variables(this, engine.Bodies);
     }
 
@@ -123,7 +123,7 @@ internal sealed class AliasFinder
         parameter.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor && !DocumentationIds.Scopes(_member).Any(constructor.IsSame);
 
     /// <summary>Whether anything of its name is, other than while an object is made.</summary>
-    private bool IsAssignedLater(ISymbol member) => _engine.Remember(member.OriginalDefinition, 0, () => _engine.Bodies.NamesOf(member, _engine.Cancellation).Where(name =>
+    private bool IsAssignedLater(ISymbol member) => _engine.Remember(member.OriginalDefinition, () => _engine.Bodies.NamesOf(member, _engine.Cancellation).Where(name =>
         Places.MayBeChanged(Places.AccessOf(name)) && name.Parent?.Parent is not InitializerExpressionSyntax && name.FirstAncestorOrSelf<ConstructorDeclarationSyntax>() is null).Take(1).ToArray()).Length > 0;
 
     private IEnumerable<Alias> Find(IOperation value) => value switch

@@ -10,9 +10,11 @@ namespace Dike.Analyzers.State;
 /// What goes into a call and what comes out. Of the project's methods the returns are read. Of the framework's the signature says it: a generic method can only give out values of
 /// <c>T</c> that it got (Wadler, "Theorems for free!", 1989), which serves all of LINQ and all collections without a list of them.
 /// </summary>
-internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases, int depth)
+internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases, Inquiry inquiry)
 {
-    public int Depth { get; } = depth;
+    private static readonly ILookup<int, Alias> NoArguments = Array.Empty<Alias>().ToLookup(_ => 0);
+
+    public Inquiry Inquiry { get; } = inquiry;
 
     public static IMethodSymbol? MethodOf(IOperation call) => call.Symbol() is IPropertySymbol property ? property.GetMethod : (call.Symbol() as IMethodSymbol)?.AsDeclared() ?? OperatorOf(call);
 
@@ -83,8 +85,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         var definition = (IMethodSymbol)method.Definition();
         int added = ((output?.ContainingSymbol as IMethodSymbol)?.Parameters.Length ?? 0) - definition.Parameters.Length;
         IParameterSymbol? declared = output is null ? null : definition.Parameters[output.Ordinal - added];
-        return Depth == 0 ? []
-            : method.IsOf(engine.Compilation) ? AtCall(call, engine.Remember((ISymbol?)declared ?? definition, Depth, () => AliasFinder.Few(Returned(definition, declared))))
+        return method.IsOf(engine.Compilation) ? AtCall(call, Ask((ISymbol?)declared ?? definition, definition, [], inner => AliasFinder.Few(inner.Calls.Returned(definition, declared))))
             : output is null && call is not IMethodReferenceOperation
                 ? AtCall(call, engine.NodeOf(Callee.Of(definition)).Summary.Results.SelectMany(result => result.AliasesOf(definition, call.Type!, engine.Compilation)))
             : [];
@@ -107,14 +108,14 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
 
     /// <summary>What an argument is or holds once a method of the project has put it, or its items, into the object of the caller.</summary>
     public IEnumerable<Alias> KeptBy(IInvocationOperation call, IArgumentOperation argument) =>
-        Depth > 0 && MethodOf(call)!.Definition() is IMethodSymbol method && method.IsOf(engine.Compilation) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
-            ? AtCall(call, engine.Remember(parameter, Depth, () => KeptOf(parameter, method))).Where(alias => alias.Root is null && aliases.Of(call.Instance).Any(keeper => keeper.IsItself))
+        MethodOf(call)!.Definition() is IMethodSymbol method && method.IsOf(engine.Compilation) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
+            ? AtCall(call, Ask(parameter, method, [], inner => KeptOf(parameter, method, inner.Variables))).Where(alias => alias.Root is null && aliases.Of(call.Instance).Any(keeper => keeper.IsItself))
             : [];
 
     /// <summary>What a method of the project puts into a collection that it is given.</summary>
     public IEnumerable<Alias> FilledBy(IArgumentOperation argument) =>
-        Depth > 0 && RunBy(argument.Parent!)?.Definition() is IMethodSymbol method && method.IsOf(engine.Compilation) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
-            ? AtCall(argument.Parent!, engine.Remember(parameter, Depth, () => AliasFinder.Few(FillingsOf(parameter, method)).ToList()))
+        RunBy(argument.Parent!)?.Definition() is IMethodSymbol method && method.IsOf(engine.Compilation) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
+            ? AtCall(argument.Parent!, Ask(parameter, method, [], inner => AliasFinder.Few(FillingsOf(parameter, method, inner.Variables)).ToList()))
             : [];
 
     /// <summary>What a call gives to the parameter with this ordinal.</summary>
@@ -134,20 +135,21 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
             return ByType(call, invoke.Parameters[ordinal].Type);
         }
 
-        return Depth == 0 || method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is not { } callback ? []
-            : AtCall(call, AliasFinder.Few(engine.Remember(callback, Depth, () => ArgumentsOf(callback, method))[ordinal]));
+        return method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is not { } callback ? []
+            : AtCall(call, AliasFinder.Few(Ask(callback, method, NoArguments, inner => ArgumentsOf(callback, method, inner))[ordinal]));
     }
 
-    private IEnumerable<Alias> FillingsOf(IParameterSymbol parameter, IMethodSymbol method)
+    private T Ask<T>(ISymbol subject, IMethodSymbol callee, T none, Func<AliasFinder, T> answer)
+        where T : class => Inquiry.Ask(subject, none, inner => answer(new AliasFinder(engine, callee, inner)));
+
+    private IEnumerable<Alias> FillingsOf(IParameterSymbol parameter, IMethodSymbol method, Variables inner)
     {
-        Variables inner = new AliasFinder(engine, method, Depth - 1).Variables;
         IOperation[] uses = [.. engine.BodyOf(method).SelectMany(body => inner.UsesOf(parameter, body))];
         return uses.Any(use => use.Assignment() is not null) ? [] : uses.SelectMany(inner.FilledAt);
     }
 
-    private Alias[] KeptOf(IParameterSymbol parameter, IMethodSymbol method)
+    private Alias[] KeptOf(IParameterSymbol parameter, IMethodSymbol method, Variables inner)
     {
-        Variables inner = new AliasFinder(engine, method, Depth - 1).Variables;
         IOperation[] uses = [.. engine.BodyOf(method).SelectMany(body => inner.UsesOf(parameter, body))];
         return uses.Any(use => use.Assignment() is not null) ? [] : AliasFinder.Few(uses.SelectMany(inner.KeptBy));
     }
@@ -157,9 +159,8 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         argument.Parameter is { } parameter ? parameter.Ordinal - (argument.Parent is IInvocationOperation { TargetMethod: { IsStatic: true } called } && !called.AsDeclared().IsStatic ? 1 : 0) : int.MaxValue;
 
     /// <summary>What a method invokes its callback with, or has it invoked with, by ordinal.</summary>
-    private ILookup<int, Alias> ArgumentsOf(IParameterSymbol callback, IMethodSymbol method)
+    private ILookup<int, Alias> ArgumentsOf(IParameterSymbol callback, IMethodSymbol method, AliasFinder inner)
     {
-        var inner = new AliasFinder(engine, method, Depth - 1);
         int count = (callback.Type as INamedTypeSymbol)?.DelegateInvokeMethod?.Parameters.Length ?? 0;
         return engine.BodyOf(method).SelectMany(body => inner.Variables.UsesOf(callback, body)).SelectMany(use => use.Parent switch
         {
@@ -169,40 +170,39 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         }).ToLookup(passed => passed.Ordinal, passed => passed.Value);
     }
 
-    /// <summary>What a method of the project returns, or gives to an <c>out</c> parameter.</summary>
+    /// <summary>What the method whose body this is returns, or gives to an <c>out</c> parameter.</summary>
     public Alias[] Returned(IMethodSymbol method, IParameterSymbol? output)
     {
-        var inner = new AliasFinder(engine, method, Depth - 1);
         ImmutableArray<IOperation> bodies = engine.BodyOf(method);
         if (output is not null)
         {
-            return [.. bodies.SelectMany(body => inner.Variables.UsesOf(output, body)).SelectMany(use => use.Assignment() switch
+            return [.. bodies.SelectMany(body => aliases.Variables.UsesOf(output, body)).SelectMany(use => use.Assignment() switch
             {
-                IArgumentOperation { Parent: { } call } passedOn => inner.Calls.ResultOf(call, passedOn.Parameter),
-                var assignment => inner.Of((assignment as ISimpleAssignmentOperation)?.Value),
+                IArgumentOperation { Parent: { } call } passedOn => ResultOf(call, passedOn.Parameter),
+                var assignment => aliases.Of((assignment as ISimpleAssignmentOperation)?.Value),
             })];
         }
 
-        return method.MethodKind == MethodKind.Constructor ? [.. KeptBy(method, inner)] :
+        return method.MethodKind == MethodKind.Constructor ? [.. KeptBy(method)] :
         [
             .. bodies.SelectMany(body => body.Returns().SelectMany(exit => exit.Kind == OperationKind.YieldReturn
-                ? inner.Of(exit.ReturnedValue).HeldAs(exit.ReturnedValue?.Type).Concat(Captures.UsesIn(body, method.Parameters).SelectMany(inner.Of).AsViews())
-                : inner.Of(exit.ReturnedValue).Where(alias => !Removals.IsTakenOut(alias, exit.ReturnedValue!, engine)))),
+                ? aliases.Of(exit.ReturnedValue).HeldAs(exit.ReturnedValue?.Type).Concat(Captures.UsesIn(body, method.Parameters).SelectMany(aliases.Of).AsViews())
+                : aliases.Of(exit.ReturnedValue).Where(alias => !Removals.IsTakenOut(alias, exit.ReturnedValue!, engine)))),
         ];
     }
 
     /// <summary>What a new object holds of the arguments of its constructor. One that copies them holds nothing.</summary>
-    private IEnumerable<Alias> KeptBy(IMethodSymbol constructor, AliasFinder inner)
+    private IEnumerable<Alias> KeptBy(IMethodSymbol constructor)
     {
         IEnumerable<Alias> assigned = engine.BodyOf(constructor).SelectMany(body => body.Descendants()).OfType<ISimpleAssignmentOperation>()
-            .Where(assignment => assignment.Target.Receiver().IsThis()).SelectMany(inner.Variables.PutInBy);
+            .Where(assignment => assignment.Target.Receiver().IsThis()).SelectMany(aliases.Variables.PutInBy);
         return constructor.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is not TypeDeclarationSyntax ? assigned :
             from member in constructor.ContainingType.GetMembers()
             where member is { IsStatic: false } and (IFieldSymbol or IPropertySymbol)
             let kept = constructor.Parameters.FirstOrDefault(one => member.Name == $"<{one.Name}>P" || (member is IPropertySymbol && member.Locations.SequenceEqual(one.Locations)))
             from alias in kept is not null
                 ? new[] { Alias.Of(kept) }.HeldAs(kept.Type, kept)
-                : engine.BodyOf(member).OfType<ISymbolInitializerOperation>().SelectMany(initial => inner.Of(initial.Value).HeldAs(initial.Value.Type, member))
+                : engine.BodyOf(member).OfType<ISymbolInitializerOperation>().SelectMany(initial => aliases.Of(initial.Value).HeldAs(initial.Value.Type, member))
             select alias;
     }
 

@@ -7,6 +7,8 @@ namespace Dike.Analyzers.State;
 /// <summary>What a helper does not do when it is called with a flag: a query may share <c>Book(seat, dryRun: true)</c> with its command.</summary>
 internal static class DeadBranches
 {
+    private const int MaxNesting = 8;
+
     public static bool HasFlag(IOperation? call) => call.Arguments().Any(argument => argument.Value is { ConstantValue.HasValue: true, Type: { SpecialType: SpecialType.System_Boolean } or { TypeKind: TypeKind.Enum } });
 
     /// <param name="operation">In the helper.</param>
@@ -20,7 +22,7 @@ internal static class DeadBranches
 
     public static bool Leaves(IOperation branch) => ((branch as IBlockOperation)?.Operations.LastOrDefault() ?? branch).Kind is OperationKind.Return or OperationKind.Throw or OperationKind.Branch;
 
-    private static bool? ValueOf(IOperation condition, IOperation call, int depth = 0) => depth > DeterminismEngine.ValueDepth ? null : condition switch
+    private static bool? ValueOf(IOperation condition, IOperation call, int depth = 0) => depth > MaxNesting ? null : condition switch
     {
         IParameterReferenceOperation => GivenFor(condition, call) as bool?,
         IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals, RightOperand.ConstantValue.Value: { } mode } test =>

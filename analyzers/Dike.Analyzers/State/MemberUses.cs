@@ -25,7 +25,7 @@ internal sealed class MemberUses(DeterminismEngine engine, INamedTypeSymbol mach
     public ILookup<ISymbol?, IOperation>? In(IMethodSymbol method) => Behind([method]);
 
     /// <summary>What a value in one of the machine's own constructors or methods has to do with its state.</summary>
-    public Alias[] AliasesOf(IOperation value) => OwnMemberAround(value) is { } member ? new AliasFinder(engine, member, DeterminismEngine.ValueDepth).Of(value) : [];
+    public Alias[] AliasesOf(IOperation value) => OwnMemberAround(value) is { } member ? new AliasFinder(engine, member).Of(value) : [];
 
     /// <summary>The member of the machine in which an operation stands; null if it is in another type.</summary>
     public ISymbol? OwnMemberAround(IOperation use) =>

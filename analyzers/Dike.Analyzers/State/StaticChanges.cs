@@ -28,7 +28,7 @@ internal sealed class StaticChanges(DeterminismEngine engine, CheckOptions optio
             foreach (IOperation use in node.Summary.MemberUses.Where(use => node.Statics.Any(use.Symbol().IsSame) && Mutability.SeesChanges(use)))
             {
                 ISymbol shared = use.Symbol()!;
-                if (IsChecked(shared) && said.Add(shared) && engine.Remember(shared, 0, () => ChangersOf(shared).Take(1).ToArray()).FirstOrDefault() is { } changer)
+                if (IsChecked(shared) && said.Add(shared) && engine.Remember(shared, () => ChangersOf(shared).Take(1).ToArray()).FirstOrDefault() is { } changer)
                 {
                     yield return visit.Lead(new Finding(
                         Fault.Static, Verdict.Warning, $"{new PathWording(null).NameOf(changer)} changes it; keep it in the state, or pass it as an argument", [new Step(shared, use.Syntax)]));
