@@ -22,6 +22,12 @@ internal static class FrameworkCalls
         ? extreme.ReturnType
         : member.TypeArguments().OrderBy(pair => pair.Parameter.Name is not ("TKey" or "TPriority")).FirstOrDefault().Argument;
 
+    /// <summary>The type of the values, if it fills an immutable dictionary: that accepts a key once more with an equal value, and throws for another.</summary>
+    public static ITypeSymbol? ValueComparedBy(IMethodSymbol method) =>
+        method is { Name: "Add" or "AddRange" or "CreateRange" or "Contains" or "ToImmutableDictionary" or "ToImmutableSortedDictionary", ContainingNamespace.Name: "Immutable" } && method.IsOfFramework()
+            ? method.TypeArguments().FirstOrDefault(pair => pair.Parameter.Name == "TValue").Argument ?? (method.ReturnType is INamedTypeSymbol { Arity: 2 } made ? made.TypeArguments[1] : null)
+            : null;
+
     /// <summary>The item under a key is found by <c>Equals</c>.</summary>
     public static void AddIndexer(ISymbol indexer, IOperation use, BodyCollector body)
     {

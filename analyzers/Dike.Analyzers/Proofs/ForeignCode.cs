@@ -109,6 +109,7 @@ internal sealed class ForeignCode(StateGraph state)
             !test.LeftOperand.IsNull() && !test.RightOperand.IsNull() && state.IsEqualByChance(test.LeftOperand.Unconverted().Type),
         OperationKind.TupleBinary => operation.Descendants().Any(part => part.Parent.Receiver() != part && state.IsEqualByChance(part.Type)),
         OperationKind.Invocation when operation is IInvocationOperation { TargetMethod: { Name: nameof(ReferenceEquals), ContainingType.SpecialType: SpecialType.System_Object } } => true,
+        OperationKind.Invocation when state.IsEqualByChance(FrameworkCalls.ValueComparedBy(((IInvocationOperation)operation).TargetMethod)) => true,
         OperationKind.Invocation when operation is IInvocationOperation { TargetMethod: var method } call && (method.IsOfFramework() || method.IsImplicitlyDeclared)
             && (Comparing.Contains(method.Name) || (method.ContainingType.Name == nameof(MemoryExtensions) && !NotComparingSpans.Contains(method.Name))) =>
             state.IsEqualByChance(method.Name is "Equals" or "ContainsValue" or "IndexOfValue" ? call.Arguments.FirstOrDefault()?.Value.Unconverted().Type : FrameworkCalls.KeyOf(method)),

@@ -26,16 +26,26 @@ internal static class DIKE0017_NestedComparer
     /// <param name="creation">Any <c>new</c>, or a call that <see cref="MayMake"/> a collection.</param>
     /// <param name="owner">The type in which it stands.</param>
     /// <param name="machines">All machines of the compilation; asked for only where a comparer is suspect.</param>
-    public static Diagnostic? Check(IOperation creation, INamedTypeSymbol? owner, Lazy<IReadOnlyList<StateParts>> machines)
+    public static Diagnostic? Check(IOperation creation, INamedTypeSymbol? owner, Lazy<IReadOnlyList<StateParts>> machines) =>
+        Check(creation, Given(creation, "comparer", "keyComparer", "equalityComparer"), isOfKeys: true, owner, machines)
+        ?? (Given(creation, "valueComparer") is { } ofValues ? Check(creation, ofValues, isOfKeys: false, owner, machines) : null);
+
+    /// <summary>By its looks, so that other calls need not be bound.</summary>
+    public static bool MayMake(SyntaxNode node) => node is BaseObjectCreationExpressionSyntax
+        || (node is InvocationExpressionSyntax { ArgumentList.Arguments.Count: > 0, Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: var name } }
+            && (name is "Create" or "CreateRange" or "WithComparer" or "WithComparers" || name.EndsWith("Set", StringComparison.Ordinal) || name.EndsWith("Dictionary", StringComparison.Ordinal)));
+
+    private static IOperation? Given(IOperation creation, params string[] names) => creation.Arguments().FirstOrDefault(argument => names.Contains(argument.Parameter?.Name))?.Value;
+
+    private static Diagnostic? Check(IOperation creation, IOperation? comparer, bool isOfKeys, INamedTypeSymbol? owner, Lazy<IReadOnlyList<StateParts>> machines)
     {
-        IOperation? comparer = creation.Arguments().FirstOrDefault(argument => argument.Parameter?.Name is "comparer" or "keyComparer" or "equalityComparer")?.Value;
         if (creation.Type is not INamedTypeSymbol { Arity: > 0 } type || !Enum.TryParse(type.Name, out TypeForm form) || !CollectionForms.HasComparer(form) || owner is null
             || (creation is IInvocationOperation call && (comparer is null || !call.TargetMethod.IsOfFramework())))
         {
             return null;
         }
 
-        bool isText = type.TypeArguments[0].SpecialType == SpecialType.System_String;
+        bool isText = isOfKeys && type.TypeArguments[0].SpecialType == SpecialType.System_String;
         if (comparer is not null && IsEqualToNoOther(comparer.Unconverted()) && MemberGiven(creation) is { } member && machines.Value.FirstOrDefault(parts => parts.IsAssignable(member)) is { } keeper)
         {
             return Diagnostic.Create(Descriptor, creation.Syntax.GetLocation(), type.Name, keeper.Name, comparer.Syntax.ToString(), $"a comparer in a static field, or make '{member.Name}' readonly");
@@ -46,17 +56,12 @@ internal static class DIKE0017_NestedComparer
             null or { ConstantValue.HasValue: true } => "Default",
             var given => (given as IPropertyReferenceOperation)?.Property.Name,
         };
-        bool isKnown = name is "Ordinal" or "Comparer" or "KeyComparer" || (name == "Default" && !(isText && CollectionForms.IsSorted(form)));
+        bool isKnown = name is "Ordinal" or "Comparer" or "KeyComparer" or "ValueComparer" || (name == "Default" && !(isText && CollectionForms.IsSorted(form)));
         return !isKnown && machines.Value.FirstOrDefault(parts => parts.IsNested(type) && parts.Has(owner) && IsStored(creation, parts, followsLocals: true)) is { } machine
             ? Diagnostic.Create(
                 Descriptor, creation.Syntax.GetLocation(), type.Name, machine.Name, comparer?.Syntax.ToString() ?? "the comparer of the culture", isText ? "StringComparer.Ordinal" : "the default comparer")
             : null;
     }
-
-    /// <summary>By its looks, so that other calls need not be bound.</summary>
-    public static bool MayMake(SyntaxNode node) => node is BaseObjectCreationExpressionSyntax
-        || (node is InvocationExpressionSyntax { ArgumentList.Arguments.Count: > 0, Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: var name } }
-            && (name is "Create" or "CreateRange" or "WithComparer" or "WithComparers" || name.EndsWith("Set", StringComparison.Ordinal) || name.EndsWith("Dictionary", StringComparison.Ordinal)));
 
     private static bool IsEqualToNoOther(IOperation comparer) => comparer is IInvocationOperation { TargetMethod: { Name: "Create", ContainingType.Name: "Comparer" } }
         || (comparer is IObjectCreationOperation { Type: { IsReferenceType: true } type } && !type.Levels().SelectMany(level => level.GetMembers(nameof(Equals)))

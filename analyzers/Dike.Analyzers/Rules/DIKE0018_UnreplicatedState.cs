@@ -58,11 +58,10 @@ internal static class DIKE0018_UnreplicatedState
             return [];
         }
 
-        var commands = new Lazy<ILookup<ISymbol?, IOperation>?>(uses.InCommands);
-        var links = new TransientLinks(constructor, restore, uses);
+        var links = new TransientLinks(constructor, restore, new(uses.InCommands), uses);
         return links.FaultsOfComparers().Concat(
             from member in transient
-            let fault = links.FaultOfTransient(member) ?? (uses.IsOwn(member) ? null : links.FaultOfPart(member, [.. commands.Value?[member] ?? []]))
+            let fault = links.FaultOfTransient(member) ?? (uses.IsOwn(member) ? null : links.FaultOfPart(member))
             where fault is not null
             select (member, "is transient, yet " + fault));
     }

@@ -73,7 +73,15 @@ internal static class SameObjects
         {
             Compare(call, item, [.. body.Aliases.Of(call.Subject()).Enter(item)], [.. body.Aliases.Of(other).Enter(item)], body);
         }
+        else if (method.Name == "Add" && FrameworkCalls.ValueComparedBy(method) is { } kind && IsEqualByIdentity(kind) && MayAddAgain(call))
+        {
+            Compare(call, kind, body.Aliases.Of(CallAliases.ValueOf(call, 1)), [.. body.Aliases.Of(call.Subject()).Enter(kind)], body);
+        }
     }
+
+    /// <summary>Code that takes something out moves the value, and code that asks for a key there has thought of meeting it again.</summary>
+    private static bool MayAddAgain(IInvocationOperation add) => !add.Root().Descendants().OfType<IInvocationOperation>().Any(other =>
+        other.TargetMethod.Name.StartsWith("Remove", StringComparison.Ordinal) || (Searching.Contains(other.TargetMethod.Name) && other.Subject().Name().IsSame(add.Subject().Name())));
 
     private static bool AddsKey(IMethodSymbol method) => method.Name == "Add" && method.ContainingType.Name is var name && (name.EndsWith("Set", StringComparison.Ordinal) || name.EndsWith("Dictionary", StringComparison.Ordinal));
 

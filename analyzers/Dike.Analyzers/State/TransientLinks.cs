@@ -7,11 +7,12 @@ namespace Dike.Analyzers.State;
 
 /// <summary>
 /// Finds the ties that the constructor makes between the state and a transient member or a comparer, and that a restore cuts: it runs the constructor first, then fills in the state, and calls
-/// <c>OnRestored</c> last.
+/// <c>OnRestored</c> last. Also those that a command cuts, by giving a field another collection, and that a restore makes again.
 /// </summary>
-internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses uses)
+internal sealed class TransientLinks(Uses constructor, Uses restore, Lazy<Uses?> commands, MemberUses uses)
 {
     private const string Replaced = "which a restore or an undo replaces by another object";
+    private const string Assigned = "which a command assigns: it keeps the old one until a restore gives it the new one; make that member readonly, and clear and fill it";
 
     /// <summary>The sorted members of the state that the constructor gives a comparer, with what that is made of.</summary>
     private readonly (ISymbol Sorted, IOperation Comparer)[] _rankings =
@@ -34,21 +35,25 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
         }
 
         // An OnRestored that uses both may tie them again.
-        return restore[member].Any(use => use.Assignment() is not null || use.Parent.Symbol()?.Name == "Clear") ? null
-            : constructor[member].Where(use => use.Function() is not IAnonymousFunctionOperation).SelectMany(GivenTo)
-                .SelectMany(value => ReplacedIn(((value.Unconverted() as IDelegateCreationOperation)?.Target as IMethodReferenceOperation)?.Instance ?? value)).FirstOrDefault(held => !restore.Contains(member) || !restore.Contains(held)) is { } cut
-                ? $"the constructor gives it '{cut.Name}', {Replaced}; make it again in OnRestored"
-                : null;
+        bool isMadeAgain = restore[member].Any(use => use.Assignment() is not null || use.Parent.Symbol()?.Name == "Clear");
+        IOperation[] given =
+        [
+            .. constructor[member].Where(use => !isMadeAgain && use.Function() is not IAnonymousFunctionOperation).SelectMany(GivenTo)
+                .Select(value => ((value.Unconverted() as IDelegateCreationOperation)?.Target as IMethodReferenceOperation)?.Instance ?? value),
+        ];
+        return given.SelectMany(ReplacedIn).FirstOrDefault(held => !restore.Contains(member) || !restore.Contains(held)) is { } cut ? $"the constructor gives it '{cut.Name}', {Replaced}; make it again in OnRestored"
+            : given.SelectMany(AssignedIn).FirstOrDefault() is { } old && !IsAssignedByCommands(member) ? $"the constructor gives it '{old.Name}', {Assigned}"
+            : null;
     }
 
     /// <summary>What the machine gives to a transient member or event of one of its objects goes with that object. A member that commands assign as well is a cache.</summary>
     /// <param name="member">Of a type in the state.</param>
-    /// <param name="commands">What commands do with it.</param>
-    public string? FaultOfPart(ISymbol member, IOperation[] commands)
+    public string? FaultOfPart(ISymbol member)
     {
-        IEnumerable<IOperation> given = member is IEventSymbol ? constructor[member].Concat(commands) : constructor[member];
-        return !restore.Contains(member) && given.Any(use => IsGiven(use) && IsOfTheState(use.Receiver())) && Array.Exists(commands, use => use.Assignment() is null)
-            && !Array.Exists(commands, use => use.Assignment() is not (null or IEventAssignmentOperation { Adds: true }))
+        IOperation[] inCommands = [.. commands.Value?[member] ?? []];
+        IEnumerable<IOperation> given = member is IEventSymbol ? constructor[member].Concat(inCommands) : constructor[member];
+        return !restore.Contains(member) && given.Any(use => IsGiven(use) && IsOfTheState(use.Receiver())) && Array.Exists(inCommands, use => use.Assignment() is null)
+            && !Array.Exists(inCommands, use => use.Assignment() is not (null or IEventAssignmentOperation { Adds: true }))
                 ? $"the machine {(member is IEventSymbol ? "subscribes to" : "sets")} it in an object of the state, {Replaced}; do that again in OnRestored"
                 : null;
 
@@ -62,8 +67,9 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
         from ranking in _rankings
         where ranking.Comparer.Unconverted() is IObjectCreationOperation { Type: { } type } && type.AllInterfaces.Any(role => role.Name == "IComparer")
         let held = ReplacedIn(ranking.Comparer).FirstOrDefault()
-        where held is not null
-        select (ranking.Sorted, $"has a comparer that holds '{held.Name}', {Replaced}; use Comparer<T>.Create with a lambda that names '{held.Name}'");
+        let old = AssignedIn(ranking.Comparer).FirstOrDefault()
+        where (held ?? old) is not null
+        select (ranking.Sorted, held is null ? $"has a comparer that holds '{old.Name}', {Assigned}" : $"has a comparer that holds '{held.Name}', {Replaced}; use Comparer<T>.Create with a lambda that names '{held.Name}'");
 
     /// <summary>What is assigned to a member or to a part of it, or added to it.</summary>
     private static IEnumerable<IOperation> GivenTo(IOperation use) =>
@@ -104,6 +110,11 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, MemberUses 
         value is not null && uses.AliasesOf(value).Any(alias => alias is { Root: null, IsItself: true } && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true));
 
     private IEnumerable<ISymbol> ReplacedIn(IOperation value) => uses.AliasesOf(value).Where(IsReplaced).Select(alias => alias.Hops[0].Member!);
+
+    private IEnumerable<ISymbol> AssignedIn(IOperation value) =>
+        uses.AliasesOf(value).Where(alias => alias is { Root: null, Hops.Length: 1, CanChange: true }).Select(alias => alias.Hops[0].Member).OfType<ISymbol>().Where(IsAssignedByCommands);
+
+    private bool IsAssignedByCommands(ISymbol member) => commands.Value?[member.OriginalDefinition].Any(use => use.IsOverwritten()) == true;
 
     /// <summary>The collections of .NET that can be refilled are, but with new items.</summary>
     private static bool IsReplaced(Alias alias) => alias is { Root: null, Hops.Length: > 0 } && (alias.CanChange || alias.Hops[0].Type is ITypeParameterSymbol)

@@ -88,6 +88,7 @@ public sealed class DIKE0005Tests
     /// <summary>An error, but for the search of an item that may be the only one. Order by hash codes differs between any two processes, so there an argument is as bad as the state.</summary>
     [Theory]
     [InlineData("[Command] public void A() => list = frozen.Keys.ToList();", DiagnosticSeverity.Error)]
+    [InlineData("[Command] public void A(System.Collections.Frozen.FrozenSet<string> pool) => list = [.. pool.Items];", DiagnosticSeverity.Error)]
     [InlineData("[Command] public void A(ImmutableHashSet<string> more) => list = more.ToList();", DiagnosticSeverity.Error)]
     [InlineData("[Command] public void A() { ImmutableHashSet<string> made = [.. list]; list = made.ToList(); }", DiagnosticSeverity.Error)]
     [InlineData("[Command] public void A() => list = names.ToList();", DiagnosticSeverity.Error)]

@@ -20,6 +20,7 @@ public sealed class DIKE0017Tests
     [InlineData("[Command] public void A(string[] names) => rooms[1] = {|DIKE0017:names.ToHashSet(StringComparer.OrdinalIgnoreCase)|};")]
     [InlineData("readonly List<Dictionary<string, int>> all = []; [Command] public void A(string[] names) => all.Add({|DIKE0017:names.ToDictionary(name => name, _ => 0, StringComparer.OrdinalIgnoreCase)|});")]
     [InlineData("readonly List<ImmutableHashSet<string>> all = []; [Command] public void A() => all.Add({|DIKE0017:ImmutableHashSet.Create<string>(StringComparer.OrdinalIgnoreCase)|});")]
+    [InlineData("readonly List<ImmutableDictionary<int, string>> all = []; [Command] public void A() => all.Add({|DIKE0017:ImmutableDictionary.Create<int, string>(null, StringComparer.OrdinalIgnoreCase)|});")]
     public Task StoredWithAnotherComparer_IsReported(string members) => Verify.MachineAsync(State + members);
 
     [Theory]
@@ -34,5 +35,7 @@ public sealed class DIKE0017Tests
     [InlineData("class Down : IComparer<int> { public int Compare(int a, int b) => b - a; } private static readonly Down Order = new(); private SortedSet<int> top = new(Order);")]
     [InlineData("[Command] public int A(string[] names) { rooms[1] = names.ToHashSet(); rooms[2] = names.ToHashSet(StringComparer.Ordinal); return names.ToHashSet(StringComparer.OrdinalIgnoreCase).Count; }")]
     [InlineData("ImmutableHashSet<string> top = ImmutableHashSet.Create<string>(StringComparer.OrdinalIgnoreCase); [Command] public void A(string[] names) => top = names.ToImmutableHashSet(top.KeyComparer);")]
+    [InlineData("readonly List<ImmutableSortedDictionary<string, int>> all = []; [Command] public void A() => all.Add(ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal, null));")]
+    [InlineData("readonly List<ImmutableDictionary<int, string>> all = []; [Command] public void A() => all.Add(ImmutableDictionary.Create<int, string>(null, all[0].ValueComparer));")]
     public Task KnownComparerOrNotStored_IsQuiet(string members) => Verify.MachineAsync(State + members);
 }

@@ -7,6 +7,8 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0018Tests
 {
+    private const string Ranked = "sealed class By(List<int> held) : IComparer<int> { public int Compare(int a, int b) => held[a] - held[b]; } List<int> scores = []; ";
+
     [Theory]
     [InlineData("[Transient] private int [|next|]; [Command] public void A() => count = ++next;")]
     [InlineData("[Transient] private readonly HashSet<string> [|seen|] = []; [Command] public void A(string s) { if (seen.Add(s)) count++; }")]
@@ -109,6 +111,8 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] readonly List<Order> [|all|] = []; public Auction() => all.Add(current);")]
     [InlineData("[Transient] readonly Order[] [|all|] = new Order[1]; public Auction() => all[0] = current;")]
     [InlineData("sealed class View { public Order? Of; } [Transient] readonly View [|view|] = new(); public Auction() => view.Of = current;")]
+    [InlineData(Ranked + "readonly SortedSet<int> [|board|]; public Auction() => board = new(new By(scores)); [Command] public void A() => scores = [];")]
+    [InlineData(Ranked + "[Transient] readonly IList<int> [|view|]; public Auction() => view = scores.AsReadOnly(); [Command] public void A() => Reset(); void Reset() => scores = [];")]
     public Task Member_WhoseTieToTheStateARestoreCuts_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
 
     [Theory]
@@ -164,6 +168,9 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] readonly Dictionary<string, int> calls = []; [Command] public void A(string s) => calls[s] = calls.GetValueOrDefault(s) + 1; [Query] public int B(string s) => calls[s];")]
     [InlineData("[Transient] readonly Dictionary<int, int> seen = []; [Command] public int A() { seen.Clear(); foreach (int n in numbers) seen[n] = seen.GetValueOrDefault(n) + 1; return seen[0]; }")]
     [InlineData("[Transient] readonly Dictionary<int, int> known = []; [Command] public int A(int n) { known[0] = 1; known[1] = known.GetValueOrDefault(0) + n; return known[1]; }")]
+    [InlineData(Ranked + "readonly SortedSet<int> board; public Auction() => board = new(new By(scores)); [Command] public void A() { scores.Clear(); scores[0] = 1; }")]
+    [InlineData(Ranked + "readonly SortedSet<int> board; public Auction() => board = new(Comparer<int>.Create((a, b) => scores[a] - scores[b])); [Command] public void A() => scores = [];")]
+    [InlineData(Ranked + "[Transient] IList<int> view; public Auction() => view = scores.AsReadOnly(); [Command] public void A() => view = (scores = []).AsReadOnly();")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [Theory]

@@ -4,6 +4,8 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0063Tests
 {
+    private const string Kept = "ImmutableDictionary<string, Lease> kept = ImmutableDictionary<string, Lease>.Empty; ";
+
     private const string State = """
         public sealed class Lease { public long Number { get; init; } }
         Lease newest = new(), oldest = new();
@@ -48,6 +50,8 @@ public sealed class DIKE0063Tests
     [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly HashSet<Key> keys = []; [Command] public bool A(int[] parts) => [|keys.Add(new Key(1, [.. parts]))|];")]
     [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly Dictionary<Key, int> uses = []; [Command] public void A(int[] parts) => [|uses.Add(new Key(1, [.. parts]), 1)|];")]
     [InlineData("public readonly record struct Salted(ReadOnlyMemory<byte> Salt); private readonly HashSet<Salted> salts = []; [Command] public bool A(Salted given) => [|salts.Contains(given)|];")]
+    [InlineData(Kept + "[Command] public void A(string name) => kept = [|kept.Add(name, byHolder[name])|];")]
+    [InlineData(Kept + "[Command] public void A(string name) { if (byHolder.TryGetValue(name, out Lease? lease)) kept = [|kept.Add(value: lease, key: name)|]; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
     [Theory]
@@ -79,5 +83,9 @@ public sealed class DIKE0063Tests
     [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly List<Key> keys = []; [Command] public void A(int[] parts) => keys.Add(new Key(1, [.. parts]));")]
     [InlineData("readonly Dictionary<ImmutableArray<int>, int> uses = new(EqualityComparer<ImmutableArray<int>>.Create((a, b) => a.SequenceEqual(b), a => a.Length)); "
         + "[Command] public int A(ImmutableArray<int> key) => uses.TryAdd(key, 1) ? 0 : uses[key];")]
+    [InlineData(Kept + "[Command] public void A(string name) { kept = kept.Add(name, byHolder[name]); byHolder.Remove(name); }")]
+    [InlineData(Kept + "[Command] public void A(string name) { if (!kept.ContainsKey(name)) kept = kept.Add(name, byHolder[name]); }")]
+    [InlineData(Kept + "[Command] public void A(string name, Lease sent) => kept = kept.SetItem(name, byHolder[name]).Add(\"new\", sent);")]
+    [InlineData("ImmutableDictionary<int, Item> liked = ImmutableDictionary<int, Item>.Empty; [Command] public void A(int at) => liked = liked.Add(at, items[at]);")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
 }
