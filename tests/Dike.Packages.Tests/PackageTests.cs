@@ -187,10 +187,20 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
             Path.Combine(rules, "Owner's (50%), stamps.cs"),
             "namespace Rules; public sealed class Stamps { private int _n; public int Next() => ++_n; public static int Of(int lastQuery) => Math.Clamp(0, lastQuery, 1); public static int Now =>\n#if LATE\nEnvironment.TickCount +\n#endif\n1; }",
             TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(rules, "Note.cs"),
+            """
+            using System.Text.Json;
+            namespace Rules;
+            [System.Text.Json.Serialization.JsonSerializable(typeof(Note))] internal sealed partial class Known : System.Text.Json.Serialization.JsonSerializerContext;
+            public sealed record Note(int Size) { public static int Read(string json) => JsonSerializer.Deserialize(json, Known.Default.Note)!.Late(); private int Late() => Environment.TickCount + Size; }
+            """,
+            TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(Path.Combine(bases, "Sale.cs"), "", TestContext.Current.CancellationToken);
         await File.WriteAllTextAsync(
             Path.Combine(auction, "Lot.cs"),
-            "namespace Auction; [Dike.StateMachine] internal sealed partial class Lot { private readonly Rules.Stamps _all = new(); [Dike.Command] public int Bid() => _all.Next() + Rules.Stamps.Now; }",
+            "namespace Auction; [Dike.StateMachine] internal sealed partial class Lot { private readonly Rules.Stamps _all = new(); [Dike.Command] public int Bid() => _all.Next() + Rules.Stamps.Now; "
+                + "[Dike.Command] public int Read(string json) => Rules.Note.Read(json); }",
             TestContext.Current.CancellationToken);
 
         string said = await feed.DotnetAsync(auction, 1, Build);
@@ -200,7 +210,8 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
 
         Assert.Contains("Open → Stamps.Now → Environment.TickCount", atHome, StringComparison.Ordinal);
         Assert.Contains("error DIKE0001: 'Bid' reads a clock, which differs on every replica: Bid → Stamps.Now → Environment.TickCount", said, StringComparison.Ordinal);
-        Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
+        Assert.Contains("Read → Note.Read → Note.Late → Environment.TickCount", said, StringComparison.Ordinal);
+        Assert.Contains(" 2 Error(s)", said, StringComparison.Ordinal);
         Assert.Equal(-1, (await File.ReadAllBytesAsync(Path.Combine(auction, "out", "Our.Rules.dll"), TestContext.Current.CancellationToken)).IndexOf("Dike.Facts"u8));
         Assert.Contains("warning DIKE0007: This package is made of a build without facts", await feed.DotnetAsync(rules, 0, "pack", "--no-build", "-c", "Debug", "-p:OutputPath=../Auction/out/", "-p:NoWarn=NU5104"), StringComparison.Ordinal);
     }

@@ -1,4 +1,5 @@
 using Dike.Analyzers.Libraries;
+using Dike.Analyzers.Order;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 
@@ -30,8 +31,11 @@ internal sealed class MemberSummary
     /// <summary>Of a virtual member of another assembly: the same without the overrides there, which an heir in this project does not run. Null if there are none.</summary>
     public MemberSummary? OwnBody { get; set; }
 
-    /// <summary>Of a member of another assembly: what its result has to do with its object and its arguments.</summary>
+    /// <summary>Of a member of another assembly: what the values that it gives out have to do with its object and its arguments.</summary>
     public List<SharedResult> Results { get; } = [];
+
+    /// <summary>Likewise its <see cref="OrderFacts"/>.</summary>
+    public Dictionary<string, ShownOrder?> Orders { get; } = [];
 
     /// <summary>Of a member of an abstract class there: the names of the fields and properties of its object that it uses.</summary>
     public List<string> NamesUsed { get; } = [];

@@ -14,13 +14,16 @@ namespace Dike.Analyzers.Libraries;
 /// </summary>
 internal static class Facts
 {
+    /// <summary>What is said of a member of which not all could be followed.</summary>
+    public const string Gap = "it is too large, or calls what another generator writes; mark it [Deterministic] if it is";
+
     private const char Cell = '¦';
 
     /// <summary>In the place of a rule or an effect: the result has the order of a hash collection, which is a fault only for some callers.</summary>
     private const string Returned = "Returned";
 
-    /// <summary>Likewise: one of the <see cref="HeirCalls"/>, a <see cref="SharedResult"/>, and <see cref="MemberSummary.NamesUsed"/>.</summary>
-    private const string Calls = "Calls", Gives = "Gives", Uses = "Uses";
+    /// <summary>Likewise: one of the <see cref="HeirCalls"/>, a <see cref="SharedResult"/>, one of the <see cref="OrderFacts"/>, and <see cref="MemberSummary.NamesUsed"/>.</summary>
+    private const string Calls = "Calls", Gives = "Gives", Shows = "Shows", Uses = "Uses";
 
     /// <summary>A fact by itself. Those behind it are of overrides of the member.</summary>
     private const string Overrides = "Overrides";
@@ -78,7 +81,10 @@ internal static class Facts
                 summary.Edges.Add(call);
                 return true;
             case Gives when int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal):
-                summary.Results.Add(new SharedResult(ordinal, cells[4]));
+                summary.Results.Add(new SharedResult(cells[3], ordinal, cells[4]));
+                return true;
+            case Shows:
+                summary.Orders[cells[2]] = OrderFacts.Read(cells[4], new Step(null, null, cells[3]), member);
                 return true;
             case Uses:
                 summary.NamesUsed.AddRange(cells[4].Split(' '));
@@ -137,23 +143,31 @@ internal static class Facts
             orderby finding.Verdict
             group finding by (finding.Fault, finding.Premise, finding.IsInResult) into ofRule
             select Line(ofRule.Key.Fault, ofRule.Key.Premise?.ToString() ?? "", body.IsDoubtful ? ofRule.First().AtMost(Verdict.Warning) : ofRule.First());
-        IEnumerable<string> effects =
+        ILookup<int, ReachedEffect> done = (
             from parameter in ((body.Target.Member as IMethodSymbol)?.Parameters ?? []).Prepend<IParameterSymbol?>(null)
             where parameter is null ? !body.Target.Member.IsStatic : parameter.RefKind != RefKind.None || !Mutability.IsPlain(parameter.Type)
             from effect in search.Of(reached.Visits[0].Visit, parameter, (visit, edge, ordinal) => owner is null || !HeirCalls.HandsOn(edge, visit, owner, ordinal))
-                .Where(IsOfCaller).GroupBy(one => (one.Effect.Kind, one.Effect.Finding?.IsInResult)).Select(same => same.First())
-            select Line(
-                effect.Effect.Kind,
-                (parameter?.Ordinal ?? Alias.Receiver).ToString(CultureInfo.InvariantCulture),
-                effect.Effect.Finding is { } order ? effect.Visit.Lead(order) : effect.As(default, default, ""));
+            select (Ordinal: parameter?.Ordinal ?? Alias.Receiver, Effect: effect)).ToLookup(pair => pair.Ordinal, pair => pair.Effect);
+        IEnumerable<string> effects =
+            from given in done
+            from effect in given.Where(IsOfCaller).GroupBy(one => (one.Effect.Kind, one.Effect.Finding?.IsInResult)).Select(same => same.First())
+            select Line(effect.Effect.Kind, given.Key.ToString(CultureInfo.InvariantCulture), effect.Effect.Finding is { } order ? effect.Visit.Lead(order) : effect.As(default, default, ""));
         IEnumerable<string> uses =
             from pair in reached.Visits
             from use in pair.Node.OpenUses.Where(use => !use.HasCulture)
             select Line(use.Behaviour, use.Type.Name, pair.Visit.Lead(new Finding(default, default, use.Format, [use.Step])));
-        IEnumerable<SharedResult> results = body.Target.Member is IMethodSymbol method && method.IsOf(engine.Compilation) ? SharedResult.Of(method, engine) : [];
+        IEnumerable<string> values = body.Target.Member is IMethodSymbol method && method.IsOf(engine.Compilation) ? OfValues(method, done, body.Edge.Target.Definition().IsSame(method), engine) : [];
         string[] names = owner is null ? [] : [.. MemberUses.NamesIn(reached).Distinct()];
         return findings.Concat(effects).Concat(uses).Concat(calls.Select(call => Line(Calls, call.Receiver, call.Target.GetDocumentationCommentId()!)))
-            .Concat(results.Select(result => Line(Gives, result.OrdinalAsText, result.Way))).Concat(names.Length == 0 ? [] : [Line(Uses, "", string.Join(" ", names))]);
+            .Concat(values).Concat(names.Length == 0 ? [] : [Line(Uses, "", string.Join(" ", names))]);
+    }
+
+    /// <summary>As in one project, an order is followed only into the body that a call names.</summary>
+    private static IEnumerable<string> OfValues(IMethodSymbol method, ILookup<int, ReachedEffect> done, bool isNamed, DeterminismEngine engine)
+    {
+        IEnumerable<int> changed = done.Where(given => given.Any(reached => reached.Effect.Kind == EffectKind.Write)).Select(given => given.Key);
+        return SharedResult.Of(method, engine).Select(result => Line(Gives, result.OrdinalAsText, result.Way, result.Exit))
+            .Concat((isNamed ? OrderFacts.Of(method, changed, engine) : []).Select(order => Line(Shows, order.Case, OrderFacts.Write(order.Shown), Wording.PathOf(order.Shown?.Steps ?? []))));
     }
 
     /// <summary>What a machine inherits has had its diagnostics in its own project, where they may have been suppressed.</summary>
@@ -186,13 +200,13 @@ internal static class Facts
     /// <summary>A warning where the project's own build would have seen the code.</summary>
     private static Finding GapIn(DeterminismEngine engine) => engine is { Unreferenced: { Length: > 0 } unseen, Compilation.AssemblyName: var project }
         ? new(Fault.Unknown, Verdict.Warning, $"it may call {string.Join(" or ", unseen)}, which {project} references and this build does not; to have it checked, set DikeFacts to true in {project}", [])
-        : new(Fault.Unknown, Verdict.Info, "it is too large, or calls what another generator writes; mark it [Deterministic] if it is", []);
+        : new(Fault.Unknown, Verdict.Info, Gap, []);
 
     private static bool IsOfCaller(ReachedEffect reached) =>
         reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } }
             or { Effect: { Kind: EffectKind.Order, Finding.IsInArgument: false }, Visit.From: null });
 
-    private static string Line(string what, string whose, string text) => $"{what}{Cell}{default(Verdict)}{Cell}{whose}{Cell}{Cell}{text}";
+    private static string Line(string what, string whose, string text, string where = "") => $"{what}{Cell}{default(Verdict)}{Cell}{whose}{Cell}{where}{Cell}{text}";
 
     private static string Line(Enum what, string whose, Finding finding) =>
         $"{(finding.IsInResult ? Returned : what.ToString())}{Cell}{finding.Verdict}{Cell}{whose}{Cell}{Wording.PathOf(finding.Steps)}{Cell}{string.Join(" ", finding.Advice.Split('\t', '\n', Cell))}";

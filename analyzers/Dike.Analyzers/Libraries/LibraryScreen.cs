@@ -26,8 +26,8 @@ internal sealed class LibraryScreen(Compilation compilation)
             .Select(row => row.Path.Replace('#', '.')),
     ];
 
-    /// <summary>Members that have a milder row than their type.</summary>
-    private static readonly HashSet<string> Mild = [.. CatalogueText.Rows.Values.Where(row => !row.IsType).Select(row => row.Path.Replace('#', '.')).Except(Grave)];
+    /// <summary>Members that have a milder row than their type, and the one by which each generated regular expression asks for its timeout.</summary>
+    private static readonly HashSet<string> Mild = [.. CatalogueText.Rows.Values.Where(row => !row.IsType).Select(row => row.Path.Replace('#', '.')).Except(Grave), "System.AppContext.GetData"];
 
     private readonly HashSet<IAssemblySymbol> _seen = new(SymbolEqualityComparer.Default);
 

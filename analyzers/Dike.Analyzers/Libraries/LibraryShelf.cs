@@ -24,8 +24,14 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known, Pr
     public MemberSummary SummaryOf(ISymbol member, CancellationToken cancellation)
     {
         Library library = LibraryOf(member);
-        string? facts = library.Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault()
-            ?? (InProject(library, member) is { } own ? Facts.Write(library.Project.Value!.With(cancellation), own) : null);
+        string? facts = library.Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault();
+
+        // The generator that writes facts does not see what others write. The sources have that, but may lack a reference which it had.
+        if ((facts is null || (facts.Contains(Facts.Gap) && library.Project.Value?.Unreferenced.Length == 0)) && InProject(library, member) is { } own)
+        {
+            facts = Facts.Write(library.Project.Value!.With(cancellation), own);
+        }
+
         MemberSummary summary = facts is null ? new() : Facts.Read(facts, member, compilation);
         if (facts is null && HeirCalls.AreMadeBy(member) && !member.IsAbstract && known.IsHandler(member))
         {
@@ -38,15 +44,20 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known, Pr
             summary.Findings.Add(library.Alarms.Value.Select(alarm => Raised(unknown, alarm)).FirstOrDefault() ?? unknown);
         }
 
-        // A library is compiled against reference assemblies, so its facts may not know what is seen from here.
         for (int index = 0; facts is not null && index < summary.Findings.Count; index++)
         {
-            Finding said = summary.Findings[index];
-            summary.Findings[index] = said.Fault != Fault.Unknown ? said
-                : library.Alarms.Value.Where(alarm => said.Advice.StartsWith(LibraryScreen.Unseen(alarm.Assembly), StringComparison.Ordinal)).Select(alarm => Raised(said, alarm)).FirstOrDefault() ?? said;
+            summary.Findings[index] = summary.Findings[index] is { Fault: Fault.Unknown } said ? Weighed(said) : summary.Findings[index];
         }
 
         return summary;
+
+        // A library is compiled against reference assemblies, so its facts may not know what is seen from here: an alarm, or that nothing can give one.
+        Finding Weighed(Finding said) =>
+            said.Advice == Facts.Gap ? library.Alarms.Value.Select(alarm => said with { Verdict = Verdict.Warning, Advice = $"some code of {alarm.Assembly} uses {alarm.Use}, and {Facts.Gap}" }).FirstOrDefault() ?? said
+            : library.IsOfUser && HiddenBy(member.ContainingAssembly).Any(hidden => IsAbout(said, hidden)) ? said with { Verdict = Verdict.Warning }
+            : library.Alarms.Value.Where(alarm => IsAbout(said, alarm.Assembly)).Select(alarm => Raised(said, alarm)).FirstOrDefault() ?? said;
+
+        static bool IsAbout(Finding said, string assembly) => said.Advice.StartsWith(LibraryScreen.Unseen(assembly), StringComparison.Ordinal);
 
         string Vouch() => $"if it is deterministic, say so with [assembly: Deterministic(\"{member.GetDocumentationCommentId()}\")]";
 
@@ -59,6 +70,10 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known, Pr
         LibraryOf(member) is var library && (library.Facts.Contains(member.OriginalDefinition.GetDocumentationCommentId() ?? "") || InProject(library, member.OriginalDefinition) is not null);
 
     private Library LibraryOf(ISymbol member) => _libraries.GetOrAdd(member.ContainingAssembly, assembly => new(() => Open(assembly))).Value;
+
+    /// <summary>The assemblies that it uses and this compilation has not got.</summary>
+    private IEnumerable<string> HiddenBy(IAssemblySymbol assembly) =>
+        assembly.Modules.SelectMany(module => module.ReferencedAssemblies).Select(used => used.Name).Except(compilation.ReferencedAssemblyNames.Select(had => had.Name));
 
     private static string ToCheck(string project) => $"to have it checked, let {project} reference Dike, and if that is not enough set DikeFacts to true";
 
@@ -73,7 +88,7 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known, Pr
     private static bool IsMadeByCompiler(ISymbol member) =>
         member is IMethodSymbol method && (method is { IsImplicitlyDeclared: true, ContainingType.IsValueType: true } || SymbolNames.HasAttribute(method, "System.Runtime.CompilerServices.CompilerGeneratedAttribute"));
 
-    /// <summary>The member as the sources of its project have it. In a build those lack what generators write.</summary>
+    /// <summary>The member as the sources of its project have it.</summary>
     private static ISymbol? InProject(Library library, ISymbol member) => library.Project.Value is not { Compilation: var project } ? null
         : member.IsOf(project) ? member
         : PartsIn(project, member.ContainingType).SelectMany(type => type.GetMembers(member.Name)).FirstOrDefault(candidate => candidate.GetDocumentationCommentId() == member.GetDocumentationCommentId());

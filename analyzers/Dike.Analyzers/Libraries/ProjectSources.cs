@@ -43,9 +43,10 @@ internal sealed class ProjectSources(Compilation root, ImmutableArray<Additional
             DocumentationMode.None,
             preprocessorSymbols: [.. WordsOf(Setting("symbols")).Where(symbol => !IsOfSources(symbol)), .. root.DefinedSymbols().Where(IsOfSources)]);
         ILookup<string, AdditionalText> byPath = files.ToLookup(file => file.Path);
+        IEnumerable<SyntaxTree?> written = lines.SelectMany(path => byPath[path].Take(1)).AsParallel().AsOrdered().Select(file => file.GetText() is { } text ? CSharpSyntaxTree.ParseText(text, parsing, file.Path) : null);
         var project = CSharpCompilation.Create(
             assembly.Name,
-            lines.SelectMany(path => byPath[path].Take(1)).AsParallel().AsOrdered().Select(file => file.GetText() is { } text ? CSharpSyntaxTree.ParseText(text, parsing, file.Path) : null).OfType<SyntaxTree>(),
+            written.OfType<SyntaxTree>().Concat(GeneratedSources.Of(Setting("assembly"), lines).Select(file => CSharpSyntaxTree.ParseText(file.Text, parsing, file.Path))),
             aliases.SelectMany(listed => references[listed.Key].Select(reference => reference.WithAliases(WordsOf(listed.First())))),
             new CSharpCompilationOptions(
                 OutputKind.DynamicallyLinkedLibrary,

@@ -6,10 +6,11 @@ using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Libraries;
 
-/// <summary>An <see cref="Alias"/> of what a member returns, as far as <see cref="Facts"/> can hold it: the list behind a getter is the state, wherever the getter stands.</summary>
+/// <summary>An <see cref="Alias"/> of what a member gives out, as far as <see cref="Facts"/> can hold it: the list behind a getter is the state, wherever the getter stands.</summary>
+/// <param name="Exit">Where it is given out; see <see cref="ExitOf"/>.</param>
 /// <param name="Ordinal">Of the parameter that it comes from; <see cref="Alias.Receiver"/> for <c>this</c>.</param>
 /// <param name="Way">One of the constants, or else it is a part of that, and this the name of its class in metadata.</param>
-internal sealed record SharedResult(int Ordinal, string Way)
+internal sealed record SharedResult(string Exit, int Ordinal, string Way)
 {
     private const string Whole = "=";
     private const string Items = "[]";
@@ -17,19 +18,30 @@ internal sealed record SharedResult(int Ordinal, string Way)
 
     public string OrdinalAsText => Ordinal.ToString(CultureInfo.InvariantCulture);
 
-    public static IEnumerable<SharedResult> Of(IMethodSymbol method, DeterminismEngine engine) => method.MethodKind == MethodKind.Constructor || Mutability.IsPlain(method.ReturnType) ? [] :
-        from alias in new AliasFinder(engine, method).Calls.Returned(method, null)
-        where (alias.Root is null || alias.Root.ContainingSymbol.IsSame(method)) && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true)
-        let way = alias.IsView ? View
-            : alias.IsItself ? alias.Hops.IsEmpty ? Whole : Premise.NameOf(alias.Hops.Last().Type)
-            : alias.Holders.Length == 1 && alias.Holders[0].Member is null && SequenceTypes.IsCollection(method.ReturnType) ? Items
-            : null
-        where way is not null
-        select new SharedResult((alias.Root as IParameterSymbol)?.Ordinal ?? Alias.Receiver, way);
+    /// <param name="parameter">An <c>out</c> parameter or a callback; null for the result.</param>
+    /// <param name="argument">The ordinal of what the callback is given.</param>
+    public static string ExitOf(IParameterSymbol? parameter, int? argument = null) => FormattableString.Invariant($"{parameter?.Ordinal} {argument}").TrimEnd();
+
+    public static IEnumerable<SharedResult> Of(IMethodSymbol method, DeterminismEngine engine)
+    {
+        CallAliases calls = new AliasFinder(engine, method).Calls;
+        IEnumerable<SharedResult> returned =
+            from output in method.Parameters.Where(parameter => parameter.RefKind == RefKind.Out).Concat<IParameterSymbol?>(method.MethodKind == MethodKind.Constructor ? [] : [null])
+            where !Mutability.IsPlain(output?.Type ?? method.ReturnType)
+            from result in Of(ExitOf(output), output?.Type ?? method.ReturnType, calls.Returned(method, output), method)
+            select result;
+        IEnumerable<SharedResult> calledBack =
+            from callback in method.Parameters
+            from given in (callback.Type as INamedTypeSymbol)?.DelegateInvokeMethod?.Parameters ?? []
+            where !Mutability.IsPlain(given.Type)
+            from result in Of(ExitOf(callback, given.Ordinal), given.Type, calls.ArgumentsOf(callback, method)[given.Ordinal], method)
+            select result;
+        return returned.Concat(calledBack);
+    }
 
     /// <summary>As aliases of the callee.</summary>
     /// <param name="method">Its definition.</param>
-    /// <param name="result">The type that a call of it has.</param>
+    /// <param name="result">The type that the value has in a call of it.</param>
     /// <param name="compilation">The caller's.</param>
     public IEnumerable<Alias> AliasesOf(IMethodSymbol method, ITypeSymbol result, Compilation compilation)
     {
@@ -42,6 +54,16 @@ internal sealed record SharedResult(int Ordinal, string Way)
             _ => root.Enter(BehindInterface(result, compilation), method.AssociatedSymbol ?? method),
         };
     }
+
+    private static IEnumerable<SharedResult> Of(string exit, ITypeSymbol type, IEnumerable<Alias> aliases, IMethodSymbol method) =>
+        from alias in aliases
+        where (alias.Root is null || alias.Root.ContainingSymbol.IsSame(method)) && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true)
+        let way = alias.IsView ? View
+            : alias.IsItself ? alias.Hops.IsEmpty ? Whole : Premise.NameOf(alias.Hops.Last().Type)
+            : alias.Holders.Length == 1 && alias.Holders[0].Member is null && SequenceTypes.IsCollection(type) ? Items
+            : null
+        where way is not null
+        select new SharedResult(exit, (alias.Root as IParameterSymbol)?.Ordinal ?? Alias.Receiver, way);
 
     /// <summary>It tells a sorted dictionary from a hashed one.</summary>
     private ITypeSymbol BehindInterface(ITypeSymbol result, Compilation compilation) =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Libraries;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -51,7 +52,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
 
         // A helper that knows it for a hash collection says in its own summary what it does with it.
         IArgumentOperation { Parent: IInvocationOperation, Parameter.OriginalDefinition: var parameter }
-            when parameter.IsOf(engine.Compilation) && engine.Catalogue.OfType(parameter.Type)?.Condition == Condition.ByHistory && aliases.Of(items).Any(alias => alias.IsItself) => null,
+            when !parameter.IsOfFramework() && engine.Catalogue.OfType(parameter.Type)?.Condition == Condition.ByHistory && aliases.Of(items).Any(alias => alias.IsItself) => null,
         IArgumentOperation { Parent: IInvocationOperation call, Parameter: { } parameter } => call.TargetMethod.IsOfFramework() ? OfCall(call, parameter, type) : OfHelper(call, parameter),
         IArgumentOperation { Parent: IObjectCreationOperation creation, Parameter: { } parameter } => OfCreation(creation, parameter, type),
         IIsPatternOperation test => OfPattern(test.Pattern),
@@ -286,17 +287,20 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         }
 
         Tables.Enter(call);
-        if (engine.Catalogue.Find(helper) is not null || engine.BodyOf(helper).LastOrDefault() is not { } body)
+        if (engine.Catalogue.Find(helper) is not null)
         {
             return null;
         }
 
+        IOperation? body = engine.BodyOf(helper).LastOrDefault();
         IParameterSymbol items = parameter.ContainingSymbol is ITypeSymbol ? parameter : helper.Parameters[parameter.Ordinal];
-        return Leaving(OfVariable(items, body), call) ?? (call is IInvocationOperation each && CallsBackForEach(body, items) ? OrderedLoop.OfDelegate(engine, this, each) : null);
+        ShownOrder? inside = body is not null ? OfVariable(items, body) : OrderFacts.TryGiven(helper, items, engine, out ShownOrder? said) ? said : null;
+        return Leaving(inside, call)
+            ?? (call is IInvocationOperation each && (body is null ? OrderFacts.CallsBackForEach(helper, items, engine) : CallsBackForEach(body, items)) ? OrderedLoop.OfDelegate(engine, this, each) : null);
     }
 
     /// <summary>A <c>ForEach</c> of the user's own: it runs a delegate that it is given for each item.</summary>
-    private static bool CallsBackForEach(IOperation body, IParameterSymbol items) =>
+    public static bool CallsBackForEach(IOperation body, IParameterSymbol items) =>
         !body.Descendants().Any(use => use.Symbol().IsSame(items) && (IsSorted(use) || use.Assignment() is not null))
         && body.Descendants().OfType<IForEachLoopOperation>().Any(loop => loop.Collection.Unconverted().Symbol().IsSame(items)
             && loop.Body.DescendantsAndSelf().Any(step => step is IInvocationOperation { TargetMethod.MethodKind: MethodKind.DelegateInvoke, Instance: IParameterReferenceOperation, Parent: IExpressionStatementOperation }));
@@ -313,11 +317,12 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
             return null;
         }
 
-        return creation.Constructor is { } written && !engine.BodyOf(written).IsEmpty ? OfHelper(creation, parameter) : SequenceTypes.KeepsOrderOfArrival(type) ? Kept(creation) : null;
+        return creation.Constructor is { } written && (!engine.BodyOf(written).IsEmpty || OrderFacts.TryGiven(written, parameter, engine, out _)) ? OfHelper(creation, parameter)
+            : SequenceTypes.KeepsOrderOfArrival(type) ? Kept(creation) : null;
     }
 
     /// <summary>A variable that holds the items, in a list perhaps: each of its uses counts until it is sorted.</summary>
-    private ShownOrder? OfVariable(ISymbol variable, IOperation within)
+    public ShownOrder? OfVariable(ISymbol variable, IOperation within)
     {
         if (!Enters(variable))
         {

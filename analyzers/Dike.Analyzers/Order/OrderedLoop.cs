@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Faults;
+using Dike.Analyzers.Libraries;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -20,7 +21,7 @@ namespace Dike.Analyzers.Order;
 internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IOperation scope, Func<IParameterSymbol?, bool>? isShared = null)
 {
     /// <summary>Whether the next item is sure to have its turn after a <c>return</c>. To check a shared amount and give up altogether is the same in any order; to leave out an item is not.</summary>
-    private bool ReturnSkipsItem { get; init; }
+    public bool ReturnSkipsItem { get; init; }
 
     /// <summary>Whether there is a way in sight to leave items without their turn.</summary>
     public bool MayEndEarly => Inside.Any(MayGiveUp);
@@ -59,8 +60,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         bool isLoop = call.TargetMethod.Name == "ForEach";
         IOperation[] given = [.. call.Arguments.Select(argument => argument.Value).OfType<IDelegateCreationOperation>().Select(made => made.Target)];
         return given.OfType<IAnonymousFunctionOperation>().FirstOrDefault() is { } lambda ? new OrderedLoop(engine, trail, lambda) { ReturnSkipsItem = isLoop }.Find()
-            : isLoop && given.FirstOrDefault() is IMethodReferenceOperation named && (named.Instance?.IsThis() ?? true) && Enter(engine, trail, named.Method) is { } helper
-                ? new OrderedLoop(engine, trail, helper, parameter => parameter is null) { ReturnSkipsItem = true }.Find()?.Behind(named)
+            : isLoop && given.FirstOrDefault() is IMethodReferenceOperation named && (named.Instance?.IsThis() ?? true)
+                ? InHelper(engine, trail, named.Method, parameter => parameter is null, skips: () => true)?.Behind(named)
                 : null;
     }
 
@@ -70,8 +71,10 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     /// <summary>The same question of another loop over the same items.</summary>
     public bool ShowsOrderIn(ILoopOperation other) => new OrderedLoop(engine, trail, other).Find() is not null;
 
-    private static IOperation? Enter(DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper) =>
-        helper.IsOf(engine.Compilation) && engine.Catalogue.Find(helper) is null && trail.Enters(helper.Definition()) ? engine.BodyOf(helper).LastOrDefault() : null;
+    private static ShownOrder? InHelper(DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper, Func<IParameterSymbol?, bool> isShared, Func<bool> skips) =>
+        !helper.IsOf(engine.Compilation) ? OrderFacts.InLoop((IMethodSymbol)helper.Definition(), isShared, skips, engine)
+        : engine.Catalogue.Find(helper) is null && trail.Enters(helper.Definition()) && engine.BodyOf(helper).LastOrDefault() is { } body ? new OrderedLoop(engine, trail, body, isShared) { ReturnSkipsItem = skips() }.Find()
+        : null;
 
     private static bool Commute(BinaryOperatorKind one, BinaryOperatorKind other) =>
         one == other || (one, other) is (BinaryOperatorKind.Add, BinaryOperatorKind.Subtract) or (BinaryOperatorKind.Subtract, BinaryOperatorKind.Add);
@@ -102,14 +105,14 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
             trail.OfAppended(operation, entry.Instance),
         IInvocationOperation call when IsLocalTable(call.Instance) && Mutators.Stores(call.TargetMethod) && call.Arguments.Any(DependsOnItem) => trail.OfAppended(call),
         IInvocationOperation call => OfCall(call, call.TargetMethod),
-        IPropertyReferenceOperation { Property.GetMethod: { } getter, Instance: { } owner } read when IsCounting(getter) && IsOutside(owner) && Enter(engine, trail, getter) is { } body =>
-            new OrderedLoop(engine, trail, body, parameter => parameter is null).Find()?.Behind(read),
+        IPropertyReferenceOperation { Property.GetMethod: { } getter, Instance: { } owner } read when IsCounting(getter) && IsOutside(owner) =>
+            InHelper(engine, trail, getter, parameter => parameter is null, skips: () => false)?.Behind(read),
         _ => null,
     };
 
-    /// <summary><c>long Next => ++last</c>. Other getters are not entered: they are many, and only so many helpers are followed.</summary>
-    private bool IsCounting(IMethodSymbol getter) =>
-        getter.IsOf(engine.Compilation) && engine.BodyOf(getter).Any(body => body.Descendants().Any(step => step is IIncrementOrDecrementOperation { Target: IMemberReferenceOperation, Parent: IReturnOperation }));
+    /// <summary><c>long Next => ++last</c>. Other getters of the project are not entered: they are many, and only so many helpers are followed.</summary>
+    private bool IsCounting(IMethodSymbol getter) => !getter.IsOf(engine.Compilation) ? !getter.IsOfFramework()
+        : engine.BodyOf(getter).Any(body => body.Descendants().Any(step => step is IIncrementOrDecrementOperation { Target: IMemberReferenceOperation, Parent: IReturnOperation }));
 
     private ShownOrder? OfCall(IInvocationOperation call, IMethodSymbol method)
     {
@@ -134,7 +137,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         }
 
         trail.Tables.Enter(call);
-        return Enter(engine, trail, method) is { } helper ? trail.Leaving(new OrderedLoop(engine, trail, helper, IsShared) { ReturnSkipsItem = GoesOnAfter(call) }.Find(), call) : null;
+        return trail.Leaving(InHelper(engine, trail, method, IsShared, () => GoesOnAfter(call)), call);
 
         bool IsShared(IParameterSymbol? parameter) => parameter is { ContainingSymbol: ITypeSymbol }
             ? call.Subject() is { } receiver && IsSurelyShared(receiver)

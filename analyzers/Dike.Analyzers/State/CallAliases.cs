@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Libraries;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
@@ -86,9 +87,8 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         int added = ((output?.ContainingSymbol as IMethodSymbol)?.Parameters.Length ?? 0) - definition.Parameters.Length;
         IParameterSymbol? declared = output is null ? null : definition.Parameters[output.Ordinal - added];
         return method.IsOf(engine.Compilation) ? AtCall(call, Ask((ISymbol?)declared ?? definition, definition, [], inner => AliasFinder.Few(inner.Calls.Returned(definition, declared))))
-            : output is null && call is not IMethodReferenceOperation
-                ? AtCall(call, engine.NodeOf(Callee.Of(definition)).Summary.Results.SelectMany(result => result.AliasesOf(definition, call.Type!, engine.Compilation)))
-            : [];
+            : call is IMethodReferenceOperation ? []
+            : AtCall(call, ByFacts(definition, SharedResult.ExitOf(declared), output?.Type ?? call.Type!));
     }
 
     /// <summary>Aliases of the callee as the caller has them.</summary>
@@ -136,8 +136,12 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         }
 
         return method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is not { } callback ? []
-            : AtCall(call, AliasFinder.Few(Ask(callback, method, NoArguments, inner => ArgumentsOf(callback, method, inner))[ordinal]));
+            : method.IsOf(engine.Compilation) ? AtCall(call, AliasFinder.Few(Ask(callback, method, NoArguments, inner => inner.Calls.ArgumentsOf(callback, method))[ordinal]))
+            : AtCall(call, ByFacts(method, SharedResult.ExitOf(callback, ordinal), ((INamedTypeSymbol)taker.Type).DelegateInvokeMethod!.Parameters[ordinal].Type));
     }
+
+    private IEnumerable<Alias> ByFacts(IMethodSymbol method, string exit, ITypeSymbol type) =>
+        engine.NodeOf(Callee.Of(method)).Summary.Results.Where(result => result.Exit == exit).SelectMany(result => result.AliasesOf(method, type, engine.Compilation));
 
     private T Ask<T>(ISymbol subject, IMethodSymbol callee, T none, Func<AliasFinder, T> answer)
         where T : class => Inquiry.Ask(subject, none, inner => answer(new AliasFinder(engine, callee, inner)));
@@ -158,14 +162,14 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
     private static int OrdinalOf(IArgumentOperation argument) =>
         argument.Parameter is { } parameter ? parameter.Ordinal - (argument.Parent is IInvocationOperation { TargetMethod: { IsStatic: true } called } && !called.AsDeclared().IsStatic ? 1 : 0) : int.MaxValue;
 
-    /// <summary>What a method invokes its callback with, or has it invoked with, by ordinal.</summary>
-    private ILookup<int, Alias> ArgumentsOf(IParameterSymbol callback, IMethodSymbol method, AliasFinder inner)
+    /// <summary>What the method whose body this is invokes its callback with, or has it invoked with, by ordinal.</summary>
+    public ILookup<int, Alias> ArgumentsOf(IParameterSymbol callback, IMethodSymbol method)
     {
         int count = (callback.Type as INamedTypeSymbol)?.DelegateInvokeMethod?.Parameters.Length ?? 0;
-        return engine.BodyOf(method).SelectMany(body => inner.Variables.UsesOf(callback, body)).SelectMany(use => use.Parent switch
+        return engine.BodyOf(method).SelectMany(body => aliases.Variables.UsesOf(callback, body)).SelectMany(use => use.Parent switch
         {
-            IArgumentOperation passedOn => Enumerable.Range(0, count).SelectMany(ordinal => inner.Calls.GivenThrough(passedOn, ordinal).Select(value => (Ordinal: ordinal, Value: value))),
-            { } run when run.Receiver() == use => inner.Calls.PassedBy(run),
+            IArgumentOperation passedOn => Enumerable.Range(0, count).SelectMany(ordinal => GivenThrough(passedOn, ordinal).Select(value => (Ordinal: ordinal, Value: value))),
+            { } run when run.Receiver() == use => PassedBy(run),
             _ => [],
         }).ToLookup(passed => passed.Ordinal, passed => passed.Value);
     }

@@ -121,6 +121,7 @@ public sealed class LibraryTests
     [InlineData("bin/Release/net10.0", "new ThreadLocal<int>()", DiagnosticSeverity.Info, "; to have it checked, let Library reference Dike")]
     [InlineData("library/1.0.0/lib/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Info, "; if it is deterministic, say so")]
     [InlineData("bin/Release/net10.0", "Environment.NewLine", DiagnosticSeverity.Info, "; or if it is deterministic, say so")]
+    [InlineData("bin/Release/net10.0", "AppContext.GetData(\"REGEX_DEFAULT_MATCH_TIMEOUT\")!", DiagnosticSeverity.Info, "; or if it is deterministic, say so")]
     public async Task ProjectWithoutFacts_ThatReadsAClockSomewhere_IsWarnedOf(string folder, string value, DiagnosticSeverity severity, string advice)
     {
         PortableExecutableReference library = Compiled(Library($"public static class Rules {{ public static int One() => 1; static object Other() => {value}; }}"), path: $"{folder}/Library.dll");
@@ -144,6 +145,19 @@ public sealed class LibraryTests
 
         Assert.Equal(("DIKE0007", DiagnosticSeverity.Warning), (said.Id, said.Severity));
         Assert.Contains($"some code of Library uses System.Environment.TickCount; to have it checked, {advice}", said.GetMessage(null), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("bin/Release/net10.0", DiagnosticSeverity.Warning)]
+    [InlineData("outer/1.0.0/lib/net10.0", DiagnosticSeverity.Info)]
+    public async Task ProjectWithoutFacts_ThatAnotherKeepsToItself_IsWarnedOf(string folder, DiagnosticSeverity severity)
+    {
+        CSharpCompilation outer = Library("public static class Outer { public static int Of() => Rules.Stamp(); }").WithAssemblyName("Outer").AddReferences(Compiled(Library(Helpers), isReference: true));
+
+        Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source("[Command] public int A() => Outer.Of();"))
+            .AddReferences(Compiled(WithFacts(outer, FactsGenerator.Always), path: $"{folder}/Outer.dll"))));
+
+        Assert.Equal(("DIKE0007", severity), (said.Id, said.Severity));
     }
 
     [Theory]

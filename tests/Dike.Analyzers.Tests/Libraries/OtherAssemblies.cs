@@ -39,11 +39,11 @@ internal static class OtherAssemblies
         CSharpParseOptions options = AnalyzerRun.Parse.WithPreprocessorSymbols(libraries.Select(library => "DIKE_SOURCES_OF_" + library.AssemblyName));
         CSharpCompilation build = project.RemoveAllSyntaxTrees().AddSyntaxTrees(project.SyntaxTrees.Select(tree => tree.WithRootAndOptions(tree.GetRoot(Token), options)))
             .AddReferences(libraries.Select(library => Compiled(library)));
-        return AnalyzerRun.DiagnosticsAsync(build, new AnalyzerOptions([.. libraries.SelectMany(SourcesOf)]));
+        return AnalyzerRun.DiagnosticsAsync(build, new AnalyzerOptions([.. libraries.SelectMany(library => SourcesOf(library))]));
     }
 
     /// <summary>The list of a project, and its files.</summary>
-    public static IEnumerable<AdditionalText> SourcesOf(CSharpCompilation library)
+    public static IEnumerable<AdditionalText> SourcesOf(CSharpCompilation library, string assembly = "")
     {
         var options = (CSharpParseOptions)library.SyntaxTrees[0].Options;
         AdditionalText[] files = [.. library.SyntaxTrees.Select(tree => new TextFile($"/{library.AssemblyName}/{tree.FilePath}", tree.ToString()))];
@@ -52,6 +52,7 @@ internal static class OtherAssemblies
             $"#language {options.LanguageVersion.ToDisplayString()}",
             $"#checked {library.Options.CheckOverflow}",
             $"#symbols {string.Join(' ', options.PreprocessorSymbolNames)}",
+            $"#assembly {assembly}",
             .. files.Select(file => file.Path),
             $"#references {string.Join('|', library.References.Select(one => $"{library.GetAssemblyOrModuleSymbol(one)?.Name}={string.Join(',', one.Properties.Aliases)}"))}",
         ];
