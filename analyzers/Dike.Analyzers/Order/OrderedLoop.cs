@@ -118,7 +118,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     {
         bool isNumbered = (method.Name is "NewGuid" or "Complete" or "Reject" && method.ContainingType.Is(KnownNames.CommandContext))
             || (method.Name == "Defer" && method.ContainingType.Is(KnownNames.Reply))
-            || (method.ContainingType.Is("Dike.DeterministicRandom") && call.Instance is not IPropertyReferenceOperation)
+            || (method.ContainingType.Is(KnownNames.DeterministicRandom) && call.Instance is not IPropertyReferenceOperation)
             || (method.IsExtensionMethod && call.Subject()?.Type.Is(KnownNames.ScheduleOfT) == true);
         bool isOfSharedList = ListOf(call) is { } list && IsSequential(list.Type) && IsOutside(list);
         if (isNumbered || (isOfSharedList && method.Name is "Dequeue" or "TryDequeue" or "Pop" or "TryPop" && Draining(call) != scope))

@@ -64,7 +64,7 @@ internal sealed class EffectFinder(BodyCollector body)
     {
         ISymbol? member = place.Symbol();
         if (member is { Name: "Random" or "NewGuid" or "Forget" or "After" or "Complete" or "Reject" } && member.ContainingType.Is(KnownNames.CommandContext)
-            || (place.Receiver() is ILocalReferenceOperation { Type: var drawn } && drawn.Is("Dike.DeterministicRandom")))
+            || (place.Receiver() is ILocalReferenceOperation { Type: var drawn } && drawn.Is(KnownNames.DeterministicRandom)))
         {
             body.Summary.Effects.Add(new Effect(EffectKind.ContextUse, Alias.This, new Step(member, place.Syntax), place));
         }

@@ -22,7 +22,7 @@ internal static class SkippedConstructors
     public static bool ForDefault(ObjectShape shape, TypeClassifier types) =>
         shape.Constructor.ContainingType is { IsValueType: true } type
         && (shape.ConstructorRunsCode || shape.InitializerMembers.Any(index => shape.Members[index].RunsCode))
-        && UndoKinds.FieldsOf(type).Count() == shape.Members.Length && !HiddenFields.EventsOf(type).Any()
+        && MachineLevels.FieldsOf(type).Count() == shape.Members.Length && !HiddenFields.EventsOf(type).Any()
         && Below(shape.Members.Select(member => member.Type), types).All(part => part.Type.IsReferenceType || (part.Object is { } members ? UndoKinds.IsAllSeen((INamedTypeSymbol)part.Type, members) : part.Form is not (TypeForm.Packable or TypeForm.Converted)))
         && !Always(shape, types);
 
@@ -47,7 +47,7 @@ internal static class SkippedConstructors
 
     /// <summary>What is not written may be the constructor's to rebuild, also in the objects that it is given. Of a class in another assembly, or of what MemoryPack writes, that cannot be seen.</summary>
     private static bool IsAllContent(TypeShape shape, IAssemblySymbol own) => shape is not { Object: { } members, Type: INamedTypeSymbol type } ? shape.Form != TypeForm.Packable
-        : UndoKinds.FieldsOf(type).Count() == members.Members.Length && !HiddenFields.EventsOf(type).Any() && (type.IsValueType || SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own));
+        : MachineLevels.FieldsOf(type).Count() == members.Members.Length && !HiddenFields.EventsOf(type).Any() && (type.IsValueType || SymbolEqualityComparer.Default.Equals(type.ContainingAssembly, own));
 
     public static IEnumerable<TypeShape> Below(IEnumerable<ITypeSymbol> roots, TypeClassifier types)
     {

@@ -38,9 +38,7 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
 
     /// <summary>Whether an object of exactly this type is its members and no more. Of a class of another assembly not all fields can be seen, and a transient one may hold anything.</summary>
     public static bool IsAllSeen(INamedTypeSymbol type, ObjectShape shape) =>
-        FieldsOf(type).Count() == shape.Members.Length && shape.Members.All(member => member.Field is null ? type.IsValueType : !ObjectMember.HasAccessorBody(member.Symbol)) && !HiddenFields.EventsOf(type).Any();
-
-    public static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => !field.IsStatic);
+        MachineLevels.FieldsOf(type).Count() == shape.Members.Length && shape.Members.All(member => member.Field is null ? type.IsValueType : !ObjectMember.HasAccessorBody(member.Symbol)) && !HiddenFields.EventsOf(type).Any();
 
     /// <summary>An initializer cannot name another field; a constructor or a handler can. A compiled class does not show which of them it has.</summary>
     private static bool MayShare(INamedTypeSymbol machine, IEnumerable<StateMember> members) =>
@@ -62,7 +60,7 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
 
     /// <summary>A struct is copied with the field that holds it.</summary>
     private UndoKind OfObject(INamedTypeSymbol type, ObjectShape shape) => !HasNoHeirs(type) || !IsAllSeen(type, shape) ? UndoKind.Export
-        : type.IsValueType || FieldsOf(type).All(field => field.IsReadOnly) ? UndoKind.Fields
+        : type.IsValueType || MachineLevels.FieldsOf(type).All(field => field.IsReadOnly) ? UndoKind.Fields
         : UndoKind.Replay;
 
     /// <summary>

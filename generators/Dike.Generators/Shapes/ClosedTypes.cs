@@ -14,9 +14,7 @@ internal static class ClosedTypes
     /// <summary>Whether the fields of the members are all that a constructor could have set. A base class of another project may have more than is seen.</summary>
     public static bool CanDoWithoutConstructor(INamedTypeSymbol type, List<ObjectMember> members) => members.Count > 0 && members.TrueForAll(member => member.Field is not null)
         && MachineLevels.Of(type).Last().BaseType?.SpecialType is SpecialType.System_Object or SpecialType.System_ValueType
-        && FieldsOf(type).Count(field => !field.IsStatic) == members.Count;
-
-    private static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type) => MachineLevels.Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>();
+        && MachineLevels.FieldsOf(type).Count() == members.Count;
 
     public static bool Overrides(INamedTypeSymbol type, string method) =>
         MachineLevels.Of(type).Any(level => level.GetMembers(method).Any(member => member is { IsOverride: true, IsImplicitlyDeclared: false }));
@@ -37,9 +35,10 @@ internal static class ClosedTypes
     /// <summary>A class whose objects are a fixed few, as the names of an enum are, and are told apart by <c>==</c>; a single one is an <c>Empty</c> or a <c>Zero</c>. A record goes by identity as far as it holds a collection.</summary>
     private static bool IsKnownByIdentity(INamedTypeSymbol type) => type.IsReferenceType
         && type.InstanceConstructors.All(constructor => constructor.DeclaredAccessibility != Accessibility.Public || (type.IsRecord && constructor is { IsImplicitlyDeclared: true, Parameters.Length: 1 }))
-        && type.GetTypeMembers().Append(type).SelectMany(FieldsOf).Where(field => field.IsStatic && Holds(field.Type, type)).Sum(field => IsCollection(field.Type) && !IsSame(field.Type, type) ? 2 : 1) > 1
+        && type.GetTypeMembers().Append(type).SelectMany(holder => MachineLevels.FieldsOf(holder, areStatic: true)).Where(field => Holds(field.Type, type))
+            .Sum(field => IsCollection(field.Type) && !IsSame(field.Type, type) ? 2 : 1) > 1
         && (type.IsRecord
-            ? type.GetMembers(nameof(Equals)).All(equals => equals.IsImplicitlyDeclared) && FieldsOf(type).Any(field => !field.IsStatic && IsCollection(field.Type))
+            ? type.GetMembers(nameof(Equals)).All(equals => equals.IsImplicitlyDeclared) && MachineLevels.FieldsOf(type).Any(field => IsCollection(field.Type))
             : !Overrides(type, nameof(Equals)));
 
     private static bool IsSame(ITypeSymbol one, ITypeSymbol other) => SymbolEqualityComparer.Default.Equals(one, other);

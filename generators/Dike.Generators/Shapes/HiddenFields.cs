@@ -52,9 +52,8 @@ internal static class HiddenFields
     public static string? CompiledFieldOf(ISymbol member, Compilation compilation) =>
         !member.DeclaringSyntaxReferences.IsEmpty ? null
         : !SymbolNames.HasAttribute(member.ContainingModule, KnownNames.RefSafetyRules)
-            ? WholeTypes.Of(member.ContainingType, compilation).GetMembers().OfType<IFieldSymbol>().FirstOrDefault(field => field.Name == (member is IFieldSymbol ? member.Name : "<" + member.Name + Backing))?.Name
-        : member is IFieldSymbol ? member.Name
-        : "<" + member.Name + Backing;
+            ? WholeTypes.Of(member.ContainingType, compilation).GetMembers().OfType<IFieldSymbol>().FirstOrDefault(field => field.Name == FieldNameOf(member))?.Name
+        : FieldNameOf(member);
 
     /// <summary>All members, private ones too, of the levels of a type that stand in other projects. Null if some may be unseen, as in a reference assembly, or are no content.</summary>
     public static ISymbol[]? OfOtherProjects(INamedTypeSymbol? level, Compilation compilation)
@@ -72,11 +71,13 @@ internal static class HiddenFields
 
     /// <summary>Whether C# has made the field for the member. They may be symbols of different compilations.</summary>
     public static bool IsBehind(IFieldSymbol field, ISymbol member) =>
-        field.ContainingType.Name == member.ContainingType.Name && field.Name == (member is IFieldSymbol ? member.Name : "<" + member.Name + Backing);
+        field.ContainingType.Name == member.ContainingType.Name && field.Name == FieldNameOf(member);
 
     /// <summary>The member itself, or the field behind it as C#, Visual Basic and F# name it.</summary>
-    private static bool IsOf(IFieldSymbol field, ObjectMember member) => field.Name == member.Name || field.Name == "<" + member.Name + Backing
-        || ((field.Name == "_" + member.Name || field.Name == member.Name + "@") && member.Symbol is IPropertySymbol && field.ContainingType.GetMembers("<" + member.Name + Backing).IsEmpty);
+    private static bool IsOf(IFieldSymbol field, ObjectMember member) => field.Name == member.Name || field.Name == FieldNameOf(member.Symbol)
+        || ((field.Name == "_" + member.Name || field.Name == member.Name + "@") && member.Symbol is IPropertySymbol && field.ContainingType.GetMembers(FieldNameOf(member.Symbol)).IsEmpty);
+
+    private static string FieldNameOf(ISymbol member) => member is IFieldSymbol ? member.Name : "<" + member.Name + Backing;
 
     private static bool IsNoContent(ISymbol member) => member is IEventSymbol || SymbolNames.HasAttribute(member, KnownNames.TransientAttribute);
 }

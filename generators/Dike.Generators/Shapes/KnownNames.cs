@@ -12,6 +12,7 @@ internal static class KnownNames
     public const string SurrogateConverterAttribute = "Dike.SurrogateConverterAttribute";
     public const string SurrogateConverterOfT = "Dike.ISurrogateConverter`2";
     public const string CommandContext = "Dike.CommandContext";
+    public const string DeterministicRandom = "Dike.DeterministicRandom";
     public const string ScheduleOfT = "Dike.Schedule`1";
     public const string Reply = "Dike.Reply";
     public const string ReplyOfT = "Dike.Reply`1";
@@ -42,5 +43,5 @@ internal static class KnownNames
     public const string CancellationToken = "System.Threading.CancellationToken";
 
     /// <summary>The key of the <c>AssemblyMetadata</c> attributes with a library's facts. Another format gets another number, and is then unknown rather than misread.</summary>
-    public const string Facts = "Dike.Facts.1";
+    public const string Facts = "Dike.Facts.2";
 }

@@ -34,6 +34,9 @@ internal static class MachineLevels
     public static IEnumerable<ISymbol> MembersOf(INamedTypeSymbol machine) =>
         Of(machine).SelectMany(level => level.GetMembers()).Concat(ForeignOf(machine).SelectMany(level => level.GetMembers()).Where(member => IsInherited(member, machine)));
 
+    /// <summary>The fields of the levels in the type's own assembly: those of its objects, or the static ones.</summary>
+    public static IEnumerable<IFieldSymbol> FieldsOf(INamedTypeSymbol type, bool areStatic = false) => Of(type).SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>().Where(field => field.IsStatic == areStatic);
+
     /// <summary>The base classes of the same assembly that are generic, with the type arguments that the machine gives them.</summary>
     public static IEnumerable<INamedTypeSymbol> GenericOf(INamedTypeSymbol machine) => Of(machine).Skip(1).Where(level => level.IsGenericType);
 

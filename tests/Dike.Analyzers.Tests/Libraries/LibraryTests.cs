@@ -230,7 +230,7 @@ public sealed class LibraryTests
     [InlineData("", "[assembly: Dike.Deterministic(\"T:Rules\")]", "")]
     [InlineData("[assembly: Nondeterministic(\"M:Rules.Twice(*)\")] [assembly: Deterministic]", "", "DIKE0006 A → Rules.Twice")]
     [InlineData("[assembly: Deterministic]", "[assembly: Dike.Nondeterministic(\"T:Rules\")]", "DIKE0006 A → Rules.Twice")]
-    [InlineData("[assembly: System.Reflection.AssemblyMetadata(\"Dike.Facts.1\", \"M:Rules.Twice(System.Int32)\\tnews\")]", "", "DIKE0007 A → Rules.Twice; Library says 'news'")]
+    [InlineData("[assembly: System.Reflection.AssemblyMetadata(\"Dike.Facts.2\", \"M:Rules.Twice(System.Int32)\\tnews\")]", "", "DIKE0007 A → Rules.Twice; Library says 'news'")]
     public async Task ReferenceAssemblyWithoutFacts_IsUnknownUnlessSomebodySays(string itsWord, string ourWord, string expected) => AssertSays(
         expected,
         await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source("[Command] public int A() => Rules.Twice(1);"), ourWord).AddReferences(Compiled(Library(itsWord + Helpers), isReference: true))));
