@@ -38,7 +38,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         var record = new ContractRecord(start.Compilation, types, start.Options, start.CancellationToken);
         if (types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Any())
         {
-            var engine = new Lazy<DeterminismEngine>(() => new(start.Compilation, types, new(start.Compilation, start.Options.AdditionalFiles)));
+            var engine = new Lazy<DeterminismEngine>(() => DeterminismEngine.Across(start.Compilation, start.Options.AdditionalFiles));
             start.RegisterSymbolAction(symbol => OnType(symbol, record, engine), SymbolKind.NamedType);
         }
 

@@ -35,7 +35,7 @@ public sealed class GuardsGenerator : IIncrementalGenerator
         }
 
         // The compiler waits for its generators with all its threads idle.
-        var bodies = new BodyLocator(compilation);
+        var bodies = new BodyLocator(new(compilation));
         return string.Concat(types.MachinesIn(compilation.Assembly.GlobalNamespace).ToArray().AsParallel().WithCancellation(cancellation)
             .Select(type => PartOf(MachineShape.Of(type, types.MachineAttribute(type)!, compilation), compilation, bodies, cancellation))
             .OrderBy(part => part, StringComparer.Ordinal));

@@ -42,15 +42,18 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     {
         if (KnownTypes.IfMachinesIn(context.Compilation) is { } types)
         {
-            var engine = new DeterminismEngine(context.Compilation, types, new(context.Compilation, context.Options.AdditionalFiles));
-            ILookup<SyntaxTree, INamedTypeSymbol> machines = context.Compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine).ByFile();
-            var data = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() => engine.States.Written.Where(type => types.Converters.Find(type) is null).ByFile());
-            context.RegisterSemanticModelAction(file => OnFile(file, machines[file.SemanticModel.SyntaxTree], data.Value[file.SemanticModel.SyntaxTree], engine));
+            // Other projects are opened by the first action, while the compiler need not wait for that.
+            var checking = new Lazy<Checking>(() => new(DeterminismEngine.Across(context.Compilation, context.Options.AdditionalFiles)));
+            context.RegisterSemanticModelAction(file => OnFile(file, checking.Value));
+
+            // A proof takes the types of other projects as the generator has them, and their code by its signature.
+            var engine = new Lazy<DeterminismEngine>(() => checking.Value.Engine is { Projects.All.Count: 1, Projects.IsCopy: false } alone ? alone : new(context.Compilation, types));
+            ILookup<SyntaxTree, INamedTypeSymbol> machines = types.MachinesIn(context.Compilation.Assembly.GlobalNamespace).ByFile();
 
             // An action of its own, which runs also if the other one fails. The files that it was not given are the generated ones.
             var tried = new ConcurrentDictionary<SyntaxTree, bool>();
             context.RegisterSemanticModelAction(file => Unproven(file.SemanticModel.SyntaxTree, file.CancellationToken).ForEach(file.ReportDiagnostic));
-            if (machines.SelectMany(part => part).Where(types.IsMachine).SelectMany(DIKE0061_NotProven.MarkedIn).Any())
+            if (machines.SelectMany(part => part).SelectMany(DIKE0061_NotProven.MarkedIn).Any())
             {
                 context.RegisterCompilationEndAction(end =>
                     machines.Select(part => part.Key).Where(file => !tried.ContainsKey(file)).SelectMany(file => Unproven(file, end.CancellationToken)).ToList().ForEach(end.ReportDiagnostic));
@@ -59,7 +62,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
             List<Diagnostic> Unproven(SyntaxTree file, CancellationToken cancellation)
             {
                 tried[file] = true;
-                return [.. machines[file].Where(types.IsMachine).SelectMany(machine => DIKE0061_NotProven.Check(machine, file, engine.With(cancellation)))];
+                return [.. machines[file].SelectMany(machine => DIKE0061_NotProven.Check(machine, file, engine.Value.With(cancellation)))];
             }
         }
 
@@ -70,16 +73,16 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     }
 
     /// <summary>By file, because in a build the compiler has bound all bodies by then. Actions at the start and end of types would cost a tenth of a compile by themselves.</summary>
-    private static void OnFile(SemanticModelAnalysisContext context, IEnumerable<INamedTypeSymbol> machines, IEnumerable<INamedTypeSymbol> data, DeterminismEngine engine)
+    private static void OnFile(SemanticModelAnalysisContext context, Checking checking)
     {
-        engine.Bodies.Keep(context.SemanticModel);
         SyntaxTree file = context.SemanticModel.SyntaxTree;
-        engine = engine.With(context.CancellationToken);
-        IEnumerable<Diagnostic> ofData = data.SelectMany(type => DIKE0065_ViewIsStored.Check(type, engine).Concat(DIKE0066_HashCodeIsStored.Check(type, engine))).Where(fault => fault.Location.SourceTree == file).Distinct();
+        DeterminismEngine engine = checking.Engine.With(context.CancellationToken);
+        engine.Bodies.Keep(context.SemanticModel);
+        IEnumerable<Diagnostic> ofData = checking.Data[file].SelectMany(type => DIKE0065_ViewIsStored.Check(type, engine).Concat(DIKE0066_HashCodeIsStored.Check(type, engine))).Where(fault => fault.Location.SourceTree == file).Distinct();
         AnalyzerConfigOptionsProvider settings = context.Options.AnalyzerConfigOptionsProvider;
         IEnumerable<Diagnostic> ofConverters = engine.Types.ConvertingMethods.Where(method => method.Locations[0].SourceTree == file)
             .SelectMany(method => Check(method, new RootCheck(engine, method, new CheckOptions(settings.GetOptions(file))), new(() => false)));
-        foreach (Diagnostic fault in machines.SelectMany(machine => Check(machine, file, engine, settings)).Concat(ofData).Concat(ofConverters))
+        foreach (Diagnostic fault in checking.Machines[file].SelectMany(machine => Check(machine, file, engine, settings)).Concat(ofData).Concat(ofConverters))
         {
             context.ReportDiagnostic(fault);
         }
@@ -102,7 +105,8 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         // What an abstract class leaves to its heirs may stand in their export, so each machine answers for all that it is made of.
         var uses = new MemberUses(engine, machine);
         return ofRoots.Concat(file == marked ? OfTypeArguments(machine, engine, options).Concat(OfOtherProjects(machine, file, engine, options)) : []).Concat(DIKE0015_StateLeftOut.Check(machine, uses, engine.Compilation)
-            .Concat(engine.Libraries.HasAnyFacts ? DIKE0066_HashCodeIsStored.OfOtherProjects(shape.Value!, engine) : []).Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine.Compilation)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
+            .Concat(engine.Projects.All.Count > 1 || engine.Libraries.HasAnyFacts ? DIKE0066_HashCodeIsStored.OfOtherProjects(shape.Value!, engine) : [])
+            .Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
             .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));
     }
 
@@ -127,8 +131,9 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         where root.MethodKind != MethodKind.Constructor && !root.IsOf(engine.Compilation) && engine.Types.IsRoot(root) && !root.IsAbstract
         let wording = new PathWording(machine)
         from finding in new RootCheck(engine, root, options, machine).Findings(new(() => false))
-        let heir = finding.Site?.SyntaxTree == file ? null : MachineLocation.Of(machine, root)
-        select HandlerRules.Say(finding, heir ?? finding.Site!.GetLocation(), wording.NameOf(root), wording.PathOf(finding.Steps.Prepend(new Step(root, null))), heir);
+        let place = finding.PlacesIn(engine.Compilation).FirstOrDefault()
+        let heir = place?.SourceTree == file ? null : MachineLocation.Of(machine, root)
+        select HandlerRules.Say(finding, engine.Compilation, heir ?? place!, wording.NameOf(root), wording.PathOf(finding.Steps.Prepend(new Step(root, null))), heir);
 
     private static IEnumerable<ISymbol> RootsOfGenericBases(INamedTypeSymbol machine, DeterminismEngine engine) =>
         MachineLevels.GenericOf(machine).SelectMany(level => level.GetMembers()).Where(member => engine.Types.IsRoot(member.Definition()));
@@ -152,7 +157,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
             if (said.Add((finding.Fault, finding.Site, finding.Fault == Fault.Order ? "" : path)))
             {
                 // A seeded generator that is kept loses its position in a snapshot.
-                yield return HandlerRules.Say(finding.Fault == Fault.Random && root is not IMethodSymbol ? finding with { Verdict = Verdict.Error } : finding, root.Locations[0], wording.NameOf(root), path, heir);
+                yield return HandlerRules.Say(finding.Fault == Fault.Random && root is not IMethodSymbol ? finding with { Verdict = Verdict.Error } : finding, check.Project, root.Locations[0], wording.NameOf(root), path, heir);
             }
         }
 
@@ -160,5 +165,15 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         {
             yield return Diagnostic.Create(DIKE0009_HandlerTooLarge.Descriptor, heir ?? root.Locations[0], heir is null ? [] : root.Locations.Take(1), wording.NameOf(root), option, limit);
         }
+    }
+
+    /// <summary>An engine, and what it is to check in each file, in its own symbols.</summary>
+    private sealed class Checking(DeterminismEngine engine)
+    {
+        public DeterminismEngine Engine { get; } = engine;
+
+        public ILookup<SyntaxTree, INamedTypeSymbol> Machines { get; } = engine.Compilation.Assembly.GlobalNamespace.AllTypes().Where(engine.Types.IsPartOfMachine).ByFile();
+
+        public ILookup<SyntaxTree, INamedTypeSymbol> Data { get; } = engine.States.Written.Where(type => engine.Types.Converters.Find(type) is null).ByFile();
     }
 }

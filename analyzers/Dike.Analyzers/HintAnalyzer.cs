@@ -35,7 +35,7 @@ public sealed class HintAnalyzer : DiagnosticAnalyzer
             return;
         }
 
-        var engine = new DeterminismEngine(context.Compilation, types, new(context.Compilation, context.Options.AdditionalFiles));
+        var engine = new DeterminismEngine(context.Compilation, types);
         if (new ContractRecord(context.Compilation, types, context.Options, context.CancellationToken) is { Files.Length: > 0 } record)
         {
             context.RegisterSymbolAction(

@@ -43,7 +43,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 var machines = new Lazy<IReadOnlyList<StateParts>>(() =>
                     [.. types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Select(type => new StateParts(MachineShape.Of(type, types.MachineAttribute(type)!, start.Compilation)))]);
                 var states = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() =>
-                    StateTypes.Behind(types.MachinesIn(start.Compilation.Assembly.GlobalNamespace), start.Compilation).OfType<INamedTypeSymbol>().ByFile());
+                    StateTypes.Behind(types.MachinesIn(start.Compilation.Assembly.GlobalNamespace), type => type.IsOf(start.Compilation)).OfType<INamedTypeSymbol>().ByFile());
                 start.RegisterSemanticModelAction(file => OnFile(file, states.Value, machines));
                 start.RegisterSemanticModelAction(file => DIKE0072_ConverterFaulty.Check(types.Converters, file.SemanticModel.SyntaxTree).ToList().ForEach(file.ReportDiagnostic));
                 if (DIKE0069_GeneratedCodeUnseen.MayApply(start.Compilation))

@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Libraries;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Catalogue;
 
-/// <summary>What people have said with <c>[Deterministic]</c> and <c>[Nondeterministic]</c>. The project's word wins over the library's, and the innermost over those around it.</summary>
-internal sealed class Declarations(Compilation compilation)
+/// <summary>What people have said with <c>[Deterministic]</c> and <c>[Nondeterministic]</c>. The word of a project that is read wins over the library's, and the innermost over those around it.</summary>
+internal sealed class Declarations(Projects projects)
 {
     private readonly ConcurrentDictionary<IAssemblySymbol, ILookup<string, CatalogueRow>> _ofAssemblies = new(SymbolEqualityComparer.Default);
 
@@ -29,12 +30,12 @@ internal sealed class Declarations(Compilation compilation)
 
     public CatalogueRow? Find(ISymbol member)
     {
-        if (member.IsOf(compilation))
+        if (member.IsOf(projects.Own))
         {
-            return Find(member, compilation.Assembly, readsAttributes: true);
+            return Find(member, member.ContainingAssembly, readsAttributes: true);
         }
 
-        return Find(member, compilation.Assembly, readsAttributes: false)
+        return projects.All.Where(project => !member.IsOf(project)).Select(project => Find(member, project.Assembly, readsAttributes: false)).FirstOrDefault(row => row is not null)
             ?? (member.IsOfFramework() ? null : Find(member, member.ContainingAssembly, readsAttributes: true) ?? RowsOf(member.ContainingAssembly)[""].FirstOrDefault());
     }
 

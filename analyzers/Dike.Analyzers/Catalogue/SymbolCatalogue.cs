@@ -1,16 +1,16 @@
 using System.Collections.Concurrent;
-using Dike.Analyzers.Engine;
+using Dike.Analyzers.Libraries;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Catalogue;
 
 /// <summary>
-/// Answers for one compilation what is said of a member: by an attribute, which wins, or by the catalogue. Members of the compilation itself are never in the catalogue;
+/// Answers for one compilation what is said of a member: by an attribute, which wins, or by the catalogue. Members of the projects themselves are never in the catalogue;
 /// the engine reads their bodies instead.
 /// </summary>
-internal sealed class SymbolCatalogue(Compilation compilation)
+internal sealed class SymbolCatalogue(Projects projects)
 {
-    private readonly Declarations _declarations = new(compilation);
+    private readonly Declarations _declarations = new(projects);
     private readonly ConcurrentDictionary<ISymbol, CatalogueRow?> _rows = new(SymbolEqualityComparer.Default);
 
     /// <summary>The row that covers a use of <paramref name="member"/>, or null. A row of the member wins over a row of its type.</summary>
@@ -26,7 +26,7 @@ internal sealed class SymbolCatalogue(Compilation compilation)
     /// <summary>The row of a type, or of the nearest one that it derives from.</summary>
     public CatalogueRow? OfType(ITypeSymbol? type)
     {
-        if (type?.OriginalDefinition is not INamedTypeSymbol { SpecialType: SpecialType.None } definition || definition.IsOf(compilation))
+        if (type?.OriginalDefinition is not INamedTypeSymbol { SpecialType: SpecialType.None } definition || projects.Have(definition))
         {
             return null;
         }
@@ -36,7 +36,7 @@ internal sealed class SymbolCatalogue(Compilation compilation)
 
     private CatalogueRow? OfMember(ISymbol member)
     {
-        if (member.ContainingType is null || member.IsOf(compilation))
+        if (member.ContainingType is null || projects.Have(member))
         {
             return null;
         }

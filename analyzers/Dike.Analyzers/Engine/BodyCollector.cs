@@ -47,7 +47,7 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
         ISymbol used = reference.Member;
         bool isJudged = Judge(used, reference) || (used.IsStatic && LanguageFaults.TryJudgeStatic(reference, this));
         TextWriters.AddReference(reference, this);
-        if (used.IsOf(Engine.Compilation) || reference.Instance.IsThis())
+        if (Engine.Reads(used) || reference.Instance.IsThis())
         {
             Summary.MemberUses.Add(reference);
         }
@@ -57,7 +57,7 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
             FrameworkCalls.AddIndexer(used, reference, this);
         }
 
-        if (used is IPropertySymbol property && (!property.IsOf(Engine.Compilation) || property.CanBeOverridden() || !property.IsStored() || reference.Assignment() is not null))
+        if (used is IPropertySymbol property && (!Engine.Reads(property) || property.CanBeOverridden() || !property.IsStored() || reference.Assignment() is not null))
         {
             AddStep(reference.IsOverwritten() && !property.ReturnsByRef ? null : property.GetMethod, reference, reference.ConstrainedToType, isJudged);
             AddStep(reference.Assignment() is null ? null : property.SetMethod, reference, reference.ConstrainedToType, isJudged);

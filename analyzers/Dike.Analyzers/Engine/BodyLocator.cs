@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Dike.Analyzers.Libraries;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -8,10 +9,10 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Dike.Analyzers.Engine;
 
 /// <summary>
-/// Finds the operations of a member's body or initializer anywhere in the compilation. Only bodies that a handler reaches are asked for,
+/// Finds the operations of a member's body or initializer anywhere in the projects. Only bodies that a handler reaches are asked for,
 /// and each syntax tree gets one semantic model.
 /// </summary>
-internal sealed class BodyLocator(Compilation compilation)
+internal sealed class BodyLocator(Projects projects)
 {
     private const int MaxKeptCharacters = 1_000_000;
 
@@ -28,6 +29,11 @@ internal sealed class BodyLocator(Compilation compilation)
     /// </summary>
     public void Keep(SemanticModel finished)
     {
+        if (projects.IsCopy)
+        {
+            return;
+        }
+
         if (Interlocked.Add(ref _keptCharacters, finished.SyntaxTree.Length) <= MaxKeptCharacters)
         {
             _models.TryAdd(finished.SyntaxTree, finished);
@@ -51,8 +57,8 @@ internal sealed class BodyLocator(Compilation compilation)
         ImmutableArray<IOperation> operations = [];
         foreach (SyntaxReference reference in ObjectMember.DeclarationsOf(member))
         {
-            // The source symbols of a referenced project in an editor have trees that this compilation cannot bind.
-            if (compilation.ContainsSyntaxTree(reference.SyntaxTree)
+            // In an editor also the projects that are not read have source symbols.
+            if (projects.Of(reference.SyntaxTree) is not null
                 && ExecutableNode(reference.GetSyntax(cancellation)) is { } node
                 && ModelOf(reference.SyntaxTree).GetOperation(node, cancellation) is { } operation)
             {
@@ -72,7 +78,7 @@ internal sealed class BodyLocator(Compilation compilation)
     /// <summary>The same for a word of any kind: the node that it is part of.</summary>
     public IEnumerable<SyntaxNode> ParentsOf(string word, ISymbol member, CancellationToken cancellation)
     {
-        IEnumerable<SyntaxTree> files = member.DeclaredAccessibility == Accessibility.Private ? member.ContainingType.Locations.Select(part => part.SourceTree!).Distinct() : compilation.SyntaxTrees;
+        IEnumerable<SyntaxTree> files = member.DeclaredAccessibility == Accessibility.Private ? member.ContainingType.Locations.Select(part => part.SourceTree!).Distinct() : projects.All.SelectMany(project => project.SyntaxTrees);
         foreach (SyntaxTree file in word.Length == 0 ? [] : files)
         {
             string text = _texts.GetOrAdd(file, static tree => tree.ToString());
@@ -122,6 +128,6 @@ internal sealed class BodyLocator(Compilation compilation)
 
 #pragma warning disable RS1030 // A callee's body lies outside the action's own tree. The engine asks only for trees that handlers reach, once each.
     public SemanticModel ModelOf(SyntaxTree tree) =>
-        _models.GetOrAdd(tree, key => _finished.TryGetValue(key, out WeakReference<SemanticModel>? kept) && kept.TryGetTarget(out SemanticModel? bound) ? bound : compilation.GetSemanticModel(key));
+        _models.GetOrAdd(tree, key => _finished.TryGetValue(key, out WeakReference<SemanticModel>? kept) && kept.TryGetTarget(out SemanticModel? bound) ? bound : projects.Of(key)!.GetSemanticModel(key));
 #pragma warning restore RS1030
 }

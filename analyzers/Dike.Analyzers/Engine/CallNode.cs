@@ -24,7 +24,7 @@ internal sealed class CallNode
 {
     public CallNode(DeterminismEngine engine, Callee callee, MemberSummary summary)
     {
-        Summary = summary = callee.Self?.IsOf(engine.Compilation) != true ? summary : summary.OwnBody ?? summary;
+        Summary = summary = callee.Self is { } self && engine.Reads(self) ? summary.OwnBody ?? summary : summary;
         MemberSummary? implied = summary.TypeUses.Count == 0 ? null : TypeBehaviour.Of(summary.TypeUses, engine, callee);
         OpenUses = implied?.TypeUses ?? summary.TypeUses;
         List<Finding> findings = [.. summary.Findings, .. implied?.Findings ?? []];

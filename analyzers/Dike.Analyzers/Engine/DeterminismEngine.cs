@@ -18,18 +18,26 @@ internal sealed class DeterminismEngine
     private readonly ConcurrentDictionary<Callee, CallNode> _nodes;
     private readonly ConcurrentDictionary<(Callee, int, Type), object> _answers;
 
-    public DeterminismEngine(Compilation compilation, KnownTypes types, ProjectSources? sources = null)
+    /// <summary>An engine that reads one project alone.</summary>
+    public DeterminismEngine(Compilation compilation, KnownTypes types)
+        : this(new Projects(compilation), types)
     {
-        (Compilation, Types) = (compilation, types);
-        (_summaries, _nodes, _answers) = (new(SymbolEqualityComparer.Default), new(), new());
-        Catalogue = new SymbolCatalogue(compilation);
-        Bodies = new BodyLocator(compilation);
-        Implementations = new Implementations(compilation);
-        States = new StateTypes(compilation, types);
-        Libraries = new LibraryShelf(compilation, types, sources);
     }
 
-    public Compilation Compilation { get; }
+    private DeterminismEngine(Projects projects, KnownTypes types)
+    {
+        (Projects, Types) = (projects, types);
+        (_summaries, _nodes, _answers) = (new(SymbolEqualityComparer.Default), new(), new());
+        Catalogue = new SymbolCatalogue(projects);
+        Bodies = new BodyLocator(projects);
+        Implementations = new Implementations(projects);
+        States = new StateTypes(projects, types);
+        Libraries = new LibraryShelf(projects.Own, types);
+    }
+
+    public Projects Projects { get; }
+
+    public Compilation Compilation => Projects.Own;
 
     public KnownTypes Types { get; }
 
@@ -43,18 +51,21 @@ internal sealed class DeterminismEngine
 
     public LibraryShelf Libraries { get; }
 
-    /// <summary>Of a project that is made anew from its <see cref="ProjectSources"/>: the assemblies that it uses and that the build which asks has not got.</summary>
-    public string[] Unreferenced { get; init; } = [];
-
     /// <summary>Of the action that asks; looked at before each body.</summary>
     public CancellationToken Cancellation { get; private set; }
 
-    /// <summary>An engine on a copy of a compilation that references Dike. The analysis of nulls changes no answer, and is half of what it takes to bind a body.</summary>
-    public static DeterminismEngine ForGenerator(Compilation compilation, ImmutableArray<AdditionalText> files, CancellationToken cancellation)
+    /// <summary>An engine that also reads the projects behind a compilation which references Dike. Its symbols may be others than the compilation's.</summary>
+    public static DeterminismEngine Across(Compilation compilation, ImmutableArray<AdditionalText> files)
     {
-        compilation = compilation.WithOptions(((CSharpCompilationOptions)compilation.Options).WithNullableContextOptions(NullableContextOptions.Disable));
-        return new DeterminismEngine(compilation, KnownTypes.TryCreate(compilation)!, new(compilation, files)) { Cancellation = cancellation };
+        Projects projects = ProjectSources.Join(compilation, files);
+        return new(projects, KnownTypes.TryCreate(projects.Own)!);
     }
+
+    /// <summary>A copy for bodies that are bound once more. The analysis of nulls changes no answer, and is half of what that takes.</summary>
+    public static Compilation WithoutNulls(Compilation compilation) => compilation.WithOptions(((CSharpCompilationOptions)compilation.Options).WithNullableContextOptions(NullableContextOptions.Disable));
+
+    /// <summary>Whether its code is read, rather than known by what is said of it.</summary>
+    public bool Reads(ISymbol symbol) => Projects.Have(symbol);
 
     /// <summary>The same knowledge for one action: an editor cancels one and goes on with others.</summary>
     public DeterminismEngine With(CancellationToken cancellation)
@@ -80,5 +91,14 @@ internal sealed class DeterminismEngine
     public T Remember<T>(ISymbol subject, Func<T> answer, int depth = 0)
         where T : notnull => (T)_answers.GetOrAdd((Callee.Of(subject), depth, typeof(T)), _ => answer());
 
-    private MemberSummary Summarize(ISymbol member) => member.IsOf(Compilation) ? new SummaryBuilder(this, member).Build() : Libraries.SummaryOf(member, Cancellation);
+    private MemberSummary Summarize(ISymbol member)
+    {
+        MemberSummary summary = Reads(member) ? new SummaryBuilder(this, member).Build() : Libraries.SummaryOf(member);
+        if (summary.IsIncomplete && Projects.GapIn(member) is { } gap)
+        {
+            summary.Findings.Add(gap);
+        }
+
+        return summary;
+    }
 }

@@ -31,5 +31,7 @@ internal sealed record Finding(Fault Fault, Verdict Verdict, string Advice, Immu
     /// <summary>The first place on the way.</summary>
     public SyntaxNode? Site => Steps.FirstOrDefault(step => step.Site is not null)?.Site;
 
+    public IEnumerable<Location> PlacesIn(Compilation project) => Steps.Select(step => step.Site).OfType<SyntaxNode>().Where(site => project.ContainsSyntaxTree(site.SyntaxTree)).Select(site => site.GetLocation());
+
     public Finding AtMost(Verdict verdict) => Verdict < verdict ? this with { Verdict = verdict } : this;
 }

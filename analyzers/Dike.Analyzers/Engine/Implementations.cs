@@ -1,16 +1,17 @@
+using Dike.Analyzers.Libraries;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Engine;
 
 /// <summary>
-/// Decides which bodies a virtual or interface call can run: those of all types of the compilation that the receiver can have (class hierarchy analysis; Dean, Grove and
+/// Decides which bodies a virtual or interface call can run: those of all types of the projects that the receiver can have (class hierarchy analysis; Dean, Grove and
 /// Chambers, 1995). The types are listed once, on the first such call.
 /// </summary>
-internal sealed class Implementations(Compilation compilation)
+internal sealed class Implementations(Projects projects)
 {
     private readonly Lazy<ILookup<ITypeSymbol, INamedTypeSymbol>> _heirs = new(() => (
-        from type in compilation.Assembly.GlobalNamespace.AllTypes()
+        from type in projects.Types
         where type is { TypeKind: TypeKind.Class or TypeKind.Struct, IsAbstract: false, IsStatic: false }
         from parent in Above(type)
         select (parent, type)).ToLookup(pair => pair.parent.OriginalDefinition, pair => pair.type, (IEqualityComparer<ITypeSymbol>)SymbolEqualityComparer.Default));
@@ -29,12 +30,12 @@ internal sealed class Implementations(Compilation compilation)
         return running is { Arity: > 0 } && running.Arity == method.Arity ? running.ConstructedFrom.Construct([.. method.TypeArguments]) : running;
     }
 
-    /// <summary>The classes of the compilation of which there can be objects that are of the type.</summary>
+    /// <summary>The classes of the projects of which there can be objects that are of the type.</summary>
     public IEnumerable<INamedTypeSymbol> HeirsOf(ITypeSymbol type) => _heirs.Value[type.OriginalDefinition].Where(heir => Above(heir).Any(above => CanBe(above, type)));
 
     /// <summary>What a call of an abstract method of the project runs, or an abstract class when it asks a property of its own, if all heirs have the same for that; otherwise the method itself.</summary>
     public IMethodSymbol OnlyOverride(IMethodSymbol method, IOperation call) =>
-        method.IsAbstract && ((method.ContainingType.TypeKind == TypeKind.Class && call.Receiver().IsThis()) || (method is { MethodKind: MethodKind.Ordinary, IsStatic: false } && method.IsOf(compilation)))
+        method.IsAbstract && ((method.ContainingType.TypeKind == TypeKind.Class && call.Receiver().IsThis()) || (method is { MethodKind: MethodKind.Ordinary, IsStatic: false } && projects.Have(method)))
         && HeirsOf(method.ContainingType).Select(heir => Running(method, heir)).Distinct(SymbolEqualityComparer.Default).Take(2).ToArray() is { Length: 1 } bodies && bodies[0] is IMethodSymbol only
             ? only
             : method;
@@ -53,7 +54,7 @@ internal sealed class Implementations(Compilation compilation)
 
         // Any object is an IDisposable or an IEnumerable of somebody. Those count where they are converted to one.
         IEnumerable<ITypeSymbol> heirs = isExact || receiver.IsOfFramework() ? [] : HeirsOf(receiver);
-        IEnumerable<ITypeSymbol> types = isExact || !receiver.IsAbstract || !receiver.IsOf(compilation) ? heirs.Prepend(receiver) : heirs;
+        IEnumerable<ITypeSymbol> types = isExact || !receiver.IsAbstract || !projects.Have(receiver) ? heirs.Prepend(receiver) : heirs;
         IMethodSymbol[] bodies =
         [
             .. types.Select(type => type.TypeKind == TypeKind.Interface ? method : Running(method, type)).DefaultIfEmpty(method.IsAbstract ? null : method).OfType<IMethodSymbol>()

@@ -168,12 +168,12 @@ internal static class ImplicitSteps
     /// </summary>
     private static void AddCallbacks(IConversionOperation conversion, BodyCollector body)
     {
-        if (conversion is not { Type: INamedTypeSymbol { IsAbstract: true } role, Operand.Type: { } type, OperatorMethod: null } || type.IsOfFramework() || role.IsOf(body.Engine.Compilation))
+        if (conversion is not { Type: INamedTypeSymbol { IsAbstract: true } role, Operand.Type: { } type, OperatorMethod: null } || type.IsOfFramework() || body.Engine.Reads(role))
         {
             return;
         }
 
-        if (role.IsOfFramework() || (conversion.Parent is IArgumentOperation { Parameter: { } parameter } && !parameter.IsOf(body.Engine.Compilation)))
+        if (role.IsOfFramework() || (conversion.Parent is IArgumentOperation { Parameter: { } parameter } && !body.Engine.Reads(parameter)))
         {
             IEnumerable<ISymbol> members = role.TypeKind == TypeKind.Interface ? role.AllInterfaces.Prepend(role).SelectMany(level => level.GetMembers()) : role.GetMembers();
             foreach (IMethodSymbol method in members.OfType<IMethodSymbol>().Where(method => method is { IsStatic: false, Name: not "GetHashCode" } && method.CanBeOverridden()))

@@ -40,20 +40,10 @@ internal sealed class Inquiry
         return _tried is not null || _depth == 0 ? none : _engine.Remember(subject, () => new Inquiry(this, _depth - 1).Run(answer), _depth);
     }
 
-    /// <summary>For an answer that depends on more than its subject, and so is not kept.</summary>
-    public T AskOnce<T>(T none, Func<Inquiry, T> answer)
-    {
-        var inner = new Inquiry(this, _depth - 1);
-        T found = _depth == 0 ? none : inner.Run(answer);
-        _recurs |= inner._recurs;
-        return found;
-    }
-
-    /// <summary>A handler that goes further than the most levels is said to be too large.</summary>
     private Trial<T> Try<T>((Callee, Type) question, Func<Inquiry, T> answer)
         where T : class
     {
-        if (_level >= CheckOptions.Defaults.MaxDepth || IsTrying(question))
+        if (IsTrying(question))
         {
             return new(null);
         }

@@ -25,7 +25,7 @@ internal static class MadeTypes
         || all.OfLibraries.Any(premise.IsMetBy) || !made.OfType<ITypeSymbol>().Any(premise.IsRival);
 
     private static bool CanExist(INamedTypeSymbol type, INamedTypeSymbol machine, DeterminismEngine engine) =>
-        type.TypeKind != TypeKind.Class || !type.IsOf(engine.Compilation) || engine.States.IsData(type)
+        type.TypeKind != TypeKind.Class || !engine.Reads(type) || engine.States.IsData(type)
         || engine.Remember(machine, () => Find(machine, engine)).Types?.Contains(type.OriginalDefinition) != false;
 
     /// <summary>A constructor runs that of its base class, so those are among them.</summary>
@@ -39,7 +39,7 @@ internal static class MadeTypes
         ];
         ISymbol[] members = [.. reached.SelectMany(one => one.Visits).Select(pair => pair.Visit.Callee.Member)];
         IEnumerable<ISymbol> made = members.Where(member => member is IMethodSymbol { MethodKind: MethodKind.Constructor }).Select(constructor => constructor.ContainingType);
-        return new(reached.Any(one => one.Cut is not null) ? null : new(made, SymbolEqualityComparer.Default), Array.FindAll(members, member => !member.IsOf(engine.Compilation)));
+        return new(reached.Any(one => one.Cut is not null) ? null : new(made, SymbolEqualityComparer.Default), Array.FindAll(members, member => !engine.Reads(member)));
     }
 
     /// <param name="Types">Null where that is too much to look at.</param>

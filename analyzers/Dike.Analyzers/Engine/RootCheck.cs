@@ -35,10 +35,12 @@ internal sealed class RootCheck
         _converted = root is IMethodSymbol { IsStatic: true, Parameters.IsEmpty: false } method && engine.Types.ConvertingMethods.Contains(root, SymbolEqualityComparer.Default) ? method.Parameters[0] : null;
         Reached = new Exploration(
             engine, heir is null ? Callee.Of(root) : Callee.Closed(root) with { Self = heir },
-            options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && MadeTypes.Allow(link, Maker, engine));
+            options, link => !link.IsJudged && !options.Assumes(link.Target.Member) && !IsJudgedElsewhere(link.Target.Member) && !IsOfAnotherMachine(link) && MadeTypes.Allow(link, Maker, engine));
     }
 
     public Exploration Reached { get; }
+
+    public Compilation Project => _engine.Compilation;
 
     private INamedTypeSymbol Maker => _root.IsOf(_engine.Compilation) ? _root.ContainingType : _machine;
 
@@ -46,7 +48,9 @@ internal sealed class RootCheck
     public (string Option, int Limit)? Cut => Reached.Cut ?? _search.Cut;
 
     /// <param name="isUndoCostly">Asked only of a command that rejects after a change.</param>
-    public IEnumerable<Finding> Findings(Lazy<bool> isUndoCostly)
+    public IEnumerable<Finding> Findings(Lazy<bool> isUndoCostly) => AllFindings(isUndoCostly).Where(finding => !IsReportedAtHome(finding));
+
+    private IEnumerable<Finding> AllFindings(Lazy<bool> isUndoCostly)
     {
         ReachedEffect[] effects = _root is IMethodSymbol { MethodKind: not MethodKind.Constructor } ? [.. _search.Of(Reached.Visits[0].Visit, _converted)] : [];
         IEnumerable<Finding> late = _engine.Types.IsCommand(_root) ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value) : [];
@@ -65,6 +69,21 @@ internal sealed class RootCheck
         Fault.CommandCall or Fault.DiscardedReply => _engine.Types.IsHandler(_root),
         _ => true,
     };
+
+    /// <summary>What a machine inherits from another project has had its diagnostics there, where they may have been suppressed: unless it leads back here or to an override, or takes the heir's type arguments or state.</summary>
+    private bool IsReportedAtHome(Finding finding)
+    {
+        ISymbol[] way = [_root, .. finding.Steps.Select(step => step.Member).OfType<ISymbol>()];
+        return _engine.Projects.All.Count > 1 && finding.Fault != Fault.SnapshotWrite
+            && Enumerable.Reverse(way).TakeWhile(member => !member.IsOf(Project)).LastOrDefault(IsInherited) is { } inherited
+            && !way.Any(member => member is { IsOverride: true, ContainingType: var level } && Implementations.IsBelow(level, inherited.ContainingType))
+            && (!inherited.ContainingType.IsGenericType
+                || new RootCheck(_engine, inherited, _options).AllFindings(new(() => false)).Any(own => own.Fault == finding.Fault && own.Steps.LastOrDefault()?.Site == finding.Steps.LastOrDefault()?.Site));
+
+        bool IsInherited(ISymbol member) =>
+            member is { IsStatic: false, ContainingType: { IsAbstract: true } level } && _engine.Reads(member) && _engine.Types.IsPartOfMachine(level) && _engine.Types.IsRoot(member)
+            && (member.IsSame(_root) || member is IMethodSymbol { MethodKind: MethodKind.Constructor });
+    }
 
     private static bool IsPaged(Finding order) => order.Steps.Any(step => IsSkippedIn(step.Site));
 
@@ -126,6 +145,10 @@ internal sealed class RootCheck
     /// <summary>Whether it is a type parameter of a base class, for which this machine gives what can change.</summary>
     private bool CanChangeHere(ITypeSymbol? type) => type is ITypeParameterSymbol && MachineLevels.GenericOf(_machine).Any(level =>
         level.OriginalDefinition.TypeParameters.Zip(level.TypeArguments, (open, given) => open.IsSame(type) && Mutability.CanChange(given)).Contains(true));
+
+    /// <summary>Whatever object of its base class a machine's code asks, that is no machine of another class.</summary>
+    private bool IsOfAnotherMachine(Link link) =>
+        link.Rivals.Length > 1 && link.Target.Member.ContainingType is var owner && !owner.IsSame(_machine) && _engine.Types.IsMachine(owner) && _engine.Types.IsMachine(_machine);
 
     /// <summary>Handlers and the initialization of a machine are roots themselves; a second report through a caller would only repeat the first. Queries are held to less than their callers.</summary>
     /// <remarks>A constructor of another project is no root here, and may run overrides.</remarks>

@@ -86,7 +86,7 @@ internal sealed class SummaryBuilder
     /// <summary>The argument of a wrapper around <c>Then</c>.</summary>
     private bool IsOnlyUsedInReply(IOperation? argument) =>
         argument is IArgumentOperation { Parameter: { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.Ordinary } wrapper } parameter }
-        && wrapper.IsOf(_engine.Compilation)
+        && _engine.Reads(wrapper)
         && !wrapper.CanBeOverridden()
         && _engine.BodyOf(wrapper).SelectMany(body => body.Descendants()).Where(use => use.Symbol().IsSame(parameter.OriginalDefinition)).Select(_engine.Types.IsInReply).DefaultIfEmpty().All(isInReply => isInReply);
 

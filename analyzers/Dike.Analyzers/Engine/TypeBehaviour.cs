@@ -76,7 +76,7 @@ internal sealed class TypeBehaviour(DeterminismEngine engine, Callee callee)
         }
         else if (isSynthesized || isComposed)
         {
-            IMethodSymbol? printer = use.Behaviour == Behaviour.Format ? type.Methods("PrintMembers").FirstOrDefault(one => !one.IsImplicitlyDeclared && one.IsOf(engine.Compilation)) : null;
+            IMethodSymbol? printer = use.Behaviour == Behaviour.Format ? type.Methods("PrintMembers").FirstOrDefault(one => !one.IsImplicitlyDeclared && engine.Reads(one)) : null;
             AddCall(printer, type, use);
             AddParts(use with { Format = "", HasCulture = false }, isComposed ? type.Parts() : printer is null ? MembersOf(type, use) : []);
         }

@@ -9,17 +9,17 @@ internal static class UnseenCallers
     /// <summary>A method of a base class from another assembly may run whatever heirs override for it, unless its facts say which of those it does.</summary>
     public static void AddOverrides(IMethodSymbol method, ITypeSymbol? receiver, SyntaxNode site, BodyCollector body)
     {
-        if (receiver is not INamedTypeSymbol { TypeKind: TypeKind.Class } || receiver.IsOfFramework() || method.IsOf(body.Engine.Compilation) || method.IsAbstract || method.MethodKind == MethodKind.Constructor
+        if (receiver is not INamedTypeSymbol { TypeKind: TypeKind.Class } || receiver.IsOfFramework() || body.Engine.Reads(method) || method.IsAbstract || method.MethodKind == MethodKind.Constructor
             || method.ContainingType.SpecialType == SpecialType.System_Object || method.AssociatedSymbol?.IsStored() == true || (method.MethodKind == MethodKind.PropertyGet && method.IsOfFramework())
-            || (HeirCalls.AreAllSeenFrom(method) && body.Engine.Libraries.HasFactsOf(method)))
+            || (HeirCalls.AreAllSeenFrom(method) && body.Engine.Libraries.IsKnown(method)))
         {
             return;
         }
 
         IEnumerable<IMethodSymbol> hooks =
             from heir in body.Engine.Implementations.HeirsOf(receiver)
-            from own in heir.Levels().Where(level => level.IsOf(body.Engine.Compilation)).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>()
-            where own is { IsImplicitlyDeclared: false, OverriddenMethod: { } hook } && !hook.IsOf(body.Engine.Compilation) && IsHook(hook)
+            from own in heir.Levels().Where(level => body.Engine.Reads(level)).SelectMany(level => level.GetMembers()).OfType<IMethodSymbol>()
+            where own is { IsImplicitlyDeclared: false, OverriddenMethod: { } hook } && !body.Engine.Reads(hook) && IsHook(hook)
             select own.OverriddenMethod!;
         foreach (IMethodSymbol hook in hooks.Distinct<IMethodSymbol>(SymbolEqualityComparer.Default))
         {
@@ -30,12 +30,12 @@ internal static class UnseenCallers
     /// <summary>A generic member of a library may ask of a type of the project whatever its constraints promise.</summary>
     public static void AddConstraints(IMethodSymbol method, SyntaxNode site, BodyCollector body)
     {
-        if (method.IsOfFramework() || method.IsOf(body.Engine.Compilation))
+        if (method.IsOfFramework() || body.Engine.Reads(method))
         {
             return;
         }
 
-        foreach ((ITypeParameterSymbol parameter, ITypeSymbol argument) in method.TypeArguments().Where(pair => pair.Argument.IsOf(body.Engine.Compilation)))
+        foreach ((ITypeParameterSymbol parameter, ITypeSymbol argument) in method.TypeArguments().Where(pair => body.Engine.Reads(pair.Argument)))
         {
             if (parameter.HasConstructorConstraint && (argument as INamedTypeSymbol)?.InstanceConstructors.FirstOrDefault(one => one.Parameters.IsEmpty) is { } constructor)
             {

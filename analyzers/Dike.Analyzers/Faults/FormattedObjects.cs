@@ -12,7 +12,7 @@ internal static class FormattedObjects
 {
     /// <summary>The values of a call that end so, each with its place among all that it gives as objects.</summary>
     public static IEnumerable<(IOperation Value, int Place)> In(IMethodSymbol method, IOperation call, BodyCollector body) =>
-        !method.IsOf(body.Engine.Compilation) || !method.Parameters.Any(parameter => TakesObjects(parameter.Type)) ? [] : call.Arguments()
+        !body.Engine.Reads(method) || !method.Parameters.Any(parameter => TakesObjects(parameter.Type)) ? [] : call.Arguments()
             .Where(argument => argument.Parameter is { } parameter && TakesObjects(parameter.Type)).SelectMany(argument => Formatting.ValuesOf(argument).Select(value => (argument.Parameter, Value: value)))
             .Select((given, place) => (given.Parameter, given.Value, Place: place))
             .Where(given => given.Value is IConversionOperation { Operand.Type.IsValueType: true } && IsFormatted(given.Parameter!, body.Engine, body.Aliases.Calls.Inquiry))
@@ -42,7 +42,7 @@ internal static class FormattedObjects
         IInvocationOperation { TargetMethod: var method } call when method.IsOfFramework() =>
             call.Parent is not IInterpolatedStringAppendOperation && !Formatting.HasCulture(call) && !Formatting.FormatOf(call).Contains(':')
             && engine.Catalogue.Find(method)?.Condition == Catalogue.Condition.Formats,
-        IInvocationOperation call => call.TargetMethod.IsOf(engine.Compilation)
+        IInvocationOperation call => engine.Reads(call.TargetMethod)
             && call.Arguments.Any(given => given.Value.Unconverted() == use && TakesObjects(given.Parameter!.Type) && IsFormatted(given.Parameter, engine, inquiry)),
         _ => false,
     };

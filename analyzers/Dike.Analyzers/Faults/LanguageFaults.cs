@@ -58,7 +58,7 @@ internal static class LanguageFaults
     public static bool TryJudgeStatic(IMemberReferenceOperation reference, BodyCollector body)
     {
         ISymbol member = reference.Member;
-        if (member.IsFixed() || (member.IsOf(body.Engine.Compilation) && !member.IsStored()))
+        if (member.IsFixed() || (body.Engine.Reads(member) && !member.IsStored()))
         {
             return false;
         }

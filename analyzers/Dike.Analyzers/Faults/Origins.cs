@@ -24,7 +24,7 @@ internal sealed class Origins(DeterminismEngine engine, Func<IOperation, bool> h
     /// <param name="holdsOfDefault">Whether it holds of a member that nobody has set.</param>
     public bool AllHold(IOperation value, bool holdsOfDefault)
     {
-        if (value.Symbol()?.Definition() is not { } symbol || !symbol.IsOf(engine.Compilation) || (symbol is IParameterSymbol && !IsNeverChanged(value, engine)))
+        if (value.Symbol()?.Definition() is not { } symbol || !engine.Reads(symbol) || (symbol is IParameterSymbol && !IsNeverChanged(value, engine)))
         {
             return false;
         }

@@ -63,7 +63,7 @@ internal static class RowConditions
         Condition.Used => use.Parent is not IExpressionStatementOperation && !use.IsOverwritten(),
         Condition.Unsorted => !IsSortedOrCounted(use),
         Condition.Distinguishable => FrameworkCalls.KeyOf(member) is { SpecialType: SpecialType.None, TypeKind: not TypeKind.Enum } && ComparesOneMember(use),
-        Condition.ForeignException => use.Receiver()?.Unconverted().Type?.IsOf(body.Engine.Compilation) != true,
+        Condition.ForeignException => use.Receiver()?.Unconverted().Type is not { } thrown || !body.Engine.Reads(thrown),
         Condition.NotInvariant => !(use.Ancestors().TakeWhile(outer => outer is IBinaryOperation or IConditionalOperation).LastOrDefault() ?? use).Descendants().Any(part => part.Symbol()?.Name == "CultureInvariant"),
         Condition.Timeout => use.Given("TimeSpan") is { } timeout && timeout.Symbol()?.Name is not ("InfiniteMatchTimeout" or "InfiniteTimeSpan"),
         _ => false,

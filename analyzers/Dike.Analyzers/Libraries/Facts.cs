@@ -156,18 +156,18 @@ internal static class Facts
             from pair in reached.Visits
             from use in pair.Node.OpenUses.Where(use => !use.HasCulture)
             select Line(use.Behaviour, use.Type.Name, pair.Visit.Lead(new Finding(default, default, use.Format, [use.Step])));
-        IEnumerable<string> values = body.Target.Member is IMethodSymbol method && method.IsOf(engine.Compilation) ? OfValues(method, done, body.Edge.Target.Definition().IsSame(method), engine) : [];
+        IEnumerable<string> values = body.Target.Member is IMethodSymbol method && engine.Reads(method) && (body.Rivals.Length < 2 || body.Edge.Target.Definition().IsSame(method)) ? OfValues(method, done, engine) : [];
         string[] names = owner is null ? [] : [.. MemberUses.NamesIn(reached).Distinct()];
         return findings.Concat(effects).Concat(uses).Concat(calls.Select(call => Line(Calls, call.Receiver, call.Target.GetDocumentationCommentId()!)))
             .Concat(values).Concat(names.Length == 0 ? [] : [Line(Uses, "", string.Join(" ", names))]);
     }
 
-    /// <summary>As in one project, an order is followed only into the body that a call names.</summary>
-    private static IEnumerable<string> OfValues(IMethodSymbol method, ILookup<int, ReachedEffect> done, bool isNamed, DeterminismEngine engine)
+    /// <summary>As in one project, values and orders are followed only into the body that a call names, or the only one that it can run.</summary>
+    private static IEnumerable<string> OfValues(IMethodSymbol method, ILookup<int, ReachedEffect> done, DeterminismEngine engine)
     {
         IEnumerable<int> changed = done.Where(given => given.Any(reached => reached.Effect.Kind == EffectKind.Write)).Select(given => given.Key);
         return SharedResult.Of(method, engine).Select(result => Line(Gives, result.OrdinalAsText, result.Way, result.Exit))
-            .Concat((isNamed ? OrderFacts.Of(method, changed, engine) : []).Select(order => Line(Shows, order.Case, OrderFacts.Write(order.Shown), Wording.PathOf(order.Shown?.Steps ?? []))));
+            .Concat(OrderFacts.Of(method, changed, engine).Select(order => Line(Shows, order.Case, OrderFacts.Write(order.Shown), Wording.PathOf(order.Shown?.Steps ?? []))));
     }
 
     /// <summary>What a machine inherits has had its diagnostics in its own project, where they may have been suppressed.</summary>
@@ -178,7 +178,7 @@ internal static class Facts
     {
         Callee root = reached.Visits[0].Visit.Callee;
         IEnumerable<Finding> gaps = reached.Visits.Where(pair => pair.Node.Summary.IsIncomplete || reached.Cut is not null).Take(1)
-            .Select(pair => pair.Visit.Lead(GapIn(engine)));
+            .Select(pair => pair.Visit.Lead(new Finding(Fault.Unknown, Verdict.Info, Gap, [])));
         Exploration always = reached.Visits.Any(pair => pair.Node.Links.Any(IsChosen)) ? new(engine, root, CheckOptions.Defaults, link => !link.IsJudged && isFollowed(link) && !IsChosen(link)) : reached;
         IEnumerable<Finding> chosen =
             from pair in always.Visits
@@ -188,7 +188,7 @@ internal static class Facts
         return In(always).Concat(gaps).Concat(chosen).Select(finding => finding.Premise is not { Role: { } role } premise || (premise.IsLeftTo(root.Member) && !HasOwn(role)) ? finding : finding with { Premise = null });
 
         // Wherever else than from a parameter it gets an object of that type, that may be the one which is asked.
-        bool HasOwn(string role) => always.Visits.SelectMany(pair => pair.Visit.Callee.Member.IsOf(engine.Compilation) ? engine.BodyOf(pair.Visit.Callee.Member) : []).SelectMany(code => code.DescendantsAndSelf())
+        bool HasOwn(string role) => always.Visits.SelectMany(pair => engine.BodyOf(pair.Visit.Callee.Member)).SelectMany(code => code.DescendantsAndSelf())
             .Any(value => value.Type is { } type && Premise.NameOf(type) == role && !value.IsNull()
                 && value.Unconverted() is not IParameterReferenceOperation { Parameter.ContainingSymbol: not IMethodSymbol { MethodKind: MethodKind.AnonymousFunction } });
 
@@ -196,11 +196,6 @@ internal static class Facts
 
         IEnumerable<Finding> In(Exploration part) => part.Findings.Concat(new StaticChanges(engine, CheckOptions.Defaults, search).In(part));
     }
-
-    /// <summary>A warning where the project's own build would have seen the code.</summary>
-    private static Finding GapIn(DeterminismEngine engine) => engine is { Unreferenced: { Length: > 0 } unseen, Compilation.AssemblyName: var project }
-        ? new(Fault.Unknown, Verdict.Warning, $"it may call {string.Join(" or ", unseen)}, which {project} references and this build does not; to have it checked, set DikeFacts to true in {project}", [])
-        : new(Fault.Unknown, Verdict.Info, Gap, []);
 
     private static bool IsOfCaller(ReachedEffect reached) =>
         reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } }

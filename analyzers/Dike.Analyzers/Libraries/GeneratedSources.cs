@@ -13,37 +13,43 @@ internal static class GeneratedSources
 {
     private static readonly Guid EmbeddedSource = new("0E8A571B-6926-466E-B4AD-8AB04611F5FE");
 
-    /// <summary>None if the assembly has no such symbols, or they cannot be read: code that needs them is then said to be unknown.</summary>
+    /// <summary>Null if the assembly has no such symbols, or they cannot be read: code that needs them is then said to be unknown.</summary>
     /// <param name="assembly">Its path.</param>
     /// <param name="listed">The files of the project. They may be embedded too, and under other paths.</param>
-    public static List<(string Path, SourceText Text)> Of(string assembly, IEnumerable<string> listed)
+    public static List<(string Path, SourceText Text)>? Of(string assembly, IEnumerable<string> listed)
     {
         try
         {
             using PEReader? image = Open(assembly) is { } file ? new(file) : null;
             if (image is null || !image.TryOpenAssociatedPortablePdb(assembly, Open, out MetadataReaderProvider? symbols, out _))
             {
-                return [];
+                return null;
             }
 
             using (symbols)
             {
-                return [.. In(symbols!.GetMetadataReader(), [.. listed.Select(NameOf)])];
+                return [.. In(symbols!.GetMetadataReader(), listed.ToLookup(NameOf))];
             }
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or BadImageFormatException or InvalidDataException)
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or BadImageFormatException or InvalidDataException or OverflowException or ArgumentException)
         {
-            return [];
+            return null;
         }
     }
 
-    private static IEnumerable<(string, SourceText)> In(MetadataReader reader, HashSet<string> listed) =>
+    private static IEnumerable<(string, SourceText)> In(MetadataReader reader, ILookup<string, string> listed) =>
         from document in reader.Documents
         let path = reader.GetString(reader.GetDocument(document).Name)
-        where path.EndsWith(".cs", StringComparison.Ordinal) && !listed.Contains(NameOf(path))
+        where path.EndsWith(".cs", StringComparison.Ordinal) && (!listed.Contains(NameOf(path)) || IsOfAGenerator(path, listed[NameOf(path)]))
         from entry in reader.GetCustomDebugInformation(document).Select(reader.GetCustomDebugInformation)
         where reader.GetGuid(entry.Kind) == EmbeddedSource
         select (path, TextOf(reader.GetBlobBytes(entry.Value)));
+
+    /// <summary>For a file with the name of a listed one: the compiler names its folder after the class of the generator.</summary>
+    private static bool IsOfAGenerator(string path, IEnumerable<string> namesakes) =>
+        FolderOf(path) is var folder && folder.EndsWith("Generator", StringComparison.Ordinal) && !namesakes.Any(file => FolderOf(file) == folder);
+
+    private static string FolderOf(string path) => NameOf(path.Substring(0, Math.Max(0, path.Length - NameOf(path).Length - 1)));
 
     /// <summary>In front of the bytes stands their number if they are deflated, or else 0.</summary>
     private static SourceText TextOf(byte[] blob)

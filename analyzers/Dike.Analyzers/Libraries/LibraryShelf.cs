@@ -9,29 +9,24 @@ using Microsoft.CodeAnalysis;
 namespace Dike.Analyzers.Libraries;
 
 /// <summary>
-/// What is known of members of other assemblies, whose bodies the compiler does not show: their <see cref="Facts"/>, which they carry or their project's sources give, or else that the whole
+/// What is known of members outside the <see cref="Projects"/>: their <see cref="Facts"/>, or else that the whole
 /// library uses nothing suspect, or else nothing, which is then said.
 /// </summary>
-internal sealed class LibraryShelf(Compilation compilation, KnownTypes known, ProjectSources? sources)
+internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
 {
     private readonly ConcurrentDictionary<IAssemblySymbol, Lazy<Library>> _libraries = new(SymbolEqualityComparer.Default);
-    private readonly Lazy<bool> _hasAnyFacts = new(() => sources?.AreAny == true || compilation.SourceModule.ReferencedAssemblySymbols.Any(assembly =>
-        !assembly.Name.StartsWith("System.", StringComparison.Ordinal) && (compilation.GetMetadataReference(assembly) is CompilationReference || Facts.AreIn(assembly))));
+    private readonly Lazy<bool> _hasAnyFacts = new(() => compilation.SourceModule.ReferencedAssemblySymbols.Any(assembly => !Symbols.IsFramework(assembly) && Facts.AreIn(assembly)));
 
-    /// <summary>Whether any library has facts, or a source.</summary>
     public bool HasAnyFacts => _hasAnyFacts.Value;
 
-    public MemberSummary SummaryOf(ISymbol member, CancellationToken cancellation)
+    /// <summary>What could not be followed is a warning if its assembly has an alarm.</summary>
+    public static Finding Weighed(Finding gap, IEnumerable<(string Assembly, string Use)> alarms) =>
+        alarms.Select(alarm => gap with { Verdict = Verdict.Warning, Advice = $"some code of {alarm.Assembly} uses {alarm.Use}, and {gap.Advice}" }).FirstOrDefault() ?? gap;
+
+    public MemberSummary SummaryOf(ISymbol member)
     {
         Library library = LibraryOf(member);
         string? facts = library.Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault();
-
-        // The generator that writes facts does not see what others write. The sources have that, but may lack a reference which it had.
-        if ((facts is null || (facts.Contains(Facts.Gap) && library.Project.Value?.Unreferenced.Length == 0)) && InProject(library, member) is { } own)
-        {
-            facts = Facts.Write(library.Project.Value!.With(cancellation), own);
-        }
-
         MemberSummary summary = facts is null ? new() : Facts.Read(facts, member, compilation);
         if (facts is null && HeirCalls.AreMadeBy(member) && !member.IsAbstract && known.IsHandler(member))
         {
@@ -46,14 +41,14 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known, Pr
 
         for (int index = 0; facts is not null && index < summary.Findings.Count; index++)
         {
-            summary.Findings[index] = summary.Findings[index] is { Fault: Fault.Unknown } said ? Weighed(said) : summary.Findings[index];
+            summary.Findings[index] = summary.Findings[index] is { Fault: Fault.Unknown } said ? FromHere(said) : summary.Findings[index];
         }
 
         return summary;
 
         // A library is compiled against reference assemblies, so its facts may not know what is seen from here: an alarm, or that nothing can give one.
-        Finding Weighed(Finding said) =>
-            said.Advice == Facts.Gap ? library.Alarms.Value.Select(alarm => said with { Verdict = Verdict.Warning, Advice = $"some code of {alarm.Assembly} uses {alarm.Use}, and {Facts.Gap}" }).FirstOrDefault() ?? said
+        Finding FromHere(Finding said) =>
+            said.Advice == Facts.Gap ? Weighed(said, library.Alarms.Value)
             : library.IsOfUser && HiddenBy(member.ContainingAssembly).Any(hidden => IsAbout(said, hidden)) ? said with { Verdict = Verdict.Warning }
             : library.Alarms.Value.Where(alarm => IsAbout(said, alarm.Assembly)).Select(alarm => Raised(said, alarm)).FirstOrDefault() ?? said;
 
@@ -65,9 +60,8 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known, Pr
             unknown with { Verdict = Verdict.Warning, Advice = $"some code of {alarm.Assembly} uses {alarm.Use}; {ToCheck(facts is null ? member.ContainingAssembly.Name : alarm.Assembly)}; or {Vouch()}" };
     }
 
-    /// <summary>Whether its summary comes from what its code does.</summary>
-    public bool HasFactsOf(ISymbol member) =>
-        LibraryOf(member) is var library && (library.Facts.Contains(member.OriginalDefinition.GetDocumentationCommentId() ?? "") || InProject(library, member.OriginalDefinition) is not null);
+    /// <summary>Whether the rules know what its code does.</summary>
+    public bool IsKnown(ISymbol member) => LibraryOf(member).Facts.Contains(member.OriginalDefinition.GetDocumentationCommentId() ?? "") || WholeTypes.HasSources(member.ContainingAssembly, compilation);
 
     private Library LibraryOf(ISymbol member) => _libraries.GetOrAdd(member.ContainingAssembly, assembly => new(() => Open(assembly))).Value;
 
@@ -88,27 +82,11 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known, Pr
     private static bool IsMadeByCompiler(ISymbol member) =>
         member is IMethodSymbol method && (method is { IsImplicitlyDeclared: true, ContainingType.IsValueType: true } || SymbolNames.HasAttribute(method, "System.Runtime.CompilerServices.CompilerGeneratedAttribute"));
 
-    /// <summary>The member as the sources of its project have it.</summary>
-    private static ISymbol? InProject(Library library, ISymbol member) => library.Project.Value is not { Compilation: var project } ? null
-        : member.IsOf(project) ? member
-        : PartsIn(project, member.ContainingType).SelectMany(type => type.GetMembers(member.Name)).FirstOrDefault(candidate => candidate.GetDocumentationCommentId() == member.GetDocumentationCommentId());
-
-    /// <summary>No name leads to an extension block.</summary>
-    private static IEnumerable<INamedTypeSymbol> PartsIn(Compilation project, INamedTypeSymbol type) => type.IsExtension
-        ? PartsIn(project, type.ContainingType).SelectMany(outer => outer.GetTypeMembers()).Where(block => block.IsExtension)
-        : project.Assembly.GetTypeByMetadataName(SymbolNames.MetadataNameOf(type)) is { } same ? [same] : [];
-
     private Library Open(IAssemblySymbol assembly)
     {
         var screen = new LibraryScreen(compilation);
-        return new Library(new(() => ProjectOf(assembly)), Facts.Of(assembly), screen.IsOfUser(assembly), new(() => screen.DoubtAbout(assembly)), new(() => screen.AlarmsAbout(assembly)));
+        return new Library(Facts.Of(assembly), screen.IsOfUser(assembly), new(() => screen.DoubtAbout(assembly)), new(() => screen.AlarmsAbout(assembly)));
     }
 
-    /// <summary>In an editor a referenced project is a compilation already.</summary>
-    private DeterminismEngine? ProjectOf(IAssemblySymbol assembly) =>
-        compilation.GetMetadataReference(assembly) is CompilationReference { Compilation: { Language: LanguageNames.CSharp } source } && KnownTypes.TryCreate(source) is { } types
-            ? new DeterminismEngine(source, types)
-            : sources?.EngineOf(assembly);
-
-    private sealed record Library(Lazy<DeterminismEngine?> Project, ILookup<string, string> Facts, bool IsOfUser, Lazy<string?> Doubt, Lazy<List<(string Assembly, string Use)>> Alarms);
+    private sealed record Library(ILookup<string, string> Facts, bool IsOfUser, Lazy<string?> Doubt, Lazy<List<(string Assembly, string Use)>> Alarms);
 }

@@ -13,8 +13,8 @@ namespace Dike.Analyzers.Libraries;
 /// </summary>
 internal static class OrderFacts
 {
-    /// <summary>In the place of an ordinal: no argument depends on the item.</summary>
-    private const int None = -2;
+    /// <summary>With more, each mix of arguments that are the item's and of others would be too many cases.</summary>
+    private const int MostRoles = 6;
 
     /// <param name="method">Of the engine's project.</param>
     /// <param name="changed">The ordinals of the arguments that it changes.</param>
@@ -40,24 +40,20 @@ internal static class OrderFacts
             }
         }
 
-        // Not every mix of shared and other arguments is tried. A case counts if the order shows with that one argument as the item's, and also with all but the shared one.
-        IEnumerable<(string, ShownOrder?)> inLoops =
-            from shared in changed.Union(method.Parameters.Where(HandsOutNumbers).Select(parameter => parameter.Ordinal))
-            where InLoop(ordinal => ordinal == shared, skips: true) is not null
-            from skips in new[] { true, false }
-            where skips || InLoop(ordinal => ordinal == shared, skips) is not null
-            from item in RolesOf(method).Where(role => role != shared).Append(None)
-            let shown = InLoop(ordinal => ordinal != item, skips)
-            where shown is not null
-            select (Looping(shared, item, skips), shown);
-        foreach ((string, ShownOrder?) inLoop in inLoops)
+        // Few members show an order even if all arguments are the item's but one that they change.
+        int[] roles = [.. RolesOf(method)];
+        bool isSuspect = roles.Length <= MostRoles && changed.Union(method.Parameters.Where(HandsOutNumbers).Select(parameter => parameter.Ordinal)).Any(shared => InLoop([shared]) is not null);
+        foreach (int[] shared in Enumerable.Range(1, isSuspect ? (1 << roles.Length) - 1 : 0).Select(mix => roles.Where((_, place) => (mix & (1 << place)) != 0).ToArray()))
         {
-            yield return inLoop;
+            if (InLoop(shared) is { } shown)
+            {
+                yield return (Looping(shared), shown);
+            }
         }
 
-        OrderTrail Trail() => new(engine, new AliasFinder(engine, method), new OrderedTables([]));
+        OrderTrail Trail() => new(engine, new AliasFinder(engine, method), new OrderedTables());
 
-        ShownOrder? InLoop(Func<int, bool> isShared, bool skips) => new OrderedLoop(engine, Trail(), body, parameter => isShared(OrdinalOf(parameter))) { ReturnSkipsItem = skips }.Find();
+        ShownOrder? InLoop(int[] shared) => new OrderedLoop(engine, Trail(), body, parameter => shared.Contains(OrdinalOf(parameter))).Find();
     }
 
     /// <summary>All of it but its steps, as one cell.</summary>
@@ -76,19 +72,11 @@ internal static class OrderFacts
 
     /// <param name="helper">Of another assembly.</param>
     /// <param name="isShared">Whether a parameter, or with null the receiver, is the same for all items.</param>
-    /// <param name="skips">See <see cref="OrderedLoop.ReturnSkipsItem"/>.</param>
     /// <param name="engine">The engine.</param>
-    public static ShownOrder? InLoop(IMethodSymbol helper, Func<IParameterSymbol?, bool> isShared, Func<bool> skips, DeterminismEngine engine)
-    {
-        Dictionary<string, ShownOrder?> cases = CasesOf(helper, engine);
-        ILookup<bool, int> roles = (cases.Count == 0 ? [] : RolesOf(helper)).ToLookup(role => isShared(ParameterAt(helper, role)));
-        return ShownOrder.Worst(
-            from shared in roles[true]
-            from item in roles[false].Append(None)
-            select cases.TryGetValue(Looping(shared, item, skips()), out ShownOrder? shown) ? shown : null);
-    }
+    public static ShownOrder? InLoop(IMethodSymbol helper, Func<IParameterSymbol?, bool> isShared, DeterminismEngine engine) =>
+        CasesOf(helper, engine) is { Count: > 0 } cases && cases.TryGetValue(Looping(RolesOf(helper).Where(role => isShared(ParameterAt(helper, role)))), out ShownOrder? shown) ? shown : null;
 
-    private static Dictionary<string, ShownOrder?> CasesOf(IMethodSymbol helper, DeterminismEngine engine) => helper.IsOf(engine.Compilation) || helper.IsOfFramework() || engine.Catalogue.Find(helper) is not null ? []
+    private static Dictionary<string, ShownOrder?> CasesOf(IMethodSymbol helper, DeterminismEngine engine) => engine.Reads(helper) || helper.IsOfFramework() || engine.Catalogue.Find(helper) is not null ? []
         : engine.NodeOf(Callee.Of(helper)).Summary.Orders;
 
     private static bool HandsOutNumbers(IParameterSymbol parameter) => parameter.Type.Is(KnownNames.CommandContext) || parameter.Type.Is(KnownNames.DeterministicRandom);
@@ -104,7 +92,7 @@ internal static class OrderFacts
 
     private static string CallingBack(IParameterSymbol items) => Given(items) + " each";
 
-    private static string Looping(int shared, int item, bool skips) => $"{Text(shared)} {Text(item)} {skips}";
+    private static string Looping(IEnumerable<int> shared) => "shared " + string.Join(" ", shared.Select(Text));
 
     private static string Text(int ordinal) => ordinal.ToString(CultureInfo.InvariantCulture);
 }

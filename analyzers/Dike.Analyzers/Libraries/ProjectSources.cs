@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -8,59 +8,128 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Dike.Analyzers.Libraries;
 
 /// <summary>
-/// The projects that a build references, as an editor has them. <c>Dike.targets</c> has each project list its files and what its compiler was told, and gives lists and files to those that may have machines,
-/// as additional files. So a project of helpers pays nothing, and only the bodies that a handler reaches are bound once more.
+/// Joins a compilation with the projects that it references and that have Dike. An editor has those as compilations. In a build <c>Dike.targets</c> has each project list its files and what its compiler was told,
+/// and gives lists and files to those that may have machines, as additional files: of them the projects are made anew, and a copy of the compilation references those in the place of their assemblies.
+/// So a project of helpers pays nothing, and only the bodies that a handler reaches are bound once more.
 /// </summary>
-/// <param name="root">The compilation that was given the files.</param>
-/// <param name="files">All its additional files.</param>
-internal sealed class ProjectSources(Compilation root, ImmutableArray<AdditionalText> files)
+internal sealed class ProjectSources
 {
     /// <summary>Behind the name of the assembly. A line is the path of a file, or a setting: <c>#name value</c>. References are given as <c>name=aliases</c>, with bars between them.</summary>
     public const string ListSuffix = ".DikeSources.txt";
 
-    private readonly ILookup<string, AdditionalText> _lists = files.Where(file => file.Path.EndsWith(ListSuffix, StringComparison.Ordinal)).ToLookup(file => Path.GetFileName(file.Path));
-    private readonly ConcurrentDictionary<string, Lazy<DeterminismEngine?>> _engines = new();
+    /// <summary>The alias of what only another project references: the copy needs its symbols, and must not see its names.</summary>
+    private const string Hidden = "DikeHidden";
 
-    public bool AreAny => _lists.Count > 0;
+    private static readonly Finding Gap = new(Fault.Unknown, Verdict.Info, Facts.Gap, []);
 
-    /// <summary>One for each project, through whichever others it is reached; null for an assembly without a list.</summary>
-    public DeterminismEngine? EngineOf(IAssemblySymbol assembly) => _engines.GetOrAdd(assembly.Name, _ => new(() => Open(assembly))).Value;
+    private readonly Compilation _root;
+    private readonly ILookup<string, AdditionalText> _files;
+    private readonly ILookup<string, AdditionalText> _lists;
+    private readonly Dictionary<string, MetadataReference> _given = [];
+    private readonly Dictionary<string, MetadataReference> _joined = [];
+    private readonly List<(Compilation Project, Finding Gap)> _made = [];
+    private readonly string[] _framework;
 
-    private DeterminismEngine? Open(IAssemblySymbol assembly)
+    private ProjectSources(Compilation root, ImmutableArray<AdditionalText> files)
     {
-        if (_lists[assembly.Name + ListSuffix].FirstOrDefault()?.GetText() is not { } list)
+        (_root, _files) = (root, files.ToLookup(file => file.Path));
+        _lists = files.Where(IsList).ToLookup(file => Path.GetFileName(file.Path));
+        ReferencesOf(root).ToList().ForEach(given => _given[given.Name] = given.Reference);
+        _framework = [.. root.SourceModule.ReferencedAssemblySymbols.Where(Symbols.IsFramework).Select(assembly => assembly.Name).Where(_given.ContainsKey)];
+    }
+
+    /// <param name="root">The compilation that was given the files.</param>
+    /// <param name="files">All its additional files.</param>
+    public static Projects Join(Compilation root, ImmutableArray<AdditionalText> files)
+    {
+        Compilation[] open = [.. root.References.Select(SourceOf).OfType<Compilation>().Distinct()];
+        return !files.Any(IsList) && open.All(project => Shares(root, project)) ? new(root, open.Select(project => (project, Gap)), isCopy: false) : new ProjectSources(root, files).Copy();
+    }
+
+    private static bool IsList(AdditionalText file) => file.Path.EndsWith(ListSuffix, StringComparison.Ordinal);
+
+    private static CSharpCompilation? SourceOf(MetadataReference reference) =>
+        reference is CompilationReference { Compilation: CSharpCompilation source } && !Symbols.IsFramework(source.Assembly) && source.GetTypeByMetadataName(KnownNames.StateMachineAttribute) is not null ? source : null;
+
+    /// <summary>The compiler wraps the symbols of a project that sees other assemblies than the one that references it.</summary>
+    private static bool Shares(Compilation whole, Compilation project) => whole.SourceModule.ReferencedAssemblySymbols.Any(project.Assembly.IsSame);
+
+    private static IEnumerable<(string Name, MetadataReference Reference)> ReferencesOf(Compilation project) =>
+        from reference in project.References
+        let assembly = project.GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol
+        where assembly is not null
+        select (assembly.Name, reference);
+
+    private static string[] WordsOf(string text) => text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+
+    private Projects Copy()
+    {
+        (string Name, MetadataReference Reference)[] own = [.. ReferencesOf(_root)];
+        MetadataReference[] joined = [.. own.Select(given => Joined(given.Name).WithAliases(given.Reference.Properties.Aliases))];
+        IEnumerable<MetadataReference> hidden = _joined.Keys.Except(own.Select(given => given.Name)).Select(name => _joined[name].WithAliases([Hidden]));
+        Compilation whole = DeterminismEngine.WithoutNulls(_root).WithReferences([.. joined, .. hidden]);
+        return _made.Count == 0 ? new(_root) : new(whole, _made.Where(made => Shares(whole, made.Project)), isCopy: true);
+    }
+
+    /// <summary>Each assembly is there once for all projects, and each project is made before those that reference it.</summary>
+    private MetadataReference Joined(string name)
+    {
+        if (!_joined.ContainsKey(name))
+        {
+            MetadataReference given = _joined[name] = _given[name];
+            if ((SourceOf(given) is { } source ? OfEditor(source) : OfList(name, given)) is var (project, gap))
+            {
+                _made.Add((project, gap));
+                _joined[name] = project.ToMetadataReference();
+            }
+        }
+
+        return _joined[name];
+    }
+
+    /// <summary>Whatever .NET a project was built for, it runs on this one.</summary>
+    private IEnumerable<MetadataReference> Joined(IEnumerable<(string Name, string[] Aliases)> wanted) =>
+        [.. wanted.Where(one => _given.ContainsKey(one.Name) && !_framework.Contains(one.Name)).Select(one => Joined(one.Name).WithAliases(one.Aliases)), .. _framework.Select(name => Joined(name).WithAliases([]))];
+
+    private (Compilation, Finding)? OfEditor(Compilation source)
+    {
+        (string Name, MetadataReference Reference)[] own = [.. ReferencesOf(source).Where(given => !Symbols.IsFramework((IAssemblySymbol)source.GetAssemblyOrModuleSymbol(given.Reference)!))];
+        own.Where(given => !_given.ContainsKey(given.Name)).ToList().ForEach(given => _given[given.Name] = given.Reference);
+        return (DeterminismEngine.WithoutNulls(source).WithReferences(Joined(own.Select(given => (given.Name, given.Reference.Properties.Aliases.ToArray())))), Gap);
+    }
+
+    /// <summary>Null without a list; and for a project that uses an assembly which this build has not got, if its facts know of that.</summary>
+    private (Compilation, Finding)? OfList(string name, MetadataReference given)
+    {
+        if (_framework.Contains(name) || _lists[name + ListSuffix].FirstOrDefault()?.GetText() is not { } list || _root.GetAssemblyOrModuleSymbol(given) is not IAssemblySymbol assembly)
         {
             return null;
         }
 
         string[] lines = [.. list.Lines.Select(line => line.ToString())];
-        ILookup<string, string> aliases = Setting("references").Split('|').Select(entry => entry.Split('=')).ToLookup(parts => parts[0], parts => parts.ElementAtOrDefault(1) ?? "");
-        ILookup<string, MetadataReference> references = root.References.ToLookup(reference => root.GetAssemblyOrModuleSymbol(reference)?.Name ?? "");
+        (string Name, string[] Aliases)[] references = [.. Setting("references").Split('|').Select(entry => entry.Split('=')).Select(parts => (parts[0], WordsOf(parts.ElementAtOrDefault(1) ?? "")))];
+        string[] unseen = [.. assembly.Modules.SelectMany(module => module.ReferencedAssemblies).Select(used => used.Name).Except(references.Select(one => one.Name).Where(_given.ContainsKey)).Except(_framework)];
+        if (unseen.Length > 0 && WordsOf(Setting("symbols")).Contains(FactsGenerator.Always))
+        {
+            return null;
+        }
 
-        // What is known of the projects behind this one depends on which of them have a list here, not on which had one there.
         var parsing = new CSharpParseOptions(
-            LanguageVersionFacts.TryParse(Setting("language"), out LanguageVersion version) ? version : LanguageVersion.Default,
-            DocumentationMode.None,
-            preprocessorSymbols: [.. WordsOf(Setting("symbols")).Where(symbol => !IsOfSources(symbol)), .. root.DefinedSymbols().Where(IsOfSources)]);
-        ILookup<string, AdditionalText> byPath = files.ToLookup(file => file.Path);
-        IEnumerable<SyntaxTree?> written = lines.SelectMany(path => byPath[path].Take(1)).AsParallel().AsOrdered().Select(file => file.GetText() is { } text ? CSharpSyntaxTree.ParseText(text, parsing, file.Path) : null);
-        var project = CSharpCompilation.Create(
-            assembly.Name,
-            written.OfType<SyntaxTree>().Concat(GeneratedSources.Of(Setting("assembly"), lines).Select(file => CSharpSyntaxTree.ParseText(file.Text, parsing, file.Path))),
-            aliases.SelectMany(listed => references[listed.Key].Select(reference => reference.WithAliases(WordsOf(listed.First())))),
-            new CSharpCompilationOptions(
-                OutputKind.DynamicallyLinkedLibrary,
-                checkOverflow: Setting("checked").Equals("true", StringComparison.OrdinalIgnoreCase),
-                allowUnsafe: true,
-                cryptoPublicKey: assembly.Identity.PublicKey,
-                assemblyIdentityComparer: root.Options.AssemblyIdentityComparer));
-        string[] unseen = [.. assembly.Modules.SelectMany(module => module.ReferencedAssemblies).Select(used => used.Name).Where(name => !references.Contains(name) || !aliases.Contains(name))];
-        return KnownTypes.TryCreate(project) is { } types ? new DeterminismEngine(project, types, this) { Unreferenced = unseen } : null;
+            LanguageVersionFacts.TryParse(Setting("language"), out LanguageVersion version) ? version : LanguageVersion.Default, DocumentationMode.None, preprocessorSymbols: WordsOf(Setting("symbols")));
+        IEnumerable<SyntaxTree?> written = lines.SelectMany(path => _files[path].Take(1)).AsParallel().AsOrdered().Select(file => file.GetText() is { } text ? CSharpSyntaxTree.ParseText(text, parsing, file.Path) : null);
+        var generated = GeneratedSources.Of(Setting("assembly"), lines);
+        var options = new CSharpCompilationOptions(
+            OutputKind.DynamicallyLinkedLibrary,
+            checkOverflow: Setting("checked").Equals("true", StringComparison.OrdinalIgnoreCase),
+            allowUnsafe: true,
+            cryptoPublicKey: assembly.Identity.PublicKey,
+            assemblyIdentityComparer: _root.Options.AssemblyIdentityComparer);
+        return (
+            CSharpCompilation.Create(name, written.OfType<SyntaxTree>().Concat(generated?.Select(file => CSharpSyntaxTree.ParseText(file.Text, parsing, file.Path)) ?? []), Joined(references), options),
+            unseen.Length > 0 ? new(Fault.Unknown, Verdict.Warning, $"it may call {string.Join(" or ", unseen)}, which {name} references and this build does not; to have it checked, set DikeFacts to true in {name}", [])
+            : generated is null ? LibraryShelf.Weighed(Gap, new LibraryScreen(_root).AlarmsAbout(assembly))
+            : Gap);
 
-        string Setting(string name) => lines.Select(line => line.Split([' '], 2)).FirstOrDefault(parts => parts[0] == "#" + name)?.ElementAtOrDefault(1) ?? "";
-
-        static string[] WordsOf(string text) => text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
-
-        static bool IsOfSources(string symbol) => symbol.StartsWith(WholeTypes.SourcesOf, StringComparison.Ordinal);
+        string Setting(string setting) => lines.Select(line => line.Split([' '], 2)).FirstOrDefault(parts => parts[0] == "#" + setting)?.ElementAtOrDefault(1) ?? "";
     }
 }

@@ -9,8 +9,8 @@ namespace Dike.Analyzers.Order;
 /// <summary>Finds the values of one body that come in no order: hash collections, and what helpers make of them and return. <see cref="OrderTrail"/> says whether it matters.</summary>
 /// <param name="engine">The engine.</param>
 /// <param name="aliases">Those of the body.</param>
-/// <param name="ordered">Its parameters that one caller gives an <c>OrderedDictionary</c>.</param>
-internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases, params IParameterSymbol[] ordered)
+/// <param name="ordered">A parameter of it that a caller gives an <c>OrderedDictionary</c>.</param>
+internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases, IParameterSymbol? ordered = null)
 {
     private readonly OrderedTables _tables = new(ordered);
 
@@ -75,9 +75,8 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
     }
 
     private IEnumerable<Unordered> OfResult(IOperation value, ISymbol helper) =>
-        from returned in _tables.GivenBy(value) is { Length: > 0 } given
-            ? aliases.Calls.Inquiry.AskOnce([], inner => ReturnedBy(helper, given, inner))
-            : aliases.Calls.Inquiry.Ask(helper, [], inner => ReturnedBy(helper, [], inner))
+        from table in _tables.GivenBy(value).DefaultIfEmpty()
+        from returned in aliases.Calls.Inquiry.Ask(table ?? helper, [], inner => ReturnedBy(helper, table, inner))
         from collection in returned.Collection is not { } inner ? [null]
             : (helper.Name == "GetEnumerator" ? aliases.Of(value).Select(owner => owner.Then(inner)) : aliases.Calls.AtCall(value, [inner]).Cast<Alias?>()).Where(alias => alias is { IsItself: true })
         let shown = Followed(value, returned.Output)
@@ -88,21 +87,21 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
         new OrderTrail(engine, aliases, new OrderedTables(ordered)).Leaving(new ShownOrder([], IsSearch: false, IsInResult: true) { Output = output }, value);
 
     /// <summary>The method that gives the items: the enumerator of a collection of the project's own, or what has returned them.</summary>
-    private IMethodSymbol? MakerOf(IOperation value) => value.Type!.IsOf(engine.Compilation) && !SequenceTypes.WrapsAList(value.Type)
+    private IMethodSymbol? MakerOf(IOperation value) => engine.Reads(value.Type!) && !SequenceTypes.WrapsAList(value.Type)
         ? value.Parent is IConversionOperation or ISpreadOperation ? value.Type!.Parameterless("GetEnumerator") : null
         : aliases.Calls.RunBy(value) is { } method && !method.IsOfFramework()
             && (SequenceTypes.IsCollection(value.Type) || SequenceTypes.WrapsAList(value.Type) || _tables.GivenBy(value).Length > 0
                 || method.Parameters.Append(method.ContainingType.ExtensionParameter).Any(list => SequenceTypes.KeepsOrderOfArrival(list?.Type))) ? method : null;
 
-    private Unordered[] ReturnedBy(ISymbol helper, IParameterSymbol[] given, Inquiry inquiry)
+    private Unordered[] ReturnedBy(ISymbol helper, IParameterSymbol? table, Inquiry inquiry)
     {
-        if (!helper.IsOf(engine.Compilation))
+        if (!engine.Reads(helper))
         {
             MemberSummary facts = engine.NodeOf(Callee.Of(helper)).Summary;
             return [.. facts.Effects.Select(one => new Unordered(one.Finding!, one.Target)).Concat(facts.Findings.Select(one => new Unordered(one, null))).Where(one => one.Finding.IsInResult)];
         }
 
-        var inner = new OrderFinder(engine, new AliasFinder(engine, helper, inquiry), given);
+        var inner = new OrderFinder(engine, new AliasFinder(engine, helper, inquiry), table);
         return [.. engine.BodyOf(helper).SelectMany(body => body.Descendants()).SelectMany(inner.Find).Where(one => one.Finding.IsInResult).GroupBy(one => (one.Collection, one.Output?.Name)).Select(same => same.First()).Take(8)];
     }
 

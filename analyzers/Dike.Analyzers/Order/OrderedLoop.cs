@@ -21,7 +21,7 @@ namespace Dike.Analyzers.Order;
 internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IOperation scope, Func<IParameterSymbol?, bool>? isShared = null)
 {
     /// <summary>Whether the next item is sure to have its turn after a <c>return</c>. To check a shared amount and give up altogether is the same in any order; to leave out an item is not.</summary>
-    public bool ReturnSkipsItem { get; init; }
+    private bool ReturnSkipsItem { get; init; }
 
     /// <summary>Whether there is a way in sight to leave items without their turn.</summary>
     public bool MayEndEarly => Inside.Any(MayGiveUp);
@@ -72,7 +72,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     public bool ShowsOrderIn(ILoopOperation other) => new OrderedLoop(engine, trail, other).Find() is not null;
 
     private static ShownOrder? InHelper(DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper, Func<IParameterSymbol?, bool> isShared, Func<bool> skips) =>
-        !helper.IsOf(engine.Compilation) ? OrderFacts.InLoop((IMethodSymbol)helper.Definition(), isShared, skips, engine)
+        !engine.Reads(helper) ? OrderFacts.InLoop((IMethodSymbol)helper.Definition(), isShared, engine)
         : engine.Catalogue.Find(helper) is null && trail.Enters(helper.Definition()) && engine.BodyOf(helper).LastOrDefault() is { } body ? new OrderedLoop(engine, trail, body, isShared) { ReturnSkipsItem = skips() }.Find()
         : null;
 
@@ -111,7 +111,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     };
 
     /// <summary><c>long Next => ++last</c>. Other getters of the project are not entered: they are many, and only so many helpers are followed.</summary>
-    private bool IsCounting(IMethodSymbol getter) => !getter.IsOf(engine.Compilation) ? !getter.IsOfFramework()
+    private bool IsCounting(IMethodSymbol getter) => !engine.Reads(getter) ? !getter.IsOfFramework()
         : engine.BodyOf(getter).Any(body => body.Descendants().Any(step => step is IIncrementOrDecrementOperation { Target: IMemberReferenceOperation, Parent: IReturnOperation }));
 
     private ShownOrder? OfCall(IInvocationOperation call, IMethodSymbol method)
@@ -158,7 +158,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     {
         IReturnOperation => IsOwnExit(step),
         IBranchOperation jump => jump.Target.IsSame((scope as ILoopOperation)?.ExitLabel),
-        IInvocationOperation { TargetMethod: var helper } => helper.IsOf(engine.Compilation) && engine.BodyOf(helper).Any(body => body.Descendants().Any(part => part is IThrowOperation)),
+        IInvocationOperation { TargetMethod: var helper } => engine.Reads(helper) && engine.BodyOf(helper).Any(body => body.Descendants().Any(part => part is IThrowOperation)),
         _ => step is IThrowOperation,
     };
 

@@ -8,10 +8,10 @@ namespace Dike.Analyzers.Order;
 /// Knows an <c>OrderedDictionary</c> also in the helpers that take it as an <c>IDictionary</c>. That is told to a helper by the call: to suspect every such parameter would
 /// stand in the way of what else there is to say of a loop.
 /// </summary>
-/// <param name="known">Parameters of the body that are given one.</param>
-internal sealed class OrderedTables(IEnumerable<IParameterSymbol> known)
+/// <param name="known">A parameter of the body that is given one.</param>
+internal sealed class OrderedTables(IParameterSymbol? known = null)
 {
-    private readonly List<IParameterSymbol> _parameters = [.. known];
+    private readonly List<IParameterSymbol> _parameters = known is null ? [] : [known];
 
     public bool Contains(IOperation? table) =>
         SequenceTypes.IsOrderedDictionary(table?.Type) || (table is IParameterReferenceOperation use && _parameters.Any(use.Parameter.IsSame));

@@ -22,9 +22,9 @@ internal static class DIKE0018_UnreplicatedState
         description: "A transient member starts anew whenever a replica is restored, and a finalizer runs when one process collects garbage. Commands may depend on neither.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
-    public static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, MemberUses uses, Compilation compilation)
+    public static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, MemberUses uses, DeterminismEngine engine)
     {
-        ISymbol[] members = [.. StateTypes.Behind([machine], compilation).SelectMany(type => type.GetMembers())];
+        ISymbol[] members = [.. StateTypes.Behind([machine], engine.Reads).SelectMany(type => type.GetMembers())];
         foreach (ISymbol finalizer in members.Where(member => member is IMethodSymbol { MethodKind: MethodKind.Destructor }))
         {
             yield return Diagnostic.Create(

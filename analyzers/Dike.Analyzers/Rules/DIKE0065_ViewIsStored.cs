@@ -26,7 +26,7 @@ internal static class DIKE0065_ViewIsStored
     /// <summary>In the code of a machine, or of a type of a state.</summary>
     public static IEnumerable<Diagnostic> Check(INamedTypeSymbol type, DeterminismEngine engine)
     {
-        if (!engine.States.IsExported(type) || !StateTypes.Behind([type], engine.Compilation).SelectMany(part => part.GetMembers()).Any(member => member is IFieldSymbol field && MayBeView(field.Type) && IsWritten(field)))
+        if (!engine.States.IsExported(type) || !StateTypes.Behind([type], part => part.IsOf(engine.Compilation)).SelectMany(part => part.GetMembers()).Any(member => member is IFieldSymbol field && MayBeView(field.Type) && IsWritten(field)))
         {
             return [];
         }

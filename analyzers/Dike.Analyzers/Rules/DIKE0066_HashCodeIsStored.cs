@@ -56,13 +56,15 @@ internal static class DIKE0066_HashCodeIsStored
         }
     }
 
-    /// <summary>For the types of other projects that have a private number, by their facts. Those do not say where a value goes, so any hash code that a constructor or factory gets counts.</summary>
+    /// <summary>For the types of other projects that have a private number. Facts do not say where a value goes, so any hash code that a constructor or factory gets counts.</summary>
     public static IEnumerable<Diagnostic> OfOtherProjects(MachineShape machine, DeterminismEngine engine) =>
         from part in TypePart.AllOf(machine)
         let number = part.Shape.Object?.Members.FirstOrDefault(member => member is { IsReadable: false, Field: null } && IsNumber(member.Type))
         where number is not null && part.Shape.Type.Parameterless(nameof(GetHashCode)) is { } hashing && !hashing.IsOfFramework()
-        let fault = MakersOf(part.Shape.Type).Any(maker => engine.NodeOf(Callee.Of(maker)).Findings.Any(finding => finding.Fault == Fault.Identity)) ? "seems to get a hash code, which is another in each process"
-            : engine.NodeOf(Callee.Of(part.Shape.Type.Parameterless(nameof(GetHashCode))!)).Summary.Effects.Exists(effect => effect.Kind == EffectKind.Write) ? ChangesLate
+        let fault = MakersOf(part.Shape.Type).Any(maker => new Exploration(engine, Callee.Of(maker), CheckOptions.Defaults, link => !link.IsJudged).Findings.Any(finding => finding.Fault == Fault.Identity))
+            ? "seems to get a hash code, which is another in each process"
+            : new EffectSearch(engine, CheckOptions.Defaults).Of(new Visit(Callee.Of(part.Shape.Type.Parameterless(nameof(GetHashCode))!)), null).Any(one => one is { Effect.Kind: EffectKind.Write, IsTransient: false })
+            ? ChangesLate
             : null
         where fault is not null
         select Diagnostic.Create(Descriptor, part.Location, $"{part.Path}.{number!.Name}", fault);

@@ -34,7 +34,7 @@ internal static class DIKE0067_ExportLosesOrder
                where member.Key is { IsStatic: false } key && key.IsStored() && !key.IsTransient() && SequenceTypes.KeepsOrderOfArrival(member.First().Type)
                let ends = member.Where(use => use.User().Symbol()?.Name is not ("Count" or "Length")).Select(use => HashCollectionOf(use, engine)).ToArray()
                where ends.Length > 0 && Array.TrueForAll(ends, end => end is not null) && !IsSortedAgain(member.Key!, uses)
-               select Diagnostic.Create(Descriptor, ends[0]!.Syntax.GetLocation(), member.Key!.Name, ends[0]!.Type!.Name);
+               select Diagnostic.Create(Descriptor, engine.Compilation.ContainsSyntaxTree(ends[0]!.Syntax.SyntaxTree) ? ends[0]!.Syntax.GetLocation() : MachineLocation.Of(machine, member.Key!), member.Key!.Name, ends[0]!.Type!.Name);
     }
 
     /// <summary>Where the items become a hash collection that is handed on as such; null if they do not, or take their positions along.</summary>

@@ -27,7 +27,8 @@ internal static class DIKE0071_InitialValueNotDeterministic
     /// <param name="options">What is taken on trust.</param>
     public static Diagnostic? Check(string machine, string member, (TypePart Owner, IMethodSymbol Constructor, SyntaxNode[] Unrelated) maker, DeterminismEngine engine, CheckOptions options)
     {
-        Finding? worst = new Exploration(engine, Callee.Of(maker.Constructor), options, Follows).Findings
+        IMethodSymbol constructor = engine.Projects.Find(maker.Constructor);
+        Finding? worst = new Exploration(engine, Callee.Of(constructor), options, Follows).Findings
             .Where(finding => finding is { Fault: <= Fault.Declared and not Fault.Log, Verdict: Verdict.Error or Verdict.Warning } or { Fault: Fault.Unknown }
                 && options.Wants(finding) && finding.Steps.All(step => Counts(step.Site)))
             .OrderBy(finding => finding.Verdict).FirstOrDefault();
@@ -35,7 +36,7 @@ internal static class DIKE0071_InitialValueNotDeterministic
             Descriptor,
             maker.Owner.Location,
             HandlerRules.SeverityOf(worst.Fault == Fault.Unknown ? Verdict.Warning : worst.Verdict),
-            worst.Steps.Select(step => step.Site?.GetLocation()).OfType<Location>(),
+            worst.PlacesIn(engine.Compilation),
             properties: null,
             machine,
             member,
@@ -44,7 +45,7 @@ internal static class DIKE0071_InitialValueNotDeterministic
 
         // A base class of another project does not know the member.
         bool Follows(Link link) => !link.IsJudged && !options.Assumes(link.Target.Member) && Counts(link.Edge.Site)
-            && (link.Target.Member.IsOf(engine.Compilation) || !maker.Constructor.ContainingType.Levels().Any(level => level.OriginalDefinition.IsSame(link.Target.Member.ContainingType.OriginalDefinition)));
+            && (link.Target.Member.IsOf(engine.Compilation) || !constructor.ContainingType.Levels().Any(level => level.OriginalDefinition.IsSame(link.Target.Member.ContainingType.OriginalDefinition)));
 
         bool Counts(SyntaxNode? site) => !Array.Exists(maker.Unrelated, code => code.Contains(site));
     }

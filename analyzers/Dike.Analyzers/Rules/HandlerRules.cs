@@ -52,10 +52,10 @@ internal static class HandlerRules
     public static DiagnosticSeverity SeverityOf(Verdict verdict) =>
         verdict == Verdict.Error ? DiagnosticSeverity.Error : verdict == Verdict.Warning ? DiagnosticSeverity.Warning : DiagnosticSeverity.Info;
 
-    /// <summary>A diagnostic at the first step, in the handler itself, or at the machine that inherits it, with each further one attached.</summary>
-    public static Diagnostic Say(Finding finding, Location root, string name, string path, Location? heir = null)
+    /// <summary>A diagnostic at the first step, in the handler itself, or at the machine that inherits it, with each further one attached. The compiler takes no place in another project.</summary>
+    public static Diagnostic Say(Finding finding, Compilation project, Location root, string name, string path, Location? heir = null)
     {
-        Location[] places = [.. finding.Steps.Select(step => step.Site?.GetLocation()).OfType<Location>().DefaultIfEmpty(root)];
+        Location[] places = [.. finding.PlacesIn(project).DefaultIfEmpty(root)];
         return Diagnostic.Create(Of(finding.Fault), heir ?? places[0], SeverityOf(finding.Verdict), places.Skip(heir is null ? 1 : 0), properties: null, name, path, finding.Advice);
     }
 }

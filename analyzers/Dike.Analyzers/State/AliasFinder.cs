@@ -85,7 +85,7 @@ internal sealed class AliasFinder
     public IEnumerable<Alias> OfClone(IOperation? value) => value?.Type is not { } type ? [] :
         from stored in type.Levels().SelectMany(level => level.GetMembers()).OfType<IFieldSymbol>()
         let member = stored.AssociatedSymbol ?? stored
-        where !stored.IsStatic && !Mutability.IsPlain(stored.Type) && (stored.IsReadOnly || ((type.IsTupleType || member.IsOf(_engine.Compilation)) && !IsAssignedLater(member)))
+        where !stored.IsStatic && !Mutability.IsPlain(stored.Type) && (stored.IsReadOnly || ((type.IsTupleType || _engine.Reads(member)) && !IsAssignedLater(member)))
         from shared in Of(value).Enter(stored.Type, member).HeldAs(stored.Type, member)
         select shared;
 
@@ -134,7 +134,7 @@ internal sealed class AliasFinder
         ILocalReferenceOperation or IParameterReferenceOperation => Variables.Of(value),
         IFieldReferenceOperation or IPropertyReferenceOperation => OfMember((IMemberReferenceOperation)value),
         IInvocationOperation or IObjectCreationOperation => Calls.ResultOf(value).Concat(OfInitializer((value as IObjectCreationOperation)?.Initializer)),
-        _ when CallAliases.OperatorOf(value)?.IsOf(_engine.Compilation) == true && !Mutability.IsWindow(value.Type) => Calls.ResultOf(value),
+        _ when CallAliases.OperatorOf(value) is { } made && _engine.Reads(made) && !Mutability.IsWindow(value.Type) => Calls.ResultOf(value),
         IConversionOperation conversion => conversion.OperatorMethod is null || Mutability.IsWindow(value.Type) ? Of(conversion.Operand) : [],
         IArrayElementReferenceOperation or IImplicitIndexerReferenceOperation => OfElement(value, value.ChildOperations.First()),
         IConditionalAccessInstanceOperation receiver => Of(receiver.Accessed()),

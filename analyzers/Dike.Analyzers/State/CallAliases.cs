@@ -86,7 +86,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         var definition = (IMethodSymbol)method.Definition();
         int added = ((output?.ContainingSymbol as IMethodSymbol)?.Parameters.Length ?? 0) - definition.Parameters.Length;
         IParameterSymbol? declared = output is null ? null : definition.Parameters[output.Ordinal - added];
-        return method.IsOf(engine.Compilation) ? AtCall(call, Ask((ISymbol?)declared ?? definition, definition, [], inner => AliasFinder.Few(inner.Calls.Returned(definition, declared))))
+        return engine.Reads(method) ? AtCall(call, Ask((ISymbol?)declared ?? definition, definition, [], inner => AliasFinder.Few(inner.Calls.Returned(definition, declared))))
             : call is IMethodReferenceOperation ? []
             : AtCall(call, ByFacts(definition, SharedResult.ExitOf(declared), output?.Type ?? call.Type!));
     }
@@ -108,13 +108,13 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
 
     /// <summary>What an argument is or holds once a method of the project has put it, or its items, into the object of the caller.</summary>
     public IEnumerable<Alias> KeptBy(IInvocationOperation call, IArgumentOperation argument) =>
-        MethodOf(call)!.Definition() is IMethodSymbol method && method.IsOf(engine.Compilation) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
+        MethodOf(call)!.Definition() is IMethodSymbol method && engine.Reads(method) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
             ? AtCall(call, Ask(parameter, method, [], inner => KeptOf(parameter, method, inner.Variables))).Where(alias => alias.Root is null && aliases.Of(call.Instance).Any(keeper => keeper.IsItself))
             : [];
 
     /// <summary>What a method of the project puts into a collection that it is given.</summary>
     public IEnumerable<Alias> FilledBy(IArgumentOperation argument) =>
-        RunBy(argument.Parent!)?.Definition() is IMethodSymbol method && method.IsOf(engine.Compilation) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
+        RunBy(argument.Parent!)?.Definition() is IMethodSymbol method && engine.Reads(method) && method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is { } parameter
             ? AtCall(argument.Parent!, Ask(parameter, method, [], inner => AliasFinder.Few(FillingsOf(parameter, method, inner.Variables)).ToList()))
             : [];
 
@@ -136,7 +136,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
         }
 
         return method.Parameters.ElementAtOrDefault(OrdinalOf(argument)) is not { } callback ? []
-            : method.IsOf(engine.Compilation) ? AtCall(call, AliasFinder.Few(Ask(callback, method, NoArguments, inner => inner.Calls.ArgumentsOf(callback, method))[ordinal]))
+            : engine.Reads(method) ? AtCall(call, AliasFinder.Few(Ask(callback, method, NoArguments, inner => inner.Calls.ArgumentsOf(callback, method))[ordinal]))
             : AtCall(call, ByFacts(method, SharedResult.ExitOf(callback, ordinal), ((INamedTypeSymbol)taker.Type).DelegateInvokeMethod!.Parameters[ordinal].Type));
     }
 

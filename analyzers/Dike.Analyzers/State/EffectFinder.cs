@@ -71,7 +71,7 @@ internal sealed class EffectFinder(BodyCollector body)
 
         // An accessor of the project is followed, and does what it does.
         if (place.Assignment() is { } assignment and not ISimpleAssignmentOperation { IsRef: true }
-            && (member is not (IPropertySymbol { ReturnsByRef: false } or IEventSymbol) || member.IsAbstract || !member.IsOf(body.Engine.Compilation) || member.IsStored()))
+            && (member is not (IPropertySymbol { ReturnsByRef: false } or IEventSymbol) || member.IsAbstract || !body.Engine.Reads(member) || member.IsStored()))
         {
             AddWrite(body.Aliases.Owners(place), place, assignment);
         }

@@ -139,7 +139,7 @@ internal static class SameObjects
 
     /// <summary>Whether the class that has a set or dictionary gives any a comparer for such keys.</summary>
     private static bool MayHaveComparer(IOperation? collection, ITypeSymbol? key, BodyCollector body) => collection?.Unconverted() is IMemberReferenceOperation { Type.Name: not ("List" or "Queue" or "Stack") } held
-        && held.Member.ContainingType.GetMembers().Where(member => member.IsOf(body.Engine.Compilation) && (member.IsSame(held.Member) || member is IMethodSymbol { MethodKind: MethodKind.Constructor }))
+        && held.Member.ContainingType.GetMembers().Where(member => body.Engine.Reads(member) && (member.IsSame(held.Member) || member is IMethodSymbol { MethodKind: MethodKind.Constructor }))
             .SelectMany(member => body.Engine.BodyOf(member)).SelectMany(code => code.Descendants()).Any(made => made.Given("IEqualityComparer")?.Type.Mentions(key) == true);
 
     private static void Compare(IOperation test, ITypeSymbol? type, Alias[] ones, Alias[] rest, BodyCollector body)

@@ -5,29 +5,29 @@ using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.State;
 
-/// <summary>The types of this compilation whose objects can be state: machines, and what their fields lead to. Found on the first question.</summary>
-internal sealed class StateTypes(Compilation compilation, KnownTypes types)
+/// <summary>The types of the projects whose objects can be state: machines, and what their fields lead to. Found on the first question.</summary>
+internal sealed class StateTypes(Projects projects, KnownTypes types)
 {
-    private readonly Lazy<HashSet<ITypeSymbol>> _all = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), compilation));
-    private readonly Lazy<HashSet<ITypeSymbol>> _exported = new(() => Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace).Select(SnapshotShape.ExportedBy), compilation));
-    private readonly Lazy<HashSet<string>> _held = new(() => [.. Behind(types.MachinesIn(compilation.Assembly.GlobalNamespace), type => !type.IsOfFramework()).Select(Premise.NameOf)]);
+    private readonly Lazy<HashSet<ITypeSymbol>> _all = new(() => Behind(types.MachinesIn(projects.Own.Assembly.GlobalNamespace), projects.Have));
+    private readonly Lazy<HashSet<ITypeSymbol>> _exported = new(() => Behind(types.MachinesIn(projects.Own.Assembly.GlobalNamespace).Select(SnapshotShape.ExportedBy), projects.Have));
+    private readonly Lazy<HashSet<string>> _held = new(() => [.. Behind(types.MachinesIn(projects.Own.Assembly.GlobalNamespace), type => !type.IsOfFramework()).Select(Premise.NameOf)]);
     private readonly Lazy<HashSet<ITypeSymbol>> _arguments = new(() => Behind(
-        from part in compilation.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine)
+        from part in projects.Own.Assembly.GlobalNamespace.AllTypes().Where(types.IsPartOfMachine)
         from handler in part.GetMembers().OfType<IMethodSymbol>().Where(types.IsHandler)
         from parameter in handler.Parameters
         select parameter.Type,
-        compilation));
+        projects.Have));
 
     /// <summary>Those of exported states and of arguments.</summary>
     public IEnumerable<INamedTypeSymbol> Written => _exported.Value.Union<ITypeSymbol>(_arguments.Value, SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
 
     /// <summary>Whether callers can send objects of the type, with any values in them.</summary>
-    public bool IsInArguments(ITypeSymbol type) => type.IsOf(compilation) && _arguments.Value.Contains(type.OriginalDefinition);
+    public bool IsInArguments(ITypeSymbol type) => projects.Have(type) && _arguments.Value.Contains(type.OriginalDefinition);
 
     /// <summary>Whether a codec can make objects of the type.</summary>
     public bool IsData(ITypeSymbol type) => Contains(type) || IsInArguments(type);
 
-    public bool Contains(ITypeSymbol type) => type.IsOf(compilation) && _all.Value.Contains(type.OriginalDefinition);
+    public bool Contains(ITypeSymbol type) => projects.Have(type) && _all.Value.Contains(type.OriginalDefinition);
 
     /// <summary>The same of a type of any assembly, by its name in metadata.</summary>
     public bool Holds(string type) => _held.Value.Contains(type);
@@ -35,9 +35,7 @@ internal sealed class StateTypes(Compilation compilation, KnownTypes types)
     /// <summary>Whether its fields are written into snapshots: those of a machine that exports itself are not.</summary>
     public bool IsExported(ITypeSymbol type) => _exported.Value.Contains(type.OriginalDefinition);
 
-    public static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Compilation compilation) => Behind(machines, type => type.IsOf(compilation));
-
-    private static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Func<ITypeSymbol, bool> counts)
+    public static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Func<ITypeSymbol, bool> counts)
     {
         var found = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
         for (var pending = new Stack<ITypeSymbol>(machines); pending.Count > 0;)

@@ -42,11 +42,13 @@ internal static class WholeTypes
     public static bool IsChecked(INamedTypeSymbol level, Compilation compilation)
     {
         string start = $"M{level.OriginalDefinition.GetDocumentationCommentId()!.Substring(1)}.";
-        return compilation.GetMetadataReference(level.ContainingAssembly) is CompilationReference project
-            ? project.Compilation.GetTypeByMetadataName(KnownNames.StateMachineAttribute) is not null
-            : compilation.DefinedSymbols().Contains(SourcesOf + Regex.Replace(level.ContainingAssembly.Name, "[^A-Za-z0-9]", "_")) || level.ContainingAssembly.GetAttributes().Any(attribute => attribute.ConstructorArguments is { Length: 2 } given
+        return HasSources(level.ContainingAssembly, compilation) || level.ContainingAssembly.GetAttributes().Any(attribute => attribute.ConstructorArguments is { Length: 2 } given
                 && given[0] is { Kind: TypedConstantKind.Primitive, Value: KnownNames.Facts } && given[1].Value is string lines && (lines.StartsWith(start, StringComparison.Ordinal) || lines.Contains("\n" + start)));
     }
+
+    public static bool HasSources(IAssemblySymbol assembly, Compilation compilation) => compilation.GetMetadataReference(assembly) is CompilationReference project
+        ? project.Compilation.GetTypeByMetadataName(KnownNames.StateMachineAttribute) is not null
+        : compilation.DefinedSymbols().Contains(SourcesOf + Regex.Replace(assembly.Name, "[^A-Za-z0-9]", "_"));
 
     public static string HowToCheck(INamedTypeSymbol level) => $"if {level.ContainingAssembly.Name} is a project of yours, let it reference Dike, and if that is not enough set DikeFacts to true";
 

@@ -36,7 +36,7 @@ public sealed class SymbolCatalogueTests
     [Fact]
     public void Find_MemberOfDerivedType_UsesTheRowOfItsBase()
     {
-        var catalogue = new SymbolCatalogue(Framework);
+        var catalogue = new SymbolCatalogue(new(Framework));
         Assert.Equal("T:System.Net.WebRequest", catalogue.Find(Framework.GetTypeByMetadataName("System.Net.HttpWebRequest")!.GetMembers("Accept")[0])?.DocumentationId);
         Assert.Null(catalogue.Find(Framework.GetTypeByMetadataName("System.Uri")!.GetMembers("Host")[0]));
     }

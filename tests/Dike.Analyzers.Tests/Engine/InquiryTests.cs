@@ -42,14 +42,11 @@ public sealed class InquiryTests
         Assert.Equal(2, said.Count(one => one.Id == "DIKE0052"));
     }
 
-    /// <summary>A helper that is given an <c>OrderedDictionary</c> is looked into for each call.</summary>
+    /// <summary>Asked anew for each call, these helpers would take time that grows by powers.</summary>
     [Fact]
-    public async Task Order_RecursionThatHandsOnAnOrderedDictionary_Ends() => Assert.DoesNotContain(
-        await AnalyzerRun.DiagnosticsAsync(Shop.Source("""
-            private readonly OrderedDictionary<string, int> line = [];
-            [Command] public void A() => name = Names(line, 3)[0];
-            static List<string> Names(IDictionary<string, int> all, int n) => n == 0 ? [.. all.Keys] : Names(all, n - 1);
-            """)),
+    public async Task Order_OfAnOrderedDictionaryThatManyHelpersHandOn_IsFollowed() => Assert.Contains(
+        await AnalyzerRun.DiagnosticsAsync(Shop.Source("private readonly OrderedDictionary<string, int> line = []; [Command] public void A() => H0(line);" + Chain(
+            Long, "void H#(IDictionary<string, int> all) { H+(all); H+(all); H+(all); }", "void H#(IDictionary<string, int> all) { foreach (string tag in tags) all[tag] = 1; }"))),
         said => said.Id == "DIKE0005");
 
     private static string Chain(int length, string link, string last) => string.Concat(Enumerable.Range(0, length + 1).Select(place => "\n" + (place < length ? link : last)

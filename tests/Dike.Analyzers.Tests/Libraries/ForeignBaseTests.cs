@@ -39,11 +39,12 @@ public sealed class ForeignBaseTests
     [Theory]
     [InlineData("protected override void OnClose() => n++; protected override int Count() => n; [Query] public int A() => Half();", "")]
     [InlineData("protected override void Tell() => Console.WriteLine(); [Command] public int A() => Half();", "")]
-    [InlineData("protected override void OnClose() => n = Environment.TickCount;", "DIKE0001 B.Close → OnClose → Environment.TickCount")]
+    [InlineData("protected override void OnClose() => n = Environment.TickCount;", "DIKE0001 B.Close → B.Finish → OnClose → Environment.TickCount", "DIKE0001 B.Close → OnClose → Environment.TickCount")]
     [InlineData("protected override void OnStart() => n = Environment.TickCount;", "DIKE0001 new M() → new B() → OnStart → Environment.TickCount")]
     [InlineData("protected override int Count() => n++;", "DIKE0052 B.Size → Count → n")]
     [InlineData("[Query] public int A() => Next();", "DIKE0052 A → B.Next → B.calls")]
-    public Task Override_IsJudgedAsAPartOfWhatRunsIt(string members, string expected) => ExpectAsync(expected, Template, $"[StateMachine] public partial class M : B {{ public int n; {members} }}");
+    public Task Override_IsJudgedAsAPartOfWhatRunsIt(string members, string expected, string? byFacts = null) =>
+        ExpectAsync(expected, Template, $"[StateMachine] public partial class M : B {{ public int n; {members} }}", byFacts);
 
     [Theory]
     [InlineData("N += change", "N", "")]
@@ -77,9 +78,9 @@ public sealed class ForeignBaseTests
     [InlineData("protected virtual long Now() => DateTime.UtcNow.Ticks; protected long Stamp() => Now(); }", "[Command] public long A() => Stamp();", "DIKE0001 A → B.Stamp → B.Now")]
     [InlineData("protected virtual long Now() => 1; protected long Stamp() => Now(); } public class Real : B { long n; protected override long Now() => n = DateTime.UtcNow.Ticks; }", "[Query] public long A() => Stamp();", "")]
     [InlineData("public virtual long Now() => 1; public long Stamp() => Now(); public static B Make() => new Real(); } class Real : B { public override long Now() => DateTime.UtcNow.Ticks; }",
-        "[Query] public long A() => Make().Stamp();", "DIKE0001 A → B.Stamp → B.Now")]
+        "[Query] public long A() => Make().Stamp();", "DIKE0001 A → B.Stamp → Real.Now", "DIKE0001 A → B.Stamp → B.Now")]
     [InlineData("protected void Raise(Change one) => one.ApplyTo(this); public virtual void On() { } } public class Change { public void ApplyTo(B all) => all.On(); }",
-        "public override void On() => Guid.NewGuid(); [Command] public void A() => Raise(new());", "DIKE0003 A → B.Raise → On")]
+        "public override void On() => Guid.NewGuid(); [Command] public void A() => Raise(new());", "DIKE0003 A → B.Raise → Change.ApplyTo → On", "DIKE0003 A → B.Raise → On")]
     [InlineData("protected void Raise(Change one) => one.ApplyTo(this); public virtual void On() { } } public class Change { public void ApplyTo(B all) => all.On(); }",
         "[Command] public void A() => Raise(new()); [StateMachine] public partial class Other : B { public override void On() => Guid.NewGuid(); }", "")]
     [InlineData("readonly List<int> log = []; protected abstract void Apply(int n); protected void OnRestored() => log.ForEach(Apply); }", "int sum; protected override void Apply(int n) => sum += n;",
@@ -89,8 +90,8 @@ public sealed class ForeignBaseTests
     [InlineData("readonly List<int> all = []; protected void Tidy() => Arrange(all); protected abstract void Arrange(List<int> items); }",
         "protected override void Arrange(List<int> items) => items.Clear(); [Query] public int A() { Tidy(); return 0; }", "DIKE0052 A → B.Tidy → Arrange")]
     [InlineData("int n; protected int Ask() => Go(this); static int Go(B one) => one.Next(); protected virtual int Next() => n++; }", "[Query] public int A() => Ask();", "DIKE0052 A → B.Ask")]
-    public Task VirtualCall_OfTheBaseClass_LeadsToWhatTheMachineRuns(string level, string members, string expected) =>
-        ExpectAsync(expected, "public abstract class B { " + level, $"[StateMachine] public partial class M : B {{ {members} }}");
+    public Task VirtualCall_OfTheBaseClass_LeadsToWhatTheMachineRuns(string level, string members, string expected, string? byFacts = null) =>
+        ExpectAsync(expected, "public abstract class B { " + level, $"[StateMachine] public partial class M : B {{ {members} }}", byFacts);
 
     [Theory]
     [InlineData("readonly List<int> all = []; protected List<int> All => all;", "[Query] public bool A() => All.Remove(1);", "DIKE0052 A → List.Remove")]
@@ -151,9 +152,10 @@ public sealed class ForeignBaseTests
 
     [Fact]
     public Task Override_ThatAClassOfDotNetRunsBehindTheLibrary_IsFollowed() => ExpectAsync(
-        "DIKE0003 A → Items.InsertItem",
+        "DIKE0003 A → B.Put → Items.InsertItem",
         "public abstract class B : System.Collections.ObjectModel.Collection<int> { public void Put() => Add(1); }",
-        "class Items : B { protected override void InsertItem(int index, int item) => Guid.NewGuid(); } [StateMachine] public partial class M { [Command] public void A() => new Items().Put(); }");
+        "class Items : B { protected override void InsertItem(int index, int item) => Guid.NewGuid(); } [StateMachine] public partial class M { [Command] public void A() => new Items().Put(); }",
+        "DIKE0003 A → Items.InsertItem");
 
     [Fact]
     public async Task GenericBaseClass_WithoutHeirsInItsProject_IsQuiet() => Assert.Empty(await AnalyzerRun.DiagnosticsAsync(Library(Aggregate)));
@@ -167,5 +169,12 @@ public sealed class ForeignBaseTests
         return await Task.WhenAll(projects.Select(project => AnalyzerRun.DiagnosticsAsync(project)).Append(BuildAsync(AnalyzerRun.Compile(Verify.WithUsings(source)), Library(library))));
     }
 
-    private static async Task ExpectAsync(string expected, string library, string source) => Assert.All(await DiagnosticsAsync(library, source), said => AssertSays(expected, said));
+    /// <summary>Facts know fewer steps of a path.</summary>
+    private static async Task ExpectAsync(string expected, string library, string source, string? byFacts = null)
+    {
+        ImmutableArray<Diagnostic>[] said = await DiagnosticsAsync(library, source);
+        AssertSays(expected, said[0]);
+        AssertSays(byFacts ?? expected, said[1]);
+        AssertSays(expected, said[2]);
+    }
 }

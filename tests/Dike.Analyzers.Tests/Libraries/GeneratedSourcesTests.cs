@@ -30,7 +30,7 @@ public sealed class GeneratedSourcesTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    /// <summary>The compiler deflates all but the shortest texts.</summary>
+    /// <summary>The compiler deflates all but the shortest texts. The short one also has the name of the file that was written by hand.</summary>
     [Theory]
     [InlineData(DebugInformationFormat.PortablePdb, 0, "DEBUG")]
     [InlineData(DebugInformationFormat.PortablePdb, 500, "DEBUG")]
@@ -60,7 +60,7 @@ public sealed class GeneratedSourcesTests : IDisposable
     private CSharpCompilation Compile(DebugInformationFormat format, int padding, string symbol)
     {
         SyntaxTree own = Parsed(Written, "Rules.cs");
-        SyntaxTree generated = Parsed("partial class Rules { static Line Mapped() => new(); }" + new string(' ', padding), "/_/obj/Mapper/Rules.g.cs");
+        SyntaxTree generated = Parsed("partial class Rules { static Line Mapped() => new(); }" + new string(' ', padding), $"/_/obj/Mapper/Mapper.MapGenerator/{(padding == 0 ? "Rules.cs" : "Rules.g.cs")}");
         SyntaxTree mapped = Parsed(Written, "/_/src/Rules.cs");
         CSharpCompilation empty = Library("").RemoveAllSyntaxTrees();
         IEnumerable<SyntaxTree> facts = WithFacts(empty.AddSyntaxTrees(mapped), symbol).SyntaxTrees.Skip(1);

@@ -81,7 +81,7 @@ public sealed class ProjectSourcesTests
         AnalyzerRun.Compile("extern alias Old; " + Outer.Replace("Rules", "Old::Rules", StringComparison.Ordinal)).WithAssemblyName("Outer").AddReferences(Compiled(Library(Late)).WithAliases(["New", "Old"]))));
 
     [Theory]
-    [InlineData("Rules.Mapped()", "DIKE0007 A → Rules.Mapped")]
+    [InlineData("Rules.Mapped()", "DIKE0007 A; it is too large, or calls what another generator writes")]
     [InlineData("Rules.Of()", "DIKE0007 A → Rules.Of; it is too large, or calls what another generator writes")]
     public async Task Code_ThatAGeneratorWritesIntoTheProject_IsUnknown(string call, string expected)
     {
@@ -92,9 +92,38 @@ public sealed class ProjectSourcesTests
     }
 
     [Fact]
-    public async Task Facts_ThatAProjectCarries_SpareItsSources() => AssertSays(Clock, await AnalyzerRun.DiagnosticsAsync(
-        Calling("Rules.Of()").AddReferences(Compiled(WithFacts(Library(Late), FactsGenerator.Always))),
-        new AnalyzerOptions([.. SourcesOf(Library("public static class Rules { public static int Of() => 1; }"))])));
+    public async Task Sources_OfAProjectThatCarriesFacts_AreReadAllTheSame() => AssertSays(Clock, await AnalyzerRun.DiagnosticsAsync(
+        Calling("Rules.Of()").AddReferences(Compiled(WithFacts(Library("public static class Rules { public static int Of() => 1; }"), FactsGenerator.Always))),
+        new AnalyzerOptions([.. SourcesOf(Library(Late))])));
+
+    [Fact]
+    public async Task Facts_OfAProjectThatKeepsAReferenceToItself_CountInThePlaceOfItsSources()
+    {
+        CSharpCompilation outer = Parsed(AnalyzerRun.Parse.WithPreprocessorSymbols(FactsGenerator.Always), Outer).WithAssemblyName("Outer").AddReferences(Compiled(WithFacts(Library(Late), FactsGenerator.Always)));
+
+        AssertSays("DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await AnalyzerRun.DiagnosticsAsync(
+            Calling("Outer.Of()").AddReferences(Compiled(WithFacts(outer, FactsGenerator.Always))), new AnalyzerOptions([.. SourcesOf(outer)])));
+    }
+
+    /// <summary>The compiler wraps the symbols of such a project, so that they are not those of its bodies. The namesake would make a name ambiguous.</summary>
+    [Fact]
+    public async Task Project_ThatKeepsAReferenceToItself_IsFollowedInAnEditor()
+    {
+        CSharpCompilation inner = Library(Late + " public static class Twin { public static int Of() => 0; }");
+        CSharpCompilation outer = Library(Outer).WithAssemblyName("Outer").AddReferences(inner.ToMetadataReference());
+        PortableExecutableReference namesake = Compiled(Library("public static class Twin { public static int Of() => 1; }").WithAssemblyName("Other"));
+
+        AssertSays("DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await AnalyzerRun.DiagnosticsAsync(Calling("Outer.Of() + Twin.Of()").AddReferences(outer.ToMetadataReference(), namesake)));
+    }
+
+    [Fact]
+    public async Task Word_OfAProjectAboutAPackage_Counts()
+    {
+        PortableExecutableReference package = Compiled(Library(Late));
+        CSharpCompilation outer = Library("[assembly: Deterministic(\"T:Rules\")] " + Outer).WithAssemblyName("Outer").AddReferences(package);
+
+        AssertSays("", await BuildAsync(Calling("Outer.Of()").AddReferences(package), outer));
+    }
 
     [Fact]
     public void Facts_OfAPackage_GoOnIntoTheProjectsBehindIt()

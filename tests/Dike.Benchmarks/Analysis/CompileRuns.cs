@@ -15,11 +15,12 @@ namespace Dike.Benchmarks.Analysis;
 /// With and without Dike's also the latter as a library whose helpers are all public (<c>library</c>), the same asking for the facts of all of them (<c>facts</c>),
 /// optimized and with items that can change and all commands marked, so that all of it has to be proven (<c>proofs</c>), with two guards in front of each command (<c>guards</c>),
 /// as a library without machines (<c>idle</c>), as a small one (<c>helpers</c>), and as the machines alone, with their helpers in a project whose sources they are given (<c>split</c>).
+/// Last, all in one project that is given the sources of a small one, which it does not call (<c>beside</c>).
 /// What an empty file takes, mostly the start of the client, is subtracted.
 /// </summary>
 internal sealed class CompileRuns
 {
-    public static readonly string[] Projects = ["bare", "least", "sdk", "library", "facts", "proofs", "guards", "idle", "helpers", "split"];
+    public static readonly string[] Projects = ["bare", "least", "sdk", "library", "facts", "proofs", "guards", "idle", "helpers", "split", "beside"];
 
     private readonly CompilerServer _compiler;
     private readonly string[] _always;
@@ -78,19 +79,21 @@ internal sealed class CompileRuns
             [.. Write("Changing", AnalyzedProject.Files(machines).Select(AnalyzedProject.ToBeProven)), .. AnalyzersIn("NetAnalyzers"), "-optimize", "-d:DIKE_PROOFS"],
         "guards" => [.. Write("Guarded", AnalyzedProject.Files(machines).Select(AnalyzedProject.Guarded)), .. AnalyzersIn("NetAnalyzers")],
         "idle" => [.. Write("Idle", AnalyzedProject.Files(machines).Select(AnalyzedProject.WithoutMachines)), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_UNASKED"],
-        "split" => [.. Write("Machines", AnalyzedProject.Files(machines).Where(AnalyzedProject.HasMachine).Select(AnalyzedProject.WithoutItem)), .. AnalyzersIn("NetAnalyzers"), .. ProjectOfHelpers(machines)],
+        "split" => [.. Write("Machines", AnalyzedProject.Files(machines).Where(AnalyzedProject.HasMachine).Select(AnalyzedProject.WithoutItem)), .. AnalyzersIn("NetAnalyzers"),
+            .. ProjectOf("Rules", AnalyzedProject.Files(machines).Select(text => AnalyzedProject.HasMachine(text) ? AnalyzedProject.ItemOf(text) : AnalyzedProject.WithoutMachines(text)))],
+        "beside" => [.. SourcesOf("sdk", machines), .. ProjectOf("Other", AnalyzedProject.Helpers().Select(text => text.Replace("Shop0", "Other", StringComparison.Ordinal)))],
         _ => [.. Write("Helpers", AnalyzedProject.Helpers()), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_UNASKED"],
     };
 
-    /// <summary>Compiles the helpers alone.</summary>
+    /// <summary>Compiles helpers alone.</summary>
     /// <returns>What a build gives the compiler of a project that references them.</returns>
-    private string[] ProjectOfHelpers(int machines)
+    private string[] ProjectOf(string name, IEnumerable<string> helpers)
     {
-        string[] files = Write("Rules", AnalyzedProject.Files(machines).Select(text => AnalyzedProject.HasMachine(text) ? AnalyzedProject.ItemOf(text) : AnalyzedProject.WithoutMachines(text)));
-        _compiler.Compile([.. _always, .. files, "-out:Rules.dll"], "");
+        string[] files = Write(name, helpers);
+        _compiler.Compile([.. _always, .. files, $"-out:{name}.dll"], "");
         IEnumerable<string> references = Net100.ReferenceInfos.All.Select(one => one.FileName).Concat(EditRuns.Libraries).Select(path => Path.GetFileNameWithoutExtension(path));
-        string list = _compiler.Write("Rules.DikeSources.txt", Encoding.UTF8.GetBytes(string.Join('\n', files.Select(path => path.Trim('"')).Append($"#references {string.Join('|', references)}"))));
-        return ["-r:Rules.dll", $"-additionalfile:\"{list}\"", .. files.Select(path => $"-additionalfile:{path}")];
+        string list = _compiler.Write(name + ".DikeSources.txt", Encoding.UTF8.GetBytes(string.Join('\n', files.Select(path => path.Trim('"')).Append($"#references {string.Join('|', references)}"))));
+        return [$"-r:{name}.dll", $"-additionalfile:\"{list}\"", .. files.Select(path => $"-additionalfile:{path}")];
     }
 
     private Figure[] Run(string project, int machines, int runs)
