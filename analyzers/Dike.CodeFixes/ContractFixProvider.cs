@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Composition;
-using Dike.Analyzers;
 using Dike.Analyzers.Contracts;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
@@ -67,13 +66,12 @@ public sealed class ContractFixProvider : CodeFixProvider
 
     private static IEnumerable<ContractSheet> WithBodies(ContractSet present, Compilation compilation, CancellationToken cancellation)
     {
-        KnownTypes types = KnownTypes.TryCreate(compilation)!;
-        DeterminismEngine engine = new DeterminismEngine(compilation, types).With(cancellation);
-        return from type in types.MachinesIn(compilation.Assembly.GlobalNamespace)
-               let attribute = types.MachineAttribute(type)!
+        DeterminismEngine engine = DeterminismEngine.Across(compilation, []).With(cancellation);
+        return from type in engine.Types.MachinesIn(engine.Compilation.Assembly.GlobalNamespace)
+               let attribute = engine.Types.MachineAttribute(type)!
                let sheet = present.Find(SymbolNames.WireNameOf(type, attribute))
                where sheet is not null
-               select new BodyHashes(MachineShape.Of(type, attribute, compilation), engine).AddTo(sheet);
+               select new BodyHashes(type, engine).AddTo(sheet);
     }
 
     private static ContractSheet Unshipped(ContractSheet? shipped, ContractSheet present)

@@ -32,7 +32,8 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
             return false;
         }
 
-        var engine = new DeterminismEngine(edits.Model.Compilation, KnownTypes.TryCreate(edits.Model.Compilation)!);
+        // The operations here are of the editor's own compilation, which a copy does not know.
+        DeterminismEngine engine = DeterminismEngine.Across(edits.Model.Compilation, []) is { Projects.IsCopy: false } across ? across : new(edits.Model.Compilation, KnownTypes.TryCreate(edits.Model.Compilation)!);
         int end = output.Ancestors().OfType<ILoopOperation>().LastOrDefault()?.Syntax.SpanStart ?? node.FirstAncestorOrSelf<StatementSyntax>()?.Span.End ?? int.MaxValue;
         IEnumerable<SyntaxNode> later =
             from use in output.Root().Descendants()
@@ -88,7 +89,7 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
     }
 
     /// <summary>A helper of the project may do more than put out, unless it is static, is given nothing that it could change, and does not throw to keep the command from going on.</summary>
-    private static bool MayDoMore(IMethodSymbol method, DeterminismEngine engine) => method.IsOf(engine.Compilation) && !(method is { IsStatic: true, MethodKind: MethodKind.Ordinary }
+    private static bool MayDoMore(IMethodSymbol method, DeterminismEngine engine) => engine.Reads(method) && !(method is { IsStatic: true, MethodKind: MethodKind.Ordinary }
         && method.Parameters.All(given => given is { RefKind: RefKind.None, Type.TypeKind: not (TypeKind.Delegate or TypeKind.Interface), Type.SpecialType: not SpecialType.System_Object }
             && !Mutability.CanChange(given.Type) && given.Type.ContainingAssembly?.Name != nameof(Dike))
         && !Reach(method, engine).Visits.SelectMany(pair => engine.BodyOf(pair.Visit.Callee.Member)).SelectMany(body => body.Descendants())

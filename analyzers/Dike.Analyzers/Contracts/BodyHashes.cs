@@ -31,13 +31,16 @@ internal sealed class BodyHashes
     private readonly ILookup<string, SyntaxNode> _ofTypes;
     private readonly Dictionary<SyntaxNode, (string Text, HashSet<string> Names)> _read = [];
 
-    public BodyHashes(MachineShape machine, DeterminismEngine engine)
+    /// <param name="type">The machine, in the symbols of the engine.</param>
+    /// <param name="engine">The engine.</param>
+    public BodyHashes(INamedTypeSymbol type, DeterminismEngine engine)
     {
+        var machine = MachineShape.Of(type, engine.Types.MachineAttribute(type)!, engine.Compilation);
         TypeShape[] shapes = [.. TypePart.AllOf(machine).Where(part => part.IsCompared).Concat(TypePart.OfArguments(machine)).Select(part => part.Shape)];
         INamedTypeSymbol[] written = [.. shapes.Select(shape => shape.Type.OriginalDefinition).OfType<INamedTypeSymbol>().Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default)];
         (_machine, _engine, _reached) = (machine, engine, new ReachedCode(machine.Type, written, [.. shapes.SelectMany(shape => shape.Converter?.Methods ?? [])], engine));
         _bodies = BodiesOf(MachineLevels.Of(machine.Type)).ToLookup(body => body.Name, body => body.Code, StringComparer.Ordinal);
-        _ofTypes = written.Where(type => type.TypeKind != TypeKind.Enum).SelectMany(type => CodeOf(type, machine.Type.ContainingAssembly)).Distinct()
+        _ofTypes = written.Where(part => part.TypeKind != TypeKind.Enum).SelectMany(part => CodeOf(part, type.ContainingAssembly)).Distinct()
             .ToLookup(body => OfType + body.Name, body => body.Code, StringComparer.Ordinal);
     }
 
@@ -46,7 +49,9 @@ internal sealed class BodyHashes
 
     public ContractSheet AddTo(ContractSheet sheet) => new(
         sheet.Machine,
-        sheet.Lines.Concat(_machine.Handlers.Select(handler => sheet.Find(LineKind.Command, handler.WireName)?.WithBody(Of(handler))).OfType<ContractLine>()));
+        sheet.Lines.Concat(OfHandlers().Select(handler => sheet.Find(LineKind.Command, handler.WireName)?.WithBody(handler.Hash.Value)).OfType<ContractLine>()));
+
+    public IEnumerable<(string WireName, Lazy<string> Hash)> OfHandlers() => _machine.Handlers.Select(handler => (handler.WireName, new Lazy<string>(() => Of(handler))));
 
     public static string HashOf(IEnumerable<string> texts) => WireNames.HexHashOf(string.Join("\n", texts.Select(WithoutReturns))).Substring(0, Digits);
 

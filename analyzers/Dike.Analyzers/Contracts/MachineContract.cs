@@ -54,7 +54,7 @@ internal sealed class MachineContract
             return [];
         }
 
-        var bodies = new BodyHashes(Machine, engine);
+        var bodies = new BodyHashes(engine.Projects.Find(Machine.Type), engine);
         return Say(
             from change in ContractDiff.Of(_recorded, bodies.AddTo(Present), isOlderRecord: true).Except(_changes)
             let isCommand = Present.Find(LineKind.Command, change.Subject)!.Kind == LineKind.Command

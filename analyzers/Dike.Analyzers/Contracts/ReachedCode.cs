@@ -21,6 +21,7 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
     {
         (Visit Visit, CallNode Node)[] visits =
             [.. machine.InstanceConstructors.Prepend(handler).Concat(converting).SelectMany(root => new Exploration(engine, Callee.Closed(root), CheckOptions.Defaults, link => Follows(link, names)).Visits)];
+        visits = Array.FindAll(visits, pair => pair.Visit.Callee.Member.IsOf(engine.Compilation));
         var members = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
         for (var open = new Stack<ISymbol>(visits.Select(pair => pair.Visit.Callee.Member)); open.Count > 0;)
         {
@@ -55,7 +56,9 @@ internal sealed class ReachedCode(INamedTypeSymbol machine, IEnumerable<INamedTy
             .Concat(attributes).Where(part => !part.SyntaxTree.FilePath.EndsWith(".g.cs", StringComparison.OrdinalIgnoreCase));
     }
 
-    private bool Follows(Link link, HashSet<string> names) => link.Target.Member is var target && target.IsOf(engine.Compilation) && MadeTypes.Allow(link, machine, engine)
+    /// <summary>A base class in another project is gone through, for the overrides that it runs.</summary>
+    private bool Follows(Link link, HashSet<string> names) => link.Target.Member is var target
+        && (target.IsOf(engine.Compilation) || (engine.Reads(target) && Implementations.IsBelow(machine, target.ContainingType))) && MadeTypes.Allow(link, machine, engine)
         && (target is IMethodSymbol or { IsStatic: true } || !_data.Contains(target.ContainingType) || names.Contains(target.Name));
 
     private IEnumerable<ISymbol> ConstantsIn(ISymbol member) =>

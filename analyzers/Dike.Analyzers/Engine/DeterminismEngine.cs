@@ -24,9 +24,9 @@ internal sealed class DeterminismEngine
     {
     }
 
-    private DeterminismEngine(Projects projects, KnownTypes types)
+    private DeterminismEngine(Projects projects, KnownTypes? types = null)
     {
-        (Projects, Types) = (projects, types);
+        (Projects, Types) = (projects, types ??= KnownTypes.TryCreate(projects.Own)!);
         (_summaries, _nodes, _answers) = (new(SymbolEqualityComparer.Default), new(), new());
         Catalogue = new SymbolCatalogue(projects);
         Bodies = new BodyLocator(projects);
@@ -55,14 +55,13 @@ internal sealed class DeterminismEngine
     public CancellationToken Cancellation { get; private set; }
 
     /// <summary>An engine that also reads the projects behind a compilation which references Dike. Its symbols may be others than the compilation's.</summary>
-    public static DeterminismEngine Across(Compilation compilation, ImmutableArray<AdditionalText> files)
-    {
-        Projects projects = ProjectSources.Join(compilation, files);
-        return new(projects, KnownTypes.TryCreate(projects.Own)!);
-    }
+    public static DeterminismEngine Across(Compilation compilation, ImmutableArray<AdditionalText> files) => new(ProjectSources.Join(compilation, files));
 
     /// <summary>A copy for bodies that are bound once more. The analysis of nulls changes no answer, and is half of what that takes.</summary>
     public static Compilation WithoutNulls(Compilation compilation) => compilation.WithOptions(((CSharpCompilationOptions)compilation.Options).WithNullableContextOptions(NullableContextOptions.Disable));
+
+    /// <summary>An engine as the project of a member that is read has it, with the same symbols.</summary>
+    public DeterminismEngine AtHomeOf(ISymbol member) => Remember(member.ContainingAssembly, () => new DeterminismEngine(Projects.From(member.ContainingAssembly))).With(Cancellation);
 
     /// <summary>Whether its code is read, rather than known by what is said of it.</summary>
     public bool Reads(ISymbol symbol) => Projects.Have(symbol);
@@ -94,7 +93,7 @@ internal sealed class DeterminismEngine
     private MemberSummary Summarize(ISymbol member)
     {
         MemberSummary summary = Reads(member) ? new SummaryBuilder(this, member).Build() : Libraries.SummaryOf(member);
-        if (summary.IsIncomplete && Projects.GapIn(member) is { } gap)
+        if (summary.IsIncomplete && Projects.GapIn(member, Cancellation) is { } gap)
         {
             summary.Findings.Add(gap);
         }

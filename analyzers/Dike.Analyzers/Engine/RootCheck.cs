@@ -70,20 +70,12 @@ internal sealed class RootCheck
         _ => true,
     };
 
-    /// <summary>What a machine inherits from another project has had its diagnostics there, where they may have been suppressed: unless it leads back here or to an override, or takes the heir's type arguments or state.</summary>
-    private bool IsReportedAtHome(Finding finding)
-    {
-        ISymbol[] way = [_root, .. finding.Steps.Select(step => step.Member).OfType<ISymbol>()];
-        return _engine.Projects.All.Count > 1 && finding.Fault != Fault.SnapshotWrite
-            && Enumerable.Reverse(way).TakeWhile(member => !member.IsOf(Project)).LastOrDefault(IsInherited) is { } inherited
-            && !way.Any(member => member is { IsOverride: true, ContainingType: var level } && Implementations.IsBelow(level, inherited.ContainingType))
-            && (!inherited.ContainingType.IsGenericType
-                || new RootCheck(_engine, inherited, _options).AllFindings(new(() => false)).Any(own => own.Fault == finding.Fault && own.Steps.LastOrDefault()?.Site == finding.Steps.LastOrDefault()?.Site));
-
-        bool IsInherited(ISymbol member) =>
-            member is { IsStatic: false, ContainingType: { IsAbstract: true } level } && _engine.Reads(member) && _engine.Types.IsPartOfMachine(level) && _engine.Types.IsRoot(member)
-            && (member.IsSame(_root) || member is IMethodSymbol { MethodKind: MethodKind.Constructor });
-    }
+    /// <summary>What a machine inherits from another project has had its diagnostics there, where they may have been suppressed. Which those are shows a check that knows only what that project does.</summary>
+    private bool IsReportedAtHome(Finding finding) => _engine.Projects.All.Count > 1 && (
+        from inherited in finding.Steps.Select(step => step.Member).OfType<ISymbol>().Prepend(_root).Reverse().TakeWhile(member => !member.IsOf(Project))
+        where inherited is { IsStatic: false, ContainingType: { IsAbstract: true } level } && _engine.Reads(inherited) && _engine.Types.IsPartOfMachine(level) && _engine.Types.IsRoot(inherited)
+        from known in new RootCheck(_engine.AtHomeOf(inherited), inherited, _options).AllFindings(new(() => false))
+        select known).Any(known => known.Fault == finding.Fault && known.Steps.LastOrDefault()?.Site == finding.Steps.LastOrDefault()?.Site);
 
     private static bool IsPaged(Finding order) => order.Steps.Any(step => IsSkippedIn(step.Site));
 
@@ -127,7 +119,7 @@ internal sealed class RootCheck
     private Finding? Judge(ReachedEffect reached) => (reached.Effect.Kind, reached.Visit.IsInReply) switch
     {
         (EffectKind.Write, _) when reached.IsTransient => null,
-        _ when reached.Visit.From is null && !_root.IsOf(_engine.Compilation) && _root.Name != KnownNames.OnRestored => null,
+        _ when reached.Visit.From is null && !_engine.Reads(_root) && _root.Name != KnownNames.OnRestored => null,
         (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
         (EffectKind.Write, false) when _converted is not null => reached.As(Fault.SnapshotWrite, Verdict.Warning, "what a converter is given may be a part of the state, so work on a copy"),
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
@@ -148,13 +140,14 @@ internal sealed class RootCheck
 
     /// <summary>Whatever object of its base class a machine's code asks, that is no machine of another class.</summary>
     private bool IsOfAnotherMachine(Link link) =>
-        link.Rivals.Length > 1 && link.Target.Member.ContainingType is var owner && !owner.IsSame(_machine) && _engine.Types.IsMachine(owner) && _engine.Types.IsMachine(_machine);
+        link is { Rivals.Length: > 1, Edge.Target.ContainingType: { IsAbstract: true, TypeKind: TypeKind.Class } level, Target.Member.ContainingType: var owner } && Implementations.IsBelow(_machine, level)
+        && !owner.IsSame(_machine) && _engine.Types.IsMachine(owner) && _engine.Types.IsMachine(_machine);
 
     /// <summary>Handlers and the initialization of a machine are roots themselves; a second report through a caller would only repeat the first. Queries are held to less than their callers.</summary>
-    /// <remarks>A constructor of another project is no root here, and may run overrides.</remarks>
+    /// <remarks>A constructor or initializer of another project is no root here, and may run overrides or what it is given.</remarks>
     private bool IsJudgedElsewhere(ISymbol target) =>
         target is { IsStatic: false, ContainingType: { } type }
-        && (target is not IMethodSymbol { MethodKind: MethodKind.Constructor } || !type.IsAbstract || target.IsOf(_engine.Compilation))
+        && (target is IMethodSymbol { MethodKind: not MethodKind.Constructor } || !type.IsAbstract || target.IsOf(_engine.Compilation))
         && _engine.Types.IsPartOfMachine(type)
         && _engine.Types.IsRoot(target)
         && (_isQuery || !_engine.Types.IsQuery(target));

@@ -36,7 +36,9 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
         if (facts is null && !IsMadeByCompiler(member) && (library.Doubt.Value ?? DoubtAboutArguments(member, library)) is { } doubt)
         {
             var unknown = new Finding(Fault.Unknown, Verdict.Info, library.IsOfUser ? $"{doubt}; {ToCheck(member.ContainingAssembly.Name)}; or {Vouch()}" : $"{doubt}; {Vouch()}", []);
-            summary.Findings.Add(library.Alarms.Value.Select(alarm => Raised(unknown, alarm)).FirstOrDefault() ?? unknown);
+            summary.Findings.Add(IsLeftOut(member.ContainingAssembly)
+                ? unknown with { Verdict = Verdict.Warning, Advice = $"the sources of {member.ContainingAssembly.Name} do not fit the references of this project; set DikeFacts to true there, or {Vouch()}" }
+                : library.Alarms.Value.Select(alarm => Raised(unknown, alarm)).FirstOrDefault() ?? unknown);
         }
 
         for (int index = 0; facts is not null && index < summary.Findings.Count; index++)
@@ -62,6 +64,9 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
 
     /// <summary>Whether the rules know what its code does.</summary>
     public bool IsKnown(ISymbol member) => LibraryOf(member).Facts.Contains(member.OriginalDefinition.GetDocumentationCommentId() ?? "") || WholeTypes.HasSources(member.ContainingAssembly, compilation);
+
+    /// <summary>A project that was to be one of the <see cref="Projects"/> has no assembly here that could be screened.</summary>
+    private bool IsLeftOut(IAssemblySymbol assembly) => compilation.GetMetadataReference(assembly) is CompilationReference && WholeTypes.HasSources(assembly, compilation);
 
     private Library LibraryOf(ISymbol member) => _libraries.GetOrAdd(member.ContainingAssembly, assembly => new(() => Open(assembly))).Value;
 

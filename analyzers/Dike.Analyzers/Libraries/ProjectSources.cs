@@ -25,17 +25,31 @@ internal sealed class ProjectSources
     private readonly Compilation _root;
     private readonly ILookup<string, AdditionalText> _files;
     private readonly ILookup<string, AdditionalText> _lists;
-    private readonly Dictionary<string, MetadataReference> _given = [];
-    private readonly Dictionary<string, MetadataReference> _joined = [];
+    private readonly MetadataImportOptions _imported;
+    private readonly Dictionary<string, Given> _given = [];
+    private readonly Dictionary<string, Given> _joined = [];
     private readonly List<(Compilation Project, Finding Gap)> _made = [];
     private readonly string[] _framework;
 
-    private ProjectSources(Compilation root, ImmutableArray<AdditionalText> files)
+    private ProjectSources(Compilation root, ImmutableArray<AdditionalText> files, MetadataImportOptions imported)
     {
-        (_root, _files) = (root, files.ToLookup(file => file.Path));
+        (_root, _files, _imported) = (root, files.ToLookup(file => file.Path), imported);
         _lists = files.Where(IsList).ToLookup(file => Path.GetFileName(file.Path));
-        ReferencesOf(root).ToList().ForEach(given => _given[given.Name] = given.Reference);
-        _framework = [.. root.SourceModule.ReferencedAssemblySymbols.Where(Symbols.IsFramework).Select(assembly => assembly.Name).Where(_given.ContainsKey)];
+        _framework = [.. root.SourceModule.ReferencedAssemblySymbols.Where(Symbols.IsFramework).Select(assembly => assembly.Name)];
+
+        // An editor also has what only another project references.
+        for (var open = new Queue<Compilation>([root]); open.Count > 0;)
+        {
+            Compilation project = open.Dequeue();
+            foreach ((IAssemblySymbol assembly, MetadataReference reference) in ReferencesOf(project).Where(one => !_given.ContainsKey(one.Assembly.Name) && (project == root || !Symbols.IsFramework(one.Assembly))))
+            {
+                _given[assembly.Name] = new(reference, [.. assembly.Modules.SelectMany(module => module.ReferencedAssemblies).Select(used => used.Name)]);
+                if (SourceOf(reference) is { } source)
+                {
+                    open.Enqueue(source);
+                }
+            }
+        }
     }
 
     /// <param name="root">The compilation that was given the files.</param>
@@ -43,7 +57,14 @@ internal sealed class ProjectSources
     public static Projects Join(Compilation root, ImmutableArray<AdditionalText> files)
     {
         Compilation[] open = [.. root.References.Select(SourceOf).OfType<Compilation>().Distinct()];
-        return !files.Any(IsList) && open.All(project => Shares(root, project)) ? new(root, open.Select(project => (project, Gap)), isCopy: false) : new ProjectSources(root, files).Copy();
+        if (!files.Any(IsList) && open.All(project => Shares(root, project)))
+        {
+            return new(root, open.Select(project => (project, Gap)));
+        }
+
+        // An assembly that shows its internals to only one of the projects has other symbols there, unless all import them. That takes loading each assembly anew.
+        Projects joined = new ProjectSources(root, files, root.Options.MetadataImportOptions).Copy(out bool isWhole);
+        return isWhole ? joined : new ProjectSources(root, files, MetadataImportOptions.Internal).Copy(out _);
     }
 
     private static bool IsList(AdditionalText file) => file.Path.EndsWith(ListSuffix, StringComparison.Ordinal);
@@ -54,48 +75,55 @@ internal sealed class ProjectSources
     /// <summary>The compiler wraps the symbols of a project that sees other assemblies than the one that references it.</summary>
     private static bool Shares(Compilation whole, Compilation project) => whole.SourceModule.ReferencedAssemblySymbols.Any(project.Assembly.IsSame);
 
-    private static IEnumerable<(string Name, MetadataReference Reference)> ReferencesOf(Compilation project) =>
+    private static IEnumerable<(IAssemblySymbol Assembly, MetadataReference Reference)> ReferencesOf(Compilation project) =>
         from reference in project.References
         let assembly = project.GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol
         where assembly is not null
-        select (assembly.Name, reference);
+        select (assembly, reference);
+
+    private static IEnumerable<(string Name, string[] Aliases)> NamedBy(Compilation project) => ReferencesOf(project).Select(one => (one.Assembly.Name, one.Reference.Properties.Aliases.ToArray()));
 
     private static string[] WordsOf(string text) => text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
 
-    private Projects Copy()
+    private Projects Copy(out bool isWhole)
     {
-        (string Name, MetadataReference Reference)[] own = [.. ReferencesOf(_root)];
-        MetadataReference[] joined = [.. own.Select(given => Joined(given.Name).WithAliases(given.Reference.Properties.Aliases))];
-        IEnumerable<MetadataReference> hidden = _joined.Keys.Except(own.Select(given => given.Name)).Select(name => _joined[name].WithAliases([Hidden]));
-        Compilation whole = DeterminismEngine.WithoutNulls(_root).WithReferences([.. joined, .. hidden]);
-        return _made.Count == 0 ? new(_root) : new(whole, _made.Where(made => Shares(whole, made.Project)), isCopy: true);
+        Compilation whole = WithReferences(_root, NamedBy(_root));
+        (Compilation, Finding)[] shared = [.. _made.Where(made => Shares(whole, made.Project))];
+        isWhole = shared.Length == _made.Count;
+        return _made.Count == 0 ? new(_root) : new(whole, shared, _root);
     }
 
     /// <summary>Each assembly is there once for all projects, and each project is made before those that reference it.</summary>
-    private MetadataReference Joined(string name)
+    private Given Joined(string name)
     {
         if (!_joined.ContainsKey(name))
         {
-            MetadataReference given = _joined[name] = _given[name];
-            if ((SourceOf(given) is { } source ? OfEditor(source) : OfList(name, given)) is var (project, gap))
+            MetadataReference given = (_joined[name] = _given[name]).Reference;
+            if ((SourceOf(given) is { } source ? (WithReferences(source, NamedBy(source)), Gap) : OfList(name, given)) is var (project, gap))
             {
                 _made.Add((project, gap));
-                _joined[name] = project.ToMetadataReference();
+                _joined[name] = new(project.ToMetadataReference(), [.. project.ReferencedAssemblyNames.Select(used => used.Name)]);
             }
         }
 
         return _joined[name];
     }
 
-    /// <summary>Whatever .NET a project was built for, it runs on this one.</summary>
-    private IEnumerable<MetadataReference> Joined(IEnumerable<(string Name, string[] Aliases)> wanted) =>
-        [.. wanted.Where(one => _given.ContainsKey(one.Name) && !_framework.Contains(one.Name)).Select(one => Joined(one.Name).WithAliases(one.Aliases)), .. _framework.Select(name => Joined(name).WithAliases([]))];
-
-    private (Compilation, Finding)? OfEditor(Compilation source)
+    /// <summary>Whatever .NET a project was built for, it runs on this one. And it gets all that its references use in the copy, for its symbols to be the same there.</summary>
+    private Compilation WithReferences(Compilation project, IEnumerable<(string Name, string[] Aliases)> wanted)
     {
-        (string Name, MetadataReference Reference)[] own = [.. ReferencesOf(source).Where(given => !Symbols.IsFramework((IAssemblySymbol)source.GetAssemblyOrModuleSymbol(given.Reference)!))];
-        own.Where(given => !_given.ContainsKey(given.Name)).ToList().ForEach(given => _given[given.Name] = given.Reference);
-        return (DeterminismEngine.WithoutNulls(source).WithReferences(Joined(own.Select(given => (given.Name, given.Reference.Properties.Aliases.ToArray())))), Gap);
+        var seen = new HashSet<string> { project.AssemblyName! };
+        var references = new List<MetadataReference>();
+        for (var open = new Queue<(string Name, string[] Aliases)>([.. wanted, .. _framework.Select(name => (name, Array.Empty<string>()))]); open.Count > 0;)
+        {
+            if (open.Dequeue() is var (name, aliases) && _given.ContainsKey(name) && seen.Add(name))
+            {
+                references.Add(Joined(name).Reference.WithAliases(aliases));
+                Array.ForEach(Joined(name).Uses, used => open.Enqueue((used, [Hidden])));
+            }
+        }
+
+        return DeterminismEngine.WithoutNulls(project.WithOptions(project.Options.WithMetadataImportOptions(_imported))).WithReferences(references);
     }
 
     /// <summary>Null without a list; and for a project that uses an assembly which this build has not got, if its facts know of that.</summary>
@@ -125,11 +153,15 @@ internal sealed class ProjectSources
             cryptoPublicKey: assembly.Identity.PublicKey,
             assemblyIdentityComparer: _root.Options.AssemblyIdentityComparer);
         return (
-            CSharpCompilation.Create(name, written.OfType<SyntaxTree>().Concat(generated?.Select(file => CSharpSyntaxTree.ParseText(file.Text, parsing, file.Path)) ?? []), Joined(references), options),
+            WithReferences(CSharpCompilation.Create(name, written.OfType<SyntaxTree>().Concat(generated?.Select(file => CSharpSyntaxTree.ParseText(file.Text, parsing, file.Path)) ?? []), options: options), references),
             unseen.Length > 0 ? new(Fault.Unknown, Verdict.Warning, $"it may call {string.Join(" or ", unseen)}, which {name} references and this build does not; to have it checked, set DikeFacts to true in {name}", [])
             : generated is null ? LibraryShelf.Weighed(Gap, new LibraryScreen(_root).AlarmsAbout(assembly))
             : Gap);
 
         string Setting(string setting) => lines.Select(line => line.Split([' '], 2)).FirstOrDefault(parts => parts[0] == "#" + setting)?.ElementAtOrDefault(1) ?? "";
     }
+
+    /// <param name="Reference">An assembly or a project.</param>
+    /// <param name="Uses">The names of those that it references.</param>
+    private sealed record Given(MetadataReference Reference, string[] Uses);
 }

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Contracts;
+using Dike.Analyzers.Engine;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -156,6 +158,60 @@ public sealed class ForeignBaseTests
         "public abstract class B : System.Collections.ObjectModel.Collection<int> { public void Put() => Add(1); }",
         "class Items : B { protected override void InsertItem(int index, int item) => Guid.NewGuid(); } [StateMachine] public partial class M { [Command] public void A() => new Items().Put(); }",
         "DIKE0003 A → Items.InsertItem");
+
+    /// <summary>The project of the base class has said nothing of these, for it knows neither the heir nor what that gives.</summary>
+    [Theory]
+    [InlineData("public abstract class B<T> where T : new() { protected T State { get; } = new(); [Command] public void A() { } }",
+        "public class S { public Guid Id { get; set; } = Guid.NewGuid(); } [StateMachine] public partial class M : B<S>;", "DIKE0003 new M() → ")]
+    [InlineData("public abstract class B { int t; [Command] public void A() => t = Now(); protected virtual int Now() => Environment.TickCount; } public class Fake : B { protected override int Now() => 1; }",
+        "[StateMachine] public partial class M : B;", "DIKE0001 B.A → B.Now")]
+    [InlineData("public abstract class B { [Query] public bool A() => Ids().Remove(1); protected abstract List<int> Ids(); }",
+        "[StateMachine] public partial class M : B { readonly List<int> ids = []; protected override List<int> Ids() => ids; }", "DIKE0052 B.A → List.Remove")]
+    [InlineData("public static class Tax { public static int Of() => 1; } public abstract class B { [Command] public int A() => Tax.Of(); }",
+        "[assembly: Nondeterministic(\"T:Tax\")] [StateMachine] public partial class M : B;", "DIKE0006 B.A → Tax.Of")]
+    [InlineData("public abstract class B { int t = Environment.TickCount; protected B() => t = Environment.TickCount; [Command] public int A() => Environment.TickCount; }", "[StateMachine] public partial class M : B;", "")]
+    public async Task Fault_OfABaseClass_IsReportedWhereItsProjectHasNot(string library, string source, string expected)
+    {
+        ImmutableArray<Diagnostic>[] said = await DiagnosticsAsync(library, source);
+        AssertSays(expected, said[0]);
+        AssertSays(expected, said[2]);
+    }
+
+    [Fact]
+    public async Task TypeArgument_OfAThirdProject_IsJudgedAsAPartOfWhatRunsIt()
+    {
+        CSharpCompilation core = Library("public interface IClock { int Now(); } public abstract class B<T> where T : IClock, new() { [Command] public int A() => new T().Now(); }");
+        CSharpCompilation real = Library("public class Real : IClock { public int Now() => Environment.TickCount; }").WithAssemblyName("Real").AddReferences(Compiled(core));
+
+        AssertSays("DIKE0001 B.A → Real.Now", await BuildAsync(AnalyzerRun.Compile(Verify.WithUsings("[StateMachine] public partial class M : B<Real>;")), core, real));
+    }
+
+    [Fact]
+    public async Task Machine_ThatIsAskedThroughAnInterface_IsFollowed() => AssertSays("DIKE0001 A → L.Now", await AnalyzerRun.DiagnosticsAsync(Verify.WithUsings("""
+        interface IClock { int Now(); }
+        class Fixed : IClock { public int Now() => 1; }
+        [StateMachine] partial class L : IClock { public int Now() => Environment.TickCount; }
+        [StateMachine] partial class M { [Command] public int A(bool isLate) => (isLate ? new L() : (IClock)new Fixed()).Now(); }
+        """)));
+
+    /// <summary>An editor records the hashes, and a build compares them.</summary>
+    [Fact]
+    public void Hash_OfAnInheritedCommand_IsOfTheOverridesThatItRunsInEditorAndBuild()
+    {
+        CSharpCompilation library = Library("public abstract class B { [Command] public void X() => Go(); [Command] public void Y() { } void Go() => Apply(); protected abstract void Apply(); }");
+        MetadataReference compiled = Compiled(WithFacts(library, FactsGenerator.Unasked));
+
+        string[] recorded = HashesOf("n++", library.ToMetadataReference(), []);
+
+        Assert.Equal(recorded, HashesOf("n++", compiled, [.. SourcesOf(library)]));
+        Assert.Equal([false, true], recorded.Zip(HashesOf("n--", compiled, [.. SourcesOf(library)]), (one, other) => one == other));
+
+        static string[] HashesOf(string change, MetadataReference reference, ImmutableArray<AdditionalText> files)
+        {
+            var engine = DeterminismEngine.Across(Project($"[StateMachine] public partial class M : B {{ int n; protected override void Apply() => {change}; }}", reference), files);
+            return [.. new BodyHashes(engine.Compilation.GetTypeByMetadataName("M")!, engine).OfHandlers().Select(handler => handler.Hash.Value)];
+        }
+    }
 
     [Fact]
     public async Task GenericBaseClass_WithoutHeirsInItsProject_IsQuiet() => Assert.Empty(await AnalyzerRun.DiagnosticsAsync(Library(Aggregate)));

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
 using Dike.Analyzers.Libraries;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
@@ -81,14 +83,18 @@ public sealed class ProjectSourcesTests
         AnalyzerRun.Compile("extern alias Old; " + Outer.Replace("Rules", "Old::Rules", StringComparison.Ordinal)).WithAssemblyName("Outer").AddReferences(Compiled(Library(Late)).WithAliases(["New", "Old"]))));
 
     [Theory]
-    [InlineData("Rules.Mapped()", "DIKE0007 A; it is too large, or calls what another generator writes")]
-    [InlineData("Rules.Of()", "DIKE0007 A → Rules.Of; it is too large, or calls what another generator writes")]
-    public async Task Code_ThatAGeneratorWritesIntoTheProject_IsUnknown(string call, string expected)
+    [InlineData("Rules.Mapped()", "DIKE0007 A; it is too large, or calls what another generator writes", DiagnosticSeverity.Warning)]
+    [InlineData("Rules.Of()", "DIKE0007 A → Rules.Of; it is too large, or calls what another generator writes", DiagnosticSeverity.Info)]
+    [InlineData("Rules.Misspelt()", "", null)]
+    public async Task Code_ThatAGeneratorWritesIntoTheProject_IsUnknown(string call, string expected, DiagnosticSeverity? severity)
     {
         CSharpCompilation written = Library("public static partial class Rules { public static int Of() => Mapped(); }");
         Compilation whole = written.AddSyntaxTrees(CSharpSyntaxTree.ParseText("partial class Rules { public static int Mapped() => System.Environment.TickCount; }", AnalyzerRun.Parse, cancellationToken: Token));
 
-        AssertSays(expected, await AnalyzerRun.DiagnosticsAsync(Calling(call).AddReferences(Compiled(whole)), new AnalyzerOptions([.. SourcesOf(written)])));
+        ImmutableArray<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Calling(call).AddReferences(Compiled(whole)), new AnalyzerOptions([.. SourcesOf(written)]));
+
+        AssertSays(expected, said);
+        Assert.Equal(severity, said.FirstOrDefault()?.Severity);
     }
 
     [Fact]
@@ -114,6 +120,30 @@ public sealed class ProjectSourcesTests
         PortableExecutableReference namesake = Compiled(Library("public static class Twin { public static int Of() => 1; }").WithAssemblyName("Other"));
 
         AssertSays("DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await AnalyzerRun.DiagnosticsAsync(Calling("Outer.Of() + Twin.Of()").AddReferences(outer.ToMetadataReference(), namesake)));
+    }
+
+    /// <summary>Either gives the package other symbols in the project than in the machine's, unless something is done about it.</summary>
+    [Theory]
+    [InlineData("public class Token : Key;")]
+    [InlineData("[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"Library\")]")]
+    public async Task Project_WithAPackageThatTheMachineSeesOtherwise_IsFollowed(string source)
+    {
+        PortableExecutableReference behind = Compiled(Library("public class Key;").WithAssemblyName("Behind"));
+        PortableExecutableReference package = Compiled(Library(source).WithAssemblyName("Package").AddReferences(behind));
+        (CSharpCompilation machine, CSharpCompilation library) = (Calling("Rules.Of()").AddReferences(package, behind), Library(Late).AddReferences(package));
+
+        AssertSays(Clock, await BuildAsync(machine, library));
+        AssertSays(Clock, await AnalyzerRun.DiagnosticsAsync(machine.AddReferences(library.ToMetadataReference())));
+    }
+
+    [Fact]
+    public void Project_ThatIsNotRead_IsWarnedOf()
+    {
+        CSharpCompilation machine = Calling("Rules.Of()").AddReferences(Library(Late).ToMetadataReference());
+
+        Finding said = Assert.Single(new DeterminismEngine(machine, KnownTypes.TryCreate(machine)!).NodeOf(Callee.Of(machine.GetTypeByMetadataName("Rules")!.GetMembers("Of")[0])).Findings);
+
+        Assert.Equal((Fault.Unknown, Verdict.Warning), (said.Fault, said.Verdict));
     }
 
     [Fact]
