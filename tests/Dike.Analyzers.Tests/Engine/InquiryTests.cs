@@ -1,4 +1,6 @@
 using System.Globalization;
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
 
@@ -24,10 +26,22 @@ public sealed class InquiryTests
     [InlineData("[Command] public void A() => name = H0().First();", "List<string> H#() => H+();", "List<string> H#() => [.. tags.Order(StringComparer.Ordinal)];")]
     public Task NearMiss_ThroughManyHelpers_IsQuiet(string handler, string link, string last) => Shop.IsQuietAsync(handler + Chain(Long, link, last));
 
-    /// <summary>More than one stack holds, and each helper would double the work if it were asked twice.</summary>
+    /// <summary>On a stack of 1 MiB, as Windows has it. Each helper would double the work if it were asked twice.</summary>
     [Fact]
-    public Task Value_ThroughAsManyHelpersAsAHandlerMayReach_IsFollowed() => Shop.FlagsAsync(
-        "DIKE0052", "[Query] public int A() => [|H0().Amount++|];" + Chain(1_900, "Order H#() => count > 0 ? new[] { H+() }.Where(o => o.Amount > 0).First() : H+();", "Order H#() => current;"));
+    public void Value_ThroughAsManyHelpersAsAHandlerMayReach_IsFollowed()
+    {
+        Compilation project = AnalyzerRun.Compile(Shop.Source(
+            "[Query] public int A() => H0().Amount++;" + Chain(1_900, "Order H#() => count > 0 ? new[] { H+() }.Where(o => o.Amount > 0).First() : H+();", "Order H#() => current;")));
+        var engine = new DeterminismEngine(project, KnownTypes.TryCreate(project)!);
+        ISymbol query = engine.Types.MachinesIn(project.Assembly.GlobalNamespace).Single().GetMembers("A")[0];
+        Fault[] found = [];
+        var thread = new Thread(() => found = [.. new RootCheck(engine, query, CheckOptions.Defaults).Findings(new(false)).Select(finding => finding.Fault)], maxStackSize: 1 << 20);
+
+        thread.Start();
+        thread.Join();
+
+        Assert.Equal([Fault.QueryWrite], found);
+    }
 
     /// <summary>The way out of the cycle is long, and lies behind one of its methods only.</summary>
     [Theory]
