@@ -42,12 +42,11 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     {
         if (KnownTypes.IfMachinesIn(context.Compilation) is { } types)
         {
-            // Other projects are opened by the first action, while the compiler need not wait for that.
-            var checking = new Lazy<Checking>(() => new(DeterminismEngine.Across(context.Compilation, context.Options.AdditionalFiles)));
-            context.RegisterSemanticModelAction(file => OnFile(file, checking.Value));
-
-            // A proof takes the types of other projects as the generator has them, and their code by its signature.
-            var engine = new Lazy<DeterminismEngine>(() => checking.Value.Engine is { Projects.All.Count: 1, Projects.IsCopy: false } alone ? alone : new(context.Compilation, types));
+            // Proofs take other projects by their signatures, and must not depend on opening them: if that failed, a mark would count unproven.
+            var alone = new DeterminismEngine(context.Compilation, types);
+            var checking = new Lazy<Checking>(() => new(
+                DeterminismEngine.Across(context.Compilation, context.Options.AdditionalFiles) is ({ Projects.All.Count: > 1 } or { Projects.IsCopy: true }) and var across ? across : alone));
+            context.RegisterSemanticModelAction(file => OnFile(file, checking.Value, alone));
             ILookup<SyntaxTree, INamedTypeSymbol> machines = types.MachinesIn(context.Compilation.Assembly.GlobalNamespace).ByFile();
 
             // An action of its own, which runs also if the other one fails. The files that it was not given are the generated ones.
@@ -62,7 +61,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
             List<Diagnostic> Unproven(SyntaxTree file, CancellationToken cancellation)
             {
                 tried[file] = true;
-                return [.. machines[file].SelectMany(machine => DIKE0061_NotProven.Check(machine, file, engine.Value.With(cancellation)))];
+                return [.. machines[file].SelectMany(machine => DIKE0061_NotProven.Check(machine, file, alone.With(cancellation)))];
             }
         }
 
@@ -73,11 +72,16 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     }
 
     /// <summary>By file, because in a build the compiler has bound all bodies by then. Actions at the start and end of types would cost a tenth of a compile by themselves.</summary>
-    private static void OnFile(SemanticModelAnalysisContext context, Checking checking)
+    private static void OnFile(SemanticModelAnalysisContext context, Checking checking, DeterminismEngine alone)
     {
         SyntaxTree file = context.SemanticModel.SyntaxTree;
         DeterminismEngine engine = checking.Engine.With(context.CancellationToken);
         engine.Bodies.Keep(context.SemanticModel);
+        if (checking.Engine != alone)
+        {
+            alone.Bodies.Keep(context.SemanticModel);
+        }
+
         IEnumerable<Diagnostic> ofData = checking.Data[file].SelectMany(type => DIKE0065_ViewIsStored.Check(type, engine).Concat(DIKE0066_HashCodeIsStored.Check(type, engine))).Where(fault => fault.Location.SourceTree == file).Distinct();
         AnalyzerConfigOptionsProvider settings = context.Options.AnalyzerConfigOptionsProvider;
         IEnumerable<Diagnostic> ofConverters = engine.Types.ConvertingMethods.Where(method => method.Locations[0].SourceTree == file)

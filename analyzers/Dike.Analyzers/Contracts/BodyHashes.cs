@@ -49,9 +49,7 @@ internal sealed class BodyHashes
 
     public ContractSheet AddTo(ContractSheet sheet) => new(
         sheet.Machine,
-        sheet.Lines.Concat(OfHandlers().Select(handler => sheet.Find(LineKind.Command, handler.WireName)?.WithBody(handler.Hash.Value)).OfType<ContractLine>()));
-
-    public IEnumerable<(string WireName, Lazy<string> Hash)> OfHandlers() => _machine.Handlers.Select(handler => (handler.WireName, new Lazy<string>(() => Of(handler))));
+        sheet.Lines.Concat(_machine.Handlers.Select(handler => sheet.Find(LineKind.Command, handler.WireName)?.WithBody(Of(handler))).OfType<ContractLine>()));
 
     public static string HashOf(IEnumerable<string> texts) => WireNames.HexHashOf(string.Join("\n", texts.Select(WithoutReturns))).Substring(0, Digits);
 

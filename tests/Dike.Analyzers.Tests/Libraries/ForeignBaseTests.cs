@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using Dike.Analyzers.Contracts;
-using Dike.Analyzers.Engine;
 using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using static Dike.Analyzers.Tests.Libraries.OtherAssemblies;
@@ -196,22 +195,25 @@ public sealed class ForeignBaseTests
 
     /// <summary>An editor records the hashes, and a build compares them.</summary>
     [Fact]
-    public void Hash_OfAnInheritedCommand_IsOfTheOverridesThatItRunsInEditorAndBuild()
+    public async Task Hash_OfAnInheritedCommand_IsOfTheOverridesThatItRunsInEditorAndBuild()
     {
         CSharpCompilation library = Library("public abstract class B { [Command] public void X() => Go(); [Command] public void Y() { } void Go() => Apply(); protected abstract void Apply(); }");
-        MetadataReference compiled = Compiled(WithFacts(library, FactsGenerator.Unasked));
+        using var project = new UserProject("[StateMachine] public partial class M : B { int n; protected override void Apply() => n++; }");
+        project.Reference(library.ToMetadataReference());
+        await project.FixAllAsync(new ContractFixProvider());
 
-        string[] recorded = HashesOf("n++", library.ToMetadataReference(), []);
+        project.Build(library);
+        Assert.Empty(await project.DiagnosticsAsync());
+        await project.EditAsync("n++", "n--");
 
-        Assert.Equal(recorded, HashesOf("n++", compiled, [.. SourcesOf(library)]));
-        Assert.Equal([false, true], recorded.Zip(HashesOf("n--", compiled, [.. SourcesOf(library)]), (one, other) => one == other));
-
-        static string[] HashesOf(string change, MetadataReference reference, ImmutableArray<AdditionalText> files)
-        {
-            var engine = DeterminismEngine.Across(Project($"[StateMachine] public partial class M : B {{ int n; protected override void Apply() => {change}; }}", reference), files);
-            return [.. new BodyHashes(engine.Compilation.GetTypeByMetadataName("M")!, engine).OfHandlers().Select(handler => handler.Hash.Value)];
-        }
+        await project.AssertSaysAsync("DIKE0023", "the body of command X has changed");
     }
+
+    /// <summary>The place of the fault is in a file of the other project, where the compiler takes no report.</summary>
+    [Fact]
+    public async Task Export_ThatLosesAnOrderInTheBaseClass_IsReportedAtTheMachine() => Assert.Equal("DIKE0067", Assert.Single(await BuildAsync(
+        AnalyzerRun.Compile(Verify.WithUsings("[StateMachine] public partial class M : B;")),
+        Library("public abstract class B : ISnapshotState<HashSet<int>> { List<int> all = []; public HashSet<int> Export() => all.ToHashSet(); public void Import(HashSet<int> saved) => all = [.. saved]; }"))).Id);
 
     [Fact]
     public async Task GenericBaseClass_WithoutHeirsInItsProject_IsQuiet() => Assert.Empty(await AnalyzerRun.DiagnosticsAsync(Library(Aggregate)));

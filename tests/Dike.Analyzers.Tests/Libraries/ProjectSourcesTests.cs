@@ -6,6 +6,7 @@ using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Text;
 using static Dike.Analyzers.Tests.Libraries.OtherAssemblies;
 
 namespace Dike.Analyzers.Tests.Libraries;
@@ -136,6 +137,17 @@ public sealed class ProjectSourcesTests
         AssertSays(Clock, await AnalyzerRun.DiagnosticsAsync(machine.AddReferences(library.ToMetadataReference())));
     }
 
+    /// <summary>The compiler only warns of an analyzer that fails, so the mark would count.</summary>
+    [Fact]
+    public async Task Mark_BesideAProjectThatCannotBeOpened_IsStillRefused()
+    {
+        CSharpCompilation machine = AnalyzerRun.Compile(Shop.Source("[Command(Proven = true)] public void A() => open.Add(current);")).AddReferences(Compiled(Library(Late)));
+
+        ImmutableArray<Diagnostic> said = await machine.WithAnalyzers([new HandlerDeterminismAnalyzer()], new AnalyzerOptions([new Unreadable()])).GetAnalyzerDiagnosticsAsync(Token);
+
+        Assert.Equal(["AD0001", "DIKE0061"], said.Select(one => one.Id).Distinct().Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public void Project_ThatIsNotRead_IsWarnedOf()
     {
@@ -173,4 +185,11 @@ public sealed class ProjectSourcesTests
 
     private static CSharpCompilation Parsed(CSharpParseOptions options, string source) =>
         Library("").RemoveAllSyntaxTrees().AddSyntaxTrees(CSharpSyntaxTree.ParseText("using System;\n" + source, options, "Rules.cs", cancellationToken: Token));
+
+    private sealed class Unreadable : AdditionalText
+    {
+        public override string Path => "Library" + ProjectSources.ListSuffix;
+
+        public override SourceText GetText(CancellationToken cancellationToken = default) => throw new IOException("The disk has failed.");
+    }
 }

@@ -7,6 +7,7 @@ namespace Dike.Analyzers.Tests.Rules;
 /// <summary>What stands between « and » is appended.</summary>
 public sealed class DIKE0071Tests
 {
+    private const string Tickets = "public static class Tickets { public static Guid Next() => Guid.NewGuid(); }";
     private const string Rest = " public static class Ids { public static Guid Next() => Guid.NewGuid(); } [StateMachine] partial class M { [Command] public void Take(T request) { } }";
 
     [Theory]
@@ -43,11 +44,20 @@ public sealed class DIKE0071Tests
     [Fact]
     public async Task AppendedMember_IsMadeByALibraryThatCannotBeChecked_IsAWarning()
     {
-        using UserProject project = await AppendAsync(
-            "record T(int A) { «public Guid Z { get; } = Tickets.Next();» }", "public static class Tickets { public static Guid Next() => Guid.NewGuid(); }");
+        using UserProject project = await AppendAsync("record T(int A) { «public Guid Z { get; } = Tickets.Next();» }", Tickets);
 
         await project.AssertSaysAsync("DIKE0071", "Tickets.Next, which cannot be checked");
         Assert.Equal(DiagnosticSeverity.Warning, (await project.DiagnosticsAsync())[0].Severity);
+    }
+
+    [Fact]
+    public async Task AppendedMember_IsMadeByAnotherProject_IsFollowedThereInABuild()
+    {
+        using UserProject project = await AppendAsync("record T(int A) { «public Guid Z { get; } = Tickets.Next();» }", Tickets);
+
+        project.Build(Libraries.OtherAssemblies.Library(Tickets));
+
+        await project.AssertSaysAsync("DIKE0071", "Tickets.Next → Guid.NewGuid, so each replica has another");
     }
 
     private static async Task<UserProject> AppendAsync(string type, string? library = null)

@@ -46,6 +46,16 @@ internal sealed class UserProject : IDisposable
     /// <summary>Gives it another build of a library that it uses.</summary>
     public void Reference(MetadataReference library) => _project = _project.WithMetadataReferences([.. References.All, library]);
 
+    /// <summary>Gives it a project as a build does: the assembly, and the sources beside it.</summary>
+    public void Build(CSharpCompilation library)
+    {
+        Reference(Libraries.OtherAssemblies.Compiled(Libraries.OtherAssemblies.WithFacts(library, FactsGenerator.Unasked)));
+        foreach (AdditionalText file in Libraries.OtherAssemblies.SourcesOf(library))
+        {
+            _project = _project.AddAdditionalDocument(Path.GetFileName(file.Path), file.GetText(Token)!, filePath: file.Path).Project;
+        }
+    }
+
     public async Task<string> SourceAsync() => (await _project.Documents.Single().GetTextAsync(Token)).ToString();
 
     public async Task EditAsync(string before, string after)
