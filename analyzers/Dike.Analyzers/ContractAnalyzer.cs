@@ -38,8 +38,8 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         var record = new ContractRecord(start.Compilation, types, start.Options, start.CancellationToken);
         if (types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Any())
         {
-            var engine = new Lazy<DeterminismEngine>(() => DeterminismEngine.Across(start.Compilation, start.Options.AdditionalFiles));
-            start.RegisterSymbolAction(symbol => OnType(symbol, record, engine), SymbolKind.NamedType);
+            var engines = SharedEngines.Of(start.Compilation, start.Options, types);
+            start.RegisterSymbolAction(symbol => OnType(symbol, record, engines), SymbolKind.NamedType);
         }
 
         if (record.Files.Length > 0)
@@ -55,7 +55,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    private static void OnType(SymbolAnalysisContext context, ContractRecord record, Lazy<DeterminismEngine> engine)
+    private static void OnType(SymbolAnalysisContext context, ContractRecord record, SharedEngines engines)
     {
         if (record.Hold((INamedTypeSymbol)context.Symbol, context.CancellationToken) is not { } contract)
         {
@@ -65,7 +65,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         foreach (ContractLine line in contract.Present.Lines)
         {
             if (contract.Values.MakerOf(line) is { } maker && DIKE0071_InitialValueNotDeterministic.Check(
-                contract.Machine.WireName, line.Name, maker, engine.Value.With(context.CancellationToken), new(context.Options.AnalyzerConfigOptionsProvider.GetOptions(maker.Owner.Location.SourceTree!))) is { } fault)
+                contract.Machine.WireName, line.Name, maker, engines.Across.With(context.CancellationToken), new(context.Options.AnalyzerConfigOptionsProvider.GetOptions(maker.Owner.Location.SourceTree!))) is { } fault)
             {
                 context.ReportDiagnostic(fault);
             }

@@ -42,11 +42,10 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     {
         if (KnownTypes.IfMachinesIn(context.Compilation) is { } types)
         {
-            // Proofs take other projects by their signatures, and must not depend on opening them: if that failed, a mark would count unproven.
-            var alone = new DeterminismEngine(context.Compilation, types);
-            var checking = new Lazy<Checking>(() => new(
-                DeterminismEngine.Across(context.Compilation, context.Options.AdditionalFiles) is ({ Projects.All.Count: > 1 } or { Projects.IsCopy: true }) and var across ? across : alone));
-            context.RegisterSemanticModelAction(file => OnFile(file, checking.Value, alone));
+            var engines = SharedEngines.Of(context.Compilation, context.Options, types);
+            DeterminismEngine alone = engines.Alone;
+            var checking = new Lazy<Checking>(() => new(engines.Across));
+            context.RegisterSemanticModelAction(file => OnFile(file, checking, alone));
             ILookup<SyntaxTree, INamedTypeSymbol> machines = types.MachinesIn(context.Compilation.Assembly.GlobalNamespace).ByFile();
 
             // An action of its own, which runs also if the other one fails. The files that it was not given are the generated ones.
@@ -68,6 +67,20 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         if (context.Compilation.Assembly.GetAttributes().Any(attribute => Declarations.RowOf(attribute) is not null))
         {
             context.RegisterSemanticModelAction(file => DIKE0008_FaultySetting.Check(file.SemanticModel).ToList().ForEach(file.ReportDiagnostic));
+        }
+    }
+
+    /// <summary>The compiler only warns of an analyzer that fails. So if other projects cannot be opened, the own code is checked before it hears of that.</summary>
+    private static void OnFile(SemanticModelAnalysisContext context, Lazy<Checking> checking, DeterminismEngine alone)
+    {
+        Checking? opened = null;
+        try
+        {
+            opened = checking.Value;
+        }
+        finally
+        {
+            OnFile(context, opened ?? new(alone), alone);
         }
     }
 
@@ -133,11 +146,24 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     private static IEnumerable<Diagnostic> OfOtherProjects(INamedTypeSymbol machine, SyntaxTree file, DeterminismEngine engine, CheckOptions options) =>
         from root in MachineLevels.MembersOf(machine).Concat(SnapshotShape.MethodsOf(machine)).OfType<IMethodSymbol>().Distinct<IMethodSymbol>(SymbolEqualityComparer.Default)
         where root.MethodKind != MethodKind.Constructor && !root.IsOf(engine.Compilation) && engine.Types.IsRoot(root) && !root.IsAbstract
-        let wording = new PathWording(machine)
-        from finding in new RootCheck(engine, root, options, machine).Findings(new(() => false))
-        let place = finding.PlacesIn(engine.Compilation).FirstOrDefault()
-        let heir = place?.SourceTree == file ? null : MachineLocation.Of(machine, root)
-        select HandlerRules.Say(finding, engine.Compilation, heir ?? place!, wording.NameOf(root), wording.PathOf(finding.Steps.Prepend(new Step(root, null))), heir);
+        from fault in OfOtherProject(root, new RootCheck(engine, root, options, machine), machine, file)
+        select fault;
+
+    private static IEnumerable<Diagnostic> OfOtherProject(IMethodSymbol root, RootCheck check, INamedTypeSymbol machine, SyntaxTree file)
+    {
+        var wording = new PathWording(machine);
+        foreach (Finding finding in check.Findings(new(() => false)))
+        {
+            Location? place = finding.PlacesIn(check.Project).FirstOrDefault();
+            Location? heir = place?.SourceTree == file ? null : MachineLocation.Of(machine, root);
+            yield return HandlerRules.Say(finding, check.Project, heir ?? place!, wording.NameOf(root), wording.PathOf(finding.Steps.Prepend(new Step(root, null))), heir);
+        }
+
+        if (check.Cut is var (option, limit))
+        {
+            yield return Diagnostic.Create(DIKE0009_HandlerTooLarge.Descriptor, MachineLocation.Of(machine, root), wording.NameOf(root), option, limit);
+        }
+    }
 
     private static IEnumerable<ISymbol> RootsOfGenericBases(INamedTypeSymbol machine, DeterminismEngine engine) =>
         MachineLevels.GenericOf(machine).SelectMany(level => level.GetMembers()).Where(member => engine.Types.IsRoot(member.Definition()));

@@ -35,19 +35,18 @@ public sealed class HintAnalyzer : DiagnosticAnalyzer
             return;
         }
 
+        var engines = SharedEngines.Of(context.Compilation, context.Options, types);
         if (new ContractRecord(context.Compilation, types, context.Options, context.CancellationToken) is { Files.Length: > 0 } record)
         {
-            var across = new Lazy<DeterminismEngine>(() => DeterminismEngine.Across(context.Compilation, context.Options.AdditionalFiles));
             context.RegisterSymbolAction(
-                type => record.Hold((INamedTypeSymbol)type.Symbol, type.CancellationToken)?.ChangesOfBodies(across.Value.With(type.CancellationToken)).ToList().ForEach(type.ReportDiagnostic), SymbolKind.NamedType);
+                type => record.Hold((INamedTypeSymbol)type.Symbol, type.CancellationToken)?.ChangesOfBodies(engines.Across.With(type.CancellationToken)).ToList().ForEach(type.ReportDiagnostic), SymbolKind.NamedType);
         }
 
         if (context.Compilation.Defines(MarksCount))
         {
-            var engine = new DeterminismEngine(context.Compilation, types);
             ILookup<SyntaxTree, INamedTypeSymbol> machines = types.MachinesIn(context.Compilation.Assembly.GlobalNamespace).ByFile();
             context.RegisterSemanticModelAction(file => machines[file.SemanticModel.SyntaxTree]
-                .SelectMany(machine => DIKE0064_CouldBeProven.Check(machine, file.SemanticModel.SyntaxTree, engine.With(file.CancellationToken))).ToList().ForEach(file.ReportDiagnostic));
+                .SelectMany(machine => DIKE0064_CouldBeProven.Check(machine, file.SemanticModel.SyntaxTree, engines.Alone.With(file.CancellationToken))).ToList().ForEach(file.ReportDiagnostic));
         }
     }
 }

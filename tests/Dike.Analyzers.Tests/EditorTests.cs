@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Tests.Verification;
 using Dike.CodeFixes;
@@ -44,7 +45,7 @@ public sealed class EditorTests
         }
     }
 
-    /// <summary>What outlives a compilation is static or belongs to an analyzer; none of that may be able to hold a symbol.</summary>
+    /// <summary>What outlives a compilation is static or belongs to an analyzer; none of that may be able to hold a symbol, but for a table that forgets it with the compilation.</summary>
     [Fact]
     public void LongLivedFields_HoldNothingOfACompilation()
     {
@@ -53,6 +54,7 @@ public sealed class EditorTests
             from type in typeof(KnownTypes).Assembly.GetTypes()
             from field in type.GetFields(Own | BindingFlags.Static | (type.IsPublic ? BindingFlags.Instance : 0))
             where !field.FieldType.IsAssignableTo(typeof(Delegate)) && field.FieldType != typeof(IComparer<ISymbol>) && IsOfCompilation(field.FieldType)
+            where field.FieldType != typeof(ConditionalWeakTable<Compilation, SharedEngines>)
             select $"{type}.{field.Name}");
     }
 
@@ -104,6 +106,6 @@ public sealed class EditorTests
         """);
 
     private static bool IsOfCompilation(Type type) =>
-        new[] { typeof(ISymbol), typeof(IOperation), typeof(SyntaxNode), typeof(SemanticModel), typeof(Compilation), typeof(KnownTypes), typeof(DeterminismEngine) }.Any(type.IsAssignableTo)
+        new[] { typeof(ISymbol), typeof(IOperation), typeof(SyntaxNode), typeof(SemanticModel), typeof(Compilation), typeof(KnownTypes), typeof(DeterminismEngine), typeof(SharedEngines) }.Any(type.IsAssignableTo)
         || type.GenericTypeArguments.Any(IsOfCompilation);
 }

@@ -10,7 +10,7 @@ namespace Dike.Analyzers.Engine;
 
 /// <summary>
 /// The one engine behind all rules about what handlers do: what is known of one compilation, each thing computed when it is first asked for. Nothing in it depends on who asks
-/// or in which order, so threads share it without locks. It lives in the closure of the compilation's start action and dies with it: nothing here is static.
+/// or in which order, so threads share it without locks. Analyzers get it from <see cref="SharedEngines"/>, and it dies with the compilation.
 /// </summary>
 internal sealed class DeterminismEngine
 {
@@ -24,7 +24,7 @@ internal sealed class DeterminismEngine
     {
     }
 
-    private DeterminismEngine(Projects projects, KnownTypes? types = null)
+    public DeterminismEngine(Projects projects, KnownTypes? types = null)
     {
         (Projects, Types) = (projects, types ??= KnownTypes.TryCreate(projects.Own)!);
         (_summaries, _nodes, _answers) = (new(SymbolEqualityComparer.Default), new(), new());

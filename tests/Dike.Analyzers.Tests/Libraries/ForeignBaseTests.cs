@@ -216,6 +216,12 @@ public sealed class ForeignBaseTests
         Library("public abstract class B : ISnapshotState<HashSet<int>> { List<int> all = []; public HashSet<int> Export() => all.ToHashSet(); public void Import(HashSet<int> saved) => all = [.. saved]; }"))).Id);
 
     [Fact]
+    public async Task InheritedCommand_ThatIsFollowedOnlyInPart_IsSaidToBe() => Assert.Equal("DIKE0009", Assert.Single(await EditorConfig.DiagnosticsAsync(
+        "dike.max_depth = 2",
+        Verify.WithUsings("[StateMachine] public partial class M : B { protected override int Apply() => One(); static int One() => Two(); static int Two() => Environment.TickCount; }"),
+        Library("public abstract class B { [Command] public int X() => Apply(); protected abstract int Apply(); }").ToMetadataReference())).Id);
+
+    [Fact]
     public async Task GenericBaseClass_WithoutHeirsInItsProject_IsQuiet() => Assert.Empty(await AnalyzerRun.DiagnosticsAsync(Library(Aggregate)));
 
     private static CSharpCompilation Project(string source, MetadataReference library) => AnalyzerRun.Compile(Verify.WithUsings(source)).AddReferences(library);

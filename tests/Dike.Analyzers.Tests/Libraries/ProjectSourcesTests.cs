@@ -137,15 +137,16 @@ public sealed class ProjectSourcesTests
         AssertSays(Clock, await AnalyzerRun.DiagnosticsAsync(machine.AddReferences(library.ToMetadataReference())));
     }
 
-    /// <summary>The compiler only warns of an analyzer that fails, so the mark would count.</summary>
+    /// <summary>The compiler only warns of an analyzer that fails, so the mark would count and the clock pass.</summary>
     [Fact]
-    public async Task Mark_BesideAProjectThatCannotBeOpened_IsStillRefused()
+    public async Task OwnCode_BesideAProjectThatCannotBeOpened_IsStillChecked()
     {
-        CSharpCompilation machine = AnalyzerRun.Compile(Shop.Source("[Command(Proven = true)] public void A() => open.Add(current);")).AddReferences(Compiled(Library(Late)));
+        CSharpCompilation machine = AnalyzerRun.Compile(Shop.Source("[Command(Proven = true)] public void A() => open.Add(current); [Command] public int B() => Rules.Of() + Environment.TickCount;"))
+            .AddReferences(Compiled(Library(Late)));
 
         ImmutableArray<Diagnostic> said = await machine.WithAnalyzers([new HandlerDeterminismAnalyzer()], new AnalyzerOptions([new Unreadable()])).GetAnalyzerDiagnosticsAsync(Token);
 
-        Assert.Equal(["AD0001", "DIKE0061"], said.Select(one => one.Id).Distinct().Order(StringComparer.Ordinal));
+        Assert.Equal(["AD0001", "DIKE0001", "DIKE0007", "DIKE0061"], said.Select(one => one.Id).Distinct().Order(StringComparer.Ordinal));
     }
 
     [Fact]

@@ -13,10 +13,10 @@ internal sealed class EditorConfig : AnalyzerConfigOptionsProvider
 
     public static AnalyzerConfigOptions OptionsOf(string lines) => new Values(Parse(lines));
 
-    public static async Task<Diagnostic[]> DiagnosticsAsync(string lines, string source)
+    public static async Task<Diagnostic[]> DiagnosticsAsync(string lines, string source, params MetadataReference[] references)
     {
         AnalyzerConfigOptionsResult parsed = Parse(lines);
-        var compilation = AnalyzerRun.Compile(source);
+        var compilation = AnalyzerRun.Compile(source).AddReferences(references);
         return [.. await AnalyzerRun.DiagnosticsAsync(compilation.WithOptions(compilation.Options.WithSpecificDiagnosticOptions(parsed.TreeOptions)), new AnalyzerOptions([], new EditorConfig(parsed)))];
     }
 
