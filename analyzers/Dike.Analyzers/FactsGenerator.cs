@@ -44,7 +44,7 @@ public sealed class FactsGenerator : IIncrementalGenerator
         }
 
         bool isAll = isAsked || !CallableIn(compilation, types, _ => true).SelectMany(members => members).Where(HasCode).Skip(MostUnasked).Any();
-        DeterminismEngine engine = DeterminismEngine.Across(DeterminismEngine.WithoutNulls(compilation), files).With(cancellation);
+        DeterminismEngine engine = new DeterminismEngine(ProjectSources.Join(DeterminismEngine.WithoutNulls(compilation), files, _ => true)).With(cancellation);
         ISymbol[][] wanted = [.. CallableIn(engine.Compilation, engine.Types, type => isAll || type.Levels().OfType<INamedTypeSymbol>().Any(engine.Types.IsPartOfMachine) || engine.States.IsData(type))];
 
         // The compiler waits for its generators with all its threads idle.

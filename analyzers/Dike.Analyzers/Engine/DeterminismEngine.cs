@@ -54,8 +54,8 @@ internal sealed class DeterminismEngine
     /// <summary>Of the action that asks; looked at before each body.</summary>
     public CancellationToken Cancellation { get; private set; }
 
-    /// <summary>An engine that also reads the projects behind a compilation which references Dike. Its symbols may be others than the compilation's.</summary>
-    public static DeterminismEngine Across(Compilation compilation, ImmutableArray<AdditionalText> files) => new(ProjectSources.Join(compilation, files));
+    /// <summary>An engine for the machines of a compilation that also reads the projects behind it. Its symbols may be others than the compilation's.</summary>
+    public static DeterminismEngine Across(Compilation compilation, ImmutableArray<AdditionalText> files) => new(ProjectSources.Join(compilation, files, KnownTypes.TryCreate(compilation)!.IsPartOfMachine));
 
     /// <summary>A copy for bodies that are bound once more. The analysis of nulls changes no answer, and is half of what that takes.</summary>
     public static Compilation WithoutNulls(Compilation compilation) => compilation.WithOptions(((CSharpCompilationOptions)compilation.Options).WithNullableContextOptions(NullableContextOptions.Disable));

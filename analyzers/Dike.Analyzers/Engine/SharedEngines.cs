@@ -19,7 +19,7 @@ internal sealed class SharedEngines
     private SharedEngines(Compilation compilation, KnownTypes types, ImmutableArray<AdditionalText> files)
     {
         Alone = new(compilation, types);
-        _across = new(() => ProjectSources.Join(compilation, files) is ({ All.Count: > 1 } or { IsCopy: true }) and var projects ? new(projects) : Alone);
+        _across = new(() => ProjectSources.Join(compilation, files, types.IsPartOfMachine) is ({ All.Count: > 1 } or { IsCopy: true }) and var projects ? new(projects) : Alone);
     }
 
     /// <summary>For proofs, which take other projects by their signatures and must not depend on opening them: if that failed, a mark would count unproven.</summary>

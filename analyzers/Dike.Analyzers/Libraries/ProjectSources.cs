@@ -10,7 +10,7 @@ namespace Dike.Analyzers.Libraries;
 /// <summary>
 /// Joins a compilation with the projects that it references and that have Dike. An editor has those as compilations. In a build <c>Dike.targets</c> has each project list its files and what its compiler was told,
 /// and gives lists and files to those that may have machines, as additional files: of them the projects are made anew, and a copy of the compilation references those in the place of their assemblies.
-/// So a project of helpers pays nothing, and only the bodies that a handler reaches are bound once more.
+/// So a project of helpers pays nothing, and only the bodies that a handler reaches are bound once more; none, if no machine can get to such a project.
 /// </summary>
 internal sealed class ProjectSources
 {
@@ -29,7 +29,7 @@ internal sealed class ProjectSources
     private readonly Dictionary<string, Given> _given = [];
     private readonly Dictionary<string, Given> _joined = [];
     private readonly List<(Compilation Project, Finding Gap)> _made = [];
-    private readonly string[] _framework;
+    private readonly HashSet<string> _framework;
 
     private ProjectSources(Compilation root, ImmutableArray<AdditionalText> files, MetadataImportOptions imported)
     {
@@ -54,7 +54,8 @@ internal sealed class ProjectSources
 
     /// <param name="root">The compilation that was given the files.</param>
     /// <param name="files">All its additional files.</param>
-    public static Projects Join(Compilation root, ImmutableArray<AdditionalText> files)
+    /// <param name="isAskedAbout">Whether the code of one of its types is to be followed.</param>
+    public static Projects Join(Compilation root, ImmutableArray<AdditionalText> files, Func<INamedTypeSymbol, bool> isAskedAbout)
     {
         Compilation[] open = [.. root.References.Select(SourceOf).OfType<Compilation>().Distinct()];
         if (!files.Any(IsList) && open.All(project => Shares(root, project)))
@@ -62,8 +63,14 @@ internal sealed class ProjectSources
             return new(root, open.Select(project => (project, Gap)));
         }
 
+        var sources = new ProjectSources(root, files, root.Options.MetadataImportOptions);
+        if (!sources.Matter(new NamedCode(root, isAskedAbout)))
+        {
+            return new(root);
+        }
+
         // An assembly that shows its internals to only one of the projects has other symbols there, unless all import them. That takes loading each assembly anew.
-        Projects joined = new ProjectSources(root, files, root.Options.MetadataImportOptions).Copy(out bool isWhole);
+        Projects joined = sources.Copy(out bool isWhole);
         return isWhole ? joined : new ProjectSources(root, files, MetadataImportOptions.Internal).Copy(out _);
     }
 
@@ -84,6 +91,13 @@ internal sealed class ProjectSources
     private static IEnumerable<(string Name, string[] Aliases)> NamedBy(Compilation project) => ReferencesOf(project).Select(one => (one.Assembly.Name, one.Reference.Properties.Aliases.ToArray()));
 
     private static string[] WordsOf(string text) => text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>All or none: a project that nobody names may still derive from the types of one that is named, or change its statics. And what a project declares of other code counts unnamed.</summary>
+    private bool Matter(NamedCode named) => _root.SourceModule.ReferencedAssemblySymbols.Any(assembly =>
+        LeadsToSources(assembly.Name, []) && (named.LeadsTo(assembly) || assembly.GetAttributes().Any(attribute => Declarations.RowOf(attribute) is not null)));
+
+    private bool LeadsToSources(string name, HashSet<string> seen) => !_framework.Contains(name) && seen.Add(name) && _given.TryGetValue(name, out Given? given)
+        && (_lists.Contains(name + ListSuffix) || SourceOf(given.Reference) is not null || given.Uses.Any(used => LeadsToSources(used, seen)));
 
     private Projects Copy(out bool isWhole)
     {

@@ -15,12 +15,12 @@ namespace Dike.Benchmarks.Analysis;
 /// With and without Dike's also the latter as a library whose helpers are all public (<c>library</c>), the same asking for the facts of all of them (<c>facts</c>),
 /// optimized and with items that can change and all commands marked, so that all of it has to be proven (<c>proofs</c>), with two guards in front of each command (<c>guards</c>),
 /// as a library without machines (<c>idle</c>), as a small one (<c>helpers</c>), and as the machines alone, with their helpers in a project whose sources they are given (<c>split</c>).
-/// Last, all in one project that is given the sources of a small one, which it does not call (<c>beside</c>).
+/// Last, all in one project that is given the sources of a small one, which it does not call (<c>beside</c>), or from which it has the record that its commands take (<c>data</c>).
 /// What an empty file takes, mostly the start of the client, is subtracted.
 /// </summary>
 internal sealed class CompileRuns
 {
-    public static readonly string[] Projects = ["bare", "least", "sdk", "library", "facts", "proofs", "guards", "idle", "helpers", "split", "beside"];
+    public static readonly string[] Projects = ["bare", "least", "sdk", "library", "facts", "proofs", "guards", "idle", "helpers", "split", "beside", "data"];
 
     private readonly CompilerServer _compiler;
     private readonly string[] _always;
@@ -82,6 +82,8 @@ internal sealed class CompileRuns
         "split" => [.. Write("Machines", AnalyzedProject.Files(machines).Where(AnalyzedProject.HasMachine).Select(AnalyzedProject.WithoutItem)), .. AnalyzersIn("NetAnalyzers"),
             .. ProjectOf("Rules", AnalyzedProject.Files(machines).Select(text => AnalyzedProject.HasMachine(text) ? AnalyzedProject.ItemOf(text) : AnalyzedProject.WithoutMachines(text)))],
         "beside" => [.. SourcesOf("sdk", machines), .. ProjectOf("Other", AnalyzedProject.Helpers().Select(text => text.Replace("Shop0", "Other", StringComparison.Ordinal)))],
+        "data" => [.. Write("Users", AnalyzedProject.Files(machines).Select(AnalyzedProject.WithoutItem)), .. AnalyzersIn("NetAnalyzers"),
+            .. ProjectOf("Items", AnalyzedProject.Files(machines).Where(AnalyzedProject.HasMachine).Select(AnalyzedProject.ItemOf))],
         _ => [.. Write("Helpers", AnalyzedProject.Helpers()), .. AnalyzersIn("NetAnalyzers"), "-d:DIKE_FACTS_UNASKED"],
     };
 
