@@ -233,6 +233,27 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         Assert.Contains("Bid → Clock.Now → Environment.TickCount", await feed.DotnetAsync(sale, 1, Build), StringComparison.Ordinal);
     }
 
+    /// <summary>Facts do not say that the delegate is kept for the reply.</summary>
+    [Fact]
+    public async Task Helpers_InAPackageThatCarriesItsSources_AreReadAsTheOwn()
+    {
+        string later = feed.MakeProject("Later", "Dike", "<PropertyGroup><DebugType>embedded</DebugType><EmbedAllSources>true</EmbedAllSources></PropertyGroup>");
+        await File.WriteAllTextAsync(
+            Path.Combine(later, "Replies.cs"), "namespace Later; public static class Replies { public static Dike.Reply After(Action act) => Dike.Reply.Done.Then(_ => act()); }", TestContext.Current.CancellationToken);
+        await feed.DotnetAsync(later, 0, "pack", "-o", "packed", "-p:NoWarn=NU5104");
+        string tally = feed.MakeProject("Tally", "Dike", """<ItemGroup><Reference Include="lib/net10.0/Later.dll" /></ItemGroup>""");
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(later, "packed", "Later.1.0.0.nupkg"), tally, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(tally, "Sum.cs"),
+            "namespace Tally; [Dike.StateMachine] internal sealed partial class Sum { private int _n; [Dike.Command] public Dike.Reply Add() => Later.Replies.After(() => _n++); }",
+            TestContext.Current.CancellationToken);
+
+        string said = await feed.DotnetAsync(tally, 1, Build);
+
+        Assert.Contains("error DIKE0050", said, StringComparison.Ordinal);
+        Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task DotnetFormat_MarksWhatCouldBeProven_AndBringsTheContextToHelpers()
     {

@@ -11,10 +11,11 @@ namespace Dike.Analyzers.Libraries;
 /// Joins a compilation with the projects that it references and that have Dike. An editor has those as compilations. In a build <c>Dike.targets</c> has each project list its files and what its compiler was told,
 /// and gives lists and files to those that may have machines, as additional files: of them the projects are made anew, and a copy of the compilation references those in the place of their assemblies.
 /// So a project of helpers pays nothing, and only the bodies that a handler reaches are bound once more; none, if no machine can get to such a project.
+/// A package that carries its <see cref="EmbeddedSources"/> is made anew in the same way, also in an editor.
 /// </summary>
 internal sealed class ProjectSources
 {
-    /// <summary>Behind the name of the assembly. A line is the path of a file, or a setting: <c>#name value</c>. References are given as <c>name=aliases</c>, with bars between them.</summary>
+    /// <summary>Behind the name of the assembly.</summary>
     public const string ListSuffix = ".DikeSources.txt";
 
     /// <summary>The alias of what only another project references: the copy needs its symbols, and must not see its names.</summary>
@@ -58,7 +59,7 @@ internal sealed class ProjectSources
     public static Projects Join(Compilation root, ImmutableArray<AdditionalText> files, Func<INamedTypeSymbol, bool> isAskedAbout)
     {
         Compilation[] open = [.. root.References.Select(SourceOf).OfType<Compilation>().Distinct()];
-        if (!files.Any(IsList) && open.All(project => Shares(root, project)))
+        if (!files.Any(IsList) && open.All(project => Shares(root, project)) && root.References.All(reference => CarriedBy(reference, root) is null))
         {
             return new(root, open.Select(project => (project, Gap)));
         }
@@ -90,14 +91,16 @@ internal sealed class ProjectSources
 
     private static IEnumerable<(string Name, string[] Aliases)> NamedBy(Compilation project) => ReferencesOf(project).Select(one => (one.Assembly.Name, one.Reference.Properties.Aliases.ToArray()));
 
-    private static string[] WordsOf(string text) => text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+    /// <summary>Only of an assembly with facts, which was made for machines. In any other the rules would find errors that its users can do nothing about.</summary>
+    private static ProjectCode? CarriedBy(MetadataReference reference, Compilation root) =>
+        reference is PortableExecutableReference file && root.GetAssemblyOrModuleSymbol(file) is IAssemblySymbol assembly && !Symbols.IsFramework(assembly) && Facts.AreIn(assembly) ? EmbeddedSources.AllOf(file) : null;
 
     /// <summary>All or none: a project that nobody names may still derive from the types of one that is named, or change its statics. And what a project declares of other code counts unnamed.</summary>
     private bool Matter(NamedCode named) => _root.SourceModule.ReferencedAssemblySymbols.Any(assembly =>
         LeadsToSources(assembly.Name, []) && (named.LeadsTo(assembly) || assembly.GetAttributes().Any(attribute => Declarations.RowOf(attribute) is not null)));
 
     private bool LeadsToSources(string name, HashSet<string> seen) => !_framework.Contains(name) && seen.Add(name) && _given.TryGetValue(name, out Given? given)
-        && (_lists.Contains(name + ListSuffix) || SourceOf(given.Reference) is not null || given.Uses.Any(used => LeadsToSources(used, seen)));
+        && (_lists.Contains(name + ListSuffix) || SourceOf(given.Reference) is not null || CarriedBy(given.Reference, _root) is not null || given.Uses.Any(used => LeadsToSources(used, seen)));
 
     private Projects Copy(out bool isWhole)
     {
@@ -113,7 +116,7 @@ internal sealed class ProjectSources
         if (!_joined.ContainsKey(name))
         {
             MetadataReference given = (_joined[name] = _given[name]).Reference;
-            if ((SourceOf(given) is { } source ? (WithReferences(source, NamedBy(source)), Gap) : OfList(name, given)) is var (project, gap))
+            if ((SourceOf(given) is { } source ? (WithReferences(source, NamedBy(source)), Gap) : Remade(name, given)) is var (project, gap))
             {
                 _made.Add((project, gap));
                 _joined[name] = new(project.ToMetadataReference(), [.. project.ReferencedAssemblyNames.Select(used => used.Name)]);
@@ -140,39 +143,33 @@ internal sealed class ProjectSources
         return DeterminismEngine.WithoutNulls(project.WithOptions(project.Options.WithMetadataImportOptions(_imported))).WithReferences(references);
     }
 
-    /// <summary>Null without a list; and for a project that uses an assembly which this build has not got, if its facts know of that.</summary>
-    private (Compilation, Finding)? OfList(string name, MetadataReference given)
+    /// <summary>Null without its code; and for one that uses an assembly which this compilation has not got, if its facts know of that.</summary>
+    private (Compilation, Finding)? Remade(string name, MetadataReference given)
     {
-        if (_framework.Contains(name) || _lists[name + ListSuffix].FirstOrDefault()?.GetText() is not { } list || _root.GetAssemblyOrModuleSymbol(given) is not IAssemblySymbol assembly)
+        if (_framework.Contains(name) || _root.GetAssemblyOrModuleSymbol(given) is not IAssemblySymbol assembly
+            || (_lists[name + ListSuffix].FirstOrDefault()?.GetText() is { } list ? ProjectCode.Of(list, _files) : CarriedBy(given, _root)) is not { } code)
         {
             return null;
         }
 
-        string[] lines = [.. list.Lines.Select(line => line.ToString())];
-        (string Name, string[] Aliases)[] references = [.. Setting("references").Split('|').Select(entry => entry.Split('=')).Select(parts => (parts[0], WordsOf(parts.ElementAtOrDefault(1) ?? "")))];
-        string[] unseen = [.. assembly.Modules.SelectMany(module => module.ReferencedAssemblies).Select(used => used.Name).Except(references.Select(one => one.Name).Where(_given.ContainsKey)).Except(_framework)];
-        if (unseen.Length > 0 && WordsOf(Setting("symbols")).Contains(FactsGenerator.Always))
+        string[] unseen = [.. _given[name].Uses.Except(code.References.Select(one => one.Name).Where(_given.ContainsKey)).Except(_framework)];
+        if (unseen.Length > 0 && code.HasAllFacts)
         {
             return null;
         }
 
-        var parsing = new CSharpParseOptions(
-            LanguageVersionFacts.TryParse(Setting("language"), out LanguageVersion version) ? version : LanguageVersion.Default, DocumentationMode.None, preprocessorSymbols: WordsOf(Setting("symbols")));
-        IEnumerable<SyntaxTree?> written = lines.SelectMany(path => _files[path].Take(1)).AsParallel().AsOrdered().Select(file => file.GetText() is { } text ? CSharpSyntaxTree.ParseText(text, parsing, file.Path) : null);
-        var generated = GeneratedSources.Of(Setting("assembly"), lines);
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary,
-            checkOverflow: Setting("checked").Equals("true", StringComparison.OrdinalIgnoreCase),
+            checkOverflow: code.ChecksOverflow,
             allowUnsafe: true,
             cryptoPublicKey: assembly.Identity.PublicKey,
             assemblyIdentityComparer: _root.Options.AssemblyIdentityComparer);
         return (
-            WithReferences(CSharpCompilation.Create(name, written.OfType<SyntaxTree>().Concat(generated?.Select(file => CSharpSyntaxTree.ParseText(file.Text, parsing, file.Path)) ?? []), options: options), references),
+            WithReferences(CSharpCompilation.Create(name, code.Files, options: options), code.References),
             unseen.Length > 0 ? new(Fault.Unknown, Verdict.Warning, $"it may call {string.Join(" or ", unseen)}, which {name} references and this build does not; to have it checked, set DikeFacts to true in {name}", [])
-            : generated is null ? LibraryShelf.Weighed(Gap, new LibraryScreen(_root).AlarmsAbout(assembly))
-            : Gap);
-
-        string Setting(string setting) => lines.Select(line => line.Split([' '], 2)).FirstOrDefault(parts => parts[0] == "#" + setting)?.ElementAtOrDefault(1) ?? "";
+            : code.LacksGenerated ? LibraryShelf.Weighed(Gap, new LibraryScreen(_root).AlarmsAbout(assembly))
+            : _lists.Contains(name + ListSuffix) ? Gap
+            : new(Fault.Unknown, Verdict.Warning, $"the sources in {name} do not fit the versions that this project has of its references; pack it with those", []));
     }
 
     /// <param name="Reference">An assembly or a project.</param>

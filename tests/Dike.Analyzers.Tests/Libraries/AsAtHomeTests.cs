@@ -6,8 +6,8 @@ using static Dike.Analyzers.Tests.Libraries.OtherAssemblies;
 
 namespace Dike.Analyzers.Tests.Libraries;
 
-/// <summary>To move helpers into another project must not change what is said of a handler, in an editor or in a build. Where they come in a package, their facts know less.</summary>
-public sealed class AsAtHomeTests
+/// <summary>To move helpers into another project must not change what is said of a handler, in an editor or in a build. Nor must a package that carries their sources; the facts of any other know less.</summary>
+public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<PackageFolder>
 {
     private const string State = "private readonly Dictionary<string, Bill> bills = []; private readonly Ledger ledger = new(); private readonly List<string> names = []; ";
 
@@ -76,7 +76,8 @@ public sealed class AsAtHomeTests
         """;
 
     private static readonly CSharpCompilation Project = Library(Helpers);
-    private static readonly MetadataReference Package = Compiled(WithFacts(Project, FactsGenerator.Always));
+    private static readonly Compilation Packed = WithFacts(Project, FactsGenerator.Always);
+    private static readonly MetadataReference Package = Compiled(Packed);
 
     [Theory]
     [InlineData("name = stock.Keys.Head();", "DIKE0005 Error")]
@@ -134,7 +135,7 @@ public sealed class AsAtHomeTests
     [InlineData("private readonly Badge badge = new(); [Command] public Reply A() { Badge held = badge; return Reply.Done.Then(_ => Console.WriteLine(held.Level)); }", "DIKE0053 Warning", "")]
     public Task Code_OfAnotherProject_IsReadAsTheOwn(string members, string expected, string byFacts) => ExpectAsync(expected, members, byFacts);
 
-    private static async Task ExpectAsync(string expected, string members, string? byFacts = null)
+    private async Task ExpectAsync(string expected, string members, string? byFacts = null)
     {
         string machine = Shop.Source(State + members);
         ImmutableArray<Diagnostic>[] said =
@@ -142,9 +143,10 @@ public sealed class AsAtHomeTests
             await AnalyzerRun.DiagnosticsAsync(machine, Verify.WithUsings(Helpers)),
             await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(machine).AddReferences(Project.ToMetadataReference())),
             await BuildAsync(AnalyzerRun.Compile(machine), Project),
+            await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(machine).AddReferences(packages.Pack(Packed))),
             await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(machine).AddReferences(Package)),
         ];
 
-        Assert.Equal([expected, expected, expected, byFacts ?? expected], said.Select(form => string.Join(", ", form.Select(one => $"{one.Id} {one.Severity}"))));
+        Assert.Equal([expected, expected, expected, expected, byFacts ?? expected], said.Select(form => string.Join(", ", form.Select(one => $"{one.Id} {one.Severity}"))));
     }
 }
