@@ -33,7 +33,7 @@ public sealed class InvalidMachineTests
     [InlineData("[StateMachine] public partial class M { private object? o; [Command] public int F(int n) { bool first = o is null; o = n; return first ? 1 : 0; } }", "StateType")]
     [InlineData("[StateMachine] public partial class M { private IDictionary<int, int> d = new Dictionary<int, int>(); [Command] public int F(int n) => d.Count + n; }", "StateType")]
     [InlineData("[StateMachine] public partial class M { private int[,] a = new int[1, 1]; [Command] public int F(int n) => a[0, 0] + n; }", "StateType")]
-    [InlineData("[StateMachine] public partial class M { private Memory<string> a; [Command] public int F(int n) => a.Length + (a = new string[n]).Length; }", "StateType")]
+    [InlineData("[StateMachine] public partial class M { private Memory<int[]> a; [Command] public int F(int n) => a.Length + (a = new int[n][]).Length; }", "StateType")]
     [InlineData("[MemoryPack.MemoryPackable(MemoryPack.GenerateType.NoGenerate)] public class P { public int X; } [StateMachine] public partial class M { private P a = new(); [Command] public int F(int n) => a.X += n; }", "StateType")]
     [InlineData("[StateMachine] public partial class M { private nint p; [Command] public int F(int n) => (int)(p += n); }", "StateType")]
     [InlineData("[StateMachine] public partial class M { private PriorityQueue<int, int> p = new(); [Command] public int F(int n) => p.Count + n; }", "StateType")]

@@ -20,100 +20,103 @@ public interface IAll
         "All state Value08 | 9 | Int64\n" +
         "All state Value09 | 10 | UInt64\n" +
         "All state Value10 | 11 | Int128\n" +
-        "All state Value100 | 12 | {Shapes.Term}\n" +
-        "All state Value101 | 13 | {System.Net.IPAddress}\n" +
-        "All state Value102 | 14 | {System.Net.IPAddress}\n" +
-        "All state Value103 | 15 | list<list<{Shapes.Point}>>\n" +
-        "All state Value104 | 16 | map<{Shapes.Point}, {Shapes.Person}>\n" +
-        "All state Value11 | 17 | UInt128\n" +
-        "All state Value12 | 18 | Half\n" +
-        "All state Value13 | 19 | Single\n" +
-        "All state Value14 | 20 | Double\n" +
-        "All state Value15 | 21 | Decimal\n" +
-        "All state Value16 | 22 | String\n" +
-        "All state Value17 | 23 | String\n" +
-        "All state Value18 | 24 | Guid\n" +
-        "All state Value19 | 25 | DateTime\n" +
-        "All state Value20 | 26 | DateTimeOffset\n" +
-        "All state Value21 | 27 | TimeSpan\n" +
-        "All state Value22 | 28 | DateOnly\n" +
-        "All state Value23 | 29 | TimeOnly\n" +
-        "All state Value24 | 30 | BigInteger\n" +
-        "All state Value25 | 31 | Uri\n" +
-        "All state Value26 | 32 | Version\n" +
-        "All state Value27 | 33 | nullable<Int32>\n" +
-        "All state Value28 | 34 | nullable<DateTimeOffset>\n" +
-        "All state Value29 | 35 | {Shapes.Small}\n" +
-        "All state Value30 | 36 | {Shapes.Wide}\n" +
-        "All state Value31 | 37 | nullable<{Shapes.Small}>\n" +
-        "All state Value32 | 38 | list<Byte>\n" +
-        "All state Value33 | 39 | list<Byte>\n" +
-        "All state Value34 | 40 | list<Int64>\n" +
-        "All state Value35 | 41 | list<Char>\n" +
-        "All state Value36 | 42 | memory<Byte>\n" +
-        "All state Value37 | 43 | memory<Byte>\n" +
-        "All state Value38 | 44 | nullable<memory<Int32>>\n" +
-        "All state Value39 | 45 | list<Double>\n" +
-        "All state Value40 | 46 | list<String>\n" +
-        "All state Value41 | 47 | list<list<Int32>>\n" +
-        "All state Value42 | 48 | list<Int32>\n" +
-        "All state Value43 | 49 | list<String>\n" +
-        "All state Value44 | 50 | list<Int16>\n" +
-        "All state Value45 | 51 | stack<Int16>\n" +
-        "All state Value46 | 52 | set<Int32>\n" +
-        "All state Value47 | 53 | set<String>\n" +
-        "All state Value48 | 54 | map<String, Int32>\n" +
-        "All state Value49 | 55 | map<Int32, list<String>>\n" +
-        "All state Value50 | 56 | map<Int32, Boolean>\n" +
-        "All state Value51 | 57 | list<Int32>\n" +
-        "All state Value52 | 58 | list<String>\n" +
-        "All state Value53 | 59 | set<String>\n" +
-        "All state Value54 | 60 | set<Int32>\n" +
-        "All state Value55 | 61 | map<String, Int32>\n" +
-        "All state Value56 | 62 | map<Int32, String>\n" +
-        "All state Value57 | 63 | set<Int32>\n" +
-        "All state Value58 | 64 | set<String>\n" +
-        "All state Value59 | 65 | map<String, Int32>\n" +
-        "All state Value60 | 66 | list<Byte>\n" +
-        "All state Value61 | 67 | stack<Byte>\n" +
-        "All state Value62 | 68 | list<{Shapes.Cell}>\n" +
-        "All state Value63 | 69 | list<Int32>\n" +
-        "All state Value64 | 70 | tuple<Int32, String>\n" +
-        "All state Value65 | 71 | tuple<Int32, String>\n" +
-        "All state Value66 | 72 | tuple<Byte, tuple<Byte, Byte>>\n" +
-        "All state Value67 | 73 | tuple<Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte>\n" +
-        "All state Value68 | 74 | tuple<Int32>\n" +
-        "All state Value69 | 75 | list<nullable<tuple<String, list<Int32>>>>\n" +
-        "All state Value70 | 76 | map<Guid, set<tuple<Int32, String>>>\n" +
-        "All state Value71 | 77 | map<DateOnly, nullable<Decimal>>\n" +
-        "All state Value72 | 78 | ordered<String, Int32>\n" +
-        "All state Value73 | 79 | map<Int16, Boolean>\n" +
-        "All state Value74 | 80 | {Shapes.Person}\n" +
-        "All state Value75 | 81 | {Shapes.Person}\n" +
-        "All state Value76 | 82 | {Shapes.Wife}\n" +
-        "All state Value77 | 83 | {Shapes.Point}\n" +
-        "All state Value78 | 84 | nullable<{Shapes.Point}>\n" +
-        "All state Value79 | 85 | {Shapes.Padded}\n" +
-        "All state Value80 | 86 | {Shapes.Settable}\n" +
-        "All state Value81 | 87 | {Shapes.ReadOnly}\n" +
-        "All state Value82 | 88 | {Shapes.Closed}\n" +
-        "All state Value83 | 89 | {Shapes.Cents}\n" +
-        "All state Value84 | 90 | {Shapes.Holder}\n" +
-        "All state Value85 | 91 | list<{Shapes.Cell}>\n" +
-        "All state Value86 | 92 | {Shapes.Derived}\n" +
-        "All state Value87 | 93 | {Shapes.Tree}\n" +
-        "All state Value88 | 94 | {Shapes.Forest}\n" +
-        "All state Value89 | 95 | {Shapes.Box<Shapes.Box<int>>}\n" +
-        "All state Value90 | 96 | {Shapes.Box<Shapes.Outer.Person>}\n" +
-        "All state Value91 | 97 | {Shapes.@class}\n" +
-        "All state Value92 | 98 | {Shapes.Figure}\n" +
-        "All state Value93 | 99 | {Shapes.Figure}\n" +
-        "All state Value94 | 100 | list<{Shapes.IRound}>\n" +
-        "All state Value95 | 101 | map<Int32, {Shapes.Figure}>\n" +
-        "All state Value96 | 102 | set<{Shapes.Circle}>\n" +
-        "All state Value97 | 103 | {Shapes.Tick}\n" +
-        "All state Value98 | 104 | map<{Shapes.Tick}, nullable<{Shapes.Tick}>>\n" +
-        "All state Value99 | 105 | {Shapes.Maybe<Shapes.Maybe<byte>>}\n" +
+        "All state Value100 | 12 | {Shapes.Tick}\n" +
+        "All state Value101 | 13 | map<{Shapes.Tick}, nullable<{Shapes.Tick}>>\n" +
+        "All state Value102 | 14 | {Shapes.Maybe<Shapes.Maybe<byte>>}\n" +
+        "All state Value103 | 15 | {Shapes.Term}\n" +
+        "All state Value104 | 16 | {System.Net.IPAddress}\n" +
+        "All state Value105 | 17 | {System.Net.IPAddress}\n" +
+        "All state Value106 | 18 | list<list<{Shapes.Point}>>\n" +
+        "All state Value107 | 19 | map<{Shapes.Point}, {Shapes.Person}>\n" +
+        "All state Value11 | 20 | UInt128\n" +
+        "All state Value12 | 21 | Half\n" +
+        "All state Value13 | 22 | Single\n" +
+        "All state Value14 | 23 | Double\n" +
+        "All state Value15 | 24 | Decimal\n" +
+        "All state Value16 | 25 | String\n" +
+        "All state Value17 | 26 | String\n" +
+        "All state Value18 | 27 | Guid\n" +
+        "All state Value19 | 28 | DateTime\n" +
+        "All state Value20 | 29 | DateTimeOffset\n" +
+        "All state Value21 | 30 | TimeSpan\n" +
+        "All state Value22 | 31 | DateOnly\n" +
+        "All state Value23 | 32 | TimeOnly\n" +
+        "All state Value24 | 33 | BigInteger\n" +
+        "All state Value25 | 34 | Uri\n" +
+        "All state Value26 | 35 | Version\n" +
+        "All state Value27 | 36 | nullable<Int32>\n" +
+        "All state Value28 | 37 | nullable<DateTimeOffset>\n" +
+        "All state Value29 | 38 | {Shapes.Small}\n" +
+        "All state Value30 | 39 | {Shapes.Wide}\n" +
+        "All state Value31 | 40 | nullable<{Shapes.Small}>\n" +
+        "All state Value32 | 41 | list<Byte>\n" +
+        "All state Value33 | 42 | list<Byte>\n" +
+        "All state Value34 | 43 | list<Int64>\n" +
+        "All state Value35 | 44 | list<Char>\n" +
+        "All state Value36 | 45 | memory<Byte>\n" +
+        "All state Value37 | 46 | memory<Byte>\n" +
+        "All state Value38 | 47 | nullable<memory<Int32>>\n" +
+        "All state Value39 | 48 | memory<Single>\n" +
+        "All state Value40 | 49 | memory<String>\n" +
+        "All state Value41 | 50 | memory<{Shapes.Small}>\n" +
+        "All state Value42 | 51 | list<Double>\n" +
+        "All state Value43 | 52 | list<String>\n" +
+        "All state Value44 | 53 | list<list<Int32>>\n" +
+        "All state Value45 | 54 | list<Int32>\n" +
+        "All state Value46 | 55 | list<String>\n" +
+        "All state Value47 | 56 | list<Int16>\n" +
+        "All state Value48 | 57 | stack<Int16>\n" +
+        "All state Value49 | 58 | set<Int32>\n" +
+        "All state Value50 | 59 | set<String>\n" +
+        "All state Value51 | 60 | map<String, Int32>\n" +
+        "All state Value52 | 61 | map<Int32, list<String>>\n" +
+        "All state Value53 | 62 | map<Int32, Boolean>\n" +
+        "All state Value54 | 63 | list<Int32>\n" +
+        "All state Value55 | 64 | list<String>\n" +
+        "All state Value56 | 65 | set<String>\n" +
+        "All state Value57 | 66 | set<Int32>\n" +
+        "All state Value58 | 67 | map<String, Int32>\n" +
+        "All state Value59 | 68 | map<Int32, String>\n" +
+        "All state Value60 | 69 | set<Int32>\n" +
+        "All state Value61 | 70 | set<String>\n" +
+        "All state Value62 | 71 | map<String, Int32>\n" +
+        "All state Value63 | 72 | list<Byte>\n" +
+        "All state Value64 | 73 | stack<Byte>\n" +
+        "All state Value65 | 74 | list<{Shapes.Cell}>\n" +
+        "All state Value66 | 75 | list<Int32>\n" +
+        "All state Value67 | 76 | tuple<Int32, String>\n" +
+        "All state Value68 | 77 | tuple<Int32, String>\n" +
+        "All state Value69 | 78 | tuple<Byte, tuple<Byte, Byte>>\n" +
+        "All state Value70 | 79 | tuple<Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte, Byte>\n" +
+        "All state Value71 | 80 | tuple<Int32>\n" +
+        "All state Value72 | 81 | list<nullable<tuple<String, list<Int32>>>>\n" +
+        "All state Value73 | 82 | map<Guid, set<tuple<Int32, String>>>\n" +
+        "All state Value74 | 83 | map<DateOnly, nullable<Decimal>>\n" +
+        "All state Value75 | 84 | ordered<String, Int32>\n" +
+        "All state Value76 | 85 | map<Int16, Boolean>\n" +
+        "All state Value77 | 86 | {Shapes.Person}\n" +
+        "All state Value78 | 87 | {Shapes.Person}\n" +
+        "All state Value79 | 88 | {Shapes.Wife}\n" +
+        "All state Value80 | 89 | {Shapes.Point}\n" +
+        "All state Value81 | 90 | nullable<{Shapes.Point}>\n" +
+        "All state Value82 | 91 | {Shapes.Padded}\n" +
+        "All state Value83 | 92 | {Shapes.Settable}\n" +
+        "All state Value84 | 93 | {Shapes.ReadOnly}\n" +
+        "All state Value85 | 94 | {Shapes.Closed}\n" +
+        "All state Value86 | 95 | {Shapes.Cents}\n" +
+        "All state Value87 | 96 | {Shapes.Holder}\n" +
+        "All state Value88 | 97 | list<{Shapes.Cell}>\n" +
+        "All state Value89 | 98 | {Shapes.Derived}\n" +
+        "All state Value90 | 99 | {Shapes.Tree}\n" +
+        "All state Value91 | 100 | {Shapes.Forest}\n" +
+        "All state Value92 | 101 | {Shapes.Box<Shapes.Box<int>>}\n" +
+        "All state Value93 | 102 | {Shapes.Box<Shapes.Outer.Person>}\n" +
+        "All state Value94 | 103 | {Shapes.@class}\n" +
+        "All state Value95 | 104 | {Shapes.Figure}\n" +
+        "All state Value96 | 105 | {Shapes.Figure}\n" +
+        "All state Value97 | 106 | list<{Shapes.IRound}>\n" +
+        "All state Value98 | 107 | map<Int32, {Shapes.Figure}>\n" +
+        "All state Value99 | 108 | set<{Shapes.Circle}>\n" +
         "All trial | imported\n" +
         "All type {Shapes.@class} | class\n" +
         "All member {Shapes.@class}.event | 1 | Int32\n" +
@@ -189,7 +192,7 @@ public interface IAll
         "All member {System.Net.IPAddress}.Surrogate | 0 | UInt32\n";
 
     /// <summary>The SHA-256 of <see cref="Contract"/>, in hexadecimal.</summary>
-    const string ContractHash = "3a13b7cf0d5ae472cc3076ab40332fd46adbe311126fc6ad5eff0297b78de86c";
+    const string ContractHash = "20482f01e3c5cce07d2fb33b2e06e6efbca3e1801d823bb7477b5bdb520a3d9d";
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>All</c>.</summary>
@@ -296,11 +299,14 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.WriteInt64(ref writer, machine.Value08);
         global::AllCodec.WriteUInt64(ref writer, machine.Value09);
         global::AllCodec.WriteInt128(ref writer, machine.Value10);
-        global::AllCodec.WriteTerm(ref writer, machine.Value100, 0);
-        global::AllCodec.WriteIPAddress(ref writer, machine.Value101);
-        global::AllCodec.WriteIPAddress(ref writer, machine.Value102);
-        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value103);
-        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value104, DikeState.Initial.Value104);
+        global::AllCodec.WriteTick(ref writer, machine.Value100);
+        global::AllCodec.ExportDictionaryOfTickAndNullableOfTick(ref writer, machine.Value101, DikeState.Initial.Value101);
+        global::AllCodec.WriteMaybeOfMaybeOfByte(ref writer, machine.Value102);
+        global::AllCodec.WriteTerm(ref writer, machine.Value103, 0);
+        global::AllCodec.WriteIPAddress(ref writer, machine.Value104);
+        global::AllCodec.WriteIPAddress(ref writer, machine.Value105);
+        global::AllCodec.WriteArrayOfListOfPoint(ref writer, machine.Value106);
+        global::AllCodec.ExportDictionaryOfPointAndPerson(ref writer, machine.Value107, DikeState.Initial.Value107);
         global::AllCodec.WriteUInt128(ref writer, machine.Value11);
         global::AllCodec.WriteHalf(ref writer, machine.Value12);
         global::AllCodec.WriteSingle(ref writer, machine.Value13);
@@ -329,67 +335,67 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.WriteMemoryOfByte(ref writer, machine.Value36);
         global::AllCodec.WriteReadOnlyMemoryOfByte(ref writer, machine.Value37);
         global::AllCodec.WriteNullableOfMemoryOfInt32(ref writer, machine.Value38);
-        global::AllCodec.WriteArrayOfDouble(ref writer, machine.Value39);
-        global::AllCodec.WriteArrayOfString(ref writer, machine.Value40);
-        global::AllCodec.WriteArrayOfArrayOfInt32(ref writer, machine.Value41);
-        global::AllCodec.WriteListOfInt32(ref writer, machine.Value42);
-        global::AllCodec.WriteListOfString(ref writer, machine.Value43);
-        global::AllCodec.WriteQueueOfInt16(ref writer, machine.Value44);
-        global::AllCodec.WriteStackOfInt16(ref writer, machine.Value45);
-        global::AllCodec.ExportHashSetOfInt32(ref writer, machine.Value46, DikeState.Initial.Value46);
-        global::AllCodec.ExportSortedSetOfString(ref writer, machine.Value47, DikeState.Initial.Value47);
-        global::AllCodec.ExportDictionaryOfStringAndInt32(ref writer, machine.Value48, DikeState.Initial.Value48);
-        global::AllCodec.ExportDictionaryOfInt32AndListOfString(ref writer, machine.Value49, DikeState.Initial.Value49);
-        global::AllCodec.ExportSortedDictionaryOfInt32AndBoolean(ref writer, machine.Value50, DikeState.Initial.Value50);
-        global::AllCodec.WriteImmutableArrayOfInt32(ref writer, machine.Value51);
-        global::AllCodec.WriteImmutableListOfString(ref writer, machine.Value52);
-        global::AllCodec.ExportImmutableHashSetOfString(ref writer, machine.Value53, DikeState.Initial.Value53);
-        global::AllCodec.ExportImmutableSortedSetOfInt32(ref writer, machine.Value54, DikeState.Initial.Value54);
-        global::AllCodec.ExportImmutableDictionaryOfStringAndInt32(ref writer, machine.Value55, DikeState.Initial.Value55);
-        global::AllCodec.ExportImmutableSortedDictionaryOfInt32AndString(ref writer, machine.Value56, DikeState.Initial.Value56);
-        global::AllCodec.ExportFrozenSetOfInt32(ref writer, machine.Value57, DikeState.Initial.Value57);
-        global::AllCodec.ExportFrozenSetOfString(ref writer, machine.Value58, DikeState.Initial.Value58);
-        global::AllCodec.ExportFrozenDictionaryOfStringAndInt32(ref writer, machine.Value59, DikeState.Initial.Value59);
-        global::AllCodec.WriteImmutableQueueOfByte(ref writer, machine.Value60);
-        global::AllCodec.WriteImmutableStackOfByte(ref writer, machine.Value61);
-        global::AllCodec.WriteImmutableQueueOfCell(ref writer, machine.Value62);
-        global::AllCodec.WriteIReadOnlyListOfInt32(ref writer, machine.Value63);
-        global::AllCodec.WriteKeyValuePairOfInt32AndString(ref writer, machine.Value64);
-        global::AllCodec.WriteTupleOfInt32AndString(ref writer, machine.Value65);
-        global::AllCodec.WriteTupleOfByteAndTupleOfByteAndByte(ref writer, machine.Value66);
-        global::AllCodec.WriteTupleOfByteAndByteAndByteAndByteAndByteAndByteAndByteAndByteAndByte(ref writer, machine.Value67);
-        global::AllCodec.WriteTupleOfInt32(ref writer, machine.Value68);
-        global::AllCodec.WriteListOfNullableOfTupleOfStringAndArrayOfInt32(ref writer, machine.Value69);
-        global::AllCodec.ExportDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref writer, machine.Value70, DikeState.Initial.Value70);
-        global::AllCodec.ExportDictionaryOfDateOnlyAndNullableOfDecimal(ref writer, machine.Value71, DikeState.Initial.Value71);
-        global::AllCodec.ExportOrderedDictionaryOfStringAndInt32(ref writer, machine.Value72, DikeState.Initial.Value72);
-        global::AllCodec.ExportSortedListOfInt16AndBoolean(ref writer, machine.Value73, DikeState.Initial.Value73);
-        global::AllCodec.WritePerson_2(ref writer, machine.Value74);
-        global::AllCodec.WritePerson_2(ref writer, machine.Value75);
-        global::AllCodec.WriteWife(ref writer, machine.Value76);
-        global::AllCodec.WritePoint(ref writer, machine.Value77);
-        global::AllCodec.WriteNullableOfPoint(ref writer, machine.Value78);
-        global::AllCodec.WritePadded(ref writer, machine.Value79);
-        global::AllCodec.WriteSettable(ref writer, machine.Value80);
-        global::AllCodec.WriteReadOnly(ref writer, machine.Value81);
-        global::AllCodec.WriteClosed(ref writer, machine.Value82);
-        global::AllCodec.WriteCents(ref writer, machine.Value83);
-        global::AllCodec.WriteHolder(ref writer, machine.Value84);
-        global::AllCodec.WriteImmutableListOfCell(ref writer, machine.Value85);
-        global::AllCodec.WriteDerived(ref writer, machine.Value86);
-        global::AllCodec.WriteTree(ref writer, machine.Value87, 0);
-        global::AllCodec.WriteForest(ref writer, machine.Value88, 0);
-        global::AllCodec.WriteBoxOfBoxOfInt32(ref writer, machine.Value89);
-        global::AllCodec.WriteBoxOfPerson(ref writer, machine.Value90);
-        global::AllCodec.Writeclass(ref writer, machine.Value91);
-        global::AllCodec.WriteFigure(ref writer, machine.Value92);
-        global::AllCodec.WriteFigure(ref writer, machine.Value93);
-        global::AllCodec.WriteListOfIRound(ref writer, machine.Value94);
-        global::AllCodec.ExportDictionaryOfInt32AndFigure(ref writer, machine.Value95, DikeState.Initial.Value95);
-        global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value96, DikeState.Initial.Value96);
-        global::AllCodec.WriteTick(ref writer, machine.Value97);
-        global::AllCodec.ExportDictionaryOfTickAndNullableOfTick(ref writer, machine.Value98, DikeState.Initial.Value98);
-        global::AllCodec.WriteMaybeOfMaybeOfByte(ref writer, machine.Value99);
+        global::AllCodec.WriteReadOnlyMemoryOfSingle(ref writer, machine.Value39);
+        global::AllCodec.WriteMemoryOfString(ref writer, machine.Value40);
+        global::AllCodec.WriteMemoryOfSmall(ref writer, machine.Value41);
+        global::AllCodec.WriteArrayOfDouble(ref writer, machine.Value42);
+        global::AllCodec.WriteArrayOfString(ref writer, machine.Value43);
+        global::AllCodec.WriteArrayOfArrayOfInt32(ref writer, machine.Value44);
+        global::AllCodec.WriteListOfInt32(ref writer, machine.Value45);
+        global::AllCodec.WriteListOfString(ref writer, machine.Value46);
+        global::AllCodec.WriteQueueOfInt16(ref writer, machine.Value47);
+        global::AllCodec.WriteStackOfInt16(ref writer, machine.Value48);
+        global::AllCodec.ExportHashSetOfInt32(ref writer, machine.Value49, DikeState.Initial.Value49);
+        global::AllCodec.ExportSortedSetOfString(ref writer, machine.Value50, DikeState.Initial.Value50);
+        global::AllCodec.ExportDictionaryOfStringAndInt32(ref writer, machine.Value51, DikeState.Initial.Value51);
+        global::AllCodec.ExportDictionaryOfInt32AndListOfString(ref writer, machine.Value52, DikeState.Initial.Value52);
+        global::AllCodec.ExportSortedDictionaryOfInt32AndBoolean(ref writer, machine.Value53, DikeState.Initial.Value53);
+        global::AllCodec.WriteImmutableArrayOfInt32(ref writer, machine.Value54);
+        global::AllCodec.WriteImmutableListOfString(ref writer, machine.Value55);
+        global::AllCodec.ExportImmutableHashSetOfString(ref writer, machine.Value56, DikeState.Initial.Value56);
+        global::AllCodec.ExportImmutableSortedSetOfInt32(ref writer, machine.Value57, DikeState.Initial.Value57);
+        global::AllCodec.ExportImmutableDictionaryOfStringAndInt32(ref writer, machine.Value58, DikeState.Initial.Value58);
+        global::AllCodec.ExportImmutableSortedDictionaryOfInt32AndString(ref writer, machine.Value59, DikeState.Initial.Value59);
+        global::AllCodec.ExportFrozenSetOfInt32(ref writer, machine.Value60, DikeState.Initial.Value60);
+        global::AllCodec.ExportFrozenSetOfString(ref writer, machine.Value61, DikeState.Initial.Value61);
+        global::AllCodec.ExportFrozenDictionaryOfStringAndInt32(ref writer, machine.Value62, DikeState.Initial.Value62);
+        global::AllCodec.WriteImmutableQueueOfByte(ref writer, machine.Value63);
+        global::AllCodec.WriteImmutableStackOfByte(ref writer, machine.Value64);
+        global::AllCodec.WriteImmutableQueueOfCell(ref writer, machine.Value65);
+        global::AllCodec.WriteIReadOnlyListOfInt32(ref writer, machine.Value66);
+        global::AllCodec.WriteKeyValuePairOfInt32AndString(ref writer, machine.Value67);
+        global::AllCodec.WriteTupleOfInt32AndString(ref writer, machine.Value68);
+        global::AllCodec.WriteTupleOfByteAndTupleOfByteAndByte(ref writer, machine.Value69);
+        global::AllCodec.WriteTupleOfByteAndByteAndByteAndByteAndByteAndByteAndByteAndByteAndByte(ref writer, machine.Value70);
+        global::AllCodec.WriteTupleOfInt32(ref writer, machine.Value71);
+        global::AllCodec.WriteListOfNullableOfTupleOfStringAndArrayOfInt32(ref writer, machine.Value72);
+        global::AllCodec.ExportDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref writer, machine.Value73, DikeState.Initial.Value73);
+        global::AllCodec.ExportDictionaryOfDateOnlyAndNullableOfDecimal(ref writer, machine.Value74, DikeState.Initial.Value74);
+        global::AllCodec.ExportOrderedDictionaryOfStringAndInt32(ref writer, machine.Value75, DikeState.Initial.Value75);
+        global::AllCodec.ExportSortedListOfInt16AndBoolean(ref writer, machine.Value76, DikeState.Initial.Value76);
+        global::AllCodec.WritePerson_2(ref writer, machine.Value77);
+        global::AllCodec.WritePerson_2(ref writer, machine.Value78);
+        global::AllCodec.WriteWife(ref writer, machine.Value79);
+        global::AllCodec.WritePoint(ref writer, machine.Value80);
+        global::AllCodec.WriteNullableOfPoint(ref writer, machine.Value81);
+        global::AllCodec.WritePadded(ref writer, machine.Value82);
+        global::AllCodec.WriteSettable(ref writer, machine.Value83);
+        global::AllCodec.WriteReadOnly(ref writer, machine.Value84);
+        global::AllCodec.WriteClosed(ref writer, machine.Value85);
+        global::AllCodec.WriteCents(ref writer, machine.Value86);
+        global::AllCodec.WriteHolder(ref writer, machine.Value87);
+        global::AllCodec.WriteImmutableListOfCell(ref writer, machine.Value88);
+        global::AllCodec.WriteDerived(ref writer, machine.Value89);
+        global::AllCodec.WriteTree(ref writer, machine.Value90, 0);
+        global::AllCodec.WriteForest(ref writer, machine.Value91, 0);
+        global::AllCodec.WriteBoxOfBoxOfInt32(ref writer, machine.Value92);
+        global::AllCodec.WriteBoxOfPerson(ref writer, machine.Value93);
+        global::AllCodec.Writeclass(ref writer, machine.Value94);
+        global::AllCodec.WriteFigure(ref writer, machine.Value95);
+        global::AllCodec.WriteFigure(ref writer, machine.Value96);
+        global::AllCodec.WriteListOfIRound(ref writer, machine.Value97);
+        global::AllCodec.ExportDictionaryOfInt32AndFigure(ref writer, machine.Value98, DikeState.Initial.Value98);
+        global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value99, DikeState.Initial.Value99);
     }
 
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
@@ -413,11 +419,14 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value08 = global::AllCodec.ReadInt64(ref reader);
         machine.Value09 = global::AllCodec.ReadUInt64(ref reader);
         machine.Value10 = global::AllCodec.ReadInt128(ref reader);
-        machine.Value100 = global::AllCodec.ReadTerm(ref reader, 0);
-        machine.Value101 = global::AllCodec.ReadIPAddress(ref reader);
-        machine.Value102 = global::AllCodec.ReadIPAddress(ref reader);
-        machine.Value103 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
-        machine.Value104 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value104);
+        machine.Value100 = global::AllCodec.ReadTick(ref reader);
+        machine.Value101 = global::AllCodec.RestoreDictionaryOfTickAndNullableOfTick(ref reader, machine.Value101);
+        machine.Value102 = global::AllCodec.ReadMaybeOfMaybeOfByte(ref reader);
+        machine.Value103 = global::AllCodec.ReadTerm(ref reader, 0);
+        machine.Value104 = global::AllCodec.ReadIPAddress(ref reader);
+        machine.Value105 = global::AllCodec.ReadIPAddress(ref reader);
+        machine.Value106 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
+        machine.Value107 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value107);
         machine.Value11 = global::AllCodec.ReadUInt128(ref reader);
         machine.Value12 = global::AllCodec.ReadHalf(ref reader);
         machine.Value13 = global::AllCodec.ReadSingle(ref reader);
@@ -446,67 +455,67 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value36 = global::AllCodec.ReadMemoryOfByte(ref reader);
         machine.Value37 = global::AllCodec.ReadReadOnlyMemoryOfByte(ref reader);
         machine.Value38 = global::AllCodec.ReadNullableOfMemoryOfInt32(ref reader);
-        machine.Value39 = global::AllCodec.ReadArrayOfDouble(ref reader);
-        machine.Value40 = global::AllCodec.ReadArrayOfString(ref reader);
-        machine.Value41 = global::AllCodec.ReadArrayOfArrayOfInt32(ref reader);
-        machine.Value42 = global::AllCodec.RestoreListOfInt32(ref reader, machine.Value42);
-        machine.Value43 = global::AllCodec.RestoreListOfString(ref reader, machine.Value43);
-        machine.Value44 = global::AllCodec.RestoreQueueOfInt16(ref reader, machine.Value44);
-        machine.Value45 = global::AllCodec.RestoreStackOfInt16(ref reader, machine.Value45);
-        machine.Value46 = global::AllCodec.RestoreHashSetOfInt32(ref reader, machine.Value46);
-        machine.Value47 = global::AllCodec.RestoreSortedSetOfString(ref reader, machine.Value47);
-        machine.Value48 = global::AllCodec.RestoreDictionaryOfStringAndInt32(ref reader, machine.Value48);
-        machine.Value49 = global::AllCodec.RestoreDictionaryOfInt32AndListOfString(ref reader, machine.Value49);
-        machine.Value50 = global::AllCodec.RestoreSortedDictionaryOfInt32AndBoolean(ref reader, machine.Value50);
-        machine.Value51 = global::AllCodec.ReadImmutableArrayOfInt32(ref reader);
-        machine.Value52 = global::AllCodec.ReadImmutableListOfString(ref reader);
-        machine.Value53 = global::AllCodec.RestoreImmutableHashSetOfString(ref reader, machine.Value53);
-        machine.Value54 = global::AllCodec.RestoreImmutableSortedSetOfInt32(ref reader, machine.Value54);
-        machine.Value55 = global::AllCodec.RestoreImmutableDictionaryOfStringAndInt32(ref reader, machine.Value55);
-        machine.Value56 = global::AllCodec.RestoreImmutableSortedDictionaryOfInt32AndString(ref reader, machine.Value56);
-        machine.Value57 = global::AllCodec.RestoreFrozenSetOfInt32(ref reader, machine.Value57);
-        machine.Value58 = global::AllCodec.RestoreFrozenSetOfString(ref reader, machine.Value58);
-        machine.Value59 = global::AllCodec.RestoreFrozenDictionaryOfStringAndInt32(ref reader, machine.Value59);
-        machine.Value60 = global::AllCodec.ReadImmutableQueueOfByte(ref reader);
-        machine.Value61 = global::AllCodec.ReadImmutableStackOfByte(ref reader);
-        machine.Value62 = global::AllCodec.ReadImmutableQueueOfCell(ref reader);
-        machine.Value63 = global::AllCodec.ReadIReadOnlyListOfInt32(ref reader);
-        machine.Value64 = global::AllCodec.ReadKeyValuePairOfInt32AndString(ref reader);
-        machine.Value65 = global::AllCodec.ReadTupleOfInt32AndString(ref reader);
-        machine.Value66 = global::AllCodec.ReadTupleOfByteAndTupleOfByteAndByte(ref reader);
-        machine.Value67 = global::AllCodec.ReadTupleOfByteAndByteAndByteAndByteAndByteAndByteAndByteAndByteAndByte(ref reader);
-        machine.Value68 = global::AllCodec.ReadTupleOfInt32(ref reader);
-        machine.Value69 = global::AllCodec.RestoreListOfNullableOfTupleOfStringAndArrayOfInt32(ref reader, machine.Value69);
-        machine.Value70 = global::AllCodec.RestoreDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref reader, machine.Value70);
-        machine.Value71 = global::AllCodec.RestoreDictionaryOfDateOnlyAndNullableOfDecimal(ref reader, machine.Value71);
-        machine.Value72 = global::AllCodec.RestoreOrderedDictionaryOfStringAndInt32(ref reader, machine.Value72);
-        machine.Value73 = global::AllCodec.RestoreSortedListOfInt16AndBoolean(ref reader, machine.Value73);
-        machine.Value74 = global::AllCodec.ReadPerson_2(ref reader);
-        machine.Value75 = global::AllCodec.ReadPerson_2(ref reader);
-        machine.Value76 = global::AllCodec.ReadWife(ref reader);
-        machine.Value77 = global::AllCodec.ReadPoint(ref reader);
-        machine.Value78 = global::AllCodec.ReadNullableOfPoint(ref reader);
-        machine.Value79 = global::AllCodec.ReadPadded(ref reader);
-        machine.Value80 = global::AllCodec.ReadSettable(ref reader);
-        machine.Value81 = global::AllCodec.ReadReadOnly(ref reader);
-        machine.Value82 = global::AllCodec.ReadClosed(ref reader);
-        machine.Value83 = global::AllCodec.ReadCents(ref reader);
-        machine.Value84 = global::AllCodec.ReadHolder(ref reader);
-        machine.Value85 = global::AllCodec.ReadImmutableListOfCell(ref reader);
-        machine.Value86 = global::AllCodec.ReadDerived(ref reader);
-        machine.Value87 = global::AllCodec.ReadTree(ref reader, 0);
-        machine.Value88 = global::AllCodec.ReadForest(ref reader, 0);
-        machine.Value89 = global::AllCodec.ReadBoxOfBoxOfInt32(ref reader);
-        machine.Value90 = global::AllCodec.ReadBoxOfPerson(ref reader);
-        machine.Value91 = global::AllCodec.Readclass(ref reader);
-        machine.Value92 = global::AllCodec.ReadFigure(ref reader);
-        machine.Value93 = global::AllCodec.ReadFigure(ref reader);
-        machine.Value94 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value94);
-        machine.Value95 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value95);
-        machine.Value96 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value96);
-        machine.Value97 = global::AllCodec.ReadTick(ref reader);
-        machine.Value98 = global::AllCodec.RestoreDictionaryOfTickAndNullableOfTick(ref reader, machine.Value98);
-        machine.Value99 = global::AllCodec.ReadMaybeOfMaybeOfByte(ref reader);
+        machine.Value39 = global::AllCodec.ReadReadOnlyMemoryOfSingle(ref reader);
+        machine.Value40 = global::AllCodec.ReadMemoryOfString(ref reader);
+        machine.Value41 = global::AllCodec.ReadMemoryOfSmall(ref reader);
+        machine.Value42 = global::AllCodec.ReadArrayOfDouble(ref reader);
+        machine.Value43 = global::AllCodec.ReadArrayOfString(ref reader);
+        machine.Value44 = global::AllCodec.ReadArrayOfArrayOfInt32(ref reader);
+        machine.Value45 = global::AllCodec.RestoreListOfInt32(ref reader, machine.Value45);
+        machine.Value46 = global::AllCodec.RestoreListOfString(ref reader, machine.Value46);
+        machine.Value47 = global::AllCodec.RestoreQueueOfInt16(ref reader, machine.Value47);
+        machine.Value48 = global::AllCodec.RestoreStackOfInt16(ref reader, machine.Value48);
+        machine.Value49 = global::AllCodec.RestoreHashSetOfInt32(ref reader, machine.Value49);
+        machine.Value50 = global::AllCodec.RestoreSortedSetOfString(ref reader, machine.Value50);
+        machine.Value51 = global::AllCodec.RestoreDictionaryOfStringAndInt32(ref reader, machine.Value51);
+        machine.Value52 = global::AllCodec.RestoreDictionaryOfInt32AndListOfString(ref reader, machine.Value52);
+        machine.Value53 = global::AllCodec.RestoreSortedDictionaryOfInt32AndBoolean(ref reader, machine.Value53);
+        machine.Value54 = global::AllCodec.ReadImmutableArrayOfInt32(ref reader);
+        machine.Value55 = global::AllCodec.ReadImmutableListOfString(ref reader);
+        machine.Value56 = global::AllCodec.RestoreImmutableHashSetOfString(ref reader, machine.Value56);
+        machine.Value57 = global::AllCodec.RestoreImmutableSortedSetOfInt32(ref reader, machine.Value57);
+        machine.Value58 = global::AllCodec.RestoreImmutableDictionaryOfStringAndInt32(ref reader, machine.Value58);
+        machine.Value59 = global::AllCodec.RestoreImmutableSortedDictionaryOfInt32AndString(ref reader, machine.Value59);
+        machine.Value60 = global::AllCodec.RestoreFrozenSetOfInt32(ref reader, machine.Value60);
+        machine.Value61 = global::AllCodec.RestoreFrozenSetOfString(ref reader, machine.Value61);
+        machine.Value62 = global::AllCodec.RestoreFrozenDictionaryOfStringAndInt32(ref reader, machine.Value62);
+        machine.Value63 = global::AllCodec.ReadImmutableQueueOfByte(ref reader);
+        machine.Value64 = global::AllCodec.ReadImmutableStackOfByte(ref reader);
+        machine.Value65 = global::AllCodec.ReadImmutableQueueOfCell(ref reader);
+        machine.Value66 = global::AllCodec.ReadIReadOnlyListOfInt32(ref reader);
+        machine.Value67 = global::AllCodec.ReadKeyValuePairOfInt32AndString(ref reader);
+        machine.Value68 = global::AllCodec.ReadTupleOfInt32AndString(ref reader);
+        machine.Value69 = global::AllCodec.ReadTupleOfByteAndTupleOfByteAndByte(ref reader);
+        machine.Value70 = global::AllCodec.ReadTupleOfByteAndByteAndByteAndByteAndByteAndByteAndByteAndByteAndByte(ref reader);
+        machine.Value71 = global::AllCodec.ReadTupleOfInt32(ref reader);
+        machine.Value72 = global::AllCodec.RestoreListOfNullableOfTupleOfStringAndArrayOfInt32(ref reader, machine.Value72);
+        machine.Value73 = global::AllCodec.RestoreDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref reader, machine.Value73);
+        machine.Value74 = global::AllCodec.RestoreDictionaryOfDateOnlyAndNullableOfDecimal(ref reader, machine.Value74);
+        machine.Value75 = global::AllCodec.RestoreOrderedDictionaryOfStringAndInt32(ref reader, machine.Value75);
+        machine.Value76 = global::AllCodec.RestoreSortedListOfInt16AndBoolean(ref reader, machine.Value76);
+        machine.Value77 = global::AllCodec.ReadPerson_2(ref reader);
+        machine.Value78 = global::AllCodec.ReadPerson_2(ref reader);
+        machine.Value79 = global::AllCodec.ReadWife(ref reader);
+        machine.Value80 = global::AllCodec.ReadPoint(ref reader);
+        machine.Value81 = global::AllCodec.ReadNullableOfPoint(ref reader);
+        machine.Value82 = global::AllCodec.ReadPadded(ref reader);
+        machine.Value83 = global::AllCodec.ReadSettable(ref reader);
+        machine.Value84 = global::AllCodec.ReadReadOnly(ref reader);
+        machine.Value85 = global::AllCodec.ReadClosed(ref reader);
+        machine.Value86 = global::AllCodec.ReadCents(ref reader);
+        machine.Value87 = global::AllCodec.ReadHolder(ref reader);
+        machine.Value88 = global::AllCodec.ReadImmutableListOfCell(ref reader);
+        machine.Value89 = global::AllCodec.ReadDerived(ref reader);
+        machine.Value90 = global::AllCodec.ReadTree(ref reader, 0);
+        machine.Value91 = global::AllCodec.ReadForest(ref reader, 0);
+        machine.Value92 = global::AllCodec.ReadBoxOfBoxOfInt32(ref reader);
+        machine.Value93 = global::AllCodec.ReadBoxOfPerson(ref reader);
+        machine.Value94 = global::AllCodec.Readclass(ref reader);
+        machine.Value95 = global::AllCodec.ReadFigure(ref reader);
+        machine.Value96 = global::AllCodec.ReadFigure(ref reader);
+        machine.Value97 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value97);
+        machine.Value98 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value98);
+        machine.Value99 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value99);
         machine.OnRestored();
     }
 
@@ -515,15 +524,21 @@ partial class All : global::Dike.IStateMachine<global::All>
     static void global::Dike.IStateMachine<global::All>.Visit(global::All machine, global::Dike.SharedObjects shared)
     {
         shared.Enter("Value100");
-        global::AllCodec.VisitTerm(shared, machine.Value100);
+        global::AllCodec.VisitTick(shared, machine.Value100);
         shared.Enter("Value101");
-        global::AllCodec.VisitIPAddress(shared, machine.Value101);
+        global::AllCodec.VisitDictionaryOfTickAndNullableOfTick(shared, machine.Value101);
         shared.Enter("Value102");
-        global::AllCodec.VisitIPAddress(shared, machine.Value102);
+        global::AllCodec.VisitMaybeOfMaybeOfByte(shared, machine.Value102);
         shared.Enter("Value103");
-        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value103);
+        global::AllCodec.VisitTerm(shared, machine.Value103);
         shared.Enter("Value104");
-        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value104);
+        global::AllCodec.VisitIPAddress(shared, machine.Value104);
+        shared.Enter("Value105");
+        global::AllCodec.VisitIPAddress(shared, machine.Value105);
+        shared.Enter("Value106");
+        global::AllCodec.VisitArrayOfListOfPoint(shared, machine.Value106);
+        shared.Enter("Value107");
+        global::AllCodec.VisitDictionaryOfPointAndPerson(shared, machine.Value107);
         shared.Enter("Value32");
         global::AllCodec.VisitArrayOfByte(shared, machine.Value32);
         shared.Enter("Value33");
@@ -539,73 +554,73 @@ partial class All : global::Dike.IStateMachine<global::All>
         shared.Enter("Value38");
         global::AllCodec.VisitNullableOfMemoryOfInt32(shared, machine.Value38);
         shared.Enter("Value39");
-        global::AllCodec.VisitArrayOfDouble(shared, machine.Value39);
+        global::AllCodec.VisitReadOnlyMemoryOfSingle(shared, machine.Value39);
         shared.Enter("Value40");
-        global::AllCodec.VisitArrayOfString(shared, machine.Value40);
+        global::AllCodec.VisitMemoryOfString(shared, machine.Value40);
         shared.Enter("Value41");
-        global::AllCodec.VisitArrayOfArrayOfInt32(shared, machine.Value41);
+        global::AllCodec.VisitMemoryOfSmall(shared, machine.Value41);
         shared.Enter("Value42");
-        global::AllCodec.VisitListOfInt32(shared, machine.Value42);
+        global::AllCodec.VisitArrayOfDouble(shared, machine.Value42);
         shared.Enter("Value43");
-        global::AllCodec.VisitListOfString(shared, machine.Value43);
+        global::AllCodec.VisitArrayOfString(shared, machine.Value43);
         shared.Enter("Value44");
-        global::AllCodec.VisitQueueOfInt16(shared, machine.Value44);
+        global::AllCodec.VisitArrayOfArrayOfInt32(shared, machine.Value44);
         shared.Enter("Value45");
-        global::AllCodec.VisitStackOfInt16(shared, machine.Value45);
+        global::AllCodec.VisitListOfInt32(shared, machine.Value45);
         shared.Enter("Value46");
-        global::AllCodec.VisitHashSetOfInt32(shared, machine.Value46);
+        global::AllCodec.VisitListOfString(shared, machine.Value46);
         shared.Enter("Value47");
-        global::AllCodec.VisitSortedSetOfString(shared, machine.Value47);
+        global::AllCodec.VisitQueueOfInt16(shared, machine.Value47);
         shared.Enter("Value48");
-        global::AllCodec.VisitDictionaryOfStringAndInt32(shared, machine.Value48);
+        global::AllCodec.VisitStackOfInt16(shared, machine.Value48);
         shared.Enter("Value49");
-        global::AllCodec.VisitDictionaryOfInt32AndListOfString(shared, machine.Value49);
+        global::AllCodec.VisitHashSetOfInt32(shared, machine.Value49);
         shared.Enter("Value50");
-        global::AllCodec.VisitSortedDictionaryOfInt32AndBoolean(shared, machine.Value50);
-        shared.Enter("Value62");
-        global::AllCodec.VisitImmutableQueueOfCell(shared, machine.Value62);
-        shared.Enter("Value63");
-        global::AllCodec.VisitIReadOnlyListOfInt32(shared, machine.Value63);
-        shared.Enter("Value69");
-        global::AllCodec.VisitListOfNullableOfTupleOfStringAndArrayOfInt32(shared, machine.Value69);
-        shared.Enter("Value70");
-        global::AllCodec.VisitDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(shared, machine.Value70);
-        shared.Enter("Value71");
-        global::AllCodec.VisitDictionaryOfDateOnlyAndNullableOfDecimal(shared, machine.Value71);
+        global::AllCodec.VisitSortedSetOfString(shared, machine.Value50);
+        shared.Enter("Value51");
+        global::AllCodec.VisitDictionaryOfStringAndInt32(shared, machine.Value51);
+        shared.Enter("Value52");
+        global::AllCodec.VisitDictionaryOfInt32AndListOfString(shared, machine.Value52);
+        shared.Enter("Value53");
+        global::AllCodec.VisitSortedDictionaryOfInt32AndBoolean(shared, machine.Value53);
+        shared.Enter("Value65");
+        global::AllCodec.VisitImmutableQueueOfCell(shared, machine.Value65);
+        shared.Enter("Value66");
+        global::AllCodec.VisitIReadOnlyListOfInt32(shared, machine.Value66);
         shared.Enter("Value72");
-        global::AllCodec.VisitOrderedDictionaryOfStringAndInt32(shared, machine.Value72);
+        global::AllCodec.VisitListOfNullableOfTupleOfStringAndArrayOfInt32(shared, machine.Value72);
         shared.Enter("Value73");
-        global::AllCodec.VisitSortedListOfInt16AndBoolean(shared, machine.Value73);
-        shared.Enter("Value80");
-        global::AllCodec.VisitSettable(shared, machine.Value80);
-        shared.Enter("Value82");
-        global::AllCodec.VisitClosed(shared, machine.Value82);
-        shared.Enter("Value84");
-        global::AllCodec.VisitHolder(shared, machine.Value84);
+        global::AllCodec.VisitDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(shared, machine.Value73);
+        shared.Enter("Value74");
+        global::AllCodec.VisitDictionaryOfDateOnlyAndNullableOfDecimal(shared, machine.Value74);
+        shared.Enter("Value75");
+        global::AllCodec.VisitOrderedDictionaryOfStringAndInt32(shared, machine.Value75);
+        shared.Enter("Value76");
+        global::AllCodec.VisitSortedListOfInt16AndBoolean(shared, machine.Value76);
+        shared.Enter("Value83");
+        global::AllCodec.VisitSettable(shared, machine.Value83);
         shared.Enter("Value85");
-        global::AllCodec.VisitImmutableListOfCell(shared, machine.Value85);
-        shared.Enter("Value86");
-        global::AllCodec.VisitDerived(shared, machine.Value86);
+        global::AllCodec.VisitClosed(shared, machine.Value85);
+        shared.Enter("Value87");
+        global::AllCodec.VisitHolder(shared, machine.Value87);
         shared.Enter("Value88");
-        global::AllCodec.VisitForest(shared, machine.Value88);
+        global::AllCodec.VisitImmutableListOfCell(shared, machine.Value88);
+        shared.Enter("Value89");
+        global::AllCodec.VisitDerived(shared, machine.Value89);
         shared.Enter("Value91");
-        global::AllCodec.Visitclass(shared, machine.Value91);
-        shared.Enter("Value92");
-        global::AllCodec.VisitFigure(shared, machine.Value92);
-        shared.Enter("Value93");
-        global::AllCodec.VisitFigure(shared, machine.Value93);
+        global::AllCodec.VisitForest(shared, machine.Value91);
         shared.Enter("Value94");
-        global::AllCodec.VisitListOfIRound(shared, machine.Value94);
+        global::AllCodec.Visitclass(shared, machine.Value94);
         shared.Enter("Value95");
-        global::AllCodec.VisitDictionaryOfInt32AndFigure(shared, machine.Value95);
+        global::AllCodec.VisitFigure(shared, machine.Value95);
         shared.Enter("Value96");
-        global::AllCodec.VisitHashSetOfCircle(shared, machine.Value96);
+        global::AllCodec.VisitFigure(shared, machine.Value96);
         shared.Enter("Value97");
-        global::AllCodec.VisitTick(shared, machine.Value97);
+        global::AllCodec.VisitListOfIRound(shared, machine.Value97);
         shared.Enter("Value98");
-        global::AllCodec.VisitDictionaryOfTickAndNullableOfTick(shared, machine.Value98);
+        global::AllCodec.VisitDictionaryOfInt32AndFigure(shared, machine.Value98);
         shared.Enter("Value99");
-        global::AllCodec.VisitMaybeOfMaybeOfByte(shared, machine.Value99);
+        global::AllCodec.VisitHashSetOfCircle(shared, machine.Value99);
     }
 
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
@@ -620,99 +635,99 @@ partial class All : global::Dike.IStateMachine<global::All>
         /// <summary>Gives each member a collection of its own, with the same comparer, where the constructor gave it one that others have, too.</summary>
         internal static void Separate(global::All machine)
         {
-            if (machine.Value104 is not null && (global::System.Object.ReferenceEquals(machine.Value104, DikeState.Initial.Value104)))
+            if (machine.Value101 is not null && (global::System.Object.ReferenceEquals(machine.Value101, DikeState.Initial.Value101)))
             {
-                machine.Value104 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value104, machine.Value104.Comparer);
+                machine.Value101 = new global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?>(machine.Value101, machine.Value101.Comparer);
             }
 
-            if (machine.Value42 is not null && (global::System.Object.ReferenceEquals(machine.Value42, DikeState.Initial.Value42)))
+            if (machine.Value107 is not null && (global::System.Object.ReferenceEquals(machine.Value107, DikeState.Initial.Value107)))
             {
-                machine.Value42 = new global::System.Collections.Generic.List<int>(machine.Value42);
-            }
-
-            if (machine.Value43 is not null && (global::System.Object.ReferenceEquals(machine.Value43, DikeState.Initial.Value43)))
-            {
-                machine.Value43 = new global::System.Collections.Generic.List<string>(machine.Value43);
-            }
-
-            if (machine.Value44 is not null && (global::System.Object.ReferenceEquals(machine.Value44, DikeState.Initial.Value44)))
-            {
-                machine.Value44 = new global::System.Collections.Generic.Queue<short>(machine.Value44);
+                machine.Value107 = new global::System.Collections.Generic.Dictionary<global::Shapes.Point, global::Shapes.Person>(machine.Value107, machine.Value107.Comparer);
             }
 
             if (machine.Value45 is not null && (global::System.Object.ReferenceEquals(machine.Value45, DikeState.Initial.Value45)))
             {
-                machine.Value45 = new global::System.Collections.Generic.Stack<short>(new global::System.Collections.Generic.Stack<short>(machine.Value45));
+                machine.Value45 = new global::System.Collections.Generic.List<int>(machine.Value45);
             }
 
             if (machine.Value46 is not null && (global::System.Object.ReferenceEquals(machine.Value46, DikeState.Initial.Value46)))
             {
-                machine.Value46 = new global::System.Collections.Generic.HashSet<int>(machine.Value46, machine.Value46.Comparer);
+                machine.Value46 = new global::System.Collections.Generic.List<string>(machine.Value46);
             }
 
             if (machine.Value47 is not null && (global::System.Object.ReferenceEquals(machine.Value47, DikeState.Initial.Value47)))
             {
-                machine.Value47 = new global::System.Collections.Generic.SortedSet<string>(machine.Value47, machine.Value47.Comparer);
+                machine.Value47 = new global::System.Collections.Generic.Queue<short>(machine.Value47);
             }
 
             if (machine.Value48 is not null && (global::System.Object.ReferenceEquals(machine.Value48, DikeState.Initial.Value48)))
             {
-                machine.Value48 = new global::System.Collections.Generic.Dictionary<string, int>(machine.Value48, machine.Value48.Comparer);
+                machine.Value48 = new global::System.Collections.Generic.Stack<short>(new global::System.Collections.Generic.Stack<short>(machine.Value48));
             }
 
             if (machine.Value49 is not null && (global::System.Object.ReferenceEquals(machine.Value49, DikeState.Initial.Value49)))
             {
-                machine.Value49 = new global::System.Collections.Generic.Dictionary<int, global::System.Collections.Generic.List<string>>(machine.Value49, machine.Value49.Comparer);
+                machine.Value49 = new global::System.Collections.Generic.HashSet<int>(machine.Value49, machine.Value49.Comparer);
             }
 
             if (machine.Value50 is not null && (global::System.Object.ReferenceEquals(machine.Value50, DikeState.Initial.Value50)))
             {
-                machine.Value50 = new global::System.Collections.Generic.SortedDictionary<int, bool>(machine.Value50, machine.Value50.Comparer);
+                machine.Value50 = new global::System.Collections.Generic.SortedSet<string>(machine.Value50, machine.Value50.Comparer);
             }
 
-            if (machine.Value69 is not null && (global::System.Object.ReferenceEquals(machine.Value69, DikeState.Initial.Value69)))
+            if (machine.Value51 is not null && (global::System.Object.ReferenceEquals(machine.Value51, DikeState.Initial.Value51)))
             {
-                machine.Value69 = new global::System.Collections.Generic.List<global::System.ValueTuple<string, int[]>?>(machine.Value69);
+                machine.Value51 = new global::System.Collections.Generic.Dictionary<string, int>(machine.Value51, machine.Value51.Comparer);
             }
 
-            if (machine.Value70 is not null && (global::System.Object.ReferenceEquals(machine.Value70, DikeState.Initial.Value70)))
+            if (machine.Value52 is not null && (global::System.Object.ReferenceEquals(machine.Value52, DikeState.Initial.Value52)))
             {
-                machine.Value70 = new global::System.Collections.Generic.Dictionary<global::System.Guid, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>>>(machine.Value70, machine.Value70.Comparer);
+                machine.Value52 = new global::System.Collections.Generic.Dictionary<int, global::System.Collections.Generic.List<string>>(machine.Value52, machine.Value52.Comparer);
             }
 
-            if (machine.Value71 is not null && (global::System.Object.ReferenceEquals(machine.Value71, DikeState.Initial.Value71)))
+            if (machine.Value53 is not null && (global::System.Object.ReferenceEquals(machine.Value53, DikeState.Initial.Value53)))
             {
-                machine.Value71 = new global::System.Collections.Generic.Dictionary<global::System.DateOnly, decimal?>(machine.Value71, machine.Value71.Comparer);
+                machine.Value53 = new global::System.Collections.Generic.SortedDictionary<int, bool>(machine.Value53, machine.Value53.Comparer);
             }
 
             if (machine.Value72 is not null && (global::System.Object.ReferenceEquals(machine.Value72, DikeState.Initial.Value72)))
             {
-                machine.Value72 = new global::System.Collections.Generic.OrderedDictionary<string, int>(machine.Value72, machine.Value72.Comparer);
+                machine.Value72 = new global::System.Collections.Generic.List<global::System.ValueTuple<string, int[]>?>(machine.Value72);
             }
 
             if (machine.Value73 is not null && (global::System.Object.ReferenceEquals(machine.Value73, DikeState.Initial.Value73)))
             {
-                machine.Value73 = new global::System.Collections.Generic.SortedList<short, bool>(machine.Value73, machine.Value73.Comparer);
+                machine.Value73 = new global::System.Collections.Generic.Dictionary<global::System.Guid, global::System.Collections.Generic.HashSet<global::System.ValueTuple<int, string>>>(machine.Value73, machine.Value73.Comparer);
             }
 
-            if (machine.Value94 is not null && (global::System.Object.ReferenceEquals(machine.Value94, DikeState.Initial.Value94)))
+            if (machine.Value74 is not null && (global::System.Object.ReferenceEquals(machine.Value74, DikeState.Initial.Value74)))
             {
-                machine.Value94 = new global::System.Collections.Generic.List<global::Shapes.IRound>(machine.Value94);
+                machine.Value74 = new global::System.Collections.Generic.Dictionary<global::System.DateOnly, decimal?>(machine.Value74, machine.Value74.Comparer);
             }
 
-            if (machine.Value95 is not null && (global::System.Object.ReferenceEquals(machine.Value95, DikeState.Initial.Value95)))
+            if (machine.Value75 is not null && (global::System.Object.ReferenceEquals(machine.Value75, DikeState.Initial.Value75)))
             {
-                machine.Value95 = new global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure>(machine.Value95, machine.Value95.Comparer);
+                machine.Value75 = new global::System.Collections.Generic.OrderedDictionary<string, int>(machine.Value75, machine.Value75.Comparer);
             }
 
-            if (machine.Value96 is not null && (global::System.Object.ReferenceEquals(machine.Value96, DikeState.Initial.Value96)))
+            if (machine.Value76 is not null && (global::System.Object.ReferenceEquals(machine.Value76, DikeState.Initial.Value76)))
             {
-                machine.Value96 = new global::System.Collections.Generic.HashSet<global::Shapes.Circle>(machine.Value96, machine.Value96.Comparer);
+                machine.Value76 = new global::System.Collections.Generic.SortedList<short, bool>(machine.Value76, machine.Value76.Comparer);
+            }
+
+            if (machine.Value97 is not null && (global::System.Object.ReferenceEquals(machine.Value97, DikeState.Initial.Value97)))
+            {
+                machine.Value97 = new global::System.Collections.Generic.List<global::Shapes.IRound>(machine.Value97);
             }
 
             if (machine.Value98 is not null && (global::System.Object.ReferenceEquals(machine.Value98, DikeState.Initial.Value98)))
             {
-                machine.Value98 = new global::System.Collections.Generic.Dictionary<global::Shapes.Tick, global::Shapes.Tick?>(machine.Value98, machine.Value98.Comparer);
+                machine.Value98 = new global::System.Collections.Generic.Dictionary<int, global::Shapes.Figure>(machine.Value98, machine.Value98.Comparer);
+            }
+
+            if (machine.Value99 is not null && (global::System.Object.ReferenceEquals(machine.Value99, DikeState.Initial.Value99)))
+            {
+                machine.Value99 = new global::System.Collections.Generic.HashSet<global::Shapes.Circle>(machine.Value99, machine.Value99.Comparer);
             }
         }
     }
@@ -727,7 +742,7 @@ file static class AllContract
         (global::Dike.StateScope)0,
         1,
         1,
-        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value100:Shapes.Term; Value101:System.Net.IPAddress; Value102:System.Net.IPAddress; Value103:System.Collections.Generic.List<Shapes.Point>[]; Value104:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:double[]; Value40:string[]; Value41:int[][]; Value42:System.Collections.Generic.List<int>; Value43:System.Collections.Generic.List<string>; Value44:System.Collections.Generic.Queue<short>; Value45:System.Collections.Generic.Stack<short>; Value46:System.Collections.Generic.HashSet<int>; Value47:System.Collections.Generic.SortedSet<string>; Value48:System.Collections.Generic.Dictionary<string, int>; Value49:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value50:System.Collections.Generic.SortedDictionary<int, bool>; Value51:System.Collections.Immutable.ImmutableArray<int>; Value52:System.Collections.Immutable.ImmutableList<string>; Value53:System.Collections.Immutable.ImmutableHashSet<string>; Value54:System.Collections.Immutable.ImmutableSortedSet<int>; Value55:System.Collections.Immutable.ImmutableDictionary<string, int>; Value56:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value57:System.Collections.Frozen.FrozenSet<int>; Value58:System.Collections.Frozen.FrozenSet<string>; Value59:System.Collections.Frozen.FrozenDictionary<string, int>; Value60:System.Collections.Immutable.ImmutableQueue<byte>; Value61:System.Collections.Immutable.ImmutableStack<byte>; Value62:System.Collections.Immutable.ImmutableQueue<Shapes.Cell>; Value63:System.Collections.Generic.IReadOnlyList<int>; Value64:System.Collections.Generic.KeyValuePair<int, string>; Value65:System.ValueTuple<int, string>; Value66:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value67:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value68:System.ValueTuple<int>; Value69:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value70:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value71:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value72:System.Collections.Generic.OrderedDictionary<string, int>; Value73:System.Collections.Generic.SortedList<short, bool>; Value74:Shapes.Person; Value75:Shapes.Person; Value76:Shapes.Wife; Value77:Shapes.Point; Value78:Shapes.Point?; Value79:Shapes.Padded; Value80:Shapes.Settable; Value81:Shapes.ReadOnly; Value82:Shapes.Closed; Value83:Shapes.Cents; Value84:Shapes.Holder; Value85:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value86:Shapes.Derived; Value87:Shapes.Tree; Value88:Shapes.Forest; Value89:Shapes.Box<Shapes.Box<int>>; Value90:Shapes.Box<Shapes.Outer.Person>; Value91:Shapes.@class; Value92:Shapes.Figure; Value93:Shapes.Figure; Value94:System.Collections.Generic.List<Shapes.IRound>; Value95:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value96:System.Collections.Generic.HashSet<Shapes.Circle>; Value97:Shapes.Tick; Value98:System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>; Value99:Shapes.Maybe<Shapes.Maybe<byte>>",
+        "Value00:bool; Value01:byte; Value02:sbyte; Value03:short; Value04:ushort; Value05:char; Value06:int; Value07:uint; Value08:long; Value09:ulong; Value10:System.Int128; Value100:Shapes.Tick; Value101:System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>; Value102:Shapes.Maybe<Shapes.Maybe<byte>>; Value103:Shapes.Term; Value104:System.Net.IPAddress; Value105:System.Net.IPAddress; Value106:System.Collections.Generic.List<Shapes.Point>[]; Value107:System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>; Value11:System.UInt128; Value12:System.Half; Value13:float; Value14:double; Value15:decimal; Value16:string; Value17:string; Value18:System.Guid; Value19:System.DateTime; Value20:System.DateTimeOffset; Value21:System.TimeSpan; Value22:System.DateOnly; Value23:System.TimeOnly; Value24:System.Numerics.BigInteger; Value25:System.Uri; Value26:System.Version; Value27:int?; Value28:System.DateTimeOffset?; Value29:Shapes.Small; Value30:Shapes.Wide; Value31:Shapes.Small?; Value32:byte[]; Value33:byte[]; Value34:long[]; Value35:char[]; Value36:System.Memory<byte>; Value37:System.ReadOnlyMemory<byte>; Value38:System.Memory<int>?; Value39:System.ReadOnlyMemory<float>; Value40:System.Memory<string>; Value41:System.Memory<Shapes.Small>; Value42:double[]; Value43:string[]; Value44:int[][]; Value45:System.Collections.Generic.List<int>; Value46:System.Collections.Generic.List<string>; Value47:System.Collections.Generic.Queue<short>; Value48:System.Collections.Generic.Stack<short>; Value49:System.Collections.Generic.HashSet<int>; Value50:System.Collections.Generic.SortedSet<string>; Value51:System.Collections.Generic.Dictionary<string, int>; Value52:System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>; Value53:System.Collections.Generic.SortedDictionary<int, bool>; Value54:System.Collections.Immutable.ImmutableArray<int>; Value55:System.Collections.Immutable.ImmutableList<string>; Value56:System.Collections.Immutable.ImmutableHashSet<string>; Value57:System.Collections.Immutable.ImmutableSortedSet<int>; Value58:System.Collections.Immutable.ImmutableDictionary<string, int>; Value59:System.Collections.Immutable.ImmutableSortedDictionary<int, string>; Value60:System.Collections.Frozen.FrozenSet<int>; Value61:System.Collections.Frozen.FrozenSet<string>; Value62:System.Collections.Frozen.FrozenDictionary<string, int>; Value63:System.Collections.Immutable.ImmutableQueue<byte>; Value64:System.Collections.Immutable.ImmutableStack<byte>; Value65:System.Collections.Immutable.ImmutableQueue<Shapes.Cell>; Value66:System.Collections.Generic.IReadOnlyList<int>; Value67:System.Collections.Generic.KeyValuePair<int, string>; Value68:System.ValueTuple<int, string>; Value69:System.ValueTuple<byte, System.ValueTuple<byte, byte>>; Value70:System.ValueTuple<byte, byte, byte, byte, byte, byte, byte, System.ValueTuple<byte, byte>>; Value71:System.ValueTuple<int>; Value72:System.Collections.Generic.List<System.ValueTuple<string, int[]>?>; Value73:System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>; Value74:System.Collections.Generic.Dictionary<System.DateOnly, decimal?>; Value75:System.Collections.Generic.OrderedDictionary<string, int>; Value76:System.Collections.Generic.SortedList<short, bool>; Value77:Shapes.Person; Value78:Shapes.Person; Value79:Shapes.Wife; Value80:Shapes.Point; Value81:Shapes.Point?; Value82:Shapes.Padded; Value83:Shapes.Settable; Value84:Shapes.ReadOnly; Value85:Shapes.Closed; Value86:Shapes.Cents; Value87:Shapes.Holder; Value88:System.Collections.Immutable.ImmutableList<Shapes.Cell>; Value89:Shapes.Derived; Value90:Shapes.Tree; Value91:Shapes.Forest; Value92:Shapes.Box<Shapes.Box<int>>; Value93:Shapes.Box<Shapes.Outer.Person>; Value94:Shapes.@class; Value95:Shapes.Figure; Value96:Shapes.Figure; Value97:System.Collections.Generic.List<Shapes.IRound>; Value98:System.Collections.Generic.Dictionary<int, Shapes.Figure>; Value99:System.Collections.Generic.HashSet<Shapes.Circle>",
         global::IAll.ContractHash,
         global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.MethodContract>())
     {
@@ -822,7 +837,7 @@ file static class AllCodec
 
     internal static byte[] ReadArrayOfByte(ref global::MemoryPack.MemoryPackReader reader)
     {
-        if (!TryReadLength(ref reader, sizeof(byte), out int length))
+        if (!TryReadLength(ref reader, 1, out int length))
         {
             return null;
         }
@@ -855,7 +870,7 @@ file static class AllCodec
 
     internal static char[] ReadArrayOfChar(ref global::MemoryPack.MemoryPackReader reader)
     {
-        if (!TryReadLength(ref reader, sizeof(char), out int length))
+        if (!TryReadLength(ref reader, 2, out int length))
         {
             return null;
         }
@@ -929,7 +944,7 @@ file static class AllCodec
 
     internal static int[] ReadArrayOfInt32(ref global::MemoryPack.MemoryPackReader reader)
     {
-        if (!TryReadLength(ref reader, sizeof(int), out int length))
+        if (!TryReadLength(ref reader, 4, out int length))
         {
             return null;
         }
@@ -962,7 +977,7 @@ file static class AllCodec
 
     internal static long[] ReadArrayOfInt64(ref global::MemoryPack.MemoryPackReader reader)
     {
-        if (!TryReadLength(ref reader, sizeof(long), out int length))
+        if (!TryReadLength(ref reader, 8, out int length))
         {
             return null;
         }
@@ -3770,7 +3785,7 @@ file static class AllCodec
 
     internal static global::System.Memory<byte> ReadMemoryOfByte(ref global::MemoryPack.MemoryPackReader reader)
     {
-        if (!TryReadLength(ref reader, sizeof(byte), out int length))
+        if (!TryReadLength(ref reader, 1, out int length))
         {
             throw Malformed("System.Memory<byte>");
         }
@@ -3792,7 +3807,7 @@ file static class AllCodec
 
     internal static global::System.Memory<int> ReadMemoryOfInt32(ref global::MemoryPack.MemoryPackReader reader)
     {
-        if (!TryReadLength(ref reader, sizeof(int), out int length))
+        if (!TryReadLength(ref reader, 4, out int length))
         {
             throw Malformed("System.Memory<int>");
         }
@@ -3805,6 +3820,66 @@ file static class AllCodec
     internal static void VisitMemoryOfInt32(global::Dike.SharedObjects shared, global::System.Memory<int> value)
     {
         shared.CopyMemory<int>(value);
+    }
+
+    internal static void WriteMemoryOfSmall(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Memory<global::Shapes.Small> value)
+    {
+        WriteNumber(ref writer, value.Length);
+        foreach (global::Shapes.Small item in value.Span)
+        {
+            WriteSmall(ref writer, item);
+        }
+    }
+
+    internal static global::System.Memory<global::Shapes.Small> ReadMemoryOfSmall(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        if (!TryReadLength(ref reader, 1, out int length))
+        {
+            throw Malformed("System.Memory<Shapes.Small>");
+        }
+
+        global::Shapes.Small[] items = length == 0 ? global::System.Array.Empty<global::Shapes.Small>() : new global::Shapes.Small[length];
+        for (int index = 0; index < length; index++)
+        {
+            items[index] = ReadSmall(ref reader);
+        }
+
+        return length == 0 ? default(global::System.Memory<global::Shapes.Small>) : items;
+    }
+
+    internal static void VisitMemoryOfSmall(global::Dike.SharedObjects shared, global::System.Memory<global::Shapes.Small> value)
+    {
+        shared.CopyMemory<global::Shapes.Small>(value);
+    }
+
+    internal static void WriteMemoryOfString(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Memory<string> value)
+    {
+        WriteNumber(ref writer, value.Length);
+        foreach (string item in value.Span)
+        {
+            WriteString(ref writer, item);
+        }
+    }
+
+    internal static global::System.Memory<string> ReadMemoryOfString(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        if (!TryReadLength(ref reader, 4, out int length))
+        {
+            throw Malformed("System.Memory<string>");
+        }
+
+        string[] items = length == 0 ? global::System.Array.Empty<string>() : new string[length];
+        for (int index = 0; index < length; index++)
+        {
+            items[index] = ReadString(ref reader);
+        }
+
+        return length == 0 ? default(global::System.Memory<string>) : items;
+    }
+
+    internal static void VisitMemoryOfString(global::Dike.SharedObjects shared, global::System.Memory<string> value)
+    {
+        shared.CopyMemory<string>(value);
     }
 
     internal static void WriteNullableOfDateTimeOffset(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.DateTimeOffset? value)
@@ -4198,7 +4273,7 @@ file static class AllCodec
 
     internal static global::System.ReadOnlyMemory<byte> ReadReadOnlyMemoryOfByte(ref global::MemoryPack.MemoryPackReader reader)
     {
-        if (!TryReadLength(ref reader, sizeof(byte), out int length))
+        if (!TryReadLength(ref reader, 1, out int length))
         {
             throw Malformed("System.ReadOnlyMemory<byte>");
         }
@@ -4211,6 +4286,36 @@ file static class AllCodec
     internal static void VisitReadOnlyMemoryOfByte(global::Dike.SharedObjects shared, global::System.ReadOnlyMemory<byte> value)
     {
         shared.CopyMemory<byte>(value);
+    }
+
+    internal static void WriteReadOnlyMemoryOfSingle(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.ReadOnlyMemory<float> value)
+    {
+        WriteNumber(ref writer, value.Length);
+        foreach (float item in value.Span)
+        {
+            WriteSingle(ref writer, item);
+        }
+    }
+
+    internal static global::System.ReadOnlyMemory<float> ReadReadOnlyMemoryOfSingle(ref global::MemoryPack.MemoryPackReader reader)
+    {
+        if (!TryReadLength(ref reader, 4, out int length))
+        {
+            throw Malformed("System.ReadOnlyMemory<float>");
+        }
+
+        float[] items = length == 0 ? global::System.Array.Empty<float>() : new float[length];
+        for (int index = 0; index < length; index++)
+        {
+            items[index] = ReadSingle(ref reader);
+        }
+
+        return length == 0 ? default(global::System.ReadOnlyMemory<float>) : items;
+    }
+
+    internal static void VisitReadOnlyMemoryOfSingle(global::Dike.SharedObjects shared, global::System.ReadOnlyMemory<float> value)
+    {
+        shared.CopyMemory<float>(value);
     }
 
     internal static void WriteSByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, sbyte value)

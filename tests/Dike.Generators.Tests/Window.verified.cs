@@ -222,7 +222,7 @@ file static class WindowCodec
 
     internal static long[] ReadArrayOfInt64(ref global::MemoryPack.MemoryPackReader reader)
     {
-        if (!TryReadLength(ref reader, sizeof(long), out int length))
+        if (!TryReadLength(ref reader, 8, out int length))
         {
             return null;
         }

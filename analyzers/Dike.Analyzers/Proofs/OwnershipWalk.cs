@@ -200,7 +200,7 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
     private bool KeepsOwner(IConversionOperation conversion) => conversion is { Operand.Type: var from, Type: { } to, Conversion: var way }
         && (from is null || way.IsIdentity || from.IsSame(to) || (way.IsNullable && (from.IsSame(to.Parts().FirstOrDefault()) || to.IsSame(from.Parts().FirstOrDefault())))
             || (conversion.Operand is ITupleOperation && to.IsTupleType && from.Parts().SequenceEqual(to.Parts(), (one, other) => one.IsSame(other) || !_state.IsUnique(other)))
-            || (from is IArrayTypeSymbol { ElementType: var item } && _state.ShapeOf(to) is { Form: TypeForm.RawMemory or TypeForm.ReadOnlyList } view && view.Arguments[0].IsSame(item)));
+            || (from is IArrayTypeSymbol { ElementType: var item } && _state.ShapeOf(to) is { Form: TypeForm.Memory or TypeForm.ReadOnlyList } view && view.Arguments[0].IsSame(item)));
 
     private bool IsMadeAnew(ICollectionExpressionOperation items) => _state.ShapeOf(items.Type!).Form switch
     {

@@ -11,9 +11,9 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
 {
     public void Emit(CodecModel codec)
     {
-        if (codec.Form is TypeForm.RawArray or TypeForm.RawMemory)
+        if (codec.Form is TypeForm.RawArray or TypeForm.Memory)
         {
-            EmitRaw(codec);
+            EmitSpan(codec);
         }
         else if (CollectionForms.IsSet(codec.Form) || CollectionForms.IsDictionary(codec.Form))
         {
@@ -32,22 +32,30 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
         }
     }
 
-    private void EmitRaw(CodecModel codec)
+    private void EmitSpan(CodecModel codec)
     {
-        string element = emitter.Part(codec, 0).Type;
-        bool isMemory = codec.Form == TypeForm.RawMemory;
+        (string element, bool isRaw) = (emitter.Part(codec, 0).Type, ScalarTypes.IsRaw(emitter.Part(codec, 0).Scalar));
+        bool isMemory = codec.Form == TypeForm.Memory;
         var write = new CodeWriter();
         if (!isMemory)
         {
             emitter.EmitAbsence(write, codec, "value is null");
         }
 
-        write.Line($"WriteRaw<{element}>(ref writer, value.Length, value{(isMemory ? ".Span" : "")});");
         var read = new CodeWriter();
-        read.Open($"if (!TryReadLength(ref reader, sizeof({element}), out int length))");
-        read.Line(isMemory ? $"throw Malformed({Text(codec.ContractType)});" : "return null;").Close().Line();
+        read.Open($"if (!{HasLength(codec)})");
+        read.Line(isMemory ? $"throw {emitter.Shared(codec, $"Malformed({Text(codec.ContractType)})")};" : "return null;").Close().Line();
         read.Line($"{element}[] items = length == 0 ? global::System.Array.Empty<{element}>() : new {element}[length];");
-        read.Line($"ReadRaw<{element}>(ref reader, items);");
+        if (isRaw)
+        {
+            write.Line($"WriteRaw<{element}>(ref writer, value.Length, value{(isMemory ? ".Span" : "")});");
+            read.Line($"ReadRaw<{element}>(ref reader, items);");
+        }
+        else
+        {
+            write.Line(emitter.WriteNumber(codec, "value.Length")).Open($"foreach ({element} item in value.Span)").Line(emitter.WritePart(codec, 0, "item")).Close();
+            read.Open("for (int index = 0; index < length; index++)").Line($"items[index] = {emitter.ReadPart(codec, 0)};").Close().Line();
+        }
 
         // Memory is equal by its array, and the usual empty one has none.
         read.Line(isMemory ? $"return length == 0 ? default({codec.Type}) : items;" : "return items;");

@@ -140,7 +140,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     {
         { IsReference: true } or { Form: TypeForm.Nullable } => $"{value} is null",
         { Form: TypeForm.ImmutableArray } => $"{value}.IsDefault",
-        { Form: TypeForm.RawMemory } => $"{value}.IsEmpty",
+        { Form: TypeForm.Memory } => $"{value}.IsEmpty",
         { Scalar: "BigInteger" } => $"{value}.IsZero",
         { Scalar: "DateTimeOffset" } => $"{value}.EqualsExact(default)",
         { Form: TypeForm.Scalar or TypeForm.Enum } => emitter.Shared(reader, $"HaveSameBits({value}, default({codec.Type}))"),

@@ -54,7 +54,7 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
     {
         { Sharing: Sharing.Refused } => $"shared.Refuse(value, {Text(codec.ContractType)});",
         { Form: TypeForm.Converted } => "shared.CopyUnseen();",
-        { Form: TypeForm.RawMemory } => $"shared.CopyMemory<{emitter.Part(codec, 0).Type}>(value);",
+        { Form: TypeForm.Memory } => $"shared.CopyMemory<{emitter.Part(codec, 0).Type}>(value);",
         { Form: TypeForm.ReadOnlyList } => $"shared.CopyList<{emitter.Part(codec, 0).Type}>(value);",
         _ => "shared.Copy(value);",
     };

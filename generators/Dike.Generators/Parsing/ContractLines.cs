@@ -85,7 +85,7 @@ internal sealed class ContractLines
             TypeForm.Nullable => WithParts("nullable"),
             TypeForm.Tuple or TypeForm.KeyValuePair => WithParts("tuple"),
             TypeForm.Stack or TypeForm.ImmutableStack => WithParts("stack"),
-            TypeForm.RawMemory => WithParts("memory"),
+            TypeForm.Memory => WithParts("memory"),
             TypeForm.OrderedDictionary => WithParts("ordered"),
             _ when FormOf(codec) is not null => NameOf(codec),
             _ => WithParts(CollectionForms.IsSet(codec.Form) ? "set" : CollectionForms.IsDictionary(codec.Form) ? "map" : "list"),

@@ -33,7 +33,7 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
     public bool IsOfObject => Form is TypeForm.Object or TypeForm.Packable or TypeForm.Union or TypeForm.Converted;
 
     /// <summary>Whether <see cref="Empty"/> is a value.</summary>
-    private bool IsOfCollection => !IsOfObject && Form is not (TypeForm.Scalar or TypeForm.RawMemory or TypeForm.SetInterface or TypeForm.DictionaryInterface);
+    private bool IsOfCollection => !IsOfObject && Form is not (TypeForm.Scalar or TypeForm.Memory or TypeForm.SetInterface or TypeForm.DictionaryInterface);
 
     private TypeForm Form => types.Classify(_bare).Form;
 

@@ -33,7 +33,7 @@ internal static class SkippedConstructors
             .Any(other => string.Equals(other.Name, parameter.Name, StringComparison.OrdinalIgnoreCase) && ParameterUses.MayAlter(other));
 
     public static bool CanChange(ObjectMember member, TypeClassifier types) => (member.Field ?? member.Symbol as IFieldSymbol) is { IsReadOnly: false } || types.HasSetter(member.Symbol)
-        || Below([member.Type], types).Any(part => part.Form is TypeForm.Array or TypeForm.RawArray or TypeForm.RawMemory || SharingRules.Of(part, types) == Sharing.Refused);
+        || Below([member.Type], types).Any(part => part.Form is TypeForm.Array or TypeForm.RawArray or TypeForm.Memory || SharingRules.Of(part, types) == Sharing.Refused);
 
     /// <summary>Whether every other constructor calls one of its class, and so this one in the end, and does nothing behind that.</summary>
     private static bool IsOnlyWay(IMethodSymbol constructor) => constructor.ContainingType.InstanceConstructors

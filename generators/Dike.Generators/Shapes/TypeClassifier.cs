@@ -56,8 +56,8 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         ["System.Collections.ObjectModel.ReadOnlyCollection`1"] = TypeForm.ListInterface,
         ["System.Collections.ObjectModel.ReadOnlySet`1"] = TypeForm.SetInterface,
         ["System.Collections.ObjectModel.ReadOnlyDictionary`2"] = TypeForm.DictionaryInterface,
-        ["System.Memory`1"] = TypeForm.RawMemory,
-        ["System.ReadOnlyMemory`1"] = TypeForm.RawMemory,
+        ["System.Memory`1"] = TypeForm.Memory,
+        ["System.ReadOnlyMemory`1"] = TypeForm.Memory,
     };
 
     private readonly ObjectShapes _objects = new(compilation, machine);
@@ -201,8 +201,8 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
 
         if (Collections.TryGetValue(SymbolNames.MetadataNameOf(type.OriginalDefinition), out TypeForm form))
         {
-            return form == TypeForm.RawMemory && !ScalarTypes.IsRaw(type.TypeArguments[0])
-                ? TypeShape.Unsupported(type, "only memory of integers or characters is data; use an array")
+            return form == TypeForm.Memory && ScalarTypes.NameOf(type.TypeArguments[0]) is null && type.TypeArguments[0].TypeKind != TypeKind.Enum
+                ? TypeShape.Unsupported(type, "only memory of numbers, texts, times, enums and the like is data; use an array")
                 : TypeShape.Of(type, form, type.TypeArguments);
         }
 

@@ -15,8 +15,8 @@ internal enum TypeForm
     RawArray,
     Array,
 
-    /// <summary>A piece of such an array; never null.</summary>
-    RawMemory,
+    /// <summary>A piece of an array of scalars or enums; never null.</summary>
+    Memory,
     List,
     Queue,
     Stack,
