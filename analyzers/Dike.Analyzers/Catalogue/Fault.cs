@@ -41,4 +41,5 @@ internal enum Fault
     ReplyRun,
     SnapshotWrite,
     SameObject,
+    DerivedCollection,
 }

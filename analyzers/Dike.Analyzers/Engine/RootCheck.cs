@@ -60,12 +60,13 @@ internal sealed class RootCheck
             .Select(finding => _isQuery && finding.Fault == Fault.Order ? finding.AtMost(Verdict.Warning) with { Advice = "pages that two replicas cut miss some items and repeat others; OrderBy on the key first" } : finding);
     }
 
-    /// <summary>Whoever queries gets the items in some order, and nothing keeps it but the next page. A handler that is async has its one diagnostic for that. A machine's own import can restore references.</summary>
+    /// <summary>Whoever queries gets the items in some order, and nothing keeps it but the next page. A handler that is async has its one diagnostic for that. A machine's own import can restore references and classes.</summary>
     private bool Concerns(Finding finding) => finding.Fault switch
     {
         Fault.Order => (!_isQuery || IsPaged(finding)) && !(finding is { IsInResult: true, IsInArgument: false } && SequenceTypes.IsSentSorted(_root.TypeOfValue())),
         Fault.Thread => _root is not IMethodSymbol { IsAsync: true } || !_engine.Types.IsHandler(_root),
         Fault.SameObject => !SnapshotShape.MethodsOf(_root.ContainingType).Any(),
+        Fault.DerivedCollection => !_isQuery && !SnapshotShape.MethodsOf(_machine).Any(),
         Fault.CommandCall or Fault.DiscardedReply => _engine.Types.IsHandler(_root),
         _ => true,
     };

@@ -49,6 +49,7 @@ internal sealed class SummaryBuilder
             ImplicitSteps.Add(operation, _body);
             LanguageFaults.Add(operation, _body);
             SameObjects.Add(operation, _body);
+            DerivedCollections.Add(operation, _body);
             _effects.Add(operation);
             _order.Add(operation, _body.Summary);
             foreach (IOperation child in operation.ChildOperations.Reverse())

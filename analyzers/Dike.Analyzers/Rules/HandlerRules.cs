@@ -47,6 +47,7 @@ internal static class HandlerRules
         Fault.ReplyRun => DIKE0060_ReplyCodeInHandler.Descriptor,
         Fault.SnapshotWrite => DIKE0062_StateChangedBySnapshot.Descriptor,
         Fault.SameObject => DIKE0063_PlacesComparedByIdentity.Descriptor,
+        Fault.DerivedCollection => DIKE0073_DerivedCollectionIsStored.Descriptor,
     };
 
     public static DiagnosticSeverity SeverityOf(Verdict verdict) =>
