@@ -87,8 +87,8 @@ internal sealed class RootCheck
 
     private bool Holds(Premise? premise) => premise is null || (premise.Role is null ? _engine.States.Holds(premise.Class) : MadeTypes.Allow(premise, Maker, _engine));
 
-    /// <summary>Whether it is done by a delegate that is only stored: a restore has to hook those up again.</summary>
-    private static bool IsPutOff(ReachedEffect reached)
+    /// <summary>All that stands around an effect, and around each call on the way to it.</summary>
+    private static IEnumerable<IOperation> Around(ReachedEffect reached)
     {
         List<IOperation?> steps = [reached.Effect.Operation];
         for (Visit? visit = reached.Visit; visit is not null; visit = visit.From)
@@ -96,9 +96,17 @@ internal sealed class RootCheck
             steps.Add(visit.Link?.Edge.Call);
         }
 
-        return steps.OfType<IOperation>().SelectMany(step => step.Ancestors())
-            .Any(outer => outer is IDelegateCreationOperation && outer.User() is IEventAssignmentOperation or IAssignmentOperation { Target: IMemberReferenceOperation });
+        return steps.OfType<IOperation>().SelectMany(step => step.Ancestors());
     }
+
+    /// <summary>Whether it is done by a delegate that is only stored: a restore has to hook those up again.</summary>
+    private static bool IsPutOff(ReachedEffect reached) =>
+        Around(reached).Any(outer => outer is IDelegateCreationOperation && outer.User() is IEventAssignmentOperation or IAssignmentOperation { Target: IMemberReferenceOperation });
+
+    /// <summary>Whether it is done by a call that only a debug build makes, or by its arguments.</summary>
+    private static bool IsOnlyInDebug(ReachedEffect reached) => Around(reached).Any(outer =>
+        outer.Kind == OperationKind.ExpressionStatement && outer is IExpressionStatementOperation { Operation: IInvocationOperation { TargetMethod: { IsConditional: true } method } }
+        && method.GetAttributes().Where(mark => mark.AttributeClass.Is("System.Diagnostics.ConditionalAttribute")).All(mark => mark.ConstructorArguments.FirstOrDefault().Value is "DEBUG"));
 
     private static bool SubscribesAgain(Effect effect) => effect.Operation is IEventAssignmentOperation { Adds: true, EventReference: IEventReferenceOperation subscribed } && HiddenFields.IsTransient(subscribed.Event);
 
@@ -126,6 +134,8 @@ internal sealed class RootCheck
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
         (EffectKind.Write, false) when _engine.Types.MustKeepState(_root, Maker) && !IsPutOff(reached) && !SubscribesAgain(reached.Effect) =>
             reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),
+        (EffectKind.Write, false) when IsOnlyInDebug(reached) =>
+            reached.As(Fault.Environment, Verdict.Warning, "only a debug build makes this change; make it in a statement of its own, and assert its result"),
         (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
         (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) || CanChangeHere(reached.Effect.Operation!.Type) =>
             reached.As(Fault.ReplyRead, Verdict.Warning, "capture the value, or a copy, in a local before the reply is made"),
