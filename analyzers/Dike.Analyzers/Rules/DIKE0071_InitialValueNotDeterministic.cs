@@ -43,9 +43,10 @@ internal static class DIKE0071_InitialValueNotDeterministic
             new PathWording(null).PathOf(worst.Steps.Prepend(new Step(maker.Constructor, null))),
             worst.Fault == Fault.Unknown ? "which cannot be checked and is not marked as deterministic" : "so each replica has another");
 
-        // A base class of another project does not know the member.
+        // A base class of another project does not know the member, but its helpers may make the value.
         bool Follows(Link link) => !link.IsJudged && !options.Assumes(link.Target.Member) && Counts(link.Edge.Site)
-            && (link.Target.Member.IsOf(engine.Compilation) || !constructor.ContainingType.Levels().Any(level => level.OriginalDefinition.IsSame(link.Target.Member.ContainingType.OriginalDefinition)));
+            && (link.Target.Member.IsOf(engine.Compilation) || link.Target.Member.IsStatic
+                || !constructor.ContainingType.Levels().Any(level => level.OriginalDefinition.IsSame(link.Target.Member.ContainingType.OriginalDefinition)));
 
         bool Counts(SyntaxNode? site) => !Array.Exists(maker.Unrelated, code => code.Contains(site));
     }

@@ -8,6 +8,7 @@ namespace Dike.Analyzers.Tests.Rules;
 public sealed class DIKE0071Tests
 {
     private const string Tickets = "public static class Tickets { public static Guid Next() => Guid.NewGuid(); }";
+    private const string Base = "public class B { public Guid Id = Next(); protected static Guid Next() => Guid.NewGuid(); protected static Guid None() => Guid.Empty; }";
     private const string Rest = " public static class Ids { public static Guid Next() => Guid.NewGuid(); } [StateMachine] partial class M { [Command] public void Take(T request) { } }";
 
     [Theory]
@@ -60,16 +61,31 @@ public sealed class DIKE0071Tests
         await project.AssertSaysAsync("DIKE0071", "Tickets.Next → Guid.NewGuid, so each replica has another");
     }
 
+    [Fact]
+    public async Task AppendedMember_IsMadeByAHelperOfABaseClassInAnotherProject_IsFollowedThere()
+    {
+        using UserProject project = await AppendAsync("class T : B { «public Guid Z = Next();» }", Base);
+
+        project.Build(Libraries.OtherAssemblies.Library(Base));
+
+        await project.AssertSaysAsync("DIKE0071", "T.Z → B.Next → Guid.NewGuid");
+    }
+
+    [Fact]
+    public async Task OnlyAMemberOfABaseClassInAnotherProject_IsMadeByChance_IsQuiet()
+    {
+        using UserProject project = await AppendAsync("class T : B { «public Guid Z = None();» }", Base);
+
+        project.Build(Libraries.OtherAssemblies.Library(Base));
+
+        Assert.Empty(await project.DiagnosticsAsync());
+    }
+
     private static async Task<UserProject> AppendAsync(string type, string? library = null)
     {
         string[] parts = $"public {type}{Rest}".Split('«', '»');
         string before = string.Concat(parts.Where((_, index) => index % 2 == 0));
-        UserProject project = await UserProject.ShippedAsync(before);
-        if (library is not null)
-        {
-            project.Reference(Libraries.OtherAssemblies.Compiled(Libraries.OtherAssemblies.Library(library)));
-        }
-
+        UserProject project = await UserProject.ShippedAsync(before, library is null ? null : Libraries.OtherAssemblies.Compiled(Libraries.OtherAssemblies.Library(library)));
         await project.EditAsync(before, string.Concat(parts));
         Assert.DoesNotContain(await project.DiagnosticsAsync(), diagnostic => diagnostic.Id == "DIKE0021");
         await project.FixAllAsync(new ContractFixProvider());

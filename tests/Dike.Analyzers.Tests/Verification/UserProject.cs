@@ -33,9 +33,14 @@ internal sealed class UserProject : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     /// <summary>A project whose contracts are recorded and shipped.</summary>
-    public static async Task<UserProject> ShippedAsync(string source)
+    public static async Task<UserProject> ShippedAsync(string source, MetadataReference? library = null)
     {
         var project = new UserProject(source);
+        if (library is not null)
+        {
+            project.Reference(library);
+        }
+
         await project.FixAllAsync(new ContractFixProvider());
         project.Write(Shipped, await project.ReadAsync(Unshipped));
         project.Write(Unshipped, "");
