@@ -4,6 +4,7 @@ using System.Text;
 using Dike.Analyzers;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Libraries;
 using Dike.Analyzers.Rules;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
@@ -33,7 +34,7 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
         }
 
         // The operations here are of the editor's own compilation, which a copy does not know.
-        DeterminismEngine engine = DeterminismEngine.Across(edits.Model.Compilation, []) is { Projects.IsCopy: false } across ? across : new(edits.Model.Compilation, KnownTypes.TryCreate(edits.Model.Compilation)!);
+        var engine = new DeterminismEngine(ProjectSources.WithoutCopy(edits.Model.Compilation));
         int end = output.Ancestors().OfType<ILoopOperation>().LastOrDefault()?.Syntax.SpanStart ?? node.FirstAncestorOrSelf<StatementSyntax>()?.Span.End ?? int.MaxValue;
         IEnumerable<SyntaxNode> later =
             from use in output.Root().Descendants()
@@ -53,7 +54,7 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
         // A try or using around the statement would not go with it.
         if (edits.Model.GetOperation(node) is not { } output
             || (output.Parent as IInvocationOperation ?? output) is not IInvocationOperation { Parent: IExpressionStatementOperation, Syntax.Parent: { } statement } call
-            || MayDoMore(call.TargetMethod, engine)
+            || MayDoMore(call, engine)
             || call.Ancestors().Any(outer => outer is ITryOperation or IUsingOperation)
             || edits.Model.GetEnclosingSymbol(node.SpanStart) is not IMethodSymbol command
             || !SymbolNames.HasAttribute(command, KnownNames.CommandAttribute)
@@ -88,8 +89,13 @@ public sealed class ThenFixProvider() : EditingFixProvider("Move it into the rep
         return true;
     }
 
+    /// <summary>Of code that is not read, only .NET and what the catalogue names are known to do nothing else.</summary>
+    private static bool MayDoMore(IInvocationOperation call, DeterminismEngine engine) => engine.Reads(call.TargetMethod)
+        ? MayDoMore(call.TargetMethod, engine)
+        : !call.TargetMethod.IsOfFramework() && engine.Catalogue.Find(call.TargetMethod, call.Instance?.Type) is not { Fault: Fault.IO or Fault.Log };
+
     /// <summary>A helper of the project may do more than put out, unless it is static, is given nothing that it could change, and does not throw to keep the command from going on.</summary>
-    private static bool MayDoMore(IMethodSymbol method, DeterminismEngine engine) => engine.Reads(method) && !(method is { IsStatic: true, MethodKind: MethodKind.Ordinary }
+    private static bool MayDoMore(IMethodSymbol method, DeterminismEngine engine) => !(method is { IsStatic: true, MethodKind: MethodKind.Ordinary }
         && method.Parameters.All(given => given is { RefKind: RefKind.None, Type.TypeKind: not (TypeKind.Delegate or TypeKind.Interface), Type.SpecialType: not SpecialType.System_Object }
             && !Mutability.CanChange(given.Type) && given.Type.ContainingAssembly?.Name != nameof(Dike))
         && !Reach(method, engine).Visits.SelectMany(pair => engine.BodyOf(pair.Visit.Callee.Member)).SelectMany(body => body.Descendants())

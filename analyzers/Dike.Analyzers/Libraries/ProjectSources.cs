@@ -58,10 +58,9 @@ internal sealed class ProjectSources
     /// <param name="isAskedAbout">Whether the code of one of its types is to be followed.</param>
     public static Projects Join(Compilation root, ImmutableArray<AdditionalText> files, Func<INamedTypeSymbol, bool> isAskedAbout)
     {
-        Compilation[] open = [.. root.References.Select(SourceOf).OfType<Compilation>().Distinct()];
-        if (!files.Any(IsList) && open.All(project => Shares(root, project)) && root.References.All(reference => CarriedBy(reference, root) is null))
+        if (!files.Any(IsList) && OpenBeside(root).All(project => Shares(root, project)) && root.References.All(reference => CarriedBy(reference, root) is null))
         {
-            return new(root, open.Select(project => (project, Gap)));
+            return WithoutCopy(root);
         }
 
         var sources = new ProjectSources(root, files, root.Options.MetadataImportOptions);
@@ -74,6 +73,11 @@ internal sealed class ProjectSources
         Projects joined = sources.Copy(out bool isWhole);
         return isWhole ? joined : new ProjectSources(root, files, MetadataImportOptions.Internal).Copy(out _);
     }
+
+    /// <summary>The compilation itself, and those projects of an editor that have its symbols.</summary>
+    public static Projects WithoutCopy(Compilation root) => new(root, OpenBeside(root).Where(project => Shares(root, project)).Select(project => (project, Gap)));
+
+    private static IEnumerable<Compilation> OpenBeside(Compilation root) => root.References.Select(SourceOf).OfType<Compilation>().Distinct();
 
     private static bool IsList(AdditionalText file) => file.Path.EndsWith(ListSuffix, StringComparison.Ordinal);
 

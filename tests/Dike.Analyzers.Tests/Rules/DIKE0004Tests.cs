@@ -1,5 +1,7 @@
 using Dike.Analyzers.Tests.Verification;
 using Dike.CodeFixes;
+using Microsoft.CodeAnalysis.CSharp;
+using static Dike.Analyzers.Tests.Libraries.OtherAssemblies;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -71,6 +73,19 @@ public sealed class DIKE0004Tests
     [InlineData("""[Command] public Reply A() { File.Delete("a"); Console.Out.WriteLine("b"); return (Reply.Done.Then(r => File.Delete("c"))); }""",
         """[Command] public Reply A() { return (Reply.Done.Then(reply => File.Delete("a")).Then(reply => Console.Out.WriteLine("b")).Then(r => File.Delete("c"))); }""")]
     public Task Fix_KeepsTheOrderOfWhatIsPutOut(string members, string? expected) => Shop.FixesAsync<ThenFixProvider>(members, expected);
+
+    [Theory]
+    [InlineData("Add(all)", false, false)]
+    [InlineData("Add(all)", true, false)]
+    [InlineData("Drop()", false, true)]
+    public async Task Fix_MovesAHelperOfAnotherAssembly_OnlyIfItsCodeShowsNothingElse(string call, bool isPackage, bool isOffered)
+    {
+        CSharpCompilation library = Library("""public static class Audit { public static void Add(List<int> all) { all.Add(1); Drop(); } public static void Drop() => File.Delete("a"); }""");
+        using var project = new UserProject($"[StateMachine] public partial class M {{ private readonly List<int> all = []; [Command] public void A() => Audit.{call}; }}");
+        project.Reference(isPackage ? Compiled(WithFacts(library, FactsGenerator.Always)) : library.ToMetadataReference());
+
+        Assert.Equal(isOffered, await project.FixFirstAsync(new ThenFixProvider()));
+    }
 
     [Fact]
     public async Task Fix_OfTheFirstOfTwoAlone_TakesTheSecondAlong()
