@@ -29,6 +29,7 @@ internal sealed class ProjectSources
     private readonly MetadataImportOptions _imported;
     private readonly Dictionary<string, Given> _given = [];
     private readonly Dictionary<string, Given> _joined = [];
+    private readonly Dictionary<string, ProjectCode?> _packages = [];
     private readonly List<(Compilation Project, Finding Gap)> _made = [];
     private readonly HashSet<string> _framework;
 
@@ -99,12 +100,35 @@ internal sealed class ProjectSources
     private static ProjectCode? CarriedBy(MetadataReference reference, Compilation root) =>
         reference is PortableExecutableReference file && root.GetAssemblyOrModuleSymbol(file) is IAssemblySymbol assembly && !Symbols.IsFramework(assembly) && Facts.AreIn(assembly) ? EmbeddedSources.AllOf(file) : null;
 
+    /// <summary>
+    /// Null where the facts of a package say more than its sources: with other references those might bind to other code than its own; what it declares by id would count for the code of its users;
+    /// and a call of its interfaces would miss the classes of an assembly that is not read.
+    /// </summary>
+    private ProjectCode? OfPackage(string name)
+    {
+        if (_packages.TryGetValue(name, out ProjectCode? known))
+        {
+            return known;
+        }
+
+        // Assemblies can reference each other.
+        _packages.Add(name, null);
+        return _packages[name] = CarriedBy(_given[name].Reference, _root) is { } code && _root.GetAssemblyOrModuleSymbol(_given[name].Reference) is IAssemblySymbol package
+            && package.Modules.SelectMany(module => module.ReferencedAssemblies).All(used => _framework.Contains(used.Name) || _root.ReferencedAssemblyNames.Contains(used))
+            && !package.GetAttributes().Any(attribute => Declarations.RowOf(attribute) is { DocumentationId.Length: > 0 })
+            && _given.Where(user => user.Value.Uses.Contains(name)).All(user => HasSources(user.Key))
+            ? code
+            : null;
+    }
+
+    private bool HasSources(string name) => _lists.Contains(name + ListSuffix) || SourceOf(_given[name].Reference) is not null || OfPackage(name) is not null;
+
     /// <summary>All or none: a project that nobody names may still derive from the types of one that is named, or change its statics. And what a project declares of other code counts unnamed.</summary>
     private bool Matter(NamedCode named) => _root.SourceModule.ReferencedAssemblySymbols.Any(assembly =>
         LeadsToSources(assembly.Name, []) && (named.LeadsTo(assembly) || assembly.GetAttributes().Any(attribute => Declarations.RowOf(attribute) is not null)));
 
     private bool LeadsToSources(string name, HashSet<string> seen) => !_framework.Contains(name) && seen.Add(name) && _given.TryGetValue(name, out Given? given)
-        && (_lists.Contains(name + ListSuffix) || SourceOf(given.Reference) is not null || CarriedBy(given.Reference, _root) is not null || given.Uses.Any(used => LeadsToSources(used, seen)));
+        && (HasSources(name) || given.Uses.Any(used => LeadsToSources(used, seen)));
 
     private Projects Copy(out bool isWhole)
     {
@@ -151,7 +175,7 @@ internal sealed class ProjectSources
     private (Compilation, Finding)? Remade(string name, MetadataReference given)
     {
         if (_framework.Contains(name) || _root.GetAssemblyOrModuleSymbol(given) is not IAssemblySymbol assembly
-            || (_lists[name + ListSuffix].FirstOrDefault()?.GetText() is { } list ? ProjectCode.Of(list, _files) : CarriedBy(given, _root)) is not { } code)
+            || (_lists[name + ListSuffix].FirstOrDefault()?.GetText() is { } list ? ProjectCode.Of(list, _files) : OfPackage(name)) is not { } code)
         {
             return null;
         }

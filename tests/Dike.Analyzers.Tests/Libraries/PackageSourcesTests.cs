@@ -46,6 +46,39 @@ public sealed class PackageSourcesTests(PackageFolder packages) : IClassFixture<
     public async Task Facts_OfAPackageThatKeepsAReferenceToItself_Count() => AssertSays(Clock, await CallAsync(Pack(Rules("Of(n - Inner.Now)").AddReferences(PackInner(Inner)))));
 
     [Fact]
+    public async Task Facts_ThatWereWrittenUnasked_CountThereToo()
+    {
+        CSharpCompilation library = Rules("Of(n - Inner.Now); } [StateMachine] public partial class Other { [Command] public int B() => 1").AddReferences(PackInner(Inner));
+
+        AssertSays(Clock, await CallAsync(packages.Pack(WithFacts(library, FactsGenerator.Unasked))));
+    }
+
+    [Fact]
+    public async Task Facts_OfAPackageThatWasBuiltWithAnotherVersionOfAReference_Count()
+    {
+        const string Older = "public static int Get(long n) => Environment.TickCount;";
+
+        AssertSays(Clock, await CallAsync(
+            Pack(Rules("Inner.Get(n)").AddReferences(PackInner($"public static class Inner {{ {Older} }}"))),
+            PackInner($"[assembly: System.Reflection.AssemblyVersion(\"2.0\")] public static class Inner {{ {Older} public static int Get(int n) => n; }}")));
+    }
+
+    [Fact]
+    public async Task Implementation_InAPackageWithoutSources_IsNotMissed()
+    {
+        PortableExecutableReference inner = PackInner("public interface IClock { int Now(); static int Ask(IClock clock) => clock.Now(); } public class Still : IClock { public int Now() => 1; }");
+        PortableExecutableReference heir = Compiled(WithFacts(Library("public class Wall : IClock { public int Now() => Environment.TickCount; }").AddReferences(inner), FactsGenerator.Always));
+
+        AssertSays("DIKE0001", await ReturnAsync("IClock.Ask(new Wall())", inner, heir));
+    }
+
+    [Theory]
+    [InlineData("Deterministic(\"P:System.Environment.TickCount\")", "Environment.TickCount", "DIKE0001")]
+    [InlineData("Deterministic(\"P:System.Environment.TickCount\")", "Inner.Now", "")]
+    [InlineData("Nondeterministic(\"T:System.Math\")", "Math.Abs(Inner.One)", "")]
+    public async Task Word_OfAPackageAboutOtherCode_CountsForItAlone(string word, string value, string expected) => AssertSays(expected, await ReturnAsync(value, PackInner($"[assembly: {word}] {Inner}")));
+
+    [Fact]
     public async Task Sources_OfAPackageWithoutFacts_AreNotRead() => AssertSays("DIKE0007", await CallAsync(packages.Pack(Rules("Environment.TickCount"))));
 
     [Fact]
@@ -59,8 +92,10 @@ public sealed class PackageSourcesTests(PackageFolder packages) : IClassFixture<
 
     private static CSharpCompilation Rules(string value) => Library($"public static class Rules {{ public static int Of(int n) => {value}; }}");
 
-    private static Task<ImmutableArray<Diagnostic>> CallAsync(params MetadataReference[] references) =>
-        AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source("[Command] public int A(int n) => Rules.Of(n);")).AddReferences(references));
+    private static Task<ImmutableArray<Diagnostic>> CallAsync(params MetadataReference[] references) => ReturnAsync("Rules.Of(n)", references);
+
+    private static Task<ImmutableArray<Diagnostic>> ReturnAsync(string value, params MetadataReference[] references) =>
+        AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source($"[Command] public int A(int n) => {value};")).AddReferences(references));
 
     private PortableExecutableReference Pack(CSharpCompilation library, params string[] symbols) => packages.Pack(WithFacts(library, [FactsGenerator.Always, .. symbols]));
 
