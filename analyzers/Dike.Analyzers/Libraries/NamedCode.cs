@@ -1,4 +1,5 @@
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -31,7 +32,11 @@ internal sealed class NamedCode
     {
         INamedTypeSymbol[] types = [.. project.Assembly.GlobalNamespace.AllTypes()];
         ILookup<string, INamedTypeSymbol> meant = types.SelectMany(type => NamesFor(type).Concat(RolesOf(type)), (type, name) => (type, name)).ToLookup(pair => pair.name, pair => pair.type);
-        foreach (CompilationUnitSyntax file in project.SyntaxTrees.Select(tree => tree.GetCompilationUnitRoot()))
+        HashSet<string> shared = [.. types.SelectMany(type => type.GetMembers()).Where(IsShared).Select(member => member.Name)];
+        CompilationUnitSyntax[] files = [.. project.SyntaxTrees.Select(tree => tree.GetCompilationUnitRoot())];
+        var users = new Lazy<ILookup<string, CompilationUnitSyntax>>(() => files
+            .SelectMany(file => file.DescendantTokens().Select(token => token.ValueText).Where(shared.Contains), (file, name) => (file, name)).ToLookup(use => use.name, use => use.file));
+        foreach (CompilationUnitSyntax file in files)
         {
             Read([.. file.AttributeLists, .. file.Usings.Where(directive => directive.GlobalKeyword.IsKind(SyntaxKind.GlobalKeyword))]);
         }
@@ -39,7 +44,8 @@ internal sealed class NamedCode
         Read(types.Where(isStart).SelectMany(CodeOf));
         while (_open.Count > 0)
         {
-            Read(meant[_open.Pop()].SelectMany(CodeOf));
+            string name = _open.Pop();
+            Read(meant[name].SelectMany(CodeOf).Concat(shared.Contains(name) ? users.Value[name] : []));
         }
     }
 
@@ -50,6 +56,10 @@ internal sealed class NamedCode
         from member in type.IsStatic ? type.GetMembers() : []
         from extension in member is INamedTypeSymbol { IsExtension: true } block ? block.GetMembers() : member is IMethodSymbol { IsExtensionMethod: true } ? [member] : []
         select extension.Name.StartsWith("op_", StringComparison.Ordinal) ? Operator : extension.Name).Append(type.Name);
+
+    /// <summary>Whoever names a static object may hand it to code that changes it, which <see cref="StaticChanges"/> looks for.</summary>
+    private static bool IsShared(ISymbol member) =>
+        member is { IsStatic: true, DeclaredAccessibility: not Accessibility.Private } and (IFieldSymbol or IPropertySymbol) && member.IsStored() && Mutability.CanChange(member.TypeOfValue());
 
     /// <summary>A virtual call is followed into heirs that nobody names.</summary>
     private static IEnumerable<string> RolesOf(INamedTypeSymbol type) => type.BaseType.Levels().Concat(type.AllInterfaces).Where(role => !role.IsOfFramework()).Select(role => role.Name);

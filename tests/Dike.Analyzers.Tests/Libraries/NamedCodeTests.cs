@@ -52,6 +52,13 @@ public sealed class NamedCodeTests
         AssertSays("DIKE0001", await BuildAsync(Project("", "return Heir.Now;", "").AddReferences(package), library));
     }
 
+    [Theory]
+    [InlineData("public static readonly System.Collections.Generic.List<int> All = [];")]
+    [InlineData("public static System.Collections.Generic.List<int> All { get; } = [];")]
+    public async Task Change_OfAStaticByCodeThatNoMachineNames_IsSeen(string member) => AssertSays("DIKE0037 A → Rates.All; Host.Start changes it", await BuildAsync(
+        Project($"static class Rates {{ {member} }}", "return Rates.All.Count;", "using Far; class Host { void Start() => Rates.All.Seed(); }"),
+        Library("namespace Far; public static class Loader { public static void Seed(this List<int> all) => all.Add(1); }")));
+
     [Fact]
     public async Task Word_OfAProjectThatNobodyNames_Counts() =>
         AssertSays("DIKE0006", await BuildAsync(Project("", "return System.Math.Abs(1);", ""), Library("[assembly: Nondeterministic(\"T:System.Math\")]")));
@@ -59,6 +66,7 @@ public sealed class NamedCodeTests
     [Theory]
     [InlineData("", "1", "class Host { int Start() => new M().A() + Far.Off.Rules.Now; }")]
     [InlineData("using Far.Off;", "1", "")]
+    [InlineData("static class Rates { public static readonly int Most = 1; }", "Rates.Most", "class Host { int Start() => Rates.Most + Far.Off.Rules.Now; }")]
     [InlineData("", "Rules.Now", "class Rules { public static int Now => 1; }")]
     public void Project_ThatNoMachineGetsTo_IsNotOpened(string head, string value, string otherFile)
     {
