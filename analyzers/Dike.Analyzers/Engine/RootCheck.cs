@@ -134,7 +134,7 @@ internal sealed class RootCheck
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
         (EffectKind.Write, false) when _engine.Types.MustKeepState(_root, Maker) && !IsPutOff(reached) && !SubscribesAgain(reached.Effect) =>
             reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),
-        (EffectKind.Write, false) when IsOnlyInDebug(reached) =>
+        (EffectKind.Write or EffectKind.ContextUse, false) when IsOnlyInDebug(reached) =>
             reached.As(Fault.Environment, Verdict.Warning, "only a debug build makes this change; make it in a statement of its own, and assert its result"),
         (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
         (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) || CanChangeHere(reached.Effect.Operation!.Type) =>

@@ -9,6 +9,7 @@ public sealed class DIKE0033Tests
     [InlineData("[Command] public string A() => [|Environment.MachineName|];")]
     [InlineData("[Command] public string A() => [|new StringBuilder().AppendLine(name)|] + [|Environment.NewLine|];", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public void A() => System.Diagnostics.Debug.Assert([|tags.Remove(name)|]);", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public void A(CommandContext c) => System.Diagnostics.Debug.Assert([|c.NewGuid()|] != default);", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public void A() { System.Diagnostics.Debug.Assert([|Next()|] > 0); } int Next() => ++count;", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public void A() => [|Check()|]; [System.Diagnostics.Conditional("DEBUG")] void Check() => numbers.Sort();""", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public unsafe int A() => [|sizeof(nint)|] + sizeof(long);")]
@@ -50,6 +51,7 @@ public sealed class DIKE0033Tests
     [InlineData("""[Command] public void A() { TextWriter? one = null, other = one; one = other; one?.WriteLine(); }""")]
     [InlineData("""[Command] public string A() { var how = System.Xml.Linq.SaveOptions.DisableFormatting; return System.Xml.Linq.XElement.Parse(name).ToString(how); }""")]
     [InlineData("[Command] public void A() { bool was = tags.Remove(name); System.Diagnostics.Debug.Assert(was && !stock.TryGetValue(name, out _) && numbers.All(new HashSet<int>().Add)); }")]
+    [InlineData("[Command] public void A(CommandContext c) => System.Diagnostics.Debug.Assert(c.Time != default);")]
     [InlineData("[Command] public void A() => System.Diagnostics.Trace.Assert(tags.Remove(name));")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 }
