@@ -234,7 +234,7 @@ internal sealed class LmdbFile : IDisposable
         }
         catch (DllNotFoundException error)
         {
-            throw new IOException($"LMDB's own library cannot be loaded. On Linux the one that comes with the package needs glibc 2.38; docs/storage.md says what to do on an older system. {error.Message}", error);
+            throw new IOException($"LMDB's own library cannot be loaded. On Linux the one that comes with the package needs glibc 2.38; docs/reference/platforms.md says what to do on an older system. {error.Message}", error);
         }
     }
 

@@ -5,7 +5,7 @@ using Dike.Storage.Files;
 namespace Dike.Storage;
 
 /// <summary>
-/// A record to bytes and back, for stores that keep bytes: what the journal writes, with its checksums, described in docs/storage.md. Later releases read what earlier ones wrote, and refuse what
+/// A record to bytes and back, for stores that keep bytes: what the journal writes, with its checksums, described in docs/internals/formats.md. Later releases read what earlier ones wrote, and refuse what
 /// later ones wrote.
 /// </summary>
 public static class LogRecordCodec

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Dike.EndToEnd.Tests;
 
-/// <summary>Node processes that are killed under load, for a few seconds. docs/storage.md says how to do it for minutes.</summary>
+/// <summary>Node processes that are killed under load, for a few seconds. docs/internals/verification.md says how to do it for minutes.</summary>
 public sealed class KillTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(3);

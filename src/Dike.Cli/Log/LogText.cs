@@ -116,10 +116,10 @@ internal static class LogText
     private static string Verdict(LogOptions options, DirectorySurvey survey) => survey switch
     {
         { IsClean: false, KeptBy: not null } =>
-            Text($"Damages found: {survey.Damages.Length}. The log was not examined, and with it which snapshots a start needs. What to do: docs/storage.md, runbook."),
+            Text($"Damages found: {survey.Damages.Length}. The log was not examined, and with it which snapshots a start needs. What to do: docs/operations/storage-errors.md."),
         { KeptBy: not null } => options.IsVerdict ? "No damage in documents and snapshots. The log was not examined." : "No damage found; log verify reads the snapshots, too. The log was not examined.",
         { IsClean: false } when survey.Damages.Any(damage => damage.StopsStart) =>
-            Text($"Damages found: {survey.Damages.Length}. The node, or a group of it, does not start like this. What to do: docs/storage.md, runbook."),
+            Text($"Damages found: {survey.Damages.Length}. The node, or a group of it, does not start like this. What to do: docs/operations/storage-errors.md."),
         { IsClean: false } when survey.Damages.All(damage => damage.IsRepairable) =>
             Text($"Damages found: {survey.Damages.Length}. A node of several starts, and repairs them from the others. Check the disk."),
         { IsClean: false } => Text($"Damages found: {survey.Damages.Length}. A start would not notice: see to them before it."),

@@ -126,7 +126,7 @@ internal static class ReportText
         { Failures.IsEmpty: false } => Text($"{summary.Failures.Length} of {summary.Statistics.Seeds} seeds failed."),
         { HasTooManyInvalid: true } => Text($"Too many seeds did not count: {new Figures(summary).InvalidShare:P0}, at most 20 % are allowed. The run shows nothing."),
         { MissedBranches: { IsEmpty: false } missed } => Text(
-            $"None of {summary.Statistics.Seeds} seeds passed {string.Join(", ", missed)}: nothing tests that any more. Find the change that keeps them away; see \"Rare branches\" in docs/simulation.md."),
+            $"None of {summary.Statistics.Seeds} seeds passed {string.Join(", ", missed)}: nothing tests that any more. Find the change that keeps them away; see \"Rare branches\" in docs/internals/simulation.md."),
         _ => Text($"Clean: {summary.Statistics.Seeds} seeds from {options.From}."),
     };
 

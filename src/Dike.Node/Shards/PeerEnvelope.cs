@@ -21,7 +21,7 @@ internal readonly record struct PeerEnvelope(GroupId Group, ReplicaId From, Repl
 
     /// <summary>
     /// Whether it brings somebody up to date who can wait: everything else overtakes it. The log that a candidate pulls is none, because its group has no leader until then. Which
-    /// message may overtake which, and why, stands in docs/protocol.md.
+    /// message may overtake which, and why, stands in docs/internals/architecture.md.
     /// </summary>
     public bool IsBulk => Message switch
     {

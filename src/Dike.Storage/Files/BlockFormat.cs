@@ -5,7 +5,7 @@ using Dike.Paxos;
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// The bytes of a block, the unit of every write: a header that says which block it is, then a piece of its batch. The only file that knows them; see docs/storage.md.
+/// The bytes of a block, the unit of every write: a header that says which block it is, then a piece of its batch. The only file that knows them; see docs/internals/formats.md.
 /// A block proves by itself that it belongs to this journal, to this use of its segment, and where in the journal it stands: so recovery can tell a block
 /// that was never written from one that was and is damaged. The header has a checksum of its own: where only the piece is damaged, the records in it tell what of them is left.
 /// </summary>

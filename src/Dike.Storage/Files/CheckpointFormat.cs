@@ -6,7 +6,7 @@ namespace Dike.Storage.Files;
 
 /// <summary>
 /// What a checkpoint says besides the entries that it has inside: last slot (8), decided slot (8), accepted ballot (14), own replica id (4), flags (1), length of the members (4),
-/// members, and, if there is a snapshot, its slot (8) and description. The promise is in the record's header. See docs/storage.md. Called by <see cref="RecordFormat"/>.
+/// members, and, if there is a snapshot, its slot (8) and description. The promise is in the record's header. See docs/internals/formats.md. Called by <see cref="RecordFormat"/>.
 /// </summary>
 internal static class CheckpointFormat
 {

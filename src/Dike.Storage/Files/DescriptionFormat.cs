@@ -6,7 +6,7 @@ namespace Dike.Storage.Files;
 
 /// <summary>
 /// What a record has besides entries. A configuration: own replica id (4), 1 if it votes (1), members. A snapshot: its configuration (4), length (8), hash (16), members.
-/// A checkpoint: see <see cref="CheckpointFormat"/>. Members are as in <see cref="MemberFormat"/>. See docs/storage.md. Called by <see cref="RecordFormat"/>, which has the checksums.
+/// A checkpoint: see <see cref="CheckpointFormat"/>. Members are as in <see cref="MemberFormat"/>. See docs/internals/formats.md. Called by <see cref="RecordFormat"/>, which has the checksums.
 /// </summary>
 internal static class DescriptionFormat
 {

@@ -6,7 +6,7 @@ using Dike.Paxos;
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// The bytes of a document: magic, format version, length, checksum, content, zeros up to a whole block. The only file that knows them; see docs/storage.md.
+/// The bytes of a document: magic, format version, length, checksum, content, zeros up to a whole block. The only file that knows them; see docs/internals/formats.md.
 /// The checksum covers the name too, so that a document under another's name is refused.
 /// </summary>
 internal static class DocumentFormat

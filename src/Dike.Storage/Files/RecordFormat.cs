@@ -7,7 +7,7 @@ namespace Dike.Storage.Files;
 
 /// <summary>
 /// A record to bytes and back: <see cref="RecordHeader"/>, then its outline (a <see cref="BatchLine"/> for each batch of entries, and for a configuration, a snapshot or a checkpoint what
-/// <see cref="DescriptionFormat"/> writes), then the payloads of the entries, then zeros up to 8 bytes. See docs/storage.md.
+/// <see cref="DescriptionFormat"/> writes), then the payloads of the entries, then zeros up to 8 bytes. See docs/internals/formats.md.
 /// What an entry's payload holds (machine version, log time, seed, session and command ids) is the node's business. A <see cref="SyncWrite"/> is one record.
 /// </summary>
 internal static class RecordFormat

@@ -19,7 +19,7 @@ internal enum RecordKind : byte
 }
 
 /// <summary>
-/// The fixed part of a record, with a checksum of its own: if something behind it is damaged, it still tells which group, ballot and slots are affected. See docs/storage.md.
+/// The fixed part of a record, with a checksum of its own: if something behind it is damaged, it still tells which group, ballot and slots are affected. See docs/internals/formats.md.
 /// </summary>
 /// <param name="OutlineChecksum">XxHash3-64 of the outline: what follows before the payloads of the entries.</param>
 /// <param name="PayloadBytes">The length of all that follows, the outline included.</param>

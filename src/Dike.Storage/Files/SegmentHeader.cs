@@ -6,7 +6,7 @@ using Dike.Paxos;
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// The first block of a segment: whose it is, which format, which journal, which number. Written once, before the segment gets its name. See docs/storage.md.
+/// The first block of a segment: whose it is, which format, which journal, which number. Written once, before the segment gets its name. See docs/internals/formats.md.
 /// </summary>
 /// <param name="Owner">The node that it belongs to.</param>
 /// <param name="JournalId">Drawn at random when the journal was made.</param>

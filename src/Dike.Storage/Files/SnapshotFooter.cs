@@ -5,7 +5,7 @@ using Dike.Paxos;
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// What a snapshot is, the length of its blocks and a checksum of each: the table at the end of its file, or its part of the table of a pack. The only file that knows these bytes; see docs/storage.md.
+/// What a snapshot is, the length of its blocks and a checksum of each: the table at the end of its file, or its part of the table of a pack. The only file that knows these bytes; see docs/internals/formats.md.
 /// </summary>
 /// <param name="Group">Whose it is.</param>
 /// <param name="Snapshot">What it is.</param>

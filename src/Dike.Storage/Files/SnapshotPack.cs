@@ -4,7 +4,7 @@ using System.Collections.Immutable;
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// A file of many small snapshots: their contents one behind the other, then the footer of each. Written once and never changed. The only file that knows these bytes; see docs/storage.md.
+/// A file of many small snapshots: their contents one behind the other, then the footer of each. Written once and never changed. The only file that knows these bytes; see docs/internals/formats.md.
 /// </summary>
 internal sealed class SnapshotPack
 {

@@ -4,7 +4,7 @@ using System.IO.Hashing;
 namespace Dike.Storage.Files;
 
 /// <summary>
-/// How files of snapshots end: a table in whole pages, then one page that says what kind of file it is and where the table begins. See docs/storage.md. It is written last, so a file that was
+/// How files of snapshots end: a table in whole pages, then one page that says what kind of file it is and where the table begins. See docs/internals/formats.md. It is written last, so a file that was
 /// not written to its end has none.
 /// </summary>
 internal static class TableTrailer

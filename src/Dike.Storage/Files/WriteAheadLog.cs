@@ -7,7 +7,7 @@ namespace Dike.Storage;
 /// <summary>
 /// The durable log of a node in files: one journal for all its groups. A thread of its own takes everything that is queued, writes it as one batch, syncs once, and reports.
 /// What was reported survives any crash; recovery gives back exactly the records of whole batches, in order, or refuses. Opened by the node, appended to by its shard.
-/// The file format is described in docs/storage.md.
+/// The file format is described in docs/internals/formats.md.
 /// </summary>
 /// <remarks>Payloads must not change until they are synced. Nothing bounds the queue: the node bounds what it has in flight.</remarks>
 public sealed class WriteAheadLog : ILogStore

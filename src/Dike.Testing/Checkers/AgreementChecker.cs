@@ -3,7 +3,7 @@ using Dike.Paxos;
 namespace Dike.Testing.Checkers;
 
 /// <summary>
-/// The invariants of protocol.md section 8 from outside: fed, while a run goes on, with what can be seen of every replica, and it compares the reports with each other
+/// The invariants of docs/internals/simulation.md from outside: fed, while a run goes on, with what can be seen of every replica, and it compares the reports with each other
 /// and with the past. It asks the core for nothing and trusts none of its own checks. Each call returns what is wrong, or null; the first failure also
 /// stays in <see cref="Failure"/>. The caller reports a sync before anything that was done because of it.
 /// </summary>

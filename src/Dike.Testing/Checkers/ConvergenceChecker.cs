@@ -19,7 +19,7 @@ internal sealed record FinalReplica(int Group, int Node, long Slot, string State
 
 /// <summary>
 /// Whether a cluster comes back once the faults end: each group acknowledges a command that was called after healing within four election timeouts (invariant 14
-/// of protocol.md section 8), its replicas end at one slot with one state, and no call is left without an end. Called once, when the run is over.
+/// of docs/internals/simulation.md), its replicas end at one slot with one state, and no call is left without an end. Called once, when the run is over.
 /// </summary>
 internal static class ConvergenceChecker
 {

@@ -16,7 +16,7 @@ internal readonly record struct ObservedBatch(Slot First, int Count, ulong Hash,
 }
 
 /// <summary>
-/// What one group may decide and apply: one entry per slot, for ever (invariants 3 and 5 of protocol.md section 8); only what a quorum has synced in one ballot (4);
+/// What one group may decide and apply: one entry per slot, for ever (invariants 3 and 5 of docs/internals/simulation.md); only what a quorum has synced in one ballot (4);
 /// nothing behind a stop-sign in its configuration (8); applied once, in order, without gaps, and nothing that is not decided (7); with equal outcomes,
 /// equal state and equal snapshots at equal slots (11). Owned by the <see cref="AgreementChecker"/>, one per group; the first report of a slot becomes the truth for all others.
 /// </summary>

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Dike.Testing.Checkers;
 
 /// <summary>
-/// One group's lease reads: no two nodes serve them at one instant (invariant 12 of protocol.md section 8). Always holds: the kept intervals of different nodes do
+/// One group's lease reads: no two nodes serve them at one instant (invariant 12 of docs/internals/simulation.md). Always holds: the kept intervals of different nodes do
 /// not touch, and they are sorted. Owned by the <see cref="AgreementChecker"/>, one per group. Nearly all reports come in the order of time, so that keeping the order
 /// costs nothing.
 /// </summary>

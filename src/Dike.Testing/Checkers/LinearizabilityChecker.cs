@@ -4,7 +4,7 @@ namespace Dike.Testing.Checkers;
 
 /// <summary>
 /// Whether a history can be explained by one machine that executes one operation after the other, each between its call and its return; told from the outside
-/// alone, without a log (faults.md section 5). Keys are independent objects, so each is searched for itself. For runs of real processes, and as a cross-check of
+/// alone, without a log. Keys are independent objects, so each is searched for itself. For runs of real processes, and as a cross-check of
 /// the <see cref="WitnessChecker"/>: the search is exponential in the worst case, so its work is bounded, and an undecided history is a failure. Where the decided
 /// log is at hand it tells what callers do not know of their own commands, and nothing else: no value, and nothing of what they do know.
 /// </summary>

@@ -4,7 +4,7 @@ using Dike.Paxos;
 namespace Dike.Testing.Checkers;
 
 /// <summary>
-/// Whether memory is bounded (property L3 of faults.md): sizes of queues, logs, sessions and the like, sampled over a run, stay at or below their limit, and do
+/// Whether memory is bounded: sizes of queues, logs, sessions and the like, sampled over a run, stay at or below their limit, and do
 /// not keep growing under a load that does not: the last third of a series may not lie above the first, unless the growth had ended by the middle third, as
 /// when a table fills up to its steady size. Fed during a run, asked at its end.
 /// </summary>

@@ -1,7 +1,7 @@
 namespace Dike.Testing.Checkers;
 
 /// <summary>
-/// Which entries of a group's log take effect, told from the log alone (protocol.md section 4, "Exactly once"): a session opens with its first command if it
+/// Which entries of a group's log take effect, told from the log alone: a session opens with its first command if it
 /// started behind the greatest start of all dropped sessions and not more than a minute ahead of log time; a command of a session takes effect once, and never
 /// after its caller has said that the answer arrived; a session without a command for longer than the expiry is dropped. Owned by <see cref="WitnessLog"/>,
 /// one per group; its own code on purpose, simple instead of fast.

@@ -5,7 +5,7 @@ namespace Dike.Testing.Checkers;
 
 /// <summary>
 /// What one group's replicas may do with their votes: a promise never goes down, nor does what was accepted, nor the decided index, crash or not (invariants 1 and
-/// 13 of protocol.md section 8); nothing is accepted below a promise (2); an epoch has one leader, of one boot, who owns it, is a member and
+/// 13 of docs/internals/simulation.md); nothing is accepted below a promise (2); an epoch has one leader, of one boot, who owns it, is a member and
 /// has the synced promises of a quorum (6). Remembers
 /// who has synced how much in which epoch, which is what a decision rests on (4). Owned by the <see cref="AgreementChecker"/>, one per group.
 /// </summary>

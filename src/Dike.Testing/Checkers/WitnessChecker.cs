@@ -4,7 +4,7 @@ using Dike.Paxos;
 namespace Dike.Testing.Checkers;
 
 /// <summary>
-/// Holds what clients saw against the decided log, which is the witness of an order: no search (faults.md section 5, point 14). Every acknowledged command is
+/// Holds what clients saw against the decided log, which is the witness of an order: no search. Every acknowledged command is
 /// in its group's log and took effect there once, with the result that replaying the <see cref="SequentialModel"/> gives; a command that was not applied took
 /// no effect; nothing else took effect; whatever returned before a call lies before it in the log; each query saw the state of a slot between its bounds.
 /// O(n log n). Called once at the end of a run; it knows nothing of the replicas, so a wrong log that all of them share shows here too.

@@ -12,7 +12,7 @@ namespace Dike.Testing.Simulation;
 /// Looks at every node between its turns and at every disk when it syncs, and tells the checkers what it sees. It changes nothing. The first thing that must not be ends the run.
 /// </summary>
 /// <remarks>
-/// Where the invariants of protocol.md section 8 are checked, each from outside:
+/// Where the invariants of docs/internals/simulation.md are checked, each from outside:
 /// 1, 2, 13 (promise, accepted, decided and configuration of a disk never go back, nothing is accepted below the promise): every durable record, through <see cref="DiskView"/>
 /// and <see cref="VoteRules"/>, and again at every start, where recovery must say what the disk says;
 /// 3, 4, 5, 8 (one entry per slot, synced by a quorum in one ballot, for ever, none behind a stop-sign): every decided batch of every replica, by <see cref="DecisionRules"/>;

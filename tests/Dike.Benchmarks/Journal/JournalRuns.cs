@@ -16,7 +16,7 @@ internal sealed class JournalRuns(JournalOptions options, Report report)
     private const string Syncs = "syncs_s";
     private const int TurnsInRun = 20;
 
-    // Of a block of 4096 bytes, as docs/storage.md has it.
+    // Of a block of 4096 bytes, as docs/internals/formats.md has it.
     private const int BlockPayloadBytes = 4024;
     private const int BlockBytes = 4096;
     private const int MostBareBytes = 1 << 22;

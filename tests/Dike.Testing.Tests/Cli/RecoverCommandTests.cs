@@ -40,7 +40,7 @@ public sealed class RecoverCommandTests
         Assert.Contains($"shop, {next}", again.Output, StringComparison.Ordinal);
     }
 
-    /// <summary>The steps of docs/operations.md, with a ring of which each node alone had a partition.</summary>
+    /// <summary>The steps of docs/operations/runbooks.md, with a ring of which each node alone had a partition.</summary>
     [Fact]
     public async Task Recover_EmptyLost_AllKeysAnswerAndEveryNodeFindsTheClusterHealthy()
     {
