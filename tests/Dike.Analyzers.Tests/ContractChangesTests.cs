@@ -3,7 +3,7 @@ using Dike.CodeFixes;
 
 namespace Dike.Analyzers.Tests;
 
-/// <summary>The table of changes in docs/contracts.md, row by row: what is said of each, and that recording it ends the saying.</summary>
+/// <summary>The table of changes in docs/reference/contracts.md, row by row: what is said of each, and that recording it ends the saying.</summary>
 public sealed class ContractChangesTests
 {
     public const string Account = """
@@ -67,7 +67,7 @@ public sealed class ContractChangesTests
     [InlineData("`MinVersion` raised above the recorded `Version`", "incompatible", "[StateMachine]", "[StateMachine(Version = 2, MinVersion = 2)]", "from 1..1 to 2..2")]
     public async Task Change_HasItsVerdict(string row, string verdict, string before, string after, string? words)
     {
-        Assert.Contains($"| {row} | {verdict} |", File.ReadLines(Repository.PathOf("docs/contracts.md")));
+        Assert.Contains($"| {row} | {verdict} |", File.ReadLines(Repository.PathOf("docs/reference/contracts.md")));
         using UserProject project = await UserProject.ShippedAsync(Account);
 
         await project.EditAsync(before, after);

@@ -28,7 +28,7 @@ public sealed class DescriptorTests
         Assert.StartsWith($"# {id}: {rule.Title}\n", page, StringComparison.Ordinal);
         Assert.All(["## Wrong", "## Why", "## Right", "## When to suppress"], heading => Assert.Contains(heading, page, StringComparison.Ordinal));
 
-        Assert.Contains($"| [{id}](", File.ReadAllText(Repository.PathOf("docs/determinism.md")), StringComparison.Ordinal);
+        Assert.Contains($"| [{id}](", File.ReadAllText(Repository.PathOf("docs/reference/diagnostics.md")), StringComparison.Ordinal);
         Assert.Single(Directory.GetFiles(Repository.PathOf("analyzers/Dike.Analyzers/Rules"), id + "_*.cs"));
         Assert.NotNull(typeof(DescriptorTests).Assembly.GetType($"Dike.Analyzers.Tests.Rules.{id}Tests"));
     }

@@ -19,7 +19,8 @@ public sealed class QuickStartTests
         await using DikeNode node = await DikeNode.StartAsync(options);
         await node.Client.Admin.CreateRingAsync("Counter", partitions: 16, replicas: 1);
 
-        ICounter counter = node.Client.Counter("somekey");
+        IDikeClient dike = node.Client;
+        ICounter counter = dike.Counter("visits");
         long value = await counter.AddAsync(15);
         try
         {

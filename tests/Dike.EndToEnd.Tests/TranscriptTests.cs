@@ -7,9 +7,9 @@ namespace Dike.EndToEnd.Tests;
 public sealed partial class TranscriptTests
 {
     private static string ReadmeTranscript =>
-        Block().Match(File.ReadAllText(Path.Combine(SampleProcess.Root, "README.md"))) is { Success: true } match
+        Block().Match(File.ReadAllText(Path.Combine(SampleProcess.Root, "samples/Arithmetic/README.md"))) is { Success: true } match
             ? match.Groups["text"].Value
-            : throw new InvalidOperationException("README.md has no ```text block with a transcript.");
+            : throw new InvalidOperationException("samples/Arithmetic/README.md has no ```text block with a transcript.");
 
     [Fact]
     public async Task Run_WithoutArguments_PrintsTheTranscriptOfTheReadme()

@@ -124,7 +124,7 @@ public sealed class BaseClassTests
     [Fact]
     public void Generate_ExampleOfTheDocs_KeepsTheStateOfItsBaseClass()
     {
-        MachineProbe probe = MachineProbe.Of(Consumer.Of(DocsPage.ExampleWith("abstract class Owned")).Load(), "Account");
+        MachineProbe probe = MachineProbe.Of(Consumer.Of(DocsPage.ExampleWith("abstract class Owned")).Load(), "SavingsAccount");
         object account = probe.Create();
         account.GetType().GetMethod("Own")!.Invoke(account, ["jo"]);
 

@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using Dike.Generators.Tests.Consumers;
 
 namespace Dike.Generators.Tests;
@@ -74,13 +73,7 @@ public sealed class DeferredTests
     }
 
     [Fact]
-    public void Docs_ExampleOfALockQueue_Compiles()
-    {
-        string page = File.ReadAllText(Path.Combine(Root(), "docs", "state-machines.md"));
-        string example = page.Split("```").Single(block => block.StartsWith("csharp", StringComparison.Ordinal) && block.Contains("partial class Lock", StringComparison.Ordinal));
-
-        Consumer.Of(example["csharp".Length..]).AssertClean();
-    }
+    public void Docs_ExampleOfALockQueue_Compiles() => Consumer.Of(DocsPage.ExampleWith("partial class Lock")).AssertClean();
 
     [Theory]
     [InlineData("private Deferred<object> ticket;")]
@@ -92,6 +85,4 @@ public sealed class DeferredTests
 
         Assert.Contains("is not valid in a state machine", consumer.SingleFile(), StringComparison.Ordinal);
     }
-
-    private static string Root([CallerFilePath] string caller = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(caller)!, "..", ".."));
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Dike.Generators.Tests.Consumers;
 
 namespace Dike.Generators.Tests;
@@ -101,15 +100,11 @@ public sealed class ScheduleTests
     [Fact]
     public void Docs_ExampleOfALease_Compiles()
     {
-        string page = File.ReadAllText(Path.Combine(Root(), "docs", "state-machines.md"));
-        string[] blocks = [.. page.Split("```").Where(block => block.StartsWith("csharp", StringComparison.Ordinal)).Select(block => block["csharp".Length..])];
-        string machine = blocks.Single(block => block.Contains("partial class Lease", StringComparison.Ordinal));
-        string test = blocks.Single(block => block.Contains("new Lease()", StringComparison.Ordinal));
+        string machine = DocsPage.ExampleWith("partial class Lease");
+        string test = DocsPage.ExampleWith("new Lease()");
 
         System.Reflection.Assembly assembly = Consumer.Of(machine, $"public static class Example {{ public static bool Run() {{ {test} return isScheduled; }} }}").Load();
 
         Assert.True((bool)assembly.GetType("Example")!.GetMethod("Run")!.Invoke(null, [])!);
     }
-
-    private static string Root([CallerFilePath] string caller = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(caller)!, "..", ".."));
 }

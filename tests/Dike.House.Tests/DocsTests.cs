@@ -7,6 +7,8 @@ namespace Dike.House.Tests;
 /// <summary>The pages may not promise what is not there: commands, anchors, names of tests, links.</summary>
 public sealed partial class DocsTests
 {
+    private static IEnumerable<string> Pages => Repository.Files.Where(path => path.EndsWith(".md", StringComparison.Ordinal));
+
     [Fact]
     public void Readme_ShellBlocks_HoldExactlyTheTwoCommands()
     {
@@ -20,14 +22,16 @@ public sealed partial class DocsTests
     }
 
     [Fact]
-    public void Readme_EveryBlockOfCode_StandsInATest()
+    public void Readme_MachineAndCall_StandInATest()
     {
         string code = WithoutIndentation(Repository.Read("tests/Dike.EndToEnd.Tests/QuickStartTests.cs"));
         string[] blocks = [.. CodeBlock().Matches(Repository.Read("README.md")).Select(block => WithoutIndentation(block.Groups["text"].Value))];
 
-        Assert.Equal(4, blocks.Length);
+        // The third block does not build: ManualTests compares its diagnostic.
+        Assert.Equal(3, blocks.Length);
         Verdict.NoViolations(
-            blocks.Where(block => !code.Contains(block, StringComparison.Ordinal)).Select(block => $"README.md: not in QuickStartTests.cs:\n{block}"));
+            blocks[..2].Where(block => !code.Contains(block, StringComparison.Ordinal))
+                .Select(block => $"README.md: not in QuickStartTests.cs:\n{block}"));
     }
 
     [Fact]
@@ -52,10 +56,10 @@ public sealed partial class DocsTests
                where method.AttributeLists.SelectMany(list => list.Attributes).Any(attribute => attribute.Name.ToString() is "Fact" or "Theory")
                select $"{((BaseTypeDeclarationSyntax)method.Parent!).Identifier.ValueText}.{method.Identifier.ValueText}",
         ];
-        string[] named = [.. TestName().Matches(Repository.Read("docs/faults.md")).Select(match => match.Groups["name"].Value)];
+        string[] named = [.. TestName().Matches(Repository.Read("docs/internals/faults.md")).Select(match => match.Groups["name"].Value)];
 
         Assert.NotEmpty(named);
-        Verdict.NoViolations(named.Where(name => !tests.Contains(name)).Select(name => $"docs/faults.md: no test {name}."));
+        Verdict.NoViolations(named.Where(name => !tests.Contains(name)).Select(name => $"docs/internals/faults.md: no test {name}."));
     }
 
     /// <summary>The faults of the original, and the weak spots of the Omni-Paxos library.</summary>
@@ -64,11 +68,11 @@ public sealed partial class DocsTests
     [InlineData("O", 6)]
     public void Faults_AllOfAList_AreThere(string list, int count)
     {
-        string page = Repository.Read("docs/faults.md");
+        string page = Repository.Read("docs/internals/faults.md");
 
         Verdict.NoViolations(
             Enumerable.Range(1, count).Select(number => $"| {list}{number} |").Where(row => !page.Contains(row, StringComparison.Ordinal))
-                .Select(row => $"docs/faults.md: no row '{row}'."));
+                .Select(row => $"docs/internals/faults.md: no row '{row}'."));
     }
 
     [Fact]
@@ -84,14 +88,36 @@ public sealed partial class DocsTests
     [Fact]
     public void Links_EveryRelativeOne_LeadsSomewhere() =>
         Verdict.NoViolations(
-            from path in Repository.Files
-            where path.EndsWith(".md", StringComparison.Ordinal)
-            from Match link in MarkdownLink().Matches(Repository.Read(path))
-            let target = link.Groups["target"].Value.Split('#')[0]
-            where target.Length > 0 && !target.Contains("://", StringComparison.Ordinal)
-            let full = Path.GetFullPath(Path.Combine(Repository.Root, Path.GetDirectoryName(path)!, target))
-            where !File.Exists(full) && !Directory.Exists(full)
+            from path in Pages
+            from Match link in MarkdownLink().Matches(Prose(path))
+            let target = link.Groups["target"].Value
+            where !target.Contains("://", StringComparison.Ordinal)
+            where !Resolves(target.StartsWith('#') ? path + target : Path.Combine(Path.GetDirectoryName(path)!, target))
             select $"{path}: the link to {target} leads nowhere.");
+
+    [Fact]
+    public void Sources_EveryPageNamed_Exists() =>
+        Verdict.NoViolations(
+            from path in Repository.Files
+            where Path.GetExtension(path) is ".cs" or ".csproj" or ".props" or ".targets" or ".md"
+            from Match page in PagePath().Matches(Repository.Read(path))
+            where !Resolves(page.Value)
+            select $"{path}: there is no {page.Value}.");
+
+    [Fact]
+    public void Index_EveryPage_IsLinked() =>
+        Verdict.NoViolations(
+            from path in Pages
+            where path.StartsWith("docs/", StringComparison.Ordinal) && path != "docs/README.md"
+            where !Repository.Read("docs/README.md").Contains($"]({path["docs/".Length..]})", StringComparison.Ordinal)
+            select $"docs/README.md: no link to {path}.");
+
+    [Theory]
+    [InlineData("docs/errors.md#timeout", true)]
+    [InlineData("docs/start/tutorial.md#1-create-the-project", true)]
+    [InlineData("README.md#missing", false)]
+    [InlineData("missing.md", false)]
+    public void Resolves_Link_NeedsItsFileAndHeading(string link, bool expected) => Assert.Equal(expected, Resolves(link));
 
     /// <summary>Whoever is refused a start looks for the words of the message. In the tables three dots stand for what differs.</summary>
     [Fact]
@@ -99,7 +125,8 @@ public sealed partial class DocsTests
     {
         Regex[] phrases =
         [
-            .. from path in new[] { "docs/storage.md", "docs/operations.md" }
+            .. from path in Pages
+               where path.StartsWith("docs/operations/", StringComparison.Ordinal)
                from Match row in TableRow().Matches(Repository.Read(path))
                from Match phrase in Quoted().Matches(row.Groups["cell"].Value)
                where phrase.Groups["text"].Length > 10
@@ -119,6 +146,17 @@ public sealed partial class DocsTests
         Assert.True(refusals.Length > 20, $"{refusals.Length} refusals");
         Verdict.NoViolations(refusals.Where(refusal => !phrases.Any(phrase => phrase.IsMatch(refusal.Text))).Select(refusal => refusal.File.At(refusal.Node, $"no row of a runbook has the words of '{refusal.Text}'.")));
     }
+
+    private static bool Resolves(string link) => link.Split('#') is [string page, string anchor]
+        ? Repository.Exists(page) && Heading().Matches(Prose(page)).Any(heading => AnchorOf(heading.Groups["text"].Value) == anchor)
+        : Path.Exists(Path.Combine(Repository.Root, link));
+
+    /// <summary>The anchor that GitHub gives a heading.</summary>
+    private static string AnchorOf(string heading) =>
+        string.Concat(heading.Trim().ToLowerInvariant().Replace(' ', '-').Where(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_'));
+
+    /// <summary>A page without its code blocks, where a shell comment would look like a heading.</summary>
+    private static string Prose(string page) => string.Concat(Repository.Read(page).Split("```").Where((_, index) => index % 2 == 0));
 
     private static bool IsRefusal(SyntaxNode node) => node switch
     {
@@ -167,4 +205,7 @@ public sealed partial class DocsTests
 
     [GeneratedRegex(@"\]\((?<target>[^)\s]+)\)")]
     private static partial Regex MarkdownLink();
+
+    [GeneratedRegex(@"(?<![\w-]/?)docs/[\w/-]+\.md(?:#[\w-]+)?")]
+    private static partial Regex PagePath();
 }

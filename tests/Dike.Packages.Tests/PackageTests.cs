@@ -40,6 +40,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
 
         Assert.Matches($"<repository type=\"git\" url=\"https://github.com/example/dike.git\"[^>]* commit=\"{commit}\"", ContentOf("*.nupkg", "Dike.Paxos.nuspec"));
         Assert.Contains($"*\":\"https://raw.githubusercontent.com/example/dike/{commit}/*\"}}}}", ContentOf("*.snupkg", "lib/net10.0/Dike.Paxos.pdb"), StringComparison.Ordinal);
+        Assert.Contains($"](https://github.com/example/dike/blob/{commit}/docs/README.md)", ContentOf("*.nupkg", "README.md"), StringComparison.Ordinal);
 
         string ContentOf(string package, string entry)
         {

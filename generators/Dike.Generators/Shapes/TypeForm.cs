@@ -1,6 +1,6 @@
 namespace Dike.Generators.Shapes;
 
-/// <summary>How a type is written. The value on the wire depends on the form alone; see docs/state-machines.md for the bytes of each.</summary>
+/// <summary>How a type is written. The value on the wire depends on the form alone; see docs/reference/types.md for the bytes of each.</summary>
 internal enum TypeForm
 {
     /// <summary>Not serializable; the shape's problem says why.</summary>

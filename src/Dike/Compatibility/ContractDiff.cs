@@ -4,7 +4,7 @@ using static Dike.Compatibility.ChangeVerdict;
 namespace Dike.Compatibility;
 
 /// <summary>
-/// The table of changes in docs/contracts.md as code: the one judge for the analyzers, the command line and the handshakes. Types of the user's are compared by what they are made of, where they
+/// The table of changes in docs/reference/contracts.md as code: the one judge for the analyzers, the command line and the handshakes. Types of the user's are compared by what they are made of, where they
 /// are used, so their names do not matter.
 /// </summary>
 internal sealed class ContractDiff

@@ -33,7 +33,7 @@ internal enum LineKind
     Tuples,
 }
 
-/// <summary>One line of a contract: <c>machine kind name | field | field</c>. The only file that knows this text; see docs/contracts.md.</summary>
+/// <summary>One line of a contract: <c>machine kind name | field | field</c>. The only file that knows this text; see docs/reference/contracts.md.</summary>
 /// <param name="Machine">The machine's wire name.</param>
 /// <param name="Kind">What it is about.</param>
 /// <param name="Name">Which one; empty where a machine has only one.</param>

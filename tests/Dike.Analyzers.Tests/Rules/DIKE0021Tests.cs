@@ -34,7 +34,7 @@ public sealed class DIKE0021Tests
     [InlineData("Payment(string From, string Target, int Worth)", "DIKE0022")]
     public async Task TypeAndMembersAreRenamed_IsABreakIfTheyMayChangePlaces(string after, string id)
     {
-        Assert.Contains("| type renamed, and members of one type with it, in the source alone | incompatible |", File.ReadLines(Repository.PathOf("docs/contracts.md")));
+        Assert.Contains("| type renamed, and members of one type with it, in the source alone | incompatible |", File.ReadLines(Repository.PathOf("docs/reference/contracts.md")));
         using UserProject project = await UserProject.ShippedAsync("public record Transfer(string From, string Title, int Value); [StateMachine] partial class M { public List<Transfer> All = []; }");
 
         await project.EditAsync("Transfer(string From, string Title, int Value)", after);

@@ -15,7 +15,7 @@ public sealed class DIKE0029Tests
     [InlineData(Checked, Plain, "from compared to none")]
     public async Task Trial_Changes_IsReportedUntilItIsRecorded(string before, string after, string words)
     {
-        Assert.Contains("| trial import added, dropped or changed | behaviour |", File.ReadLines(Repository.PathOf("docs/contracts.md")));
+        Assert.Contains("| trial import added, dropped or changed | behaviour |", File.ReadLines(Repository.PathOf("docs/reference/contracts.md")));
         using UserProject project = await UserProject.ShippedAsync(SourceWith(before));
 
         await project.EditAsync(before, after);

@@ -40,7 +40,7 @@ public sealed class DIKE0070Tests
     [InlineData("public System.Collections.Immutable.ImmutableArray<int> Z = [];", "Z = []", "Z = new()", "from empty to default")]
     public async Task KnownValue_Changes_IsABreak(string member, string before, string after, string words)
     {
-        Assert.Contains("| initial value of an appended member changed | incompatible |", File.ReadLines(Repository.PathOf("docs/contracts.md")));
+        Assert.Contains("| initial value of an appended member changed | incompatible |", File.ReadLines(Repository.PathOf("docs/reference/contracts.md")));
         foreach (string source in (string[])[OfState, OfClass])
         {
             await AssertChangeAsync(source, member, before, after, "DIKE0021", words);
@@ -137,7 +137,7 @@ public sealed class DIKE0070Tests
     [InlineData("public long? Z = 5;", "Z = 5", "Z = 6")]
     public async Task Code_Changes_IsReportedUntilItIsRecorded(string member, string before, string after)
     {
-        Assert.Contains("| code changed that makes the initial value of an appended member | behaviour |", File.ReadLines(Repository.PathOf("docs/contracts.md")));
+        Assert.Contains("| code changed that makes the initial value of an appended member | behaviour |", File.ReadLines(Repository.PathOf("docs/reference/contracts.md")));
         await AssertChangeAsync(OfState, member, before, after, "DIKE0070", "the initial value of state member Z has changed");
         await AssertChangeAsync(OfClass, member, before, after, "DIKE0070", "the initial value of member {Owner}.Z has changed");
     }

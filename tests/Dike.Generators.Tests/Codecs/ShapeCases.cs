@@ -1,6 +1,6 @@
 namespace Dike.Generators.Tests.Codecs;
 
-/// <summary>Every supported shape at least once; see the table in docs/state-machines.md.</summary>
+/// <summary>Every supported shape at least once; see the table in docs/reference/types.md.</summary>
 internal static class ShapeCases
 {
     /// <summary>The user types that the cases mention.</summary>

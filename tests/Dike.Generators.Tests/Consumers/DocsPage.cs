@@ -2,12 +2,20 @@ using System.Runtime.CompilerServices;
 
 namespace Dike.Generators.Tests.Consumers;
 
-/// <summary>The page about state machines, whose examples users copy.</summary>
+/// <summary>The pages whose examples users copy. Paths are relative to the repository.</summary>
 internal static class DocsPage
 {
-    /// <summary>The only example that contains <paramref name="text"/>.</summary>
-    public static string ExampleWith(string text) => File.ReadAllText(Path.Combine(FolderOf(), "../../../docs/state-machines.md"))
-        .Split("```csharp\n").Skip(1).Select(part => part.Split("```")[0]).Single(block => block.Contains(text, StringComparison.Ordinal));
+    public static IEnumerable<string> All => ["README.md", "docs/errors.md", "docs/reference/types.md", .. In("docs/start"), .. In("docs/guides")];
 
-    private static string FolderOf([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
+    public static string[] Blocks(string page, string language = "csharp") =>
+        [.. File.ReadAllText(PathOf(page)).ReplaceLineEndings("\n").Split($"```{language}\n").Skip(1).Select(part => part.Split("```")[0])];
+
+    /// <summary>The only example that contains <paramref name="text"/>.</summary>
+    public static string ExampleWith(string text) =>
+        All.SelectMany(page => Blocks(page)).Single(block => block.Contains(text, StringComparison.Ordinal));
+
+    private static IEnumerable<string> In(string folder) =>
+        Directory.GetFiles(PathOf(folder), "*.md").Select(path => $"{folder}/{Path.GetFileName(path)}");
+
+    private static string PathOf(string path, [CallerFilePath] string file = "") => Path.Combine(Path.GetDirectoryName(file)!, "../../..", path);
 }

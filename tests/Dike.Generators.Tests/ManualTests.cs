@@ -1,0 +1,91 @@
+extern alias Analysis;
+
+using System.Reflection;
+using Analysis::Dike.Analyzers;
+using Dike.Generators.Tests.Consumers;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace Dike.Generators.Tests;
+
+/// <summary>Compiles each page's examples as one web project, with the generator and the analyzers.</summary>
+public sealed class ManualTests
+{
+    private const string Scope = """
+        global using System.IO;
+        global using Dike.Node;
+        global using Microsoft.AspNetCore.Builder;
+        global using Microsoft.AspNetCore.Http;
+        global using Microsoft.Extensions.DependencyInjection;
+        global using Microsoft.Extensions.Hosting;
+        global using Xunit;
+
+        public static partial class Examples
+        {
+            private static string[] args => [];
+            private static IDikeClient dike => throw new NotSupportedException();
+            private static WebApplicationBuilder builder => throw new NotSupportedException();
+        }
+        """;
+
+    private static readonly string[] Libraries = ["Microsoft.AspNetCore.", "Microsoft.Extensions.", "Dike.Node.", "Dike.Storage.", "xunit.v3.assert."];
+
+    private static readonly MetadataReference[] References =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            .Where(path => Libraries.Any(prefix => Path.GetFileName(path).StartsWith(prefix, StringComparison.Ordinal)))
+            .Select(path => MetadataReference.CreateFromFile(path)),
+    ];
+
+    public static TheoryData<string> Pages { get; } = [.. DocsPage.All.Where(page => DocsPage.Blocks(page).Length > 0)];
+
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public async Task Examples_Compiled_GiveOnlyTheErrorsThatThePageShows(string page)
+    {
+        IEnumerable<string> shown = DocsPage.Blocks(page, "text").SelectMany(block => block.Split('\n'))
+            .Where(line => line.Contains(": error DIKE", StringComparison.Ordinal));
+
+        IEnumerable<Diagnostic> found = await Consumer.Generated(ProjectOf(page))
+            .WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer()])
+            .GetAllDiagnosticsAsync(TestContext.Current.CancellationToken);
+
+        string printed = string.Join('\n', found.Where(diagnostic => diagnostic.Severity >= DiagnosticSeverity.Warning));
+        Assert.True(string.Join('\n', shown) == printed, $"For {page} the compiler prints:\n{printed}");
+    }
+
+    [Fact]
+    public async Task Examples_OfTheTestingGuide_Pass()
+    {
+        MethodInfo[] tests = Consumer.Trusting(ProjectOf("docs/guides/testing.md")).Load().GetType("Examples")!
+            .GetMethods(BindingFlags.Public | BindingFlags.Static);
+
+        Assert.NotEmpty(tests);
+        await Task.WhenAll(tests.Select(test => (Task)test.Invoke(null, null)!));
+    }
+
+    /// <summary>A page may use the tutorial's Counter and the machine guide's Account without declaring them.</summary>
+    private static CSharpCompilation ProjectOf(string page)
+    {
+        IEnumerable<SyntaxTree> own = DocsPage.Blocks(page).Select(FileOf);
+        string[] shared = [DocsPage.Blocks("docs/start/tutorial.md")[0], DocsPage.Blocks("docs/guides/machines.md")[0]];
+        IEnumerable<SyntaxTree> missing = shared.Select(FileOf).ExceptBy(own.Select(file => file.FilePath), file => file.FilePath);
+        return Consumer.Compile(Scope).AddReferences(References).AddSyntaxTrees(own.Concat(missing));
+    }
+
+    /// <summary>Statements become a method of Examples. Declarations stay as written, so diagnostics have the lines that a reader sees.</summary>
+    private static SyntaxTree FileOf(string block, int index)
+    {
+        CompilationUnitSyntax unit = SyntaxFactory.ParseCompilationUnit(block, options: Consumer.ParseOptions);
+        if (unit.Members.OfType<GlobalStatementSyntax>().LastOrDefault() is { } last)
+        {
+            block = block.Insert(last.FullSpan.End, "} }\n")
+                .Insert(unit.Members[0].SpanStart, $"partial class Examples {{ public static async Task Block{index}() {{ ");
+        }
+
+        string name = unit.Members.OfType<TypeDeclarationSyntax>().LastOrDefault()?.Identifier.ValueText ?? $"Block{index}";
+        return CSharpSyntaxTree.ParseText(block, Consumer.ParseOptions, name + ".cs");
+    }
+}
