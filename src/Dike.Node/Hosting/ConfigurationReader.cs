@@ -76,6 +76,8 @@ internal static class ConfigurationReader
             {
                 ["Durability"] = value => options.Durability = Choice<Durability>(value),
                 ["AcceptedContract"] = value => options.AcceptedContract = Text(value),
+                ["Partitions"] = value => options.Partitions = Number(value),
+                ["Replicas"] = value => options.Replicas = Number(value),
             });
         }
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node;
 
@@ -70,6 +71,16 @@ internal static class OptionsCheck
             if (!Enum.IsDefined(options.Durability))
             {
                 return $"Dike:StateMachines:{name}:Durability is {options.Durability}: give {string.Join(", ", Enum.GetNames<Durability>())}.";
+            }
+
+            if (Range($"Dike:StateMachines:{name}:Partitions", options.Partitions ?? 1, 1, FrameLimits.MaxPartitions) is { } reason)
+            {
+                return reason;
+            }
+
+            if (options.Replicas is not (null or 1 or 3 or 5))
+            {
+                return $"Dike:StateMachines:{name}:Replicas is {options.Replicas}: give 1, 3 or 5.";
             }
         }
 

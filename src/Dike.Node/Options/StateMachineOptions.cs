@@ -11,4 +11,16 @@ public sealed class StateMachineOptions
     /// group. It is needed for one start; write the hash out, as the refusal gives it, so that it does not excuse the next change. Default: none.
     /// </summary>
     public string? AcceptedContract { get; set; }
+
+    /// <summary>
+    /// The number of partitions of the ring named like the state machine. Setting this or <see cref="Replicas"/> declares that ring: the nodes
+    /// create it once the cluster exists. Default: not set; 16 for a declared ring.
+    /// </summary>
+    public int? Partitions { get; set; }
+
+    /// <summary>
+    /// The number of replicas of each partition: 1, 3 or 5. Setting this or <see cref="Partitions"/> declares the ring.
+    /// Default: not set; 3 for a declared ring, or 1 on a single node.
+    /// </summary>
+    public int? Replicas { get; set; }
 }
