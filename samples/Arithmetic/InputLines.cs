@@ -12,8 +12,9 @@ internal sealed class InputLines(Stream input)
     private readonly byte[] _chunk = new byte[ChunkBytes];
     private int _searched;
     private bool _isEnded;
+    private bool _isAfterCarriageReturn;
 
-    /// <summary>The next line without its <c>\n</c>, or null at the end of the input.</summary>
+    /// <summary>The next line without its LF, CRLF or CR, or null at the end of the input.</summary>
     /// <exception cref="OperationCanceledException">Canceled. Nothing can be read afterwards: the read that was under way may still take bytes.</exception>
     public async Task<byte[]?> ReadAsync(CancellationToken cancellationToken)
     {
@@ -34,7 +35,21 @@ internal sealed class InputLines(Stream input)
             // The console's stream does not notice a cancellation: the wait is given up, not the read.
             int count = await input.ReadAsync(_chunk, cancellationToken).AsTask().WaitAsync(cancellationToken);
             _isEnded = count == 0;
-            _pending.AddRange(_chunk.AsSpan(0, count));
+            Append(_chunk.AsSpan(0, count));
+        }
+    }
+
+    // A CR ends its line at once: the LF that may follow can arrive with a later read.
+    private void Append(ReadOnlySpan<byte> bytes)
+    {
+        foreach (byte next in bytes)
+        {
+            if (next != '\n' || !_isAfterCarriageReturn)
+            {
+                _pending.Add(next == '\r' ? (byte)'\n' : next);
+            }
+
+            _isAfterCarriageReturn = next == '\r';
         }
     }
 

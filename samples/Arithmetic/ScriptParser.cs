@@ -23,11 +23,9 @@ internal static class ScriptParser
     public static IReadOnlyList<Operation> Parse(string source, ReadOnlySpan<byte> script)
     {
         var operations = new List<Operation>();
-        int number = 0;
-        foreach (Range range in script.Split((byte)'\n'))
+        for (int number = 1; !script.IsEmpty; number++)
         {
-            number++;
-            if (ParseLine(source, number, Decode(source, number, script[range])) is { } operation)
+            if (ParseLine(source, number, Decode(source, number, TakeLine(ref script))) is { } operation)
             {
                 operations.Add(operation);
             }
@@ -36,11 +34,11 @@ internal static class ScriptParser
         return operations;
     }
 
-    /// <summary>The text of one line. A byte order mark before the first line is no part of it.</summary>
+    /// <summary>The text of one line. A byte order mark is no part of it, on any line: joined files have several.</summary>
     /// <exception cref="MalformedScriptException">The bytes are no UTF-8.</exception>
     public static string Decode(string source, int number, ReadOnlySpan<byte> line)
     {
-        bool isMarked = number == 1 && line.StartsWith(Encoding.UTF8.Preamble);
+        bool isMarked = line.StartsWith(Encoding.UTF8.Preamble);
         try
         {
             return StrictUtf8.GetString(isMarked ? line[Encoding.UTF8.Preamble.Length..] : line);
@@ -63,6 +61,15 @@ internal static class ScriptParser
 
         int comment = Array.FindIndex(words, word => word.StartsWith('#'));
         return ParseWords(source, number, comment < 0 ? words : words[..comment]);
+    }
+
+    /// <summary>Removes the first line, which ends with LF, CRLF or CR, and returns it.</summary>
+    private static ReadOnlySpan<byte> TakeLine(ref ReadOnlySpan<byte> script)
+    {
+        int end = script.IndexOfAny("\r\n"u8);
+        ReadOnlySpan<byte> line = end < 0 ? script : script[..end];
+        script = end < 0 ? [] : script[(end + (script[end..].StartsWith("\r\n"u8) ? 2 : 1))..];
+        return line;
     }
 
     private static Operation ParseWords(string source, int number, string[] words)

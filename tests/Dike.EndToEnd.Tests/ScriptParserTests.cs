@@ -19,6 +19,27 @@ public sealed class ScriptParserTests
     [Fact]
     public void Parse_ByteOrderMark_IsNoPartOfTheFirstKey() => Assert.Equal("k read", Assert.Single(Parse("\uFEFFk read")).ToString());
 
+    [Theory]
+    [InlineData("# comment\rk add 1 # why\rk read\r")]
+    [InlineData("\uFEFFk add 1\r\n\uFEFFk read\r\n")]
+    public void Parse_CarriageReturnsOrJoinedFiles_GiveEveryOperation(string script) =>
+        Assert.Equal(["k add 1", "k read"], Parse(script).Select(operation => operation.ToString()), StringComparer.Ordinal);
+
+    [Fact]
+    public async Task InputLines_MixedLineEndsAndACrLfAcrossTwoReads_GiveEachLineOnce()
+    {
+        string first = new('#', 4095);
+        using var input = new MemoryStream(Encoding.UTF8.GetBytes(first + "\r\na\r\rb\nc"));
+        var reader = new InputLines(input);
+        List<string> lines = [];
+        while (await reader.ReadAsync(TestContext.Current.CancellationToken) is { } line)
+        {
+            lines.Add(Encoding.UTF8.GetString(line));
+        }
+
+        Assert.Equal([first, "a", "", "b", "c"], lines);
+    }
+
     [Fact]
     public void Parse_NoLines_GivesNothing() => Assert.Empty(Parse(""));
 
@@ -29,6 +50,7 @@ public sealed class ScriptParserTests
     [InlineData("k read 1", 1)]
     [InlineData("k ADD 1", 1)]
     [InlineData("k pow 2", 1)]
+    [InlineData("k read\r\n\rk read\n\rk", 5)]
     [InlineData("k read\nk\n", 2)]
     [InlineData("k read\n\n# c\nk add # 5\n", 4)]
     public void Parse_LineOfAnotherForm_NamesFileLineAndForm(string script, int line)
