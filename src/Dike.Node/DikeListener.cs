@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Dike.Settings;
 using Dike.Transport;
 
 namespace Dike.Node;
@@ -21,13 +22,14 @@ public sealed class DikeListener : IDisposable
     internal Socket Socket { get; }
 
     /// <summary>Binds a socket and starts to listen.</summary>
-    /// <param name="address">A host and a port, as <c>127.0.0.1:7400</c> or <c>[::1]:7400</c>; port 0 takes a free one.</param>
+    /// <param name="address">A host and a port (default: 7400), as <c>127.0.0.1:7400</c> or <c>[::1]</c>; port 0 takes a free one.</param>
     /// <returns>The listener.</returns>
     /// <exception cref="DikeConfigurationException"><paramref name="address"/> is not of that form, is in use, or is not an address of this machine.</exception>
     public static DikeListener Bind(string address)
     {
         ArgumentNullException.ThrowIfNull(address);
-        Socket socket = FrameListener.Listen(address, out string bound);
+        AddressSetting parsed = AddressSetting.Parse(address) ?? throw Fail.BadAddress(address);
+        Socket socket = FrameListener.Listen(parsed.Text, out string bound);
         return new DikeListener(socket, bound);
     }
 

@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Dike.Cli.Simulation;
+using Dike.Settings;
 using Dike.Testing.Measures;
 using Dike.Testing.Simulation;
 using Dike.Testing.Swarm;
@@ -92,6 +93,9 @@ internal sealed class SimulateCommand : ICliVerb
         OptionNumbers.Require(_shrinkRuns, 1, int.MaxValue);
         OptionNumbers.Require(_parallel, 1, MaxParallel);
         _nodes.Validators.Add(RequireSize);
+        _profile.Validators.Add(result => RequireParsable(result, text => [text], ParseProfile));
+        _plan.Validators.Add(result => RequireParsable(result, text => [text], ParsePlan));
+        _without.Validators.Add(result => RequireParsable(result, SettingText.SplitList, ParseKind));
         Command.Validators.Add(RequireOneMeaning);
         Command.SetAction((parsed, cancellationToken) => parsed.GetValue(_figures)
             ? new MeasureJob(terminal, measure, new MeasureOptions { Parallel = parsed.GetValue(_parallel) }, parsed.GetValue(_json)).RunAsync()
@@ -105,6 +109,22 @@ internal sealed class SimulateCommand : ICliVerb
         if (OptionNumbers.TextOf(result) is { } text && !(OptionNumbers.TryRead(text, out long value) && value is >= 1 and <= PlanRules.MaxSize))
         {
             result.AddError($"--nodes {text}: expected 1 to {PlanRules.MaxSize}.");
+        }
+    }
+
+    // Parsed here as well as for the run, so that all wrong options are reported together.
+    private static void RequireParsable<T>(OptionResult result, Func<string, string[]> split, Func<string, T> parse)
+    {
+        foreach (string item in result.Tokens.SelectMany(token => split(token.Value)))
+        {
+            try
+            {
+                _ = parse(item);
+            }
+            catch (UsageException error)
+            {
+                result.AddError(error.Message);
+            }
         }
     }
 
@@ -174,7 +194,7 @@ internal sealed class SimulateCommand : ICliVerb
             : throw new UsageException($"--profile {name}: expected one of {string.Join(", ", ProfileNames.All)}.");
 
     private static ImmutableSortedSet<FaultKind> ParseKinds(string? names) =>
-        names is null ? [] : [.. names.Split(',').Select(ParseKind)];
+        names is null ? [] : [.. SettingText.SplitList(names).Select(ParseKind)];
 
     private static FaultKind ParseKind(string name) =>
         FaultKindNames.TryParse(name, out FaultKind kind)

@@ -7,7 +7,6 @@ namespace Dike.Cli.Commands;
 internal static class SlotVerb
 {
     private const int DefaultSeconds = 30;
-    private const int MaxSeconds = 3600;
 
     /// <param name="terminal">The streams.</param>
     /// <param name="name">Its name.</param>
@@ -17,15 +16,17 @@ internal static class SlotVerb
     /// <param name="danger">What it loses, if it loses anything: then <c>--unsafe</c> must be said.</param>
     public static Command Make(Terminal terminal, string name, string description, SlotOrderKind order, Argument<long?> slot, string? danger = null)
     {
-        var node = new Option<string>("--node") { HelpName = "HOST:PORT", Description = "A node of the cluster; it knows the others.", Required = true };
+        Option<string[]> nodes = ConnectionOptions.Nodes();
         var group = new Argument<int>("GROUP") { Description = "The group's number, as the node's log names it; 0 is the directory." };
-        var timeout = new Option<int>("--timeout") { HelpName = "SECONDS", Description = "How long each answer may take.", DefaultValueFactory = _ => DefaultSeconds };
+        Option<TimeSpan> timeout = ConnectionOptions.Timeout(DefaultSeconds);
         var json = new Option<bool>("--json") { Description = "Writes what came of it as a JSON document." };
-        OptionNumbers.Require(timeout, 1, MaxSeconds);
         var isUnsafe = new Option<bool>("--unsafe") { Description = $"Must be said: {danger}" };
         Require(group, 0);
         Require(slot, danger is null ? 1 : 0);
-        var command = new Command(name, $"{description} Exit code 0: done; 1: not possible, or not done in time; 2: wrong usage.") { node, group, slot, timeout, json };
+        var command = new Command(name, $"{description} Exit code 0: done; 1: not possible, or not done in time; 2: wrong usage.")
+        {
+            nodes, group, slot, timeout, json,
+        };
         if (danger is not null)
         {
             command.Options.Add(isUnsafe);
@@ -40,11 +41,11 @@ internal static class SlotVerb
 
             var options = new SlotOptions
             {
-                Node = parsed.GetRequiredValue(node),
+                Nodes = parsed.GetRequiredValue(nodes),
                 Group = parsed.GetRequiredValue(group),
                 Slot = parsed.GetValue(slot),
                 Order = order,
-                Timeout = TimeSpan.FromSeconds(parsed.GetValue(timeout)),
+                Timeout = parsed.GetValue(timeout),
                 Json = parsed.GetValue(json),
             };
             return new SlotJob(terminal, options).RunAsync(cancellationToken);

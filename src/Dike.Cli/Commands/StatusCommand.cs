@@ -8,7 +8,6 @@ namespace Dike.Cli.Commands;
 internal sealed class StatusCommand(Terminal terminal) : ICliVerb
 {
     private const int DefaultSeconds = 5;
-    private const int MaxSeconds = 3600;
     private const int DefaultRows = 50;
     private const int MaxRows = 1_000_000;
 
@@ -16,11 +15,10 @@ internal sealed class StatusCommand(Terminal terminal) : ICliVerb
 
     private static Command Make(Terminal terminal)
     {
-        var nodes = new Option<string[]>("--node") { HelpName = "HOST:PORT", Description = "A node of the cluster; it knows the others. Name several where some may be down.", Required = true };
-        var timeout = new Option<int>("--timeout") { HelpName = "SECONDS", Description = "How long each answer may take.", DefaultValueFactory = _ => DefaultSeconds };
+        Option<string[]> nodes = ConnectionOptions.Nodes();
+        Option<TimeSpan> timeout = ConnectionOptions.Timeout(DefaultSeconds);
         var rows = new Option<int>("--rows") { HelpName = "COUNT", Description = "How many replicas and findings are shown at most.", DefaultValueFactory = _ => DefaultRows };
         var json = new Option<bool>("--json") { Description = "Writes all of it as a JSON document." };
-        OptionNumbers.Require(timeout, 1, MaxSeconds);
         OptionNumbers.Require(rows, 1, MaxRows);
         var command = new Command(
             "status",
@@ -29,7 +27,7 @@ internal sealed class StatusCommand(Terminal terminal) : ICliVerb
             nodes, timeout, rows, json,
         };
         command.SetAction((parsed, cancellationToken) => new StatusJob(terminal, parsed.GetValue(rows), parsed.GetValue(json))
-            .RunAsync(parsed.GetRequiredValue(nodes), TimeSpan.FromSeconds(parsed.GetValue(timeout)), cancellationToken));
+            .RunAsync(parsed.GetRequiredValue(nodes), parsed.GetValue(timeout), cancellationToken));
         return command;
     }
 }

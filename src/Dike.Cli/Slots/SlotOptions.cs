@@ -3,8 +3,8 @@ namespace Dike.Cli.Slots;
 /// <summary>What <c>skip</c>, <c>retry</c> and <c>go-on</c> were asked for.</summary>
 internal sealed record SlotOptions
 {
-    /// <summary>Where a node of the cluster is reached.</summary>
-    public required string Node { get; init; }
+    /// <summary>Where nodes of the cluster are reached.</summary>
+    public required IReadOnlyList<string> Nodes { get; init; }
 
     public required int Group { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Settings;
 using Microsoft.Extensions.Configuration;
 
 namespace Dike.Node.Hosting;
@@ -7,113 +8,190 @@ namespace Dike.Node.Hosting;
 /// Reads the section <c>Dike</c> into options. Written out instead of bound, so that a misspelt or unreadable setting is refused with its path, its value
 /// and the names that exist, and so that no reflection is needed.
 /// </summary>
-internal static class ConfigurationReader
+internal sealed class ConfigurationReader(DikeNodeOptions options)
 {
-    /// <exception cref="DikeConfigurationException">A setting is unknown or cannot be read.</exception>
-    public static void Read(IConfigurationSection section, DikeNodeOptions options)
+    private delegate bool Parser<T>(string text, out T value);
+
+    /// <summary>Reads every setting it can. <see cref="OptionsCheck.Validate"/> reports the others.</summary>
+    public static void Read(IConfigurationSection section, DikeNodeOptions options) => new ConfigurationReader(options).ReadRoot(section);
+
+    private void ReadRoot(IConfigurationSection section)
     {
-        ReadSettings(section, new()
+        // An unrelated environment variable DIKE, such as the path of the tool, also arrives as this section's value.
+        if (section.Value.AsSpan().ContainsAny('{', '='))
+        {
+            RefuseValue(section, "Node:Name");
+        }
+
+        ReadChildren(section, new()
         {
             ["Node"] = node => ReadNode(node, options.Node),
             ["Cluster"] = cluster => ReadCluster(cluster, options.Cluster),
             ["Client"] = client => ReadClient(client, options.Client),
             ["Limits"] = limits => ReadLimits(limits, options.Limits),
             ["StateMachines"] = machines => ReadMachines(machines, options.StateMachines),
-            ["BufferedInterval"] = value => options.BufferedInterval = Time(value),
-            ["CollectionPause"] = value => options.CollectionPause = Time(value),
-            ["DiskProbeInterval"] = value => options.DiskProbeInterval = Time(value),
-            ["ElectionTimeout"] = value => options.ElectionTimeout = Time(value),
-            ["HeartbeatInterval"] = value => options.HeartbeatInterval = Time(value),
-            ["Lease"] = value => options.Lease = Time(value),
-            ["LeaseDriftPercent"] = value => options.LeaseDriftPercent = Number(value),
-            ["Rehearse"] = value => options.Rehearse = Switch(value),
+            ["BufferedInterval"] = Time(value => options.BufferedInterval = value),
+            ["CollectionPause"] = Time(value => options.CollectionPause = value),
+            ["DiskProbeInterval"] = Time(value => options.DiskProbeInterval = value),
+            ["ElectionTimeout"] = Time(value => options.ElectionTimeout = value),
+            ["HeartbeatInterval"] = Time(value => options.HeartbeatInterval = value),
+            ["Lease"] = Time(value => options.Lease = value),
+            ["LeaseDriftPercent"] = Number(value => options.LeaseDriftPercent = value),
+            ["Rehearse"] = Switch(value => options.Rehearse = value),
         });
     }
 
-    private static void ReadNode(IConfigurationSection section, NodeOptions node) => ReadSettings(section, new()
+    private void ReadNode(IConfigurationSection section, NodeOptions node) => ReadSettings(section, new()
     {
-        ["Name"] = value => node.Name = Text(value),
-        ["Listen"] = value => node.Listen = Text(value),
-        ["Advertise"] = value => node.Advertise = Text(value),
-        ["DataDirectory"] = value => node.DataDirectory = Text(value),
+        ["Name"] = Text(value => node.Name = value),
+        ["Listen"] = Text(value => node.Listen = value),
+        ["Advertise"] = Text(value => node.Advertise = value),
+        ["DataDirectory"] = Text(value => node.DataDirectory = value),
     });
 
-    private static void ReadCluster(IConfigurationSection section, ClusterOptions cluster) => ReadSettings(section, new()
+    private void ReadCluster(IConfigurationSection section, ClusterOptions cluster) => ReadSettings(section, new()
     {
-        ["Name"] = value => cluster.Name = Text(value),
-        ["Seeds"] = seeds =>
+        ["Name"] = Text(value => cluster.Name = value),
+        ["Seeds"] = seeds => ReadSeeds(seeds, cluster.Seeds),
+    });
+
+    private void ReadClient(IConfigurationSection section, NodeClientOptions client) => ReadSettings(section, new()
+    {
+        ["Timeout"] = Time(value => client.Timeout = value),
+        ["MaxInFlight"] = Number(value => client.MaxInFlight = value),
+    });
+
+    private void ReadLimits(IConfigurationSection section, LimitOptions limits) => ReadSettings(section, new()
+    {
+        ["MaxInFlight"] = Number(value => limits.MaxInFlight = value),
+        ["MaxNodeInFlightBytes"] = Size(value => limits.MaxNodeInFlightBytes = value),
+        ["MaxConnectionInFlightBytes"] = Size(value => limits.MaxConnectionInFlightBytes = value),
+        ["MaxFrameBytes"] = Size(value => limits.MaxFrameBytes = value),
+        ["MaxCommandBytes"] = Size(value => limits.MaxCommandBytes = value),
+        ["MaxTimers"] = Number(value => limits.MaxTimers = value),
+    });
+
+    private void ReadMachines(IConfigurationSection section, StateMachineCollection machines)
+    {
+        RefuseValue(section, "NAME:Partitions");
+        foreach (IConfigurationSection child in section.GetChildren())
         {
-            cluster.Seeds.Clear();
-            foreach (IConfigurationSection seed in seeds.GetChildren())
+            StateMachineOptions machine = machines.OptionsOf(child.Key);
+            ReadSettings(child, new()
             {
-                cluster.Seeds.Add(Text(seed));
-            }
-        },
-    });
-
-    private static void ReadClient(IConfigurationSection section, NodeClientOptions client) => ReadSettings(section, new()
-    {
-        ["Timeout"] = value => client.Timeout = Time(value),
-        ["MaxInFlight"] = value => client.MaxInFlight = Number(value),
-    });
-
-    private static void ReadLimits(IConfigurationSection section, LimitOptions limits) => ReadSettings(section, new()
-    {
-        ["MaxInFlight"] = value => limits.MaxInFlight = Number(value),
-        ["MaxNodeInFlightBytes"] = value => limits.MaxNodeInFlightBytes = Number(value),
-        ["MaxConnectionInFlightBytes"] = value => limits.MaxConnectionInFlightBytes = Number(value),
-        ["MaxFrameBytes"] = value => limits.MaxFrameBytes = Number(value),
-        ["MaxCommandBytes"] = value => limits.MaxCommandBytes = Number(value),
-        ["MaxTimers"] = value => limits.MaxTimers = Number(value),
-    });
-
-    private static void ReadMachines(IConfigurationSection section, StateMachineCollection machines)
-    {
-        foreach (IConfigurationSection machine in section.GetChildren())
-        {
-            StateMachineOptions options = machines.OptionsOf(machine.Key);
-            ReadSettings(machine, new()
-            {
-                ["Durability"] = value => options.Durability = Choice<Durability>(value),
-                ["AcceptedContract"] = value => options.AcceptedContract = Text(value),
-                ["Partitions"] = value => options.Partitions = Number(value),
-                ["Replicas"] = value => options.Replicas = Number(value),
+                ["Durability"] = Choice<Durability>(value => machine.Durability = value),
+                ["AcceptedContract"] = Text(value => machine.AcceptedContract = value),
+                ["Partitions"] = Number(value => machine.Partitions = value),
+                ["Replicas"] = Number(value => machine.Replicas = value),
             });
         }
     }
 
-    private static void ReadSettings(IConfigurationSection section, Dictionary<string, Action<IConfigurationSection>> settings)
+    private void ReadSeeds(IConfigurationSection section, IList<string> seeds)
     {
+        seeds.Clear();
         foreach (IConfigurationSection child in section.GetChildren())
         {
-            string? known = settings.Keys.FirstOrDefault(name => name.Equals(child.Key, StringComparison.OrdinalIgnoreCase));
-            if (known is null)
-            {
-                throw Refusal.Configuration($"{child.Path} is no setting of this release. Settings of {section.Path}: {string.Join(", ", settings.Keys)}. Correct the name or remove it.");
-            }
+            Text(seeds.Add)(child);
+        }
 
-            settings[known](child);
+        // An empty JSON array arrives as an empty value.
+        if (string.IsNullOrEmpty(section.Value))
+        {
+            return;
+        }
+
+        if (seeds.Count == 0)
+        {
+            seeds.Add(section.Value);
+        }
+        else if (!seeds.SelectMany(SettingText.SplitList).ToHashSet().SetEquals(SettingText.SplitList(section.Value)))
+        {
+            // The two come from different sources, and a section does not tell which source overrides the other.
+            string list = SettingText.Quote(string.Join(", ", seeds));
+            Refuse(section, $"is {SettingText.Quote(section.Value)} and also the list {list}: remove one, or use the same form in all sources");
         }
     }
 
-    private static string Text(IConfigurationSection setting) => setting.Value
-        ?? throw Refusal.Configuration($"{setting.Path} has no value: give a text.");
+    private void ReadSettings(IConfigurationSection section, Dictionary<string, Action<IConfigurationSection>> settings)
+    {
+        RefuseValue(section, settings.Keys.First());
+        ReadChildren(section, settings);
+    }
 
-    private static int Number(IConfigurationSection setting) => int.TryParse(setting.Value, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
-        ? number
-        : throw Refusal.Configuration($"{setting.Path} is '{setting.Value}': give a whole number.");
+    private void ReadChildren(IConfigurationSection section, Dictionary<string, Action<IConfigurationSection>> settings)
+    {
+        foreach (IConfigurationSection child in section.GetChildren())
+        {
+            if (settings.Keys.FirstOrDefault(name => name.Equals(child.Key, StringComparison.OrdinalIgnoreCase)) is { } known)
+            {
+                settings[known](child);
+            }
+            else
+            {
+                string names = string.Join(", ", settings.Keys);
+                Refuse(child, $"is no setting of this release. Settings of {section.Path}: {names}. Correct the name or remove it");
+            }
+        }
+    }
 
-    private static bool Switch(IConfigurationSection setting) => bool.TryParse(setting.Value, out bool isOn)
-        ? isOn
-        : throw Refusal.Configuration($"{setting.Path} is '{setting.Value}': give true or false.");
+    private Action<IConfigurationSection> Text(Action<string> set) => Value(set, "a string", (text, out value) =>
+    {
+        value = text;
+        return true;
+    });
 
-    private static T Choice<T>(IConfigurationSection setting)
+    private Action<IConfigurationSection> Number(Action<int> set) => Value(set, "a whole number without separators", (text, out value) =>
+        int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out value));
+
+    private Action<IConfigurationSection> Size(Action<int> set) => Value(set, "a size up to 1 GiB, as 65536, 16MB or 1.5 MiB", (text, out value) =>
+    {
+        bool isValid = SettingText.TryParseSize(text, out long bytes) && bytes <= int.MaxValue;
+        value = isValid ? (int)bytes : 0;
+        return isValid;
+    });
+
+    private Action<IConfigurationSection> Switch(Action<bool> set) => Value(set, "true or false", bool.TryParse);
+
+    private Action<IConfigurationSection> Time(Action<TimeSpan> set) =>
+        Value(set, "a duration with one unit (ms, s, min, h), as 500ms or 1.5s, or hours:minutes:seconds", SettingText.TryParseDuration);
+
+    // Enum.TryParse combines a list as flags: "Synced,Memory" would be Memory.
+    private Action<IConfigurationSection> Choice<T>(Action<T> set)
         where T : struct, Enum =>
-        Enum.TryParse(setting.Value, ignoreCase: true, out T choice) && Enum.IsDefined(choice)
-            ? choice
-            : throw Refusal.Configuration($"{setting.Path} is '{setting.Value}': give {string.Join(", ", Enum.GetNames<T>())}.");
+        Value(set, $"one of {string.Join(", ", Enum.GetNames<T>())}", (text, out value) =>
+            Enum.TryParse(text, ignoreCase: true, out value) && Enum.IsDefined(value) && !text.Contains(',', StringComparison.Ordinal));
 
-    private static TimeSpan Time(IConfigurationSection setting) => TimeSpan.TryParse(setting.Value, CultureInfo.InvariantCulture, out TimeSpan time)
-        ? time
-        : throw Refusal.Configuration($"{setting.Path} is '{setting.Value}': give a time as hours:minutes:seconds, for example 00:00:00.5.");
+    private Action<IConfigurationSection> Value<T>(Action<T> set, string expected, Parser<T> parse)
+        where T : notnull => setting =>
+    {
+        string[] children = [.. setting.GetChildren().Select(child => child.Path)];
+        if (children.Length > 0)
+        {
+            Refuse(setting, $"takes one value, but has settings below it ({string.Join(", ", children)}): remove them and give {expected}");
+        }
+        else if (setting.Value is not { } text)
+        {
+            Refuse(setting, $"has no value: give {expected}");
+        }
+        else if (parse(text, out T value))
+        {
+            options.TypedValues[setting.Path] = (text, value);
+            set(value);
+        }
+        else
+        {
+            Refuse(setting, $"is {SettingText.Quote(text)}: give {expected}");
+        }
+    };
+
+    private void RefuseValue(IConfigurationSection section, string example)
+    {
+        if (!string.IsNullOrWhiteSpace(section.Value))
+        {
+            Refuse(section, $"is {SettingText.Quote(section.Value)}, but a section takes no value: name a setting, as {section.Path}:{example}");
+        }
+    }
+
+    private void Refuse(IConfigurationSection setting, string reason) => options.ReadProblems.Add(new SettingProblem(setting.Path, reason));
 }

@@ -8,6 +8,7 @@ public sealed class ClusterOptions
 
     /// <summary>
     /// Where the nodes of the cluster listen, as <c>host:port</c>, this node included: 1, 3 or 5. Names are resolved at every connection.
+    /// An entry may list several, separated by commas or spaces. <c>tcp://</c> is allowed, and the default port is 7400.
     /// The order does not matter. Default: none, a cluster of this node alone.
     /// </summary>
     public IList<string> Seeds { get; } = [];

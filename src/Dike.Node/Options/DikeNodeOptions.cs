@@ -77,6 +77,12 @@ public sealed class DikeNodeOptions
     /// <summary>Where diagnostics go. Default: nowhere.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
+    /// <summary>The settings that could not be read. They are reported together with all other problems.</summary>
+    internal List<SettingProblem> ReadProblems { get; } = [];
+
+    /// <summary>Each setting as it was typed and as it was read, by path, so that errors can quote it.</summary>
+    internal Dictionary<string, (string Text, object Value)> TypedValues { get; } = new(StringComparer.OrdinalIgnoreCase);
+
     /// <summary>Opens the node's log. Default: the journal in files.</summary>
     internal OpenStore OpenStore { get; set; } = NodeStore.OpenJournal;
 

@@ -1,120 +1,141 @@
-using System.Globalization;
 using System.Text;
-using Dike.Transport;
+using Dike.Settings;
 using Dike.Wire;
 
 namespace Dike.Node;
 
 /// <summary>Checks all options once, before anything is changed. Every message names the option, its value and what to do.</summary>
-internal static class OptionsCheck
+internal sealed class OptionsCheck(DikeNodeOptions options)
 {
     private const int MaxNameLength = 64;
 
-    /// <exception cref="DikeConfigurationException">The first option that is wrong.</exception>
+    private readonly List<SettingProblem> _problems = [.. options.ReadProblems];
+
+    /// <summary>Checks the options and rewrites their addresses as <c>host:port</c>. A second call changes nothing.</summary>
+    /// <exception cref="DikeConfigurationException">Lists every setting that could not be read and every option that is wrong.</exception>
     public static void Validate(DikeNodeOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        if (Invalid(options) is { } reason)
+        if (options is { Node: null } or { Cluster: null } or { Client: null } or { Limits: null })
         {
-            throw Refusal.Configuration(reason);
+            throw Refusal.Configuration("One of the options Node, Cluster, Client and Limits is null: leave it at its default.");
+        }
+
+        // Nodes that start together in one process may share their ClusterOptions.
+        lock (options.Cluster)
+        {
+            if (Invalid(options) is { } reason)
+            {
+                throw Refusal.Configuration(reason);
+            }
+
+            AddressCheck.Normalize(options.Node, options.Cluster.Seeds);
         }
     }
 
-    /// <summary>Why the options cannot be used, or null.</summary>
-    public static string? Invalid(DikeNodeOptions options) =>
-        Name("Dike:Node:Name", options.Node.Name)
-        ?? Name("Dike:Cluster:Name", options.Cluster.Name)
-        ?? DataDirectory(options.Node.DataDirectory)
-        ?? Advertise(options.Node.Advertise)
-        ?? Seeds(options.Cluster.Seeds)
-        ?? Range("Dike:HeartbeatInterval", options.HeartbeatInterval, TimeSpan.FromMilliseconds(5), TimeSpan.FromSeconds(5))
-        ?? Range("Dike:ElectionTimeout", options.ElectionTimeout, 4 * options.HeartbeatInterval, TimeSpan.FromMinutes(1))
-        ?? Range("Dike:Lease", options.Lease, TimeSpan.Zero, TimeSpan.FromSeconds(10))
-        ?? Range("Dike:LeaseDriftPercent", options.LeaseDriftPercent, 1, 100)
-        ?? Range("Dike:BufferedInterval", options.BufferedInterval, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1))
-        ?? Range("Dike:DiskProbeInterval", options.DiskProbeInterval ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromHours(1))
-        ?? Range("Dike:CollectionPause", options.CollectionPause, TimeSpan.Zero, TimeSpan.FromSeconds(1))
-        ?? Machines(options.StateMachines)
-        ?? Range("Dike:Client:Timeout", options.Client.Timeout, TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1))
-        ?? Range("Dike:Client:MaxInFlight", options.Client.MaxInFlight, 1, 1 << 20)
-        ?? Range("Dike:Limits:MaxInFlight", options.Limits.MaxInFlight, 1, 1 << 20)
-        ?? Range("Dike:Limits:MaxNodeInFlightBytes", options.Limits.MaxNodeInFlightBytes, 1 << 20, 1 << 30)
-        ?? Range("Dike:Limits:MaxConnectionInFlightBytes", options.Limits.MaxConnectionInFlightBytes, 1 << 20, 1 << 30)
-        ?? Range("Dike:Limits:MaxFrameBytes", options.Limits.MaxFrameBytes, 64 << 10, 256 << 20)
-        ?? Range("Dike:Limits:MaxFrameBytes, which must hold the contracts of all machines twice,", options.Limits.MaxFrameBytes, 2 * Encoding.UTF8.GetByteCount(options.StateMachines.Contracts), 256 << 20)
-        ?? Range("Dike:Limits:MaxCommandBytes", options.Limits.MaxCommandBytes, 1 << 10, options.Limits.MaxFrameBytes / 2)
-        ?? Range("Dike:Limits:MaxTimers", options.Limits.MaxTimers, 0, 1 << 20);
+    /// <summary>Why the options cannot be used, one line for each problem, or null.</summary>
+    public static string? Invalid(DikeNodeOptions options)
+    {
+        var check = new OptionsCheck(options);
+        check.Name("Dike:Node:Name", options.Node.Name);
+        check.Name("Dike:Cluster:Name", options.Cluster.Name);
+        check.DataDirectory("Dike:Node:DataDirectory", options.Node.DataDirectory);
+        check._problems.AddRange(AddressCheck.Problems(options.Node, options.Cluster.Seeds));
+        check.Times();
+        check.Machines(options.StateMachines);
+        check.Limits(options.Limits);
+        return check._problems.Count == 0 ? null : string.Join(Environment.NewLine, check._problems);
+    }
 
-    private static string? Name(string path, string? name)
+    private void Name(string path, string? name)
     {
         bool isLegal = name is { Length: >= 1 and <= MaxNameLength }
             && name.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.');
-        return isLegal ? null : $"{path} is '{name}': give 1 to {MaxNameLength} letters, digits, '-', '_' or '.'.";
+        Require(isLegal, path, $"is {SettingText.Quote(name)}: give 1 to {MaxNameLength} letters, digits, '-', '_' or '.'");
     }
 
-    private static string? DataDirectory(string? directory) =>
-        string.IsNullOrWhiteSpace(directory)
-            ? $"Dike:Node:DataDirectory is '{directory}': name a directory that belongs to this node alone; its journal is kept there."
-            : null;
-
-    private static string? Advertise(string? address) => address is null ? null : Address("Dike:Node:Advertise", address);
-
-    private static string? Machines(StateMachineCollection machines)
+    private void DataDirectory(string path, string directory)
     {
-        foreach ((string name, StateMachineOptions options) in machines.Options)
+        string value = SettingText.Quote(directory);
+        if (Require(!string.IsNullOrWhiteSpace(directory), path, $"is {value}: name a directory that belongs to this node alone, for its journal"))
         {
-            if (!machines.Names.Contains(name, StringComparer.OrdinalIgnoreCase))
-            {
-                return $"Dike:StateMachines:{name} is no state machine of this node. Registered are: {(machines.Names.Count == 0 ? "none" : string.Join(", ", machines.Names))}. Correct the name or register the class.";
-            }
+            // Taken literally, such a path puts the journal outside the intended volume. Data that is already there must still open.
+            bool needsShell = directory[0] is '~' or '$' or '%' or '"' or '\'' || directory != directory.Trim();
+            Require(
+                !needsShell || Path.Exists(directory),
+                path,
+                $"is {value}: '~', variables, quotes and outer white space are taken literally. Write the path out, or create that directory first");
+        }
+    }
 
-            if (!Enum.IsDefined(options.Durability))
-            {
-                return $"Dike:StateMachines:{name}:Durability is {options.Durability}: give {string.Join(", ", Enum.GetNames<Durability>())}.";
-            }
+    private void Times()
+    {
+        TimeSpan shortest = TimeSpan.FromMilliseconds(5);
+        bool hasHeartbeat = Range("Dike:HeartbeatInterval", options.HeartbeatInterval, shortest, TimeSpan.FromSeconds(5));
+        TimeSpan heartbeat = hasHeartbeat ? options.HeartbeatInterval : shortest;
+        Range("Dike:ElectionTimeout", options.ElectionTimeout, 4 * heartbeat, TimeSpan.FromMinutes(1), " (at least 4 times HeartbeatInterval)");
+        Range("Dike:Lease", options.Lease, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+        Range("Dike:LeaseDriftPercent", options.LeaseDriftPercent, 1, 100);
+        Range("Dike:BufferedInterval", options.BufferedInterval, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1));
+        Range("Dike:DiskProbeInterval", options.DiskProbeInterval ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromHours(1));
+        Range("Dike:CollectionPause", options.CollectionPause, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+        Range("Dike:Client:Timeout", options.Client.Timeout, TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1));
+    }
 
-            if (Range($"Dike:StateMachines:{name}:Partitions", options.Partitions ?? 1, 1, FrameLimits.MaxPartitions) is { } reason)
-            {
-                return reason;
-            }
+    private void Machines(StateMachineCollection machines)
+    {
+        string registered = machines.Names.Count == 0 ? "none" : string.Join(", ", machines.Names);
+        string durabilities = string.Join(", ", Enum.GetNames<Durability>());
+        foreach ((string name, StateMachineOptions machine) in machines.Options)
+        {
+            string path = $"Dike:StateMachines:{name}";
+            string[] matches = [.. machines.Names.Where(known => known.Equals(name, StringComparison.OrdinalIgnoreCase))];
+            Require(
+                matches is not [], path, $"is no state machine of this node. Registered are: {registered}. Correct the name or register the class");
+            Require(matches.Length < 2, path, $"matches {string.Join(" and ", matches)}, because settings ignore case: remove these options");
+            Require(Enum.IsDefined(machine.Durability), $"{path}:Durability", $"is {machine.Durability}: give {durabilities}");
+            Range($"{path}:Partitions", machine.Partitions ?? 1, 1, FrameLimits.MaxPartitions);
+            Require(machine.Replicas is null or 1 or 3 or 5, $"{path}:Replicas", $"is {machine.Replicas}: give 1, 3 or 5");
+        }
+    }
 
-            if (options.Replicas is not (null or 1 or 3 or 5))
-            {
-                return $"Dike:StateMachines:{name}:Replicas is {options.Replicas}: give 1, 3 or 5.";
-            }
+    private void Limits(LimitOptions limits)
+    {
+        const int LargestFrame = 256 << 20;
+        Range("Dike:Client:MaxInFlight", options.Client.MaxInFlight, 1, 1 << 20);
+        Range("Dike:Limits:MaxInFlight", limits.MaxInFlight, 1, 1 << 20);
+        Range("Dike:Limits:MaxNodeInFlightBytes", limits.MaxNodeInFlightBytes, 1 << 20, 1 << 30);
+        Range("Dike:Limits:MaxConnectionInFlightBytes", limits.MaxConnectionInFlightBytes, 1 << 20, 1 << 30);
+        int contracts = Encoding.UTF8.GetByteCount(options.StateMachines.Contracts);
+        bool hasFrame = Range("Dike:Limits:MaxFrameBytes", limits.MaxFrameBytes, 64 << 10, LargestFrame)
+            && Range("Dike:Limits:MaxFrameBytes", limits.MaxFrameBytes, 2 * contracts, LargestFrame, " (twice the contracts of all machines)");
+        int frame = hasFrame ? limits.MaxFrameBytes : LargestFrame;
+        Range("Dike:Limits:MaxCommandBytes", limits.MaxCommandBytes, 1 << 10, frame / 2, " (at most half of MaxFrameBytes)");
+        Range("Dike:Limits:MaxTimers", limits.MaxTimers, 0, 1 << 20);
+    }
+
+    private bool Range<T>(string path, T value, T least, T most, string note = "")
+        where T : IComparable<T>
+    {
+        // Code may have replaced the value that was read.
+        bool isAsTyped = options.TypedValues.TryGetValue(path, out (string Text, object Value) typed) && typed.Value.Equals(value);
+        string shown = isAsTyped ? SettingText.Quote(typed.Text) : $"{value}";
+        return Require(value.CompareTo(least) >= 0 && value.CompareTo(most) <= 0, path, $"is {shown}: give {least} to {most}{note}");
+    }
+
+    /// <summary>Records the first problem of a setting, and returns whether it has none.</summary>
+    private bool Require(bool isValid, string path, string reason)
+    {
+        if (_problems.Exists(problem => problem.Path.Equals(path, StringComparison.OrdinalIgnoreCase)))
+        {
+            return false;
         }
 
-        return null;
-    }
-
-    private static string? Seeds(IList<string> seeds)
-    {
-        for (int index = 0; index < seeds.Count; index++)
+        if (!isValid)
         {
-            string path = string.Create(CultureInfo.InvariantCulture, $"Dike:Cluster:Seeds:{index}");
-            if (Address(path, seeds[index]) is { } reason)
-            {
-                return reason;
-            }
-
-            if (seeds.IndexOf(seeds[index]) != index)
-            {
-                return $"{path} is '{seeds[index]}', which is listed twice: list every node once.";
-            }
+            _problems.Add(new SettingProblem(path, reason));
         }
 
-        return seeds.Count is 0 or 1 or 3 or 5
-            ? null
-            : $"Dike:Cluster:Seeds lists {seeds.Count} nodes ({string.Join(", ", seeds)}): a cluster has 1, 3 or 5; an even number would survive no more failures than one node less.";
+        return isValid;
     }
-
-    private static string? Address(string path, string? address)
-    {
-        bool isLegal = address is not null && HostAndPort.TryParse(address, out HostAndPort target) && target.Port > 0;
-        return isLegal ? null : $"{path} is '{address}': give a host and a port, as dike-0.dike:7400.";
-    }
-
-    private static string? Range<T>(string path, T value, T least, T most)
-        where T : IComparable<T> =>
-        value.CompareTo(least) >= 0 && value.CompareTo(most) <= 0 ? null : $"{path} is {value}: give {least} to {most}.";
 }

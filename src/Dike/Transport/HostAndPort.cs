@@ -4,7 +4,7 @@ using System.Net;
 namespace Dike.Transport;
 
 /// <summary>
-/// An address as users write it: <c>host:port</c>, where host is a name, an IPv4 address or an IPv6 address in brackets. Never resolved here.
+/// An address in its full form: <c>host:port</c>, where host is a name, an IPv4 address or an IPv6 address in brackets. Never resolved here.
 /// </summary>
 internal readonly record struct HostAndPort(string Host, int Port)
 {

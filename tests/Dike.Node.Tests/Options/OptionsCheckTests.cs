@@ -42,7 +42,7 @@ public sealed class OptionsCheckTests
     }
 
     [Theory]
-    [InlineData("nohost")]
+    [InlineData("7400")]
     [InlineData("host:")]
     [InlineData("host:0")]
     [InlineData("host:70000")]

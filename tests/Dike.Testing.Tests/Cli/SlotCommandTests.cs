@@ -42,7 +42,7 @@ public sealed class SlotCommandTests
 
     [Theory]
     [InlineData("skip 1 1", "--node")]
-    [InlineData("skip --node nowhere 1 1", "is 'nowhere': give host:port")]
+    [InlineData("skip --node nowhere:0 1 1", "is 'nowhere:0': give host:port")]
     [InlineData("skip --node a:1 one 1", "GROUP one: expected a whole number from 0")]
     [InlineData("retry --node a:1 1 0", "SLOT 0: expected a whole number from 1")]
     public async Task Run_WrongUsage_SaysWhatIsRight(string arguments, string expected)

@@ -24,7 +24,7 @@ public sealed class StatusCommandTests
             address = node.Address;
             await node.Client.Admin.CreateRingAsync("simulated", 2, 1, cancellationToken: TestContext.Current.CancellationToken);
             Assert.Equal(ExitCode.Done, await cli.RunAsync("status", "--node", address, "--rows", "1"));
-            Assert.Equal(ExitCode.Done, await json.RunAsync("status", "--node", address, "--json"));
+            Assert.Equal(ExitCode.Done, await json.RunAsync("status", "--node", $"tcp://{address}, {address}", "--json"));
         }
 
         Assert.Contains("3 replicas, the last 1 of them", cli.Output, StringComparison.Ordinal);
@@ -36,7 +36,7 @@ public sealed class StatusCommandTests
 
         Assert.Equal(ExitCode.Failed, await cli.RunAsync("status", "--node", address, "--timeout", "1"));
         Assert.Contains("No node answered", cli.Output, StringComparison.Ordinal);
-        Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync("status", "--node", "nowhere"));
+        Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync("status", "--node", "nowhere:0"));
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using Dike.Client;
+
 namespace Dike.Tests.Client;
 
 public sealed class DikeClientOptionsTests
@@ -15,7 +17,7 @@ public sealed class DikeClientOptionsTests
     }
 
     [Theory]
-    [InlineData("nohost")]
+    [InlineData("host:")]
     [InlineData("host:0")]
     [InlineData("host:70000")]
     [InlineData("")]
@@ -23,6 +25,19 @@ public sealed class DikeClientOptionsTests
     {
         DikeConfigurationException e = await Assert.ThrowsAsync<DikeConfigurationException>(() => DikeClient.ConnectAsync([endpoint]));
         Assert.Contains($"Endpoints is '{endpoint}': give host:port", e.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Check_ListsSchemesAndMissingPorts_GiveEachEndpointOnce() =>
+        Assert.Equal("a:7400 b:2 [::1]:7400", string.Join(' ', ClientSettings.Check(["a, tcp://b:2 [::1]", "A:7400"], new()).Endpoints));
+
+    [Fact]
+    public void Check_SeveralWrongOptions_ReportsAll()
+    {
+        var error = Assert.Throws<DikeConfigurationException>(() => ClientSettings.Check(["a,7400", null!], new() { MaxInFlight = 0 }));
+
+        Assert.Equal(3, error.Message.Split(Environment.NewLine).Length);
+        Assert.Contains("'a,7400', where '7400' is invalid", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,35 @@
+using System.CommandLine;
+using Dike.Cli;
+using Dike.Cli.Commands;
+
+namespace Dike.Testing.Tests.Cli;
+
+public sealed class ConnectionOptionsTests
+{
+    [Theory]
+    [InlineData("", 30_000)]
+    [InlineData("--timeout 5", 5000)]
+    [InlineData("--timeout 500ms", 500)]
+    [InlineData("--timeout 00:01:00", 60_000)]
+    public void Timeout_WithOrWithoutAUnit_IsRead(string arguments, int milliseconds)
+    {
+        Option<TimeSpan> timeout = ConnectionOptions.Timeout(30);
+
+        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), new Command("verb") { timeout }.Parse(arguments).GetValue(timeout));
+    }
+
+    [Theory]
+    [InlineData("status --node a:0,7400 --timeout 00:30 --rows 0", "'a:0'", "'7400'", "'00:30'", "--rows 0")]
+    [InlineData("skip --node a:0 --node b:0 --timeout 2h 1 0", "'a:0'", "'b:0'", "'2h'", "SLOT 0")]
+    [InlineData("status --node a:0 --timeout", "'a:0'", "--timeout")]
+    [InlineData("status --node a:0 --timeout 1 --timeout 2", "'a:0'", "--timeout")]
+    [InlineData("simulate --seeds 0 --profile quick --without rain;loss,snow", "--seeds 0", "--profile quick", "--without rain:", "--without snow:")]
+    public async Task Run_SeveralWrongOptions_ReportsAll(string arguments, params string[] expected)
+    {
+        using var cli = new RecordedCommandLine(_ => null);
+
+        Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(arguments.Split(' ')));
+
+        Assert.All(expected, part => Assert.Contains(part, cli.Error, StringComparison.Ordinal));
+    }
+}
