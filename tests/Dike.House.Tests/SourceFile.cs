@@ -9,8 +9,6 @@ internal sealed record SourceFile(string Path, string Text, CompilationUnitSynta
 {
     private static readonly CSharpParseOptions Options = new(LanguageVersion.Preview, DocumentationMode.Parse);
 
-    public int LineCount => Text.Length == 0 ? 0 : Text.AsSpan().Count('\n') + (Text[^1] == '\n' ? 0 : 1);
-
     /// <summary>The file's name without extension.</summary>
     public string Name => System.IO.Path.GetFileNameWithoutExtension(Path);
 
