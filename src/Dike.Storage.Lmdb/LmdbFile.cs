@@ -64,11 +64,10 @@ internal sealed class LmdbFile : IDisposable
         {
             try
             {
-                var disk = new DriveInfo(Path.GetDirectoryName(_path)!);
-                long free = disk.AvailableFreeSpace;
+                (long free, long total) = Files.DiskSpace.Of(Path.GetDirectoryName(_path)!);
 
                 // Some file systems do not say how much they have.
-                return free < _reserveBytes && disk.TotalSize > 0 ? $"There is no space for more in '{_path}': {free} bytes are free, {_reserveBytes} are kept in reserve." : null;
+                return free < _reserveBytes && total > 0 ? $"There is no space for more in '{_path}': {free} bytes are free, {_reserveBytes} are kept in reserve." : null;
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {

@@ -56,6 +56,10 @@ public sealed class DataDirectory : IDisposable
             files.CreateDirectory(full);
             held = files.TryLock(Path.Combine(full, LockName));
         }
+        catch (NotSupportedException e)
+        {
+            throw new IOException($"The data directory '{full}' cannot be locked: {e.Message} Move it to a file system that supports flock.", e);
+        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw files.Exists(full) ? new IOException($"The data directory '{full}' is a file. Name a directory.", e) : NotWritable(full, e);

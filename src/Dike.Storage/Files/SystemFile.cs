@@ -79,7 +79,17 @@ internal sealed class SystemFile : IStorageFile
         }
     }
 
-    public void Sync() => RandomAccess.FlushToDisk(_handle);
+    public void Sync()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            RandomAccess.FlushToDisk(_handle);
+        }
+        else
+        {
+            UnixCalls.Sync(_handle, Path);
+        }
+    }
 
     public void Dispose() => _handle.Dispose();
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
 namespace Dike.Storage.Files;
@@ -10,7 +11,6 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
     /// <summary>How much of a file is freed at once.</summary>
     public const int FreedBytes = 1 << 20;
 
-    private const int WindowsSharingViolation = unchecked((int)0x80070020);
     private const int LinuxWouldBlock = 11;
     private const int MacWouldBlock = 35;
 
@@ -41,16 +41,23 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
 
     public IStorageFile Create(string path)
     {
-        File.OpenHandle(path, FileMode.Create, FileAccess.Write).Dispose();
-        return SystemFile.OpenForWriting(path, best);
+        SharingRetry.Default.Run(path, () => File.OpenHandle(path, FileMode.Create, FileAccess.Write)).Dispose();
+        return Open(path, writable: true);
     }
 
     public IStorageFile Open(string path, bool writable) =>
-        writable ? SystemFile.OpenForWriting(path, best) : SystemFile.OpenForReading(path);
+        SharingRetry.Default.Run(path, () => writable ? SystemFile.OpenForWriting(path, best) : SystemFile.OpenForReading(path));
 
-    public void Rename(string from, string to) => File.Move(from, to, overwrite: true);
+    public void Rename(string from, string to)
+    {
+        SharingRetry.Default.Run(to, () => File.Move(from, to, overwrite: true));
+        if (OperatingSystem.IsWindows())
+        {
+            SyncRenamed(to);
+        }
+    }
 
-    public void Delete(string path) => File.Delete(path);
+    public void Delete(string path) => SharingRetry.Default.Run(path, () => File.Delete(path));
 
     /// <summary>The name goes first, so nobody ever finds a part of the file. One that is still open elsewhere or has another name, as in a backup, stays whole.</summary>
     public void DeleteSlowly(string path, Action<TimeSpan> rest)
@@ -70,7 +77,7 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
         }
     }
 
-    /// <summary>A name is durable on Unix only when its directory was synced; Windows journals names and has no such call.</summary>
+    /// <summary>A name is durable on Unix only when its directory was synced; on Windows <see cref="Rename"/> syncs the file.</summary>
     public void SyncDirectory(string path)
     {
         if (!OperatingSystem.IsWindows())
@@ -79,21 +86,52 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
         }
     }
 
-    public long FreeBytes(string directory) => new DriveInfo(directory).AvailableFreeSpace;
+    public long FreeBytes(string directory) => DiskSpace.Of(directory).Free;
 
     public IDisposable? TryLock(string path) => TryOpenLocked(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
 
     /// <summary>Opens a file and holds its lock: alone without sharing, otherwise together with others that share.</summary>
     /// <returns>Null if another holder is in the way.</returns>
+    /// <exception cref="NotSupportedException">The file system cannot give an exclusive lock.</exception>
     public static IDisposable? TryOpenLocked(string path, FileMode mode, FileAccess access, FileShare share)
+    {
+        SafeFileHandle file;
+        try
+        {
+            file = File.OpenHandle(path, mode, access, share);
+        }
+        catch (IOException e) when (e.HResult is SharingRetry.SharingViolation or LinuxWouldBlock or MacWouldBlock)
+        {
+            return null;
+        }
+
+        // On Unix, .NET ignores most lock errors, and takes no lock at all with DOTNET_SYSTEM_IO_DISABLEFILELOCKING.
+        bool exclusive = share == FileShare.None;
+        int error = OperatingSystem.IsWindows() ? 0 : UnixCalls.Lock(file, exclusive);
+        bool isTaken = error is LinuxWouldBlock or MacWouldBlock;
+
+        // A reader may inspect a backup on a file system without locks, because no node starts there.
+        if (error == 0 || (!exclusive && !isTaken))
+        {
+            return file;
+        }
+
+        file.Dispose();
+        return isTaken ? null : throw new NotSupportedException($"{Marshal.GetPInvokeErrorMessage(error)} (error {error}).");
+    }
+
+    /// <summary>Windows caches a file's metadata, including its name, until the file is flushed.</summary>
+    private void SyncRenamed(string path)
     {
         try
         {
-            return new FileStream(path, mode, access, share);
+            using IStorageFile file = Open(path, writable: true);
+            file.Sync();
         }
-        catch (IOException e) when (e.HResult is WindowsSharingViolation or LinuxWouldBlock or MacWouldBlock)
+        catch (IOException error) when (DiskFullException.IsCauseOf(error))
         {
-            return null;
+            // Callers take a full disk to mean that the file still has its old name.
+            throw new IOException($"The new name of '{path}' could not be synced: {error.Message}", error);
         }
     }
 }

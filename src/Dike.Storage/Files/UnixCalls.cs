@@ -6,7 +6,8 @@ namespace Dike.Storage.Files;
 
 /// <summary>
 /// The system calls that .NET does not offer: opening with O_DSYNC and O_DIRECT (its WriteThrough is O_SYNC, which also waits for the file's times),
-/// syncing a directory, and asking who else has a file. Only existing paths are opened, so that the variadic mode argument of <c>open</c> is never passed.
+/// syncing and locking with every failure reported, and asking who else has a file.
+/// Only existing paths are opened, so that the variadic mode argument of <c>open</c> is never passed.
 /// </summary>
 internal static partial class UnixCalls
 {
@@ -23,6 +24,13 @@ internal static partial class UnixCalls
     private const int LinuxUnlock = 2;
     private const int LinuxEmptyPath = 0x1000;
     private const uint LinuxStatusOfLinks = 4;
+    private const int MacFullSync = 51;
+    private const int SharedLock = 1;
+    private const int ExclusiveLock = 2;
+    private const int NonBlockingLock = 4;
+    private const int Interrupted = 4;
+    private const int WrongDeviceType = 25;
+    private const int MacNotSupported = 45;
     private const int InvalidArgument = 22;
     private const int NotSupported = 95;
 
@@ -78,10 +86,41 @@ internal static partial class UnixCalls
         }
 
         using SafeFileHandle handle = new(descriptor, ownsHandle: true);
-        if (Sync(handle) != 0)
+        Sync(handle, path);
+    }
+
+    /// <summary>Replaces <see cref="RandomAccess.FlushToDisk"/>, which in .NET 10 returns normally when fsync fails.</summary>
+    public static void Sync(SafeFileHandle file, string path)
+    {
+        // On macOS, fsync leaves data in the drive's cache. It is only the fallback for file systems that lack F_FULLFSYNC.
+        // After any other failure, a second sync could succeed although the data is lost.
+        int error = ErrorOf(() => OperatingSystem.IsMacOS() ? Control(file, MacFullSync, 0) : Sync(file));
+        if (OperatingSystem.IsMacOS() && error is MacNotSupported or WrongDeviceType or InvalidArgument)
         {
-            throw Failed("sync", path, Marshal.GetLastPInvokeError());
+            error = ErrorOf(() => Sync(file));
         }
+
+        if (error != 0)
+        {
+            throw Failed("sync", path, error);
+        }
+    }
+
+    /// <summary>Locks a file until it is closed, without waiting.</summary>
+    /// <returns>Zero, or the error number.</returns>
+    public static int Lock(SafeFileHandle file, bool exclusive) =>
+        ErrorOf(() => LockFile(file, (exclusive ? ExclusiveLock : SharedLock) | NonBlockingLock));
+
+    private static int ErrorOf(Func<int> call)
+    {
+        int error;
+        do
+        {
+            error = call() == -1 ? Marshal.GetLastPInvokeError() : 0;
+        }
+        while (error == Interrupted);
+
+        return error;
     }
 
     private static IOException Failed(string verb, string path, int error) =>
@@ -96,7 +135,10 @@ internal static partial class UnixCalls
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Status(SafeFileHandle descriptor, string path, int flags, uint mask, Span<uint> status);
 
-    [LibraryImport("libc", EntryPoint = "fcntl")]
+    [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
+    private static partial int LockFile(SafeFileHandle descriptor, int operation);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(SafeFileHandle descriptor, int command, int argument);
 
     [LibraryImport("libc", EntryPoint = "ftruncate")]

@@ -44,12 +44,14 @@ public sealed class AgedFileDamageTests
     {
         byte[][] old = new byte[3][];
         return TryAsync(
-            async cluster =>
+            cluster =>
             {
                 for (int node = 0; node < old.Length; node++)
                 {
-                    old[node] = await File.ReadAllBytesAsync(PathOf(cluster.DirectoryOf(node), 1), TestContext.Current.CancellationToken);
+                    old[node] = DamagedCluster.ReadShared(PathOf(cluster.DirectoryOf(node), 1));
                 }
+
+                return Task.CompletedTask;
             },
             (directory, node) =>
             {

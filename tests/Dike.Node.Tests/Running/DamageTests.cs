@@ -48,7 +48,7 @@ public sealed class DamageTests
         await Task.WhenAll(alone.Select(static tally => tally.AddAsync(7)));
 
         // Each of those writes down what is decided with its next tick, and nothing after that.
-        await Eventually.TrueAsync(() => JournalBytes.FindRecords(File.ReadAllBytes(Newest(cluster, 1, "journal/0000000001.segment")!))
+        await Eventually.TrueAsync(() => JournalBytes.FindRecords(ReadShared(Newest(cluster, 1, "journal/0000000001.segment")!))
             .LastOrDefault(static found => found.Header.Group.Value > 1).Header.Kind == RecordKind.Decided, "the last record of the partition");
         await AddAsync(cluster, after: 0);
         await cluster.RequireEqualReplicasAsync("the beginning");

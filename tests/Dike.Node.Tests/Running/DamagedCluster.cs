@@ -125,7 +125,7 @@ internal static class DamagedCluster
         byte[] whole = await File.ReadAllBytesAsync(path, TestContext.Current.CancellationToken);
         byte[] older = file == "journal.dike" ? FileDamages.FirstListOfSegments(whole) : before ?? whole;
         string stranger = Path.Combine(cluster.DirectoryOf(node), file == "identity.dike" ? "membership.dike" : "identity.dike");
-        byte[]? damaged = damage(whole, older, await File.ReadAllBytesAsync(stranger, TestContext.Current.CancellationToken));
+        byte[]? damaged = damage(whole, older, ReadShared(stranger));
         Break(path, damaged);
         if (!await ComesUpAsync(cluster, node))
         {
@@ -172,6 +172,14 @@ internal static class DamagedCluster
             || since.Where(line => line.EventId == HasNewMembers && line.Text.Contains("Voter", StringComparison.Ordinal)).Select(line => line.Text.Split("group ")[1].Split(' ')[0]).Distinct().Count() == Groups;
     }
 
+    /// <summary>Reads a file that a running node may have open for writing, which <see cref="File.ReadAllBytes"/> cannot on Windows.</summary>
+    public static byte[] ReadShared(string path)
+    {
+        using SystemFile file = SystemFile.OpenForReading(path);
+        byte[] bytes = new byte[file.Length];
+        return bytes[..file.Read(bytes, 0)];
+    }
+
     /// <summary>What is in a file of a node that runs, once that has one.</summary>
     private static async Task<byte[]> ReadAsync(TestCluster cluster, int node, string file)
     {
@@ -184,7 +192,7 @@ internal static class DamagedCluster
     {
         try
         {
-            return path is null ? null : File.ReadAllBytes(path);
+            return path is null ? null : ReadShared(path);
         }
         catch (FileNotFoundException)
         {

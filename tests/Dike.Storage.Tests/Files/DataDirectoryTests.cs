@@ -63,6 +63,25 @@ public sealed class DataDirectoryTests
         await holder.WaitForExitAsync(TestContext.Current.CancellationToken);
     }
 
+    /// <summary>The runtime reads the switch once, so the test of the lock runs again in a new process.</summary>
+    [Fact]
+    public async Task Open_RuntimeFileLockingDisabled_StillLocks()
+    {
+        string tests = Path.ChangeExtension(typeof(DataDirectoryTests).Assembly.Location, OperatingSystem.IsWindows() ? "exe" : null);
+        var start = new ProcessStartInfo(tests, ["-noColor", "-method", "*." + nameof(Open_LockedByAnother_RefusesNamingThePlace)])
+        {
+            Environment = { ["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1" },
+            RedirectStandardOutput = true,
+        };
+        using Process run = Process.Start(start)!;
+
+        string output = await run.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
+        await run.WaitForExitAsync(TestContext.Current.CancellationToken);
+
+        Assert.True(run.ExitCode == 0, output);
+        Assert.Contains("Total: 1,", output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Open_PathIsAFile_Refuses()
     {

@@ -67,6 +67,28 @@ public sealed class SystemFileTests
     }
 
     [Fact]
+    public void Write_SyncFails_ThrowsNamingTheFile()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "on Linux /dev/null takes writes and fails fsync");
+        using IStorageFile file = new SystemFileSystem(WriteMode.Flushed).Open("/dev/null", writable: true);
+
+        IOException error = Assert.Throws<IOException>(() => file.Write(new byte[BlockFormat.BlockBytes], 0));
+
+        Assert.StartsWith("Cannot sync '/dev/null'", error.Message, StringComparison.Ordinal);
+        Assert.Throws<IOException>(file.Sync);
+    }
+
+    [Fact]
+    public void DiskSpace_OfADirectory_IsKnown()
+    {
+        using TemporaryDirectory place = new();
+
+        (long free, long total) = DiskSpace.Of(place.Location);
+
+        Assert.InRange(free, 1, total);
+    }
+
+    [Fact]
     public void Open_Missing_ThrowsNamingTheFile()
     {
         using TemporaryDirectory place = new();
@@ -94,7 +116,7 @@ public sealed class SystemFileTests
     [Fact]
     public void SyncDirectory_Missing_ThrowsNamingIt()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "names are durable without a call there");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "a rename syncs the file there");
         using TemporaryDirectory place = new();
         string path = place.Combine("missing");
         IOException error = Assert.ThrowsAny<IOException>(() => new SystemFileSystem().SyncDirectory(path));
