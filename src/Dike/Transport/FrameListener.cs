@@ -65,7 +65,7 @@ internal sealed class FrameListener : IAsyncDisposable
         try
         {
             IPAddress ip = Resolve(wanted.Host);
-            socket = new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket = SocketFor(ip);
             socket.Bind(new IPEndPoint(ip, wanted.Port));
             socket.Listen(backlog: 512);
             bound = (wanted with { Port = ((IPEndPoint)socket.LocalEndPoint!).Port }).ToString();
@@ -76,6 +76,18 @@ internal sealed class FrameListener : IAsyncDisposable
             socket?.Dispose();
             throw Fail.CannotListen(address, e);
         }
+    }
+
+    /// <summary>An unbound socket for an address. As in Kestrel, <c>[::]</c> means every address, including those of IPv4.</summary>
+    public static Socket SocketFor(IPAddress address)
+    {
+        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        if (address.Equals(IPAddress.IPv6Any))
+        {
+            socket.DualMode = true;
+        }
+
+        return socket;
     }
 
     public async ValueTask DisposeAsync()

@@ -58,7 +58,7 @@ internal sealed class TcpConnection : IAsyncDisposable
     public bool IsBehind => _sender.IsBehind;
 
     /// <summary>Connects to <paramref name="address"/> (<c>host:port</c>; the name is resolved anew each time).</summary>
-    /// <exception cref="SocketException">Nobody listens there, the name is unknown, or the attempt took longer than <see cref="TransportLimits.ConnectTimeout"/>.</exception>
+    /// <exception cref="SocketException">Nobody listens there, the name is unknown, or each address took longer than <see cref="TransportLimits.ConnectTimeout"/>.</exception>
     /// <exception cref="DikeConfigurationException"><paramref name="address"/> is not an address.</exception>
     public static async Task<TcpConnection> ConnectAsync(string address, TransportLimits limits, CancellationToken cancellationToken)
     {
@@ -67,27 +67,15 @@ internal sealed class TcpConnection : IAsyncDisposable
             throw Fail.BadAddress(address);
         }
 
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        bool isConnected = false;
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(limits.ConnectTimeout);
+        Socket socket = await TcpConnector.Default.ConnectAsync(target, limits.ConnectTimeout, cancellationToken).ConfigureAwait(false);
         try
         {
-            await OnThreadAsync(() => socket.Connect(target.Host, target.Port)).WaitAsync(timeout.Token).ConfigureAwait(false);
-            var connection = new TcpConnection(socket, limits, address);
-            isConnected = true;
-            return connection;
+            return new TcpConnection(socket, limits, address);
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch
         {
-            throw new SocketException((int)SocketError.TimedOut);
-        }
-        finally
-        {
-            if (!isConnected)
-            {
-                socket.Dispose();
-            }
+            socket.Dispose();
+            throw;
         }
     }
 
@@ -195,17 +183,6 @@ internal sealed class TcpConnection : IAsyncDisposable
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 5);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 2);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
-    }
-
-    /// <summary>
-    /// A socket that is connected by a task stays known to the thread that watches all sockets, which would wake up for everything that arrives on it, although another thread reads. What fails after
-    /// the caller has given up, because its socket is gone, is nobody's business.
-    /// </summary>
-    private static Task OnThreadAsync(Action connect)
-    {
-        var connecting = Task.Factory.StartNew(connect, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        _ = connecting.ContinueWith(static task => task.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
-        return connecting;
     }
 
     private void Cut(string reason)

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Threading.Channels;
 using Dike.Transport;
 using Dike.Wire;
@@ -23,6 +25,18 @@ public sealed class FrameListenerTests
         Assert.True(client.Send(new GetRoutes(1)));
 
         Assert.Equal(FrameKind.GetRoutes, (await receiver.NextAsync()).Kind);
+    }
+
+    [Theory]
+    [InlineData("::", true)]
+    [InlineData("::1", false)]
+    public void SocketFor_IPv6Address_TakesIPv4OnlyOnTheWildcard(string address, bool takesIPv4)
+    {
+        Assert.SkipUnless(Socket.OSSupportsIPv6, "needs IPv6");
+
+        using Socket socket = FrameListener.SocketFor(IPAddress.Parse(address));
+
+        Assert.Equal(takesIPv4, socket.DualMode);
     }
 
     [Fact]

@@ -270,7 +270,10 @@ public sealed class TcpConnectionTests
         string address = listener.Address;
         await listener.DisposeAsync();
 
-        SocketException refused = await Assert.ThrowsAsync<SocketException>(() => TcpConnection.ConnectAsync(address, new TransportLimits(), TestContext.Current.CancellationToken));
+        // Windows takes 2 s to report a refusal.
+        var limits = new TransportLimits { ConnectTimeout = Bound.Time };
+        SocketException refused = await Assert.ThrowsAsync<SocketException>(
+            () => TcpConnection.ConnectAsync(address, limits, TestContext.Current.CancellationToken));
         Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode);
     }
 
