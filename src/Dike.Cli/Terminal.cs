@@ -4,8 +4,8 @@ using Spectre.Console;
 namespace Dike.Cli;
 
 /// <summary>
-/// The streams of the process: results alone go to standard output, progress and diagnostics to standard error. Always UTF-8, and without colours and widths of a
-/// terminal where none is, so that the same run gives the same bytes everywhere.
+/// The streams of the process: results alone go to standard output, progress and diagnostics to standard error.
+/// Redirected output is UTF-8, without colours or a terminal's width, so that the same run gives the same bytes everywhere.
 /// </summary>
 internal sealed class Terminal
 {
@@ -40,8 +40,16 @@ internal sealed class Terminal
     /// <summary>The process's own streams.</summary>
     public static Terminal OfProcess()
     {
-        var output = new StreamWriter(Console.OpenStandardOutput(), Utf8) { AutoFlush = true };
-        var error = new StreamWriter(Console.OpenStandardError(), Utf8) { AutoFlush = true };
+        bool isOutputWide = OperatingSystem.IsWindows() && !Console.IsOutputRedirected;
+        bool isErrorWide = OperatingSystem.IsWindows() && !Console.IsErrorRedirected;
+        if (isOutputWide || isErrorWide)
+        {
+            // A Windows console reads bytes in its own code page. UTF-16 bypasses that page, where UTF-8 would change it for the shell too.
+            Console.OutputEncoding = Encoding.Unicode;
+        }
+
+        TextWriter output = isOutputWide ? Console.Out : new StreamWriter(Console.OpenStandardOutput(), Utf8) { AutoFlush = true };
+        TextWriter error = isErrorWide ? Console.Error : new StreamWriter(Console.OpenStandardError(), Utf8) { AutoFlush = true };
         return new Terminal(output, error, !Console.IsOutputRedirected, !Console.IsErrorRedirected);
     }
 
