@@ -43,13 +43,14 @@ public sealed class DescriptorTests
     public async Task Page_ItsExamples_AreTrue(string id)
     {
         string page = await File.ReadAllTextAsync(Repository.PathOf($"analyzers/rules/{id}.md"), TestContext.Current.CancellationToken);
+        page = id == DIKE0074_LineEndingInLiteral.Id ? page.ReplaceLineEndings("\r\n") : page;
         const string Generated = "partial void OnRestored();";
         foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => block.Split("```")[0])
             .Select(code => code.Contains("[assembly: S", StringComparison.Ordinal) ? Verify.WithUsings(code + "[StateMachine] partial class M;") : Verify.InMachine(Generated + code)))
         {
             Assert.Empty(AnalyzerRun.Compile(example).GetDiagnostics(TestContext.Current.CancellationToken).Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error));
             Assert.Equal(
-                example.Split('\n').Index().Where(line => line.Item.EndsWith("// " + id, StringComparison.Ordinal)).Select(line => (line.Index, id)),
+                example.Split('\n').Index().Where(line => line.Item.TrimEnd().EndsWith("// " + id, StringComparison.Ordinal)).Select(line => (line.Index, id)),
                 (await AnalyzerRun.DiagnosticsAsync(id == DIKE0064_CouldBeProven.Id ? AnalyzerRun.CompileWithProofs(example) : AnalyzerRun.Compile(example)))
                     .Select(said => (said.Location.GetLineSpan().StartLinePosition.Line, said.Id)).Order());
         }

@@ -42,4 +42,5 @@ internal enum Fault
     SnapshotWrite,
     SameObject,
     DerivedCollection,
+    LineEnding,
 }

@@ -152,6 +152,6 @@ internal sealed class BodyHashes
     private static IEnumerable<string> NameOf(TypeSyntax type) =>
         type.DescendantTokens(node => node is not TypeArgumentListSyntax).Where(token => token.IsKind(SyntaxKind.IdentifierToken)).Select(token => token.ValueText);
 
-    /// <summary>A checkout with other line ends is the same source.</summary>
+    /// <summary>One record serves LF and CRLF checkouts. DIKE0074 reports the literals in which they differ.</summary>
     private static string WithoutReturns(string text) => text.Replace("\r", "");
 }

@@ -48,6 +48,7 @@ internal sealed class SummaryBuilder
             AddSteps(operation);
             ImplicitSteps.Add(operation, _body);
             LanguageFaults.Add(operation, _body);
+            LineEndings.Add(operation, _body);
             SameObjects.Add(operation, _body);
             DerivedCollections.Add(operation, _body);
             _effects.Add(operation);

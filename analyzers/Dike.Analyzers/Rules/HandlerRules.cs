@@ -48,6 +48,7 @@ internal static class HandlerRules
         Fault.SnapshotWrite => DIKE0062_StateChangedBySnapshot.Descriptor,
         Fault.SameObject => DIKE0063_PlacesComparedByIdentity.Descriptor,
         Fault.DerivedCollection => DIKE0073_DerivedCollectionIsStored.Descriptor,
+        Fault.LineEnding => DIKE0074_LineEndingInLiteral.Descriptor,
     };
 
     public static DiagnosticSeverity SeverityOf(Verdict verdict) =>
