@@ -40,6 +40,7 @@ internal sealed class SummaryBuilder
         while (pending.Count > 0)
         {
             IOperation operation = pending.Pop();
+            LineEndings.Add(operation, _body);
             if (IsLeftOut(operation))
             {
                 continue;
@@ -48,7 +49,6 @@ internal sealed class SummaryBuilder
             AddSteps(operation);
             ImplicitSteps.Add(operation, _body);
             LanguageFaults.Add(operation, _body);
-            LineEndings.Add(operation, _body);
             SameObjects.Add(operation, _body);
             DerivedCollections.Add(operation, _body);
             _effects.Add(operation);
