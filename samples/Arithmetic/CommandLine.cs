@@ -46,22 +46,27 @@ internal sealed class CommandLine
         {
             _script, _interactive, _nodes, _partitions, _data, _seed,
         };
-        Root.Validators.Add(RequireOneJob);
+
+        // An error from a validator of the command would hide those of its options.
+        _script.Validators.Add(RequireOneJob);
+        _seed.Validators.Add(RequireMainJob);
         Root.SetAction((parsed, cancellationToken) => run(OptionsOf(parsed), cancellationToken));
     }
 
     public RootCommand Root { get; }
 
-    private void RequireOneJob(CommandResult result)
+    private void RequireOneJob(OptionResult result)
     {
-        bool isScript = result.GetResult(_script) is not null;
-        bool isInteractive = result.GetResult(_interactive) is not null;
-        if (isScript && isInteractive)
+        if (result.GetResult(_interactive) is { Implicit: false })
         {
             result.AddError("--script and --interactive exclude each other: choose one.");
         }
+    }
 
-        if (result.GetResult(_seed) is not null && (isScript || isInteractive))
+    private void RequireMainJob(OptionResult result)
+    {
+        bool isScript = result.GetResult(_script) is not null;
+        if (isScript || result.GetResult(_interactive) is { Implicit: false })
         {
             result.AddError($"--seed repeats the load of the main job, which {(isScript ? "--script" : "--interactive")} does not run: leave one of the two out.");
         }

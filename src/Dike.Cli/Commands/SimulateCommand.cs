@@ -96,7 +96,11 @@ internal sealed class SimulateCommand : ICliVerb
         _profile.Validators.Add(result => RequireParsable(result, text => [text], ParseProfile));
         _plan.Validators.Add(result => RequireParsable(result, text => [text], ParsePlan));
         _without.Validators.Add(result => RequireParsable(result, SettingText.SplitList, ParseKind));
-        Command.Validators.Add(RequireOneMeaning);
+
+        // An error from a validator of the command would hide those of its options.
+        _shrink.Validators.Add(RequireOneShrinkChoice);
+        _plan.Validators.Add(RequirePlanAlone);
+        _figures.Validators.Add(RequireFiguresAlone);
         Command.SetAction((parsed, cancellationToken) => parsed.GetValue(_figures)
             ? new MeasureJob(terminal, measure, new MeasureOptions { Parallel = parsed.GetValue(_parallel) }, parsed.GetValue(_json)).RunAsync()
             : new SimulateJob(terminal, runner, directory, OptionsOf(parsed)).RunAsync(cancellationToken));
@@ -128,18 +132,24 @@ internal sealed class SimulateCommand : ICliVerb
         }
     }
 
-    private void RequireOneMeaning(CommandResult result)
+    private void RequireOneShrinkChoice(OptionResult result)
     {
         if (IsGiven(result, _shrink) && IsGiven(result, _noShrink))
         {
             result.AddError("--shrink and --no-shrink exclude each other: choose one.");
         }
+    }
 
+    private void RequirePlanAlone(OptionResult result)
+    {
         foreach (Option option in new Option[] { _from, _seeds, _nodes, _profile, _without, _keepGoing }.Where(option => IsGiven(result, _plan) && IsGiven(result, option)))
         {
             result.AddError($"--plan says everything about its one run: leave {option.Name} out.");
         }
+    }
 
+    private void RequireFiguresAlone(OptionResult result)
+    {
         foreach (Option option in new Option[] { _from, _seeds, _nodes, _profile, _without, _plan, _trace, _shrink, _noShrink, _shrinkRuns, _keepGoing }
             .Where(option => IsGiven(result, _figures) && IsGiven(result, option)))
         {
@@ -147,7 +157,7 @@ internal sealed class SimulateCommand : ICliVerb
         }
     }
 
-    private static bool IsGiven(CommandResult result, Option option) => result.GetResult(option) is { Implicit: false };
+    private static bool IsGiven(OptionResult result, Option option) => result.GetResult(option) is { Implicit: false };
 
     private SimulateOptions OptionsOf(ParseResult parsed)
     {
