@@ -1,0 +1,85 @@
+using System.IO.Compression;
+using Dike.Node;
+
+namespace Dike.Release.Tests;
+
+/// <summary>Opens what <see cref="StoredData"/> wrote when a release ran it.</summary>
+public sealed class StoredDataTests : IAsyncDisposable
+{
+    private static readonly DikeCallOptions Remote = new() { Ring = StoredKeys.RemoteRing };
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("dike-test-").FullName;
+    private readonly List<DikeNode> _nodes = [];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("46062e8-stopped.zip")]
+    [InlineData("46062e8-killed.zip")]
+    public async Task Start_DataOfARelease_OpensWhole(string archive)
+    {
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);
+        var problem = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var log = new ProblemLog(line => problem.TrySetException(new InvalidDataException(line)));
+
+        // The second start reads the release's records followed by this build's.
+        for (int start = 1; start <= 2; start++)
+        {
+            await await Task.WhenAny(problem.Task, AssertDataAsync(await StartAsync(log), start));
+            await StopAsync();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    private static async Task AssertDataAsync(IDikeClient client, int start)
+    {
+        RoutingTable table = RoutingTable.Empty;
+        await Expect.EventuallyAsync(async () => (table = await client.Admin.GetRoutingTableAsync(Token)).Rings.Length == 2, "both rings");
+
+        await AssertStageAsync(client, new StoredKeys(table, "snapshot"));
+        await AssertStageAsync(client, new StoredKeys(table, "tail"));
+        var filler = new StoredKeys(table, "filler");
+        Assert.Equal(128 + start, await client.Account(filler.Payer).DepositAsync(1, "caller", Token));
+        Assert.Equal(128 + start, await client.Account(filler.Payee).DepositAsync(1, "caller", Token));
+        Assert.Equal(1 + start, await client.Account(filler.RemotePayee, Remote).DepositAsync(1, "caller", Token));
+        await Task.WhenAll(table.Rings.Select(ring => Expect.EqualReplicasAsync(client, ring)));
+    }
+
+    private static async Task AssertStageAsync(IDikeClient client, StoredKeys keys)
+    {
+        // The first query waits for the prepared transaction, which commits now that its third group is back.
+        Assert.Equal(21, await client.Account(keys.Payee).BalanceAsync(Token));
+        Assert.Equal(20, await client.Account(keys.Payee).DepositedByAsync("transfer", Token));
+        Assert.Equal(70, await client.Account(keys.Payer).BalanceAsync(Token));
+        Assert.Equal(100, await client.Account(keys.Payer).DepositedByAsync("caller", Token));
+        Assert.Equal(10, await client.Account(keys.RemotePayee, Remote).BalanceAsync(Token));
+
+        IAccount saver = client.Account(keys.Saver);
+        await Expect.EventuallyAsync(async () => await saver.BalanceAsync(Token) != 2, "the pending timer");
+        Assert.Equal(42, await saver.DepositedByAsync("timer", Token));
+    }
+
+    private async Task<IDikeClient> StartAsync(ProblemLog log)
+    {
+        DikeListener[] listeners = [.. Enumerable.Range(0, ProcessCluster.Size).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
+        string[] seeds = [.. listeners.Select(listener => listener.Address)];
+        foreach ((int node, DikeListener listener) in listeners.Index())
+        {
+            string directory = Path.Combine(_directory, ProcessCluster.NameOf(node));
+            _nodes.Add(await DikeNode.StartAsync(NodeHost.Options(directory, listener, seeds, log), Token));
+        }
+
+        return _nodes[0].Client;
+    }
+
+    private async Task StopAsync()
+    {
+        await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
+        _nodes.Clear();
+    }
+}

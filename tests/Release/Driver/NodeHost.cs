@@ -1,0 +1,46 @@
+using System.Reflection;
+using Dike.Node;
+
+namespace Dike.Release;
+
+/// <summary>Configures and runs one node, which is named after its data directory.</summary>
+internal static class NodeHost
+{
+    public const int SnapshotEverySlots = 128;
+
+    /// <summary>The version of Dike in this process, and the one that compiled the machine library.</summary>
+    public static string Versions =>
+        $"Dike {typeof(DikeClient).Assembly.GetName().Version}, " +
+        $"machines compiled by {typeof(Account).Assembly.GetReferencedAssemblies().Single(name => name.Name == "Dike").Version}";
+
+    public static DikeNodeOptions Options(string directory, DikeListener listener, IEnumerable<string> seeds, ProblemLog log)
+    {
+        var options = new DikeNodeOptions
+        {
+            Node = { Name = Path.GetFileName(directory), DataDirectory = directory, Listener = listener },
+
+            // A coordinator aborts a transaction after half of this time.
+            Client = { Timeout = 2 * Expect.Timeout },
+            LoggerFactory = log,
+        };
+        options.StateMachines.Add<Account>();
+        foreach (string seed in seeds)
+        {
+            options.Cluster.Seeds.Add(seed);
+        }
+
+        // The release has no public setting for this, and its default of 65,536 would make the stored directories large.
+        typeof(DikeNodeOptions).GetProperty(nameof(SnapshotEverySlots), BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public)!
+            .SetValue(options, SnapshotEverySlots);
+        return options;
+    }
+
+    /// <summary>Runs until standard input closes, so that a node never outlives its parent. Problems go to standard error.</summary>
+    public static async Task RunAsync(string directory, string address, string[] seeds)
+    {
+        using var log = new ProblemLog(Console.Error.WriteLine);
+        await using DikeNode node = await DikeNode.StartAsync(Options(directory, DikeListener.Bind(address), seeds, log));
+        Console.WriteLine(Versions);
+        await await Task.WhenAny(node.Completion, Task.Run(Console.In.ReadToEnd));
+    }
+}

@@ -1,0 +1,34 @@
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Release;
+
+/// <summary>Reports a node's problems. A node repairs unreadable data from its peers, so correct answers alone would hide a broken format.</summary>
+internal sealed class ProblemLog(Action<string> report) : ILoggerFactory, ILogger
+{
+    /// <summary>
+    /// What kills and a busy machine cause: clock skew, a seed that is still bootstrapping, a late snapshot, a slow handler,
+    /// a waiting transaction, a torn write.
+    /// </summary>
+    private static readonly int[] HarmlessEvents = [2115, 2304, 2404, 2407, 2502, 3002];
+
+    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        if (IsEnabled(logLevel) && !HarmlessEvents.Contains(eventId.Id))
+        {
+            report($"{logLevel} {eventId.Id}: {formatter(state, exception)} {exception}");
+        }
+    }
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public ILogger CreateLogger(string categoryName) => this;
+
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+    public void Dispose()
+    {
+    }
+}

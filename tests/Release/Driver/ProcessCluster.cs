@@ -1,0 +1,111 @@
+using System.Diagnostics;
+using Dike.Node;
+
+namespace Dike.Release;
+
+/// <summary>Three nodes on loopback, each a process. A build is a directory that holds this program.</summary>
+internal sealed class ProcessCluster(string directory) : IDisposable
+{
+    public const int Size = 3;
+
+    private readonly string[] _seeds = [.. FreeAddresses().Take(Size)];
+    private readonly Dictionary<int, Process> _running = [];
+    private readonly TaskCompletionSource _problem = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Fails as soon as a node logs a problem.</summary>
+    public Task Problem => _problem.Task;
+
+    public static string NameOf(int node) => $"node-{node}";
+
+    public async Task<DikeClient> BootstrapAsync(string build)
+    {
+        for (int node = 0; node < Size; node++)
+        {
+            await StartAsync(node, build);
+        }
+
+        return await ConnectAsync(Expect.Timeout);
+    }
+
+    public Task<DikeClient> ConnectAsync(TimeSpan timeout) => DikeClient.ConnectAsync(_seeds, new DikeClientOptions { Timeout = timeout });
+
+    public async Task StartAsync(int node, string build)
+    {
+        string program = Path.Combine(build, "Dike.Release.Driver.dll");
+        var start = new ProcessStartInfo("dotnet", [program, "node", Path.Combine(directory, NameOf(node)), _seeds[node], .. _seeds])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        Process process = Process.Start(start)!;
+        _running.Add(node, process);
+        process.ErrorDataReceived += (_, line) =>
+        {
+            if (line.Data is not null)
+            {
+                Console.Error.WriteLine($"{NameOf(node)}: {line.Data}");
+                _problem.TrySetException(new InvalidOperationException($"{NameOf(node)} logged a problem."));
+            }
+        };
+        process.BeginErrorReadLine();
+        string versions = await process.StandardOutput.ReadLineAsync().WaitAsync(Expect.Timeout)
+            ?? throw new InvalidOperationException($"{NameOf(node)} did not start from {build}.");
+        Console.WriteLine($"{NameOf(node)}: {versions}");
+    }
+
+    public async Task StopAsync(int node, bool kill)
+    {
+        Process process = _running[node];
+        Expect.Equal(false, process.HasExited, $"{NameOf(node)} exited early");
+        if (kill)
+        {
+            process.Kill();
+        }
+        else
+        {
+            process.StandardInput.Close();
+        }
+
+        await process.WaitForExitAsync().WaitAsync(Expect.Timeout);
+        Expect.Equal(!kill, process.ExitCode == 0, $"{NameOf(node)} exited cleanly");
+        Expect.Equal(false, Problem.IsCompleted, "A node logged a problem");
+        _running.Remove(node);
+        process.Dispose();
+    }
+
+    public async Task StopAllAsync(bool kill)
+    {
+        foreach (int node in _running.Keys.ToArray())
+        {
+            await StopAsync(node, kill);
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (Process process in _running.Values)
+        {
+            process.Kill();
+            process.WaitForExit();
+            process.Dispose();
+        }
+    }
+
+    /// <summary>Below the ephemeral ports, one of which another connection could take while its node is down.</summary>
+    private static IEnumerable<string> FreeAddresses() =>
+        Enumerable.Range(20_000 + (Environment.ProcessId % 1_000 * 10), 100).Select(port => $"127.0.0.1:{port}").Where(IsFree);
+
+    private static bool IsFree(string address)
+    {
+        try
+        {
+            DikeListener.Bind(address).Dispose();
+            return true;
+        }
+        catch (DikeConfigurationException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,19 @@
+using Dike.Release;
+
+try
+{
+    await (args switch
+    {
+        ["node", string directory, string address, .. string[] seeds] => NodeHost.RunAsync(directory, address, seeds),
+        ["write", "stopped" or "killed", string directory, string archive] => StoredData.WriteAsync(directory, archive, kill: args[1] == "killed"),
+        ["upgrade", string directory, string first, .. { Length: > 0 } later] => RollingUpgrade.RunAsync(directory, first, later),
+        _ => throw new ArgumentException("Usage: node DIR ADDRESS SEED... | write stopped|killed DIR ZIP | upgrade DIR OLD_BUILD NEW_BUILD..."),
+    });
+    return 0;
+}
+catch (Exception error)
+{
+    // An unhandled exception would abort the process and leave a core dump.
+    Console.Error.WriteLine(error);
+    return 1;
+}

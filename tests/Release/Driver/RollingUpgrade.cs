@@ -1,0 +1,66 @@
+namespace Dike.Release;
+
+/// <summary>Takes a cluster through a series of builds, node by node, under load from this process's client.</summary>
+internal static class RollingUpgrade
+{
+    private const int Callers = 8;
+
+    /// <summary>Enough for several snapshots, so that a restarted node fetches one from a peer.</summary>
+    private const int TransfersPerStep = 30;
+
+    public static async Task RunAsync(string directory, string firstBuild, string[] laterBuilds)
+    {
+        Console.WriteLine($"client: {NodeHost.Versions}");
+        using var cluster = new ProcessCluster(directory);
+        await using DikeClient client = await cluster.BootstrapAsync(firstBuild);
+        RingRoute ring = (await client.Admin.CreateRingAsync("Account", partitions: 3, replicas: 3)).Rings.Single();
+
+        using var stop = new CancellationTokenSource();
+        Caller[] callers = [.. Enumerable.Range(0, Callers).Select(id => new Caller(client, id))];
+        Task[] load = [.. callers.Select(caller => caller.RunAsync(() => stop.IsCancellationRequested))];
+        await ProgressAsync(callers, load);
+        foreach (string build in laterBuilds)
+        {
+            for (int node = 0; node < ProcessCluster.Size; node++)
+            {
+                // While the second node is down, every quorum needs both an old node and a new one.
+                await cluster.StopAsync(node, kill: node == 1);
+                await ProgressAsync(callers, load);
+                await cluster.StartAsync(node, build);
+                await await Task.WhenAny(cluster.Problem, Expect.EqualReplicasAsync(client, ring));
+                await ProgressAsync(callers, load);
+            }
+        }
+
+        await stop.CancelAsync();
+        await Task.WhenAll(load);
+        await Task.WhenAll(callers.Select(caller => caller.CheckTotalsAsync()));
+        await Expect.EqualReplicasAsync(client, ring);
+        await CheckAdminAsync(client);
+        await cluster.StopAllAsync(kill: false);
+        long rounds = callers.Sum(caller => caller.Rounds);
+        Console.WriteLine($"Applied exactly once: {rounds} deposits, {rounds} timers, {callers.Sum(caller => caller.Transfers)} transactions.");
+    }
+
+    private static Task ProgressAsync(Caller[] callers, Task[] load)
+    {
+        long[] goals = [.. callers.Select(caller => caller.Transfers + TransfersPerStep)];
+        return Expect.EventuallyAsync(
+            async () =>
+            {
+                await Task.WhenAll(load.Where(task => task.IsCompleted));
+                return callers.Zip(goals).All(pair => pair.First.Transfers >= pair.Second);
+            },
+            "progress of all callers");
+    }
+
+    private static async Task CheckAdminAsync(DikeClient client)
+    {
+        IReadOnlyList<NodeStatus> nodes = await client.Admin.GetStatusAsync();
+        int healthy = nodes.Count(node => node.Error is null && node.Groups.All(group => group.Problem is null));
+        Expect.Equal(ProcessCluster.Size, healthy, "Healthy nodes");
+
+        await client.Admin.CreateRingAsync("Account", partitions: 1, replicas: 3, name: "added");
+        Expect.Equal(5, await client.Account("key", new DikeCallOptions { Ring = "added" }).DepositAsync(5, "caller"), "Deposit in a new ring");
+    }
+}
