@@ -22,6 +22,9 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
     /// <summary>Why this replica serves nobody although it takes part in the group, or null: it does not apply what is decided.</summary>
     public string? StoppedReason { get; set; }
 
+    /// <summary>Whether that reason lasts until an operator acts.</summary>
+    public bool NeedsOperator { get; set; }
+
     /// <summary>The node believed to lead, or null. A leader that cannot be reached from here is none for the callers of this node.</summary>
     public string? LeaderNode => _peers.IsUp(replica.Leader) ? _peers.NodeOf(replica.Leader) : null;
 
@@ -101,6 +104,6 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
         }
 
         string reason = StoppedReason ?? (IsLeader ? "This node leads the group but reaches no quorum" : "No leader is known");
-        return Answer.NoQuorum(ticket, $"{reason}. Members: {_peers.Describe()}.");
+        return Answer.NoQuorum(ticket, $"{reason}. Members: {_peers.Describe()}.") with { Code = NeedsOperator ? CallResult.HaltedCode : "" };
     }
 }

@@ -114,6 +114,7 @@ internal sealed class Progress(
         {
             // Who waits here would wait for something that is never applied here.
             leadership.StoppedReason = stopped;
+            leadership.NeedsOperator = (loop.StalledReason ?? loop.QuarantineReason) is not null;
             replica.SetMayLead(MayLead && stopped is null, outputs.Paxos);
             referrals.EpochEnded(outputs);
         }

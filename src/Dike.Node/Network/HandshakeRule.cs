@@ -53,7 +53,7 @@ internal static class HandshakeRule
     {
         if (membership is null)
         {
-            return $"node '{self}' belongs to no cluster yet; ask again later";
+            return $"node '{self}' belongs to no cluster yet{Refused.AskLater}";
         }
 
         bool mayBeUnknown = hello.Role == ConnectionRole.Client && hello.ClusterId == Guid.Empty;

@@ -202,7 +202,7 @@ internal sealed class Shard
         }
         else if (host.IsHalted)
         {
-            Dispatch.Answer(input.Ticket, new CallResult(call.Correlation, CallStatus.NotLeader, Outcome.NotApplied, 0, "", "", default));
+            Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, null) with { Code = CallResult.HaltedCode });
         }
         else
         {

@@ -26,7 +26,19 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
         CheckName(ring, nameof(name));
         var request = new CreateRingRequest(ring, machine, partitions, replicas) { Timeout = shell.Settings.Timeout };
         await shell.CallAsync(request, cancellationToken).ConfigureAwait(false);
-        return await WaitForLeadersAsync(ring, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await WaitForLeadersAsync(ring, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DikeException error) when (error.Outcome != Outcome.Applied)
+        {
+            // That outcome is of reading the routing table. The ring exists.
+            throw Fail.RingUnseen(ring, error);
+        }
+        catch (DikeCanceledException)
+        {
+            throw new DikeCanceledException(CommandId.None, Outcome.Applied, cancellationToken);
+        }
     }
 
     public async Task<RoutingTable> GetRoutingTableAsync(CancellationToken cancellationToken = default)
@@ -123,10 +135,6 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
             }
 
             await Task.Delay(LeaderPollPause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (cancellationToken.IsCancellationRequested)
-            {
-                throw new DikeCanceledException(CommandId.None, Outcome.Applied, cancellationToken);
-            }
         }
     }
 }

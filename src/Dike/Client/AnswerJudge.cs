@@ -87,6 +87,7 @@ internal static class AnswerJudge
                 new Verdict(VerdictKind.End) { Error = error, IsFromLeader = status is CallStatus.Rejected && !IsStale(call) },
             CallStatus.NotLeader when message.Length > 0 =>
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"does not lead, says '{message}' does" },
+            CallStatus.NotLeader when code == CallResult.HaltedCode => new Verdict(VerdictKind.TryElsewhere) { Note = "has halted the group" },
             CallStatus.NotLeader => new Verdict(VerdictKind.TryElsewhere) { Note = "does not lead and knows no leader" },
             CallStatus.NoQuorum => new Verdict(VerdictKind.TryElsewhere) { Note = $"cannot serve: {message}" },
             CallStatus.UnknownGroup => new Verdict(VerdictKind.TryElsewhere) { Note = "does not hold the group", WantsRoutes = true },

@@ -29,16 +29,11 @@ internal sealed class CallFlow(
     {
         if (_calls.Count >= settings.MaxInFlight)
         {
-            shell.Complete(id, null, Fail.TooManyInFlight(settings.MaxInFlight));
+            shell.Complete(id, null, Fail.TooManyInFlight(request, settings.MaxInFlight));
             return;
         }
 
         var call = new PendingCall(id, request, now + request.Timeout);
-        if (request is KeyedRequest { UserId: CommandId userId })
-        {
-            call.Identify(userId, null);
-        }
-
         _calls.Add(id, call);
         alarm.Set(call.Deadline);
         Place(call, now);
@@ -84,6 +79,11 @@ internal sealed class CallFlow(
             sessions.OnRefused(call.Group, BinaryPrimitives.ReadInt64LittleEndian(expired.Value.Span), now);
         }
 
+        if (answer is CallResult { Status: CallStatus.NoQuorum or CallStatus.NotLeader, Code: CallResult.HaltedCode })
+        {
+            (call.Halted ??= []).Add(link.NodeName!);
+        }
+
         Verdict verdict = AnswerJudge.Judge(call, answer, link);
         switch (verdict.Kind)
         {
@@ -109,12 +109,13 @@ internal sealed class CallFlow(
     }
 
     /// <summary>The link has ended: what was in flight on it must go elsewhere.</summary>
-    public void OnDown(NodeLink link, TimeSpan now)
+    public void OnDown(NodeLink link, TimeSpan now, bool isUnreadable)
     {
         foreach (PendingCall call in _inFlight.Values.Where(call => call.Link == link).ToArray())
         {
             // The frame may be in the node's hands or still on its way there: from here on only a retry under the same id can tell.
             LoseSightOf(call);
+            call.UnreadableAnswers += isUnreadable ? 1 : 0;
             call.Tried(link.NodeName!, $"the connection ended: {link.Problem}");
             routes.ForgetLeader(call.Group, link.NodeName!);
             _waiting.Add(call);
@@ -153,9 +154,11 @@ internal sealed class CallFlow(
         {
             bool isUnanswered = call.Link is not null;
             LoseSightOf(call);
+            IReadOnlyList<string> members = _placer.MembersFor(call.Request);
+            bool isTransient = MayPass(call, members);
             Exception error = isUnanswered || call.MayBeApplied
-                ? Fail.TimedOut(call)
-                : Fail.Unavailable(call, settings, _placer.MembersFor(call.Request), links, routes);
+                ? Fail.TimedOut(call, isTransient)
+                : Fail.Unavailable(call, members, links, routes, isTransient);
             End(call, null, error);
         }
     }
@@ -173,6 +176,10 @@ internal sealed class CallFlow(
             alarm.SetIfAhead(call.NotBefore, now);
         }
     }
+
+    /// <summary>Whether a retry of an overdue call may succeed. One unreadable answer may have been that of another call.</summary>
+    private bool MayPass(PendingCall call, IReadOnlyList<string> members) =>
+        !links.AreAllRefused && call.UnreadableAnswers < 2 && call.Halted?.IsSupersetOf(members) != true;
 
     private void TryAgain(PendingCall call, NodeLink link, Verdict verdict, TimeSpan now)
     {

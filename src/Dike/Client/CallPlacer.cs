@@ -77,7 +77,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             return true;
         }
 
-        foreach (string address in settings.Endpoints.Concat(routes.Addresses))
+        foreach (string address in links.Endpoints.Concat(routes.Addresses))
         {
             links.TryBringUp(links.At(address), now);
         }
@@ -94,7 +94,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
 
         if (ring.Machine != request.Machine)
         {
-            return new Placement(PlacementKind.Fail, Error: Fail.RingOfOtherMachine(ring, request.Machine));
+            return new Placement(PlacementKind.Fail, Error: Fail.RingOfOtherMachine(ring, request.Machine, call.CommandId, call.OutcomeIfNotNow));
         }
 
         PartitionRoute partition = ring.Partitions[request.Aim?.Partition ?? KeyRing.PartitionOf(request.Key, ring.Partitions.Length)];
@@ -143,7 +143,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         }
 
         return call.Missing.Times >= TablesToProveMissing
-            ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(ring, machine, settings.ClusterName))
+            ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(ring, machine, settings.ClusterName, call.CommandId, call.OutcomeIfNotNow))
             : new Placement(PlacementKind.WantRoutes);
     }
 
@@ -223,7 +223,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         }
 
         // The ready ones have all refused; those that are down now are part of the next round.
-        foreach (string address in settings.Endpoints.Concat(routes.Addresses))
+        foreach (string address in links.Endpoints.Concat(routes.Addresses))
         {
             links.TryBringUp(links.At(address), now);
         }

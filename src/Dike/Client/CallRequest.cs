@@ -10,6 +10,12 @@ internal abstract record CallRequest
 
     /// <summary>The only kind of frame that answers it.</summary>
     public abstract FrameKind AnswerKind { get; }
+
+    /// <summary>The command id that the caller supplied, or none.</summary>
+    public virtual CommandId SuppliedId => CommandId.None;
+
+    /// <summary>The outcome if this call has no effect. An earlier call under a supplied id may have been applied.</summary>
+    public Outcome OutcomeIfUnsent => SuppliedId == CommandId.None ? Outcome.NotApplied : Outcome.Unknown;
 }
 
 /// <summary>A command or query for one key. <paramref name="UserId"/>: the id the caller chose, for commands only.</summary>
@@ -17,6 +23,8 @@ internal sealed record KeyedRequest(
     string Ring, string Machine, MethodContract Method, Consistency Consistency, string Key, ReadOnlyMemory<byte> Arguments, CommandId? UserId) : CallRequest
 {
     public override FrameKind AnswerKind => FrameKind.CallResult;
+
+    public override CommandId SuppliedId => UserId ?? CommandId.None;
 
     /// <summary>For a stale query, how old its answer may be; zero if there is no bound.</summary>
     public TimeSpan MaxStaleness { get; init; }
@@ -47,8 +55,10 @@ internal sealed record KeyedRequest(
 internal sealed record Aim(Scan? Scan, int? Partition, string? Node);
 
 /// <summary>The routing table, once the client knows a ring of a machine.</summary>
-internal sealed record RingRequest(string Ring, string Machine) : CallRequest
+internal sealed record RingRequest(string Ring, string Machine, CommandId? TransactionId = null) : CallRequest
 {
+    public override CommandId SuppliedId => TransactionId ?? CommandId.None;
+
     public override FrameKind AnswerKind => FrameKind.Routes;
 }
 

@@ -64,12 +64,13 @@ internal sealed class ClientCore
     }
 
     /// <summary>A connection attempt failed, or a connection ended.</summary>
-    public void OnDown(long linkId, string reason, TimeSpan now)
+    public void OnDown(long linkId, string reason, TimeSpan now, bool isUnreadable = false)
     {
         if (_links.Find(linkId) is NodeLink link)
         {
-            _links.Down(link, now, reason);
-            AfterDown(link, now);
+            // An endpoint that answers the handshake in another protocol is not a node.
+            _links.Down(link, now, reason, isRefused: isUnreadable && link.State == LinkState.Greeting);
+            AfterDown(link, now, isUnreadable);
         }
     }
 
@@ -88,7 +89,7 @@ internal sealed class ClientCore
                 OnWelcome(link, welcome, now);
                 break;
             case Refused refused when link.State == LinkState.Greeting:
-                Cut(link, now, refused.Reason, isRefused: true);
+                Cut(link, now, refused.Reason, isRefused: !Refused.IsTransient(refused.Reason));
                 break;
             case CallResult result when link.State == LinkState.Ready:
                 OnAnswer(link, result.Correlation, result, now);
@@ -191,10 +192,10 @@ internal sealed class ClientCore
         AfterDown(link, now);
     }
 
-    private void AfterDown(NodeLink link, TimeSpan now)
+    private void AfterDown(NodeLink link, TimeSpan now, bool isUnreadable = false)
     {
         _refresh.OnDown(link);
-        _calls.OnDown(link, now);
+        _calls.OnDown(link, now, isUnreadable);
         WireFormat.Require(link.State != LinkState.Down || link.Awaiting == 0);
         _links.SetDue(now, _alarm);
     }

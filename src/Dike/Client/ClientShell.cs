@@ -54,7 +54,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
     {
         if (cancellationToken.IsCancellationRequested)
         {
-            return Caller<TResult>.Failed(new DikeCanceledException(CommandId.None, Outcome.NotApplied, cancellationToken));
+            return Caller<TResult>.Failed(new DikeCanceledException(request.SuppliedId, request.OutcomeIfUnsent, cancellationToken));
         }
 
         lock (_lock)
@@ -151,7 +151,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
             if (_connections.Remove(linkId) && !_isDisposed)
             {
                 ClientLog.ConnectionEnded(_logger, connection.RemoteAddress, reason);
-                _core.OnDown(linkId, reason, Now);
+                _core.OnDown(linkId, reason, Now, connection.IsHostile);
                 ArmTimer();
             }
         }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -23,6 +24,12 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
 
     /// <summary>The links that may take calls. In the order in which they were first tried.</summary>
     public IEnumerable<NodeLink> Ready => _byAddress.Values.Where(link => link.State == LinkState.Ready);
+
+    /// <summary>The configured addresses. A hosted node's client has none until the node listens.</summary>
+    public ImmutableArray<string> Endpoints { get; set; } = settings.Endpoints;
+
+    /// <summary>Whether every endpoint refuses this client for a reason that does not pass.</summary>
+    public bool AreAllRefused => !HasReady && !Endpoints.IsEmpty && Endpoints.All(address => At(address).IsRefused);
 
     public bool HasReady
     {
@@ -132,6 +139,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
         link.Contracts = new BuildContracts(welcome.NodeName, welcome.Contracts);
         link.MaxFrameBytes = Math.Min(settings.MaxFrameBytes, welcome.MaxFrameBytes);
         link.Problem = null;
+        link.IsRefused = false;
         link.Failures = 0;
         return true;
     }

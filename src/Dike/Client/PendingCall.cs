@@ -29,7 +29,7 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     public bool ChangesState => IsCommand || Request is CreateRingRequest or SlotRequest { Action: not (SlotAction.Describe or SlotAction.Assess) };
 
     /// <summary>Its command id; none for queries and until the first attempt of a command.</summary>
-    public CommandId CommandId { get; private set; }
+    public CommandId CommandId { get; private set; } = request.SuppliedId;
 
     /// <summary>The session that gave the id out; null if the caller chose it.</summary>
     public Session? Session { get; private set; }
@@ -38,6 +38,12 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
 
     /// <summary>Whether an attempt has been lost sight of and may take effect. Never goes back under one command id.</summary>
     public bool MayBeApplied { get; private set; }
+
+    /// <summary>Attempts whose connection ended over a frame that this client does not accept.</summary>
+    public int UnreadableAnswers { get; set; }
+
+    /// <summary>The nodes whose replica serves no call until an operator acts; null while there is none.</summary>
+    public HashSet<string>? Halted { get; set; }
 
     public int SessionRestarts { get; private set; }
 
@@ -147,5 +153,5 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     }
 
     /// <summary>What to report where the last attempt was certainly not applied.</summary>
-    public Outcome OutcomeIfNotNow => MayBeApplied ? Outcome.Unknown : Outcome.NotApplied;
+    public Outcome OutcomeIfNotNow => MayBeApplied ? Outcome.Unknown : Request.OutcomeIfUnsent;
 }

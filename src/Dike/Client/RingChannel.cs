@@ -19,9 +19,11 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
     /// <summary>The ring of a call, as a node sees it now.</summary>
     public static async Task<RingRoute> RingAsync(ClientShell shell, KeyedRequest request, CancellationToken cancellationToken)
     {
-        await shell.CallAsync(new RingRequest(request.Ring, request.Machine) { Timeout = request.Timeout }, cancellationToken).ConfigureAwait(false);
-        RingRoute ring = shell.Ring(request.Ring) ?? throw Fail.NoRing(request.Ring, request.Machine, shell.Settings.ClusterName);
-        return ring.Machine == request.Machine ? ring : throw Fail.RingOfOtherMachine(ring, request.Machine);
+        var lookup = new RingRequest(request.Ring, request.Machine, request.UserId) { Timeout = request.Timeout };
+        await shell.CallAsync(lookup, cancellationToken).ConfigureAwait(false);
+        (CommandId id, Outcome outcome) = (request.SuppliedId, request.OutcomeIfUnsent);
+        RingRoute ring = shell.Ring(request.Ring) ?? throw Fail.NoRing(request.Ring, request.Machine, shell.Settings.ClusterName, id, outcome);
+        return ring.Machine == request.Machine ? ring : throw Fail.RingOfOtherMachine(ring, request.Machine, id, outcome);
     }
 
     public void SendOneWay<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode)

@@ -20,7 +20,7 @@ public abstract class DikeException : Exception
     public Outcome Outcome { get; }
 
     /// <summary>Whether the same call may succeed later without anybody changing anything.</summary>
-    public bool IsTransient { get; }
+    public bool IsTransient { get; internal init; }
 
     /// <summary>The id of the command, or <see cref="CommandId.None"/> if the error belongs to none.</summary>
     public CommandId CommandId { get; }

@@ -41,7 +41,8 @@ internal static class Fail
 
     public static ArgumentException BadKey(string reason, string parameter) => new(reason, parameter);
 
-    public static ArgumentException BadArguments(MethodContract method, Exception cause) => new($"The arguments of {method.Name} cannot be sent: {cause.Message} {Words(Outcome.NotApplied)}", cause);
+    public static ArgumentException BadArguments(MethodContract method, Exception cause) =>
+        new($"The arguments of {method.Name} cannot be sent: {cause.Message} Nothing was sent.", cause);
 
     public static ArgumentException BadCommandId(CommandId id, string parameter) => new(
         $"{id} is not an id under which a command can be sent: take one from a DikeException, or make one with a start of 0 or more "
@@ -60,16 +61,19 @@ internal static class Fail
                 parameter);
     }
 
-    public static DikeOverloadedException TooManyInFlight(int limit) => new(
-        $"{limit} calls of this client are in flight, which is its limit. The call was not sent. Await answers before sending more, or raise MaxInFlight.",
-        CommandId.None,
-        RetryAfter);
+    public static DikeOverloadedException TooManyInFlight(CallRequest request, int limit) => new(
+        $"{limit} calls of this client are in flight, which is its limit. {Unsent(request.SuppliedId, request.OutcomeIfUnsent)} "
+        + "Await answers before sending more, or raise MaxInFlight.",
+        request.SuppliedId,
+        RetryAfter,
+        request.OutcomeIfUnsent);
 
     public static DikeOverloadedException NodeOverloaded(PendingCall call, string message, NodeLink link) => new(
-        $"{Name(call)} was refused by node '{link.NodeName}', a limit on work in flight is reached{Detail(message)}. {Words(Outcome.NotApplied)} "
-        + $"Try again after {RetryAfter.TotalMilliseconds} ms.",
+        $"{Name(call)} was refused by node '{link.NodeName}', a limit on work in flight is reached{Detail(message)}. "
+        + $"{Fate(call.CommandId, call.OutcomeIfNotNow)} Try again after {RetryAfter.TotalMilliseconds} ms.",
         call.CommandId,
-        RetryAfter);
+        RetryAfter,
+        call.OutcomeIfNotNow);
 
     public static CommandRejectedException Rejected(PendingCall call, string code, string message, ReadOnlyMemory<byte> culprit) =>
         new(code, message.Length == 0 ? null : message, call.CommandId, Subject(culprit));
@@ -78,18 +82,36 @@ internal static class Fail
         new(type, message, slot, call.CommandId, Subject(culprit));
 
     public static DikeAbortedException Aborted(PendingCall call, string message) =>
-        new($"{Name(call)} was aborted{Detail(message)}. {Words(Outcome.Refused)} Send it again as a new call.", call.CommandId);
+        new($"{Name(call)} was aborted{Detail(message)}. {Words(Outcome.Refused)} Send it again as a new call.", call.CommandId)
+        {
+            // Under the same id every retry gets this stored answer.
+            IsTransient = call.Request.SuppliedId == CommandId.None,
+        };
 
     public static InvalidOperationException NoRoomInTransaction(KeyedRequest command, bool isClosed) => new(
         $"{command.Machine}.{command.Method.Name} is no part of the transaction: "
         + (isClosed ? "its delegate has returned. Name all commands before that." : $"it has {TransactionStep.MaxCount} commands, which is the limit. Make several of it."));
 
-    public static ReplyFailedException ReplyLost(PendingCall call, CallStatus status, Outcome outcome, string message) => new(
-        status == CallStatus.AlreadyAnswered
-            ? $"{Name(call)} was decided and answered before, and its result is no longer kept. It was not applied again. Read the state to see what it did."
-            : $"{Name(call)} was applied, but its reply is lost{Detail(message)}. Do not send it again under a new id; read the state to see what it did.",
-        call.CommandId,
-        status == CallStatus.AlreadyAnswered ? outcome : Outcome.Applied);
+    public static ReplyFailedException ReplyLost(PendingCall call, CallStatus status, Outcome outcome, string message)
+    {
+        if (status == CallStatus.AlreadyAnswered)
+        {
+            return new(
+                $"{Name(call)} was answered before under this id, with a result or a final error, and that answer is no longer kept. "
+                + "This call changed nothing. Reuse an id only after the outcome Unknown; read the state to see what the command did.",
+                call.CommandId,
+                outcome);
+        }
+
+        outcome = !call.IsCommand ? Outcome.NotApplied : outcome == Outcome.Refused ? outcome : Outcome.Applied;
+        return new(
+            outcome == Outcome.Applied
+                ? $"{Name(call)} was applied, but its reply is lost{Detail(message)}. "
+                    + "Do not send it again under a new id; read the state to see what it did."
+                : $"{Name(call)} changed nothing, and its answer cannot be delivered{Detail(message)}.",
+            call.CommandId,
+            outcome);
+    }
 
     public static ContractMismatchException Mismatch(PendingCall call, Outcome outcome, string message, NodeLink link) => new(
         $"{Name(call)} does not fit the machine on node '{link.NodeName}'{Detail(message)}. {Words(outcome)} "
@@ -97,15 +119,21 @@ internal static class Fail
         call.CommandId,
         outcome);
 
-    public static ContractMismatchException RingOfOtherMachine(RingRoute ring, string machine) => new(
-        $"The ring '{ring.Name}' holds machines '{ring.Machine}', the call is for '{machine}'. Nothing was sent. "
+    public static ContractMismatchException RingOfOtherMachine(RingRoute ring, string machine, CommandId id, Outcome outcome) => new(
+        $"The ring '{ring.Name}' holds machines '{ring.Machine}', the call is for '{machine}'. {Unsent(id, outcome)} "
         + "Set DikeCallOptions.Ring to a ring of that machine.",
-        CommandId.None);
+        id,
+        outcome);
 
-    public static DikeNotFoundException NoRing(string ring, string machine, string clusterName) => new(
-        $"There is no ring '{ring}'{(clusterName.Length > 0 ? $" in the cluster '{clusterName}'" : "")}. Nothing was sent. "
-        + $"Create it with Admin.CreateRingAsync(\"{machine}\", ...), or set DikeCallOptions.Ring.",
-        CommandId.None);
+    public static DikeNotFoundException NoRing(string ring, string machine, string clusterName, CommandId id, Outcome outcome)
+    {
+        string cluster = clusterName.Length > 0 ? $" in the cluster '{clusterName}'" : "";
+        string fix = ring == machine
+            ? $"Declare it on the nodes with AddStateMachine<{machine}>(machine => machine.Partitions = 16) or the setting "
+                + $"Dike:StateMachines:{machine}:Partitions=16, or create it with Admin.CreateRingAsync(\"{machine}\", partitions, replicas)."
+            : $"Create it with Admin.CreateRingAsync(\"{machine}\", partitions, replicas, \"{ring}\"), or correct DikeCallOptions.Ring.";
+        return new($"There is no ring '{ring}'{cluster}. {Unsent(id, outcome)} {fix}", id, outcome);
+    }
 
     public static PartitionsFailedException PartitionsFailed(RingRoute ring, SortedDictionary<int, DikeException> errors) => new(
         $"{errors.Count} of the {ring.Partitions.Length} partitions of ring '{ring.Name}' could not be read; Errors has all reasons. Partition {errors.Keys.First()}: {errors.Values.First().Message}", errors);
@@ -126,6 +154,12 @@ internal static class Fail
             Outcome.Applied);
     }
 
+    public static DikeUnavailableException RingUnseen(string ring, DikeException cause) => new(
+        $"The ring '{ring}' was created, but reading the routing table failed afterwards ({cause.Code}). Creating the ring again is harmless.",
+        CommandId.None,
+        Outcome.Applied,
+        cause);
+
     public static SessionExpiredException SessionExpired(PendingCall call)
     {
         Outcome outcome = call.Session is null ? Outcome.Unknown : call.OutcomeIfNotNow;
@@ -133,20 +167,24 @@ internal static class Fail
             $"{Name(call)}: the group no longer keeps its session. {Words(outcome)} It was not executed a second time. "
             + "Read the state before sending it under a new id.",
             call.CommandId,
-            outcome);
+            outcome)
+        {
+            IsTransient = outcome == Outcome.NotApplied,
+        };
     }
 
-    public static DikeTimeoutException TimedOut(PendingCall call)
+    public static DikeTimeoutException TimedOut(PendingCall call, bool isTransient)
     {
         Outcome outcome = call.OutcomeIfNotNow;
         string advice = call.Request switch
         {
-            KeyedRequest { Method.IsQuery: false } => $"{Words(outcome)} A retry is safe under the same id: DikeCallOptions.CommandId = {call.CommandId}.",
+            _ when call.CommandId != CommandId.None => Fate(call.CommandId, outcome),
             CreateRingRequest => $"{Words(outcome)} Creating it again is harmless.",
             SlotRequest when call.ChangesState => $"{Words(outcome)} Ordering it again is harmless.",
             _ => "Nothing was changed by it; ask again.",
         };
-        return new($"{Name(call)} was not answered within {Seconds(call)} (attempts: {call.Attempts}{Notes(call)}). {advice}", call.CommandId, outcome);
+        string message = $"{Name(call)} was not answered within {Seconds(call)} (attempts: {call.Attempts}{Notes(call)}). {advice}";
+        return new(message, call.CommandId, outcome) { IsTransient = isTransient };
     }
 
     /// <summary>Why a node's greeting is not acceptable, for the log and for the message of a call that fails in the end.</summary>
@@ -157,20 +195,21 @@ internal static class Fail
     }
 
     /// <summary>Every attempt was certainly not applied: names each member, or each endpoint while no member is known, and what is known of it.</summary>
-    public static DikeException Unavailable(PendingCall call, ClientSettings settings, IReadOnlyList<string> members, LinkTable links, RouteCache routes)
+    public static DikeException Unavailable(PendingCall call, IReadOnlyList<string> members, LinkTable links, RouteCache routes, bool isTransient)
     {
         if (call.Request is StatusRequest status)
         {
             return new DikeUnavailableException($"No answer within {Seconds(call)} from {DescribeMember(status.Node).TrimEnd('.')}. See whether that node runs.", call.CommandId);
         }
 
-        NodeLink[] endpoints = [.. settings.Endpoints.Select(links.At)];
-        if (members.Count == 0 && endpoints.All(link => link.IsRefused))
+        NodeLink[] endpoints = [.. links.Endpoints.Select(links.At)];
+        if (members.Count == 0 && links.AreAllRefused)
         {
             return new DikeConfigurationException(
-                $"Every node refused this client: {Join(endpoints.Select(Describe))}. Nothing was sent. "
+                $"Every node refused this client: {Join(endpoints.Select(Describe))}. {Unsent(call.CommandId, call.OutcomeIfNotNow)} "
                 + "Correct the endpoints or the client option ClusterName.",
-                call.CommandId);
+                call.CommandId,
+                call.OutcomeIfNotNow);
         }
 
         string what = members.Count == 0
@@ -180,13 +219,19 @@ internal static class Fail
         {
             SlotRequest { Action: SlotAction.Retry } => "Only a replica that has the slot in quarantine tries it again; its node must run.",
             SlotRequest { Action: SlotAction.GoOn } => "Ask again what would be lost: the log has changed since.",
+            _ when links.AreAllRefused => "Every node refuses this client: correct its endpoints, or create a new client.",
+            _ when call.UnreadableAnswers > 0 => "If the answer is too large, raise the client option MaxFrameBytes.",
             _ when 2 * members.Count(member => links.ReadyTo(member) is not null) > members.Count =>
                 "Most members are connected to this client: remove the cause that they name, of which 'dike status' says more, then call again.",
             _ => "Bring up nodes until a majority of the members is reachable, then call again.",
         };
         return new DikeUnavailableException(
-            $"{Name(call)} could not be served within {Seconds(call)}, {what.TrimEnd('.')}. {Words(Outcome.NotApplied)} {advice}",
-            call.CommandId);
+            $"{Name(call)} could not be served within {Seconds(call)}, {what.TrimEnd('.')}. {Fate(call.CommandId, call.OutcomeIfNotNow)} {advice}",
+            call.CommandId,
+            call.OutcomeIfNotNow)
+        {
+            IsTransient = isTransient,
+        };
 
         static string Describe(NodeLink link) => $"{link.Address}: {link.Describe()}";
 
@@ -201,9 +246,7 @@ internal static class Fail
     public static DikeCanceledException Canceled(PendingCall call, CancellationToken cancellationToken) =>
         new(call.CommandId, call.OutcomeIfNotNow, cancellationToken);
 
-    public static string CanceledMessage(CommandId commandId, Outcome outcome) => commandId == CommandId.None || outcome != Outcome.Unknown
-        ? $"The caller stopped waiting. {Words(outcome)}"
-        : $"The caller stopped waiting. {Words(outcome)} A retry is safe under the same id: DikeCallOptions.CommandId = {commandId}.";
+    public static string CanceledMessage(CommandId commandId, Outcome outcome) => $"The caller stopped waiting. {Fate(commandId, outcome)}";
 
     public static ContractMismatchException BadValue(MethodContract method, CommandId commandId, Outcome outcome, Exception cause) => new(
         $"The answer of {method.Name} cannot be read as {method.Signature}: {cause.Message} {Words(outcome)} "
@@ -228,6 +271,12 @@ internal static class Fail
         shown -= shown < key.Length && char.IsHighSurrogate(key[shown - 1]) ? 1 : 0;
         return shown == key.Length ? key : $"{key[..shown]}…";
     }
+
+    private static string Fate(CommandId id, Outcome outcome) => id == CommandId.None || outcome != Outcome.Unknown
+        ? Words(outcome)
+        : $"{Words(outcome)} A retry is safe under the same id: DikeCallOptions.CommandId = {id}.";
+
+    private static string Unsent(CommandId id, Outcome outcome) => outcome == Outcome.NotApplied ? "Nothing was sent." : Fate(id, outcome);
 
     /// <summary>The refusal of a transaction has as its value which command it was.</summary>
     private static string? Subject(ReadOnlyMemory<byte> culprit) => culprit.IsEmpty ? null : $"Nothing of the transaction was applied. {Encoding.UTF8.GetString(culprit.Span)}";

@@ -59,6 +59,9 @@ internal enum CallStatus : byte
 internal sealed record CallResult(
     long Correlation, CallStatus Status, Outcome Outcome, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value) : Frame
 {
+    /// <summary>The code of a referral by a replica that serves no call until an operator acts.</summary>
+    public const string HaltedCode = "halted";
+
     public override FrameKind Kind => FrameKind.CallResult;
 
     public static CallResult Read(ref WireReader reader) => new(

@@ -49,7 +49,12 @@ internal sealed record Welcome(Guid ClusterId, string NodeName, ulong Incarnatio
 /// <summary>The last frame of a connection that is refused.</summary>
 internal sealed record Refused(string Reason) : Frame
 {
+    /// <summary>Ends a reason that passes by itself. The frame has no code, so these words are part of the protocol.</summary>
+    public const string AskLater = "; ask again later";
+
     public override FrameKind Kind => FrameKind.Refused;
+
+    public static bool IsTransient(string reason) => reason.EndsWith(AskLater, StringComparison.Ordinal);
 
     public static Refused Read(ref WireReader reader) => new(reader.String(FrameLimits.MaxMessageBytes));
 
