@@ -23,6 +23,7 @@ internal static class Purity
         "src/Dike/Client/ClientCore.cs",
         "src/Dike/Client/CallPlacer.cs",
         "src/Dike/Client/AnswerJudge.cs",
+        "src/Dike/Client/LinkRoutes.cs",
         "src/Dike/Client/LinkTable.cs",
         "src/Dike/Client/RouteCache.cs",
         "src/Dike/Client/PendingCall.cs",

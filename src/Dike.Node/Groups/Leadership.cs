@@ -34,6 +34,9 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
     /// </summary>
     public bool CanServe => replica.IsLeader && _peers.HasQuorum && StoppedReason is null;
 
+    /// <summary>Whether this replica leads without reaching a quorum: the other members may have elected a new leader.</summary>
+    public bool IsCutOff => replica.IsLeader && !_peers.HasQuorum;
+
     /// <summary>
     /// Whether the applied state includes all that was decided at some moment after this replica started. One that is no member any more has nobody who keeps it up to date:
     /// its state would grow old without end, and it serves nobody.

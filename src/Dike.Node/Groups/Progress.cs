@@ -66,6 +66,12 @@ internal sealed class Progress(
         }
 
         snapshots.EndTurn(leadership, outputs);
+        if (!outputs.AppliesLater && leadership.IsCutOff)
+        {
+            // This replica hears of a new leader only when the partition heals. Its callers must not wait that long.
+            referrals.EpochEnded(outputs);
+            reader.ReferAll(outputs);
+        }
     }
 
     /// <summary>A message of another replica's surroundings, to whom it concerns. What follows from it is taken over by <see cref="Absorb"/>.</summary>

@@ -119,6 +119,15 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         }
     }
 
+    /// <summary>Sends every waiting query to another member.</summary>
+    public void ReferAll(GroupOutputs outputs)
+    {
+        foreach (PendingQuery query in _queries.RemoveExpired(long.MaxValue))
+        {
+            outputs.Answers.Add((query.Ticket, leadership.Elsewhere(query.Ticket)));
+        }
+    }
+
     public void Abandon(object owner) => _queries.Abandon(owner);
 
     private void Run(CallTicket ticket, Call call, GroupOutputs outputs) =>

@@ -158,7 +158,7 @@ internal sealed class CallFlow(
             bool isTransient = MayPass(call, members);
             Exception error = isUnanswered || call.MayBeApplied
                 ? Fail.TimedOut(call, isTransient)
-                : Fail.Unavailable(call, members, links, routes, isTransient);
+                : _placer.IfRingIsGone(call, members) ?? Fail.Unavailable(call, members, links, routes, isTransient);
             End(call, null, error);
         }
     }
@@ -266,7 +266,23 @@ internal sealed class CallFlow(
         alarm.Set(call.NotBefore);
     }
 
-    // True if the call is in flight or has ended.
+    /// <summary>Lets the call wait for the node's routing table. False if a fresh table did not confirm the route either.</summary>
+    private bool TryAwaitTable(PendingCall call, NodeLink link, RingRoute ring, TimeSpan now)
+    {
+        bool isAnswered = call.Confirming is var (asked, tables) && asked == link.Routes && asked.Tables > tables;
+        if (isAnswered || !refresh.TryAsk(link, now, correlations))
+        {
+            call.Tried(link.NodeName!, isAnswered ? $"does not know the ring '{ring.Name}'" : "its connection takes no more at the moment");
+            (call.Hint, call.Confirming) = (null, null);
+            return false;
+        }
+
+        call.Confirming = (link.Routes, link.Routes.Tables);
+        _waiting.Add(call);
+        return true;
+    }
+
+    // True if the call is in flight, has ended, or waits for the node to confirm its route.
     private bool TrySend(PendingCall call, Placement placement, TimeSpan now)
     {
         NodeLink link = placement.Link!;
@@ -275,6 +291,11 @@ internal sealed class CallFlow(
             // The others may have another build: this node may even be one that they refuse.
             call.Unfit(link, mismatch, isLeader: call.Hint == link.NodeName);
             return false;
+        }
+
+        if (_placer.Unconfirmed(call.Request, link) is { } ring)
+        {
+            return TryAwaitTable(call, link, ring, now);
         }
 
         if (call.IsCommand && call.CommandId == CommandId.None)

@@ -69,6 +69,36 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         return partition < route.Partitions.Length ? route.Partitions[partition].Members : [];
     }
 
+    /// <summary>A ring of the request whose route the link has not confirmed, or null.</summary>
+    public RingRoute? Unconfirmed(CallRequest request, NodeLink link)
+    {
+        if (request is KeyedRequest { Layout: { } layout })
+        {
+            return layout.SkipWhile(link.Routes.Confirms).FirstOrDefault();
+        }
+
+        string? name = (request as KeyedRequest)?.Ring ?? (request as CompareRequest)?.Ring;
+        return name is not null && routes.Ring(name) is { } ring && !link.Routes.Confirms(ring) ? ring : null;
+    }
+
+    /// <summary>The error of a call for a remembered ring that none of its members knows any more, or null.</summary>
+    public DikeException? IfRingIsGone(PendingCall call, IReadOnlyList<string> members)
+    {
+        RingRoute? gone = null;
+        foreach (string member in members)
+        {
+            gone = links.ReadyTo(member) is { Routes.IsComplete: true } link && call.Notes.ContainsKey(member)
+                ? Unconfirmed(call.Request, link)
+                : null;
+            if (gone is null)
+            {
+                break;
+            }
+        }
+
+        return gone is null ? null : Fail.NoRing(gone.Name, gone.Machine, settings.ClusterName, call.CommandId, call.OutcomeIfNotNow);
+    }
+
     /// <summary>Makes sure that some node is connected; false until one is.</summary>
     public bool BringUpAny(TimeSpan now)
     {
@@ -97,6 +127,11 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             return new Placement(PlacementKind.Fail, Error: Fail.RingOfOtherMachine(ring, request.Machine, call.CommandId, call.OutcomeIfNotNow));
         }
 
+        if (request.Aim?.Partition >= ring.Partitions.Length || request.Layout?.Any(IsReplaced) == true)
+        {
+            return new Placement(PlacementKind.Fail, Error: Fail.RingReplaced(call));
+        }
+
         PartitionRoute partition = ring.Partitions[request.Aim?.Partition ?? KeyRing.PartitionOf(request.Key, ring.Partitions.Length)];
         if (request.Aim is { Node: string node } aim)
         {
@@ -116,6 +151,8 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         IEnumerable<string> candidates = anyMember ? RouteCache.AnyMember(partition, call.Id) : routes.Candidates(partition);
         return PlaceAtMember(call, partition.Group, candidates, now);
     }
+
+    private bool IsReplaced(RingRoute ring) => routes.Ring(ring.Name) is { } current && !ring.HasLayoutOf(current);
 
     private Placement PlaceCompare(PendingCall call, CompareRequest request, TimeSpan now)
     {

@@ -38,6 +38,9 @@ internal sealed record KeyedRequest(
     /// <summary>The commands that a transaction is made of; null for other calls.</summary>
     public IReadOnlyList<KeyedRequest>? Commands { get; init; }
 
+    /// <summary>The rings by which those commands were divided among groups.</summary>
+    public IReadOnlyList<RingRoute>? Layout { get; init; }
+
     /// <summary>Whether a refusal is an answer like any other, and no exception: one group hands on what another has said.</summary>
     public bool TakesRefusals { get; init; }
 

@@ -156,7 +156,8 @@ internal sealed class ClientCore
     private void OnRoutes(NodeLink link, Routes routes, TimeSpan now)
     {
         _routes.Accept(routes.Table);
-        _refresh.OnRoutes(routes.Correlation);
+        link.Routes.Accept(routes.Table);
+        _refresh.OnRoutes(link, routes.Correlation);
         OnAnswer(link, routes.Correlation, routes, now);
         _calls.OnTable(now);
     }

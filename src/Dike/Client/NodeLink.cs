@@ -28,6 +28,9 @@ internal sealed class NodeLink(string address)
     /// <summary>The contracts that it named there.</summary>
     public BuildContracts? Contracts { get; set; }
 
+    /// <summary>The routes that the node has confirmed on the current connection.</summary>
+    public LinkRoutes Routes { get; set; } = new();
+
     /// <summary>The smaller of the node's and our frame limit.</summary>
     public int MaxFrameBytes { get; set; }
 

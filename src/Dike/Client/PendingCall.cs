@@ -60,6 +60,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>Whether a routing table ends its pause.</summary>
     public bool WaitsForRoutes { get; set; }
 
+    /// <summary>The connection that is to confirm the call's route, and how many tables it had brought when it was asked.</summary>
+    public (LinkRoutes Routes, long Tables)? Confirming { get; set; }
+
     /// <summary>The node named as leader by the last answer, not asked since.</summary>
     public string? Hint { get; set; }
 

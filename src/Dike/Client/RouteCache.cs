@@ -27,7 +27,9 @@ internal sealed class RouteCache
     {
         Received++;
         Complete += table.Version > RoutingTable.Empty.Version ? 1 : 0;
-        if (table.Version < Table.Version)
+
+        // Rings are only added, so an older table with an unknown ring is of another history: the cluster was restored from a backup.
+        if (table.Version < Table.Version && table.Rings.All(Holds))
         {
             return;
         }
@@ -38,6 +40,8 @@ internal sealed class RouteCache
     }
 
     public RingRoute? Ring(string name) => _rings.TryGetValue(name, out RingRoute? ring) ? ring : null;
+
+    public bool Holds(RingRoute ring) => ring.HasLayoutOf(Ring(ring.Name));
 
     public string? AddressOf(string node) => _addresses.GetValueOrDefault(node);
 

@@ -37,8 +37,34 @@ internal sealed class RouteRefresh(LinkTable links, IClientShell shell, Alarm al
         }
     }
 
-    public void OnRoutes(long correlation)
+    /// <summary>Asks one node for its table, unless that is under way. False if its connection takes no request.</summary>
+    public bool TryAsk(NodeLink link, TimeSpan now, Correlations correlations)
     {
+        if (link.Routes.Request is not null || _request?.Link == link)
+        {
+            return true;
+        }
+
+        long correlation = correlations.Next();
+        if (!shell.Send(link.Id, new GetRoutes(correlation)))
+        {
+            return false;
+        }
+
+        link.Routes.Request = correlation;
+        link.Await(now);
+        alarm.Set(LinkTable.DueOf(link));
+        return true;
+    }
+
+    public void OnRoutes(NodeLink from, long correlation)
+    {
+        if (from.Routes.Request == correlation)
+        {
+            from.Awaiting--;
+            from.Routes.Request = null;
+        }
+
         if (_request is (long expected, NodeLink link) && expected == correlation)
         {
             link.Awaiting--;
@@ -48,6 +74,8 @@ internal sealed class RouteRefresh(LinkTable links, IClientShell shell, Alarm al
 
     public void OnDown(NodeLink link)
     {
+        link.Awaiting -= link.Routes.Request is null ? 0 : 1;
+        link.Routes = new LinkRoutes();
         if (_request?.Link == link)
         {
             link.Awaiting--;

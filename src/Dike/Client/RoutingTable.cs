@@ -28,6 +28,10 @@ public sealed record RingRoute(string Name, string Machine, ImmutableArray<Parti
     /// <returns>The partition, from 0.</returns>
     /// <exception cref="ArgumentException"><paramref name="key"/> is not a legal key.</exception>
     public int PartitionOf(string key) => KeyRing.PartitionOf(key, Partitions.Length);
+
+    /// <summary>Whether both send every key to the same group. The groups of a ring have consecutive numbers.</summary>
+    internal bool HasLayoutOf(RingRoute? other) =>
+        other?.Machine == Machine && other.Partitions.Length == Partitions.Length && other.Partitions[0].Group == Partitions[0].Group;
 }
 
 /// <summary>A partition of a ring.</summary>

@@ -10,6 +10,7 @@ namespace Dike.Client;
 internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? options) : IDikeTransaction
 {
     private readonly List<KeyedRequest> _commands = [];
+    private readonly List<RingRoute> _layout = [];
     private bool _isClosed;
 
     public TClient Get<TClient>(ClientContract<TClient> contract, string key, string? ring = null)
@@ -49,6 +50,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             RingRoute ring = shell.Ring(command.Ring) is { } known && known.Machine == command.Machine
                 ? known
                 : await RingChannel.RingAsync(shell, command, cancellationToken).ConfigureAwait(false);
+            _layout.Add(ring);
             int group = ring.Partitions[ring.PartitionOf(command.Key)].Group;
             byGroup.TryAdd(group, []);
             byGroup[group].Add(command);
@@ -74,6 +76,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         {
             Timeout = _commands[0].Timeout,
             Commands = _commands,
+            Layout = _layout,
         };
     }
 }

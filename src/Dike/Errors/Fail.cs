@@ -135,6 +135,11 @@ internal static class Fail
         return new($"There is no ring '{ring}'{cluster}. {Unsent(id, outcome)} {fix}", id, outcome);
     }
 
+    public static DikeUnavailableException RingReplaced(PendingCall call) => new(
+        $"{Name(call)} was planned for a ring that has since been created anew. {Fate(call.CommandId, call.OutcomeIfNotNow)} Call again.",
+        call.CommandId,
+        call.OutcomeIfNotNow);
+
     public static PartitionsFailedException PartitionsFailed(RingRoute ring, SortedDictionary<int, DikeException> errors) => new(
         $"{errors.Count} of the {ring.Partitions.Length} partitions of ring '{ring.Name}' could not be read; Errors has all reasons. Partition {errors.Keys.First()}: {errors.Values.First().Message}", errors);
 
