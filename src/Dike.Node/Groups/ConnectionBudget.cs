@@ -10,12 +10,24 @@ internal sealed class ConnectionBudget(long maxBytes)
     /// <summary>16 MiB: a quarter of what one group lets wait.</summary>
     public const int DefaultMaxBytes = 16 << 20;
 
+    /// <summary>A quarter of the smallest send queue, so that one more answer of any size still fits.</summary>
+    public const int MaxUnsentBytes = 16 << 20;
+
     // Touched under the lock of the queue.
     private long _turn;
     private long _queuedBytes;
 
     /// <summary>The arguments of its commands that wait for a slot or a decision. Touched by whoever has the shard.</summary>
     public InFlightBudget Commands { get; } = new(maxBytes);
+
+    /// <summary>The bytes in the connection's send queue.</summary>
+    public Func<long> QueuedAnswerBytes { get; init; } = static () => 0;
+
+    /// <summary>The bytes of query results of this turn that are not in that queue yet. Owned by the shard.</summary>
+    public long TurnAnswerBytes { get; set; }
+
+    /// <summary>Whether the client must read some answers before more of its queries run.</summary>
+    public bool IsCongested => TurnAnswerBytes + QueuedAnswerBytes() >= MaxUnsentBytes;
 
     /// <summary>Why one more command has no room, or null. Of the shard.</summary>
     public string? Limit(int bytes) => Commands.HasRoomFor(bytes) ? null : Refuse("Commands", "on this node", Commands.Bytes, bytes);

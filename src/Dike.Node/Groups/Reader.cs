@@ -12,6 +12,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 {
     private readonly PendingQueries _queries = new();
     private Slot _heldBackAt;
+    private bool _awaitsRoom;
 
     /// <summary>How many queries wait.</summary>
     public int Waiting => _queries.Count;
@@ -32,7 +33,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         {
             outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, $"it has applied slot {applier.Applied}, and the read index is {call.Scan.ReadIndex}")));
         }
-        else if (isLocal && call.MaxStalenessMs == 0)
+        else if (isLocal && call.MaxStalenessMs == 0 && ticket.Budget?.IsCongested != true)
         {
             Run(ticket, call, outputs);
         }
@@ -51,7 +52,11 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         else
         {
             long readId = _queries.Add(ticket, call, now.MonotonicMs + call.TimeoutMs);
-            if (isLocal)
+            if (isLocal && call.MaxStalenessMs == 0)
+            {
+                _queries.Confirm(readId, Slot.None);
+            }
+            else if (isLocal)
             {
                 replica.ReadBounded(readId, call.MaxStalenessMs, outputs.Paxos);
             }
@@ -95,6 +100,13 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             {
                 outputs.Answers.Add((query.Ticket, Answer.Expired(query.Ticket)));
             }
+            else if (query.Ticket.Budget?.IsCongested == true)
+            {
+                // Back-pressure: the query is looked at again after the next tick.
+                _awaitsRoom = true;
+                _queries.HoldBack(readId);
+                continue;
+            }
             else if (applier.Transactions.HoldsBack(query.Call, query.Through))
             {
                 _heldBackAt = applier.Applied;
@@ -113,6 +125,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     /// <summary>Ends the waiting of queries whose deadline has passed.</summary>
     public void Expire(Moment now, GroupOutputs outputs)
     {
+        if (_awaitsRoom)
+        {
+            _awaitsRoom = false;
+            _queries.Release();
+        }
+
         foreach (PendingQuery query in _queries.RemoveExpired(now.MonotonicMs))
         {
             outputs.Answers.Add((query.Ticket, Answer.Expired(query.Ticket)));
@@ -130,8 +148,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     public void Abandon(object owner) => _queries.Abandon(owner);
 
-    private void Run(CallTicket ticket, Call call, GroupOutputs outputs) =>
-        outputs.Answers.Add((ticket, Answer.Of(ticket, ResultOf(call))));
+    private void Run(CallTicket ticket, Call call, GroupOutputs outputs)
+    {
+        StoredResult result = ResultOf(call);
+        ticket.Budget?.TurnAnswerBytes += result.Value.Length;
+        outputs.Answers.Add((ticket, Answer.Of(ticket, result)));
+    }
 
     private StoredResult ResultOf(Call call) => call switch
     {

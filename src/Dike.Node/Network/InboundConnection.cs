@@ -14,6 +14,8 @@ namespace Dike.Node.Network;
 /// </summary>
 internal sealed class InboundConnection(TcpConnection connection, Acceptor acceptor) : IFrameReceiver, IAnswerSink
 {
+    private const int SmallResultBytes = 1 << 10;
+
     private readonly long _connected = acceptor.Moment;
     private readonly LinkReader _reader = new();
     private ConnectionRole? _role;
@@ -24,7 +26,7 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
     private volatile bool _isHandshaken;
 
     /// <inheritdoc/>
-    public ConnectionBudget Budget { get; } = new(acceptor.MaxConnectionInFlightBytes);
+    public ConnectionBudget Budget { get; } = new(acceptor.MaxConnectionInFlightBytes) { QueuedAnswerBytes = () => connection.QueuedBytes };
 
     /// <summary>Whether a Hello has been accepted or refused.</summary>
     public bool IsHandshaken => _isHandshaken;
@@ -32,6 +34,12 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
     /// <inheritdoc/>
     public void Answer(Frame answer)
     {
+        if (answer is CallResult { Value.Length: > SmallResultBytes } large && connection.IsBehind)
+        {
+            // Queries wait for room, but a decided command cannot. Its session keeps the result for the client's retry.
+            answer = new CallResult(large.Correlation, CallStatus.LeadershipLost, Outcome.Unknown, 0, CallResult.CongestedCode, "", default);
+        }
+
         if (!connection.Send(answer))
         {
             // A caller that does not read its answers must notice that one is lost: it asks again on a new connection, under the same command id.

@@ -35,7 +35,7 @@ internal sealed class RingRequests(ShardQueue queue, StateMachineCollection mach
         var id = new CommandId(start, unchecked((ulong)Random.Shared.NextInt64()), 1);
         if (queue.PostCall(MakeCall(sink, request, local.Membership!, local.Roster!.Current, id, repeat)) is { } limit)
         {
-            sink.Answer(new RingCreated(request.Correlation, CallStatus.Overloaded, Outcome.NotApplied, "", limit));
+            sink.Answer(new RingCreated(request.Correlation, ShardQueue.StatusOf(limit), Outcome.NotApplied, "", limit));
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
         var ticket = new CallTicket(sink, call.Correlation) { Budget = sink.Budget };
         if (queue.PostCall(new CallReceived(ticket, call)) is { } limit)
         {
-            Dispatch.Answer(ticket, Answer.Overloaded(ticket, limit));
+            Dispatch.Answer(ticket, Answer.Overloaded(ticket, limit) with { Status = ShardQueue.StatusOf(limit) });
         }
     }
 }

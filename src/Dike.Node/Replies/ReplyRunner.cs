@@ -14,10 +14,30 @@ namespace Dike.Node.Replies;
 internal sealed class ReplyRunner(
     string node, IServiceProvider? services, ILoggerFactory loggers, ILogger logger, ShardQueue queue, CancellationToken stopping) : IReplyRunner
 {
+    /// <summary>Time for a caller that the hand-over sent to the new leader to come back for its computed value.</summary>
+    private const int FetchMs = 250;
+    private const int PollMs = 10;
+
     private readonly IServiceProvider _services = services ?? NoServices.Instance;
+    private int _running;
+    private long _fetchedByMs = long.MinValue;
 
     /// <inheritdoc/>
-    public void Run(GroupId group, ReplyWork work) => _ = Task.Run(() => RunAsync(group, work), CancellationToken.None);
+    public void Run(GroupId group, ReplyWork work)
+    {
+        Interlocked.Increment(ref _running);
+        _ = Task.Run(() => RunAsync(group, work), CancellationToken.None);
+    }
+
+    /// <summary>Waits for running delegates before a planned stop, because no other node can run them.</summary>
+    public async Task DrainAsync(TimeSpan patience)
+    {
+        long deadlineMs = MonotonicClock.NowMs() + (long)patience.TotalMilliseconds;
+        while (MonotonicClock.NowMs() is long now && now < deadlineMs && (Volatile.Read(ref _running) > 0 || now < Volatile.Read(ref _fetchedByMs)))
+        {
+            await Task.Delay(PollMs, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
 
     private async Task RunAsync(GroupId group, ReplyWork work)
     {
@@ -32,6 +52,7 @@ internal sealed class ReplyRunner(
                 {
                     byte[] value = await work.Computation.RunAsync(context).ConfigureAwait(false);
                     isReported = true;
+                    Volatile.Write(ref _fetchedByMs, MonotonicClock.NowMs() + FetchMs);
                     queue.Post(new ReplyEnded(group, work.CommandId, value, null));
                 }
 
@@ -54,6 +75,10 @@ internal sealed class ReplyRunner(
             {
                 queue.Post(new ReplyEnded(group, work.CommandId, null, $"{error.GetType().FullName}: {error.Message}"));
             }
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _running);
         }
     }
 

@@ -56,6 +56,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
     public Shard Shard { get; }
 
+    public required ReplyRunner Replies { get; init; }
+
     /// <summary>Opens the journal, recovers every group's state from it, and makes the shard; nothing runs yet.</summary>
     /// <exception cref="DikeStorageException">The journal is damaged, belongs to another node, or cannot be read.</exception>
     /// <exception cref="DikeConfigurationException">This build would misread the data, or change what its commands came to.</exception>
@@ -200,11 +202,9 @@ internal sealed class MemberRuntime : IAsyncDisposable
         var reads = new EntryReads(parts.Queue, error => onFailed(error, false));
         files.Rest = snapshots.Rest;
         Roster roster = parts.Local.Roster!;
-        var running = new RunningHandler(
-            (call, bytes) => NodeLog.CheckIsCostly(parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key),
-            options.Rehearse ? (call, difference) => NodeLog.RestoredCopyDiffers(parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, call.Key, call.Slot, difference) : null,
-            hasClock: true);
+        RunningHandler running = WatchHandlers(parts, name);
         var caller = new GroupCaller(parts, membership.ClusterId);
+        var runner = new ReplyRunner(name, options.Services, parts.Loggers, parts.Logger, parts.Queue, replies.Token);
         var shard = new Shard(new ShardSetup
         {
             Identity = parts.Files.Identity,
@@ -226,7 +226,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Marks = marks,
             Running = running,
             Snapshots = snapshots,
-            Replies = new ReplyRunner(name, options.Services, parts.Loggers, parts.Logger, parts.Queue, replies.Token),
+            Replies = runner,
             CallGroup = caller.Call,
             AddressOf = parts.Addresses.Find,
             OnMembersDecided = roster.Decided,
@@ -244,8 +244,19 @@ internal sealed class MemberRuntime : IAsyncDisposable
         ImmutableArray<PeerDialer> dialers =
             [.. parts.Local.Seeds.Select(seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger))];
         var patrol = new HandlerPatrol(name, running, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);
-        return new MemberRuntime(store, marks, checks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies);
+        return new MemberRuntime(store, marks, checks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies)
+        {
+            Replies = runner,
+        };
     }
+
+    private static RunningHandler WatchHandlers(NodeParts parts, string name) => new(
+        (call, bytes) => NodeLog.CheckIsCostly(parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key),
+        parts.Options.Rehearse
+            ? (call, difference) => NodeLog.RestoredCopyDiffers(
+                parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, call.Key, call.Slot, difference)
+            : null,
+        hasClock: true);
 
     private static GroupOptions GroupOptionsOf(DikeNodeOptions options) => new()
     {

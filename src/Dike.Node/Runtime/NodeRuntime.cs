@@ -16,6 +16,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
     /// <summary>How many election timeouts a planned stop waits for the hand-over of what this node leads.</summary>
     private const int HandOverTimeouts = 2;
 
+    /// <summary>How long it then waits for reply delegates: a caller's default deadline.</summary>
+    private static readonly TimeSpan ReplyPatience = TimeSpan.FromSeconds(5);
+
     private readonly DikeNodeOptions _options;
     private readonly NodeFiles _files;
     private readonly FrameListener _listener;
@@ -249,6 +252,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         {
             // While everything still runs: a follower that is told so leads at once, one that is not waits for the election timeout first.
             await leading.HandOverAsync(HandOverTimeouts * _options.ElectionTimeout).ConfigureAwait(false);
+            await leading.Replies.DrainAsync(ReplyPatience).ConfigureAwait(false);
         }
 
         // The port first: nobody new is let in.

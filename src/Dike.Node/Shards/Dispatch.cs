@@ -27,6 +27,7 @@ internal sealed class Dispatch(PeerOutbox[] outboxes, RecentEntries recent, Erra
             foreach ((CallTicket ticket, CallResult result) in host.Outputs.Answers)
             {
                 Answer(ticket, result);
+                ticket.Budget?.TurnAnswerBytes = 0;
             }
 
             errands.Run(host);

@@ -1,4 +1,5 @@
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Shards;
 
@@ -39,6 +40,9 @@ internal sealed class ShardQueue(int maxCalls, long maxCallBytes = ShardQueue.De
             }
         }
     }
+
+    /// <summary>The status for a refusal by <see cref="PostCall"/>. A stopping node is not overloaded: another member can serve.</summary>
+    public static CallStatus StatusOf(string refusal) => refusal == CallResult.NodeStops ? CallStatus.NoQuorum : CallStatus.Overloaded;
 
     /// <summary>From now on the calling thread looks for inputs by itself before it ends its work: what it posts wakes nobody.</summary>
     public void Watch() => s_watched = this;
@@ -101,7 +105,7 @@ internal sealed class ShardQueue(int maxCalls, long maxCallBytes = ShardQueue.De
         long bytes = call.Call.Arguments.Length + ((long)call.Call.Key.Length * sizeof(char));
         lock (_gate)
         {
-            string? limit = _isEnded ? "This node stops."
+            string? limit = _isEnded ? CallResult.NodeStops
                 : _calls >= maxCalls ? $"{_calls} calls wait for the next turn of this node, which is the limit Dike:Limits:MaxInFlight."
                 : _calls > 0 && _callBytes + bytes > maxCallBytes ? $"Calls that wait for the next turn of this node hold {_callBytes} bytes, and {bytes} more would pass the limit of {maxCallBytes}."
                 : call.Ticket.Budget?.Queue(_turn, bytes);

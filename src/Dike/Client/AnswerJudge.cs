@@ -91,10 +91,13 @@ internal static class AnswerJudge
             CallStatus.NotLeader => new Verdict(VerdictKind.TryElsewhere) { Note = "does not lead and knows no leader" },
             CallStatus.NoQuorum => new Verdict(VerdictKind.TryElsewhere) { Note = $"cannot serve: {message}" },
             CallStatus.UnknownGroup => new Verdict(VerdictKind.TryElsewhere) { Note = "does not hold the group", WantsRoutes = true },
+            CallStatus.LeadershipLost when code == CallResult.CongestedCode =>
+                new Verdict(VerdictKind.PauseHere) { Note = "has the result, and waits until earlier answers are read", MayBeApplied = true },
             CallStatus.LeadershipLost => new Verdict(VerdictKind.TryElsewhere) { Note = "lost the leadership while it had the command", MayBeApplied = true },
             CallStatus.ReplyElsewhere =>
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"applied it, says '{message}' has the reply", MayBeApplied = true, IsFromLeader = true },
             CallStatus.Expired => new Verdict(VerdictKind.AwaitDeadline) { Note = "found the deadline passed", MayBeApplied = outcome == Outcome.Unknown },
+            CallStatus.Overloaded when message == CallResult.NodeStops => new Verdict(VerdictKind.TryElsewhere) { Note = "is stopping" },
             CallStatus.Overloaded => JudgeOverload(call, message, link),
             CallStatus.SessionExpired => JudgeExpiredSession(call),
             CallStatus.Deferred or CallStatus.Waiting => throw new InvalidOperationException("a deferred answer is never on the wire"),

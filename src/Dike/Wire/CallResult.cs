@@ -62,6 +62,12 @@ internal sealed record CallResult(
     /// <summary>The code of a referral by a replica that serves no call until an operator acts.</summary>
     public const string HaltedCode = "halted";
 
+    /// <summary>With <see cref="CallStatus.LeadershipLost"/>, which every client retries: the connection had no room for the result.</summary>
+    public const string CongestedCode = "congested";
+
+    /// <summary>The message of a node that is shutting down. Nodes of 0.1 send it with <see cref="CallStatus.Overloaded"/>.</summary>
+    public const string NodeStops = "This node stops.";
+
     public override FrameKind Kind => FrameKind.CallResult;
 
     public static CallResult Read(ref WireReader reader) => new(
