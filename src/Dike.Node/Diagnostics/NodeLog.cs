@@ -21,8 +21,8 @@ internal static partial class NodeLog
     [LoggerMessage(2103, LogLevel.Critical, "Node {Node} stops: its shard failed. This is a bug of Dike; the log on disk is intact")]
     public static partial void ShardFailed(ILogger logger, string node, Exception error);
 
-    [LoggerMessage(2104, LogLevel.Information, "Node {Node} recovered {Records} records of {Groups} groups from its journal")]
-    public static partial void Recovered(ILogger logger, string node, long records, int groups);
+    [LoggerMessage(EventId = 2104, Message = "Node {Node} recovered {Records} records of {Groups} groups from its journal")]
+    public static partial void Recovered(ILogger logger, LogLevel level, string node, long records, int groups);
 
     [LoggerMessage(2105, LogLevel.Information, "Node {Node} waits {Milliseconds} ms before it takes part: leases were longer until now, and one that it granted may still hold")]
     public static partial void OutlivingGrants(ILogger logger, string node, long milliseconds);
@@ -73,8 +73,8 @@ internal static partial class NodeLog
     [LoggerMessage(2113, LogLevel.Information, "Node {Node} has got back slots {First} to {Last} of group {Group}, which its disk had lost")]
     public static partial void EntriesRepaired(ILogger logger, string node, long first, long last, int group);
 
-    [LoggerMessage(2200, LogLevel.Information, "Node {Node} belongs to no cluster yet: {Reason}")]
-    public static partial void Waiting(ILogger logger, string node, string reason);
+    [LoggerMessage(EventId = 2200, Message = "Node {Node} belongs to no cluster yet: {Reason}")]
+    public static partial void Waiting(ILogger logger, LogLevel level, string node, string reason);
 
     [LoggerMessage(2201, LogLevel.Information, "Node {Node} has founded {Membership}")]
     public static partial void Founded(ILogger logger, string node, string membership);
@@ -88,20 +88,20 @@ internal static partial class NodeLog
     [LoggerMessage(2203, LogLevel.Critical, "Node {Node} is refused and stops: {Reason}")]
     public static partial void NodeRefused(ILogger logger, string node, string reason);
 
-    [LoggerMessage(2300, LogLevel.Information, "Node {Node}: member {Peer} is {State}: {Reason}")]
-    public static partial void PeerChanged(ILogger logger, string node, string peer, string state, string reason);
+    [LoggerMessage(EventId = 2300, Message = "Node {Node}: member {Peer} is {State}: {Reason}")]
+    public static partial void PeerChanged(ILogger logger, LogLevel level, string node, string peer, string state, string reason);
 
-    [LoggerMessage(2301, LogLevel.Warning, "Node {Node} closed the connection from {Remote}: {Reason}")]
-    public static partial void HostileConnection(ILogger logger, string node, string remote, string reason);
+    [LoggerMessage(EventId = 2301, Message = "Node {Node} closed the connection from {Remote}: {Reason}")]
+    public static partial void HostileConnection(ILogger logger, LogLevel level, string node, string remote, string reason);
 
     [LoggerMessage(EventId = 2302, Message = "Node {Node} refused {Remote}: {Reason}")]
     public static partial void HelloRefused(ILogger logger, LogLevel level, string node, string remote, string reason);
 
-    [LoggerMessage(2303, LogLevel.Information, "Node {Node}: the connection from {Remote} has ended: {Reason}")]
+    [LoggerMessage(2303, LogLevel.Debug, "Node {Node}: the connection from {Remote} has ended: {Reason}")]
     public static partial void ConnectionEnded(ILogger logger, string node, string remote, string reason);
 
-    [LoggerMessage(2304, LogLevel.Warning, "Node {Node} cannot link to seed {Seed}: {Reason}")]
-    public static partial void LinkRefused(ILogger logger, string node, string seed, string reason);
+    [LoggerMessage(EventId = 2304, Message = "Node {Node} cannot link to seed {Seed}: {Reason}")]
+    public static partial void LinkRefused(ILogger logger, LogLevel level, string node, string seed, string reason);
 
     [LoggerMessage(2305, LogLevel.Warning, "Node {Node}: {Trouble}")]
     public static partial void AcceptTrouble(ILogger logger, string node, string trouble);
@@ -170,4 +170,9 @@ internal static partial class NodeLog
 
     [LoggerMessage(2502, LogLevel.Warning, "Node {Node}, group {Group}: {Reason}. Commands and queries on those keys wait. See that a majority of that group's members runs.")]
     public static partial void TransactionStuck(ILogger logger, string node, int group, string reason);
+
+    [LoggerMessage(2503, LogLevel.Error, "Node {Node}: {Machine}.{Command} on key '{Key}' in ring {Ring} threw at slot {Slot}; "
+        + "the state is unchanged. {Suppressed} such failures were not logged since the last one")]
+    public static partial void HandlerFailed(
+        ILogger logger, string node, string machine, string? command, string key, string ring, Slot slot, long suppressed, Exception error);
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Network;
@@ -13,6 +14,9 @@ internal sealed class Founder(LocalNode local, NodeFiles files, SeedPoll seeds, 
 {
     private const int LongestPauseMs = 200;
 
+    /// <summary>Seeds normally start within this time of each other. A longer wait is worth telling the operator.</summary>
+    private static readonly TimeSpan UsualWait = TimeSpan.FromSeconds(10);
+
     /// <summary>Runs until this node belongs to a cluster.</summary>
     /// <returns>The membership, durable.</returns>
     /// <exception cref="DikeConfigurationException">This node is refused.</exception>
@@ -20,11 +24,13 @@ internal sealed class Founder(LocalNode local, NodeFiles files, SeedPoll seeds, 
     public async Task<ClusterMembership> RunAsync(CancellationToken cancellationToken)
     {
         var backoff = new Backoff(LongestPauseMs);
-        string said = "";
+        long start = Stopwatch.GetTimestamp();
+        (string Reason, LogLevel Level) said = ("", LogLevel.Debug);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
             FoundingDecision decision = FoundingRule.Decide(local.Identity, local.ClusterName, local.Seeds, await seeds.AskAllAsync(cancellationToken).ConfigureAwait(false));
+            LogLevel level = Stopwatch.GetElapsedTime(start) < UsualWait ? LogLevel.Debug : LogLevel.Information;
             switch (decision)
             {
                 case FoundingDecision.Adopt adopt:
@@ -45,8 +51,9 @@ internal sealed class Founder(LocalNode local, NodeFiles files, SeedPoll seeds, 
                     return membership;
                 case FoundingDecision.Refuse refuse:
                     throw Refusal.Configuration(refuse.Reason);
-                case FoundingDecision.Wait wait when wait.Reason != said:
-                    NodeLog.Waiting(logger, local.Identity.Name, said = wait.Reason);
+                case FoundingDecision.Wait wait when (wait.Reason, level) != said:
+                    said = (wait.Reason, level);
+                    NodeLog.Waiting(logger, level, local.Identity.Name, wait.Reason);
                     break;
                 default:
                     break; // Still waiting for the same: nothing new to say.

@@ -343,6 +343,11 @@ internal sealed class Applier
         // read again after a restart names an older boot, so nobody runs them a second time.
         bool isHolder = entry.Holder == _self;
         StoredResult result = outcome.Result;
+        if (result.TakeError() is { } thrown && isHolder)
+        {
+            outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown));
+        }
+
         result.Print = CommandPrint.Of(entry);
         result.Reply = isHolder && outcome.Computation is not null ? new RunningReply() : null;
         ImmutableArray<Func<ReplyContext, ValueTask>> then = outcome.Tail?.Then ?? [];

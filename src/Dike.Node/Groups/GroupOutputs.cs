@@ -54,6 +54,9 @@ internal sealed class GroupOutputs
     /// <summary>Scheduled commands that this process had run and that have changed nothing, for the node's log.</summary>
     public List<FailedTimer> FailedTimers { get; } = [];
 
+    /// <summary>Handlers that threw, for the node's log.</summary>
+    public List<FailedHandler> FailedHandlers { get; } = [];
+
     /// <summary>What is to be said to other groups. <see cref="GroupCore.CallEnded"/> is told of each.</summary>
     public List<GroupCall> Calls { get; } = [];
 
@@ -66,6 +69,7 @@ internal sealed class GroupOutputs
     public void Clear()
     {
         FailedTimers.Clear();
+        FailedHandlers.Clear();
         Calls.Clear();
         StuckTransactions.Clear();
         Quarantined = null;

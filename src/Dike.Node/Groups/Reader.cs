@@ -151,6 +151,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     private void Run(CallTicket ticket, Call call, GroupOutputs outputs)
     {
         StoredResult result = ResultOf(call);
+        if (result.TakeError() is { } thrown)
+        {
+            string key = call.Scan?.Kind == ScanKind.Values ? "*" : call.Key;
+            outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, call.Method, key, applier.Applied, thrown));
+        }
+
         ticket.Budget?.TurnAnswerBytes += result.Value.Length;
         outputs.Answers.Add((ticket, Answer.Of(ticket, result)));
     }

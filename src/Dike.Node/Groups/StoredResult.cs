@@ -32,6 +32,15 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     /// <summary>What the handler's exception said here. Not replicated either: texts may depend on a replica's culture and build.</summary>
     public string? LocalMessage { get; init; }
 
+    private Exception? Error { get; set; }
+
+    /// <summary>Takes what the handler threw here, or null. A session keeps a result for long, and must not keep the exception with it.</summary>
+    public Exception? TakeError()
+    {
+        (Exception? error, Error) = (Error, null);
+        return error;
+    }
+
     public static StoredResult Done(Dike.Paxos.Slot slot, ReadOnlyMemory<byte> value) => new(CallStatus.Done, slot.Value, "", "", value, false);
 
     public static StoredResult Computed(Dike.Paxos.Slot slot, Holder holder) => new(CallStatus.Done, slot.Value, "", "", default, true) { Holder = holder };
@@ -51,7 +60,7 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
     /// <summary>A handler that threw. The type is named without assemblies, whose versions differ between runtimes.</summary>
     public static StoredResult Failed(Dike.Paxos.Slot slot, Exception exception) =>
-        new(CallStatus.Failed, slot.Value, exception.GetType().ToString(), "", default, false) { LocalMessage = exception.Message };
+        new(CallStatus.Failed, slot.Value, exception.GetType().ToString(), "", default, false) { LocalMessage = exception.Message, Error = exception };
 
     public static StoredResult ContractMismatch(Dike.Paxos.Slot slot, Exception exception) =>
         new(CallStatus.ContractMismatch, slot.Value, exception.GetType().ToString(), "", default, false) { LocalMessage = exception.Message };

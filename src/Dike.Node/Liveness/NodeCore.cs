@@ -26,6 +26,7 @@ internal sealed class NodeCore
     private readonly ulong _boot;
     private readonly long _electionTimeoutMs;
     private ulong _counter;
+    private long? _clockTrustedMs;
     private (uint Heard, uint Connected) _announced;
 
     /// <param name="self">This node's place among the members.</param>
@@ -60,7 +61,7 @@ internal sealed class NodeCore
     public uint Connected => BitsOf(static peer => peer.IsUp);
 
     /// <summary>Whether this node's wall clock is more than a second off the median of at least three members and a quorum: it must not lead then.</summary>
-    public bool IsClockOff => _clock.IsOff;
+    public bool IsClockOff { get; private set; }
 
     public bool IsUp(int member) => member == _self || _peers[member].IsUp;
 
@@ -251,8 +252,19 @@ internal sealed class NodeCore
 
         Span<long> readings = stackalloc long[_peers.Length];
         _clock.Advance(now, Readings(now.UtcTicks, now.MonotonicMs, readings));
+        JudgeClock(now.MonotonicMs, hasPaused: missedMs > 0);
         SendHeartbeats(now, isRepeating: true, outputs);
         NoteViews(outputs);
+    }
+
+    /// <summary>
+    /// Heartbeats that waited out a pause in a socket carry old readings, which make a right clock look wrong. Within an election timeout
+    /// each is replaced or its sender counts as down, so only a difference that lasts for two is believed.
+    /// </summary>
+    private void JudgeClock(long nowMs, bool hasPaused)
+    {
+        _clockTrustedMs = !_clock.IsOff || hasPaused ? nowMs : _clockTrustedMs ?? nowMs;
+        IsClockOff = _clock.IsOff && (IsClockOff || nowMs - _clockTrustedMs > 2 * _electionTimeoutMs);
     }
 
     private uint BitsOf(Predicate<PeerState> isSet)

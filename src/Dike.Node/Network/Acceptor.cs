@@ -72,7 +72,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         }
 
         // A cluster that is not founded yet refuses everybody for a moment: no news.
-        if (refusal is not null && local.Membership is not null && _refusals.IsNew(refusal))
+        if (refusal is not null && !Refused.IsTransient(refusal) && local.Membership is not null && _refusals.IsNew(refusal))
         {
             // A member that brings another cluster's data directory stays out until somebody puts its own back.
             bool isLasting = hello.Role == ConnectionRole.Peer && hello.ClusterId != Guid.Empty && hello.ClusterId != local.Membership.ClusterId;
@@ -103,13 +103,16 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         }
     }
 
-    public void OnClosed(TcpConnection connection, string reason)
+    public void OnClosed(TcpConnection connection, string reason, bool hasSentFrame)
     {
         _connections.TryRemove(connection, out _);
         if (connection.IsHostile)
         {
             NodeMetrics.HostileConnections.Add(1);
-            NodeLog.HostileConnection(logger, local.Identity.Name, connection.RemoteAddress, reason);
+
+            // Load balancers and scanners probe ports with other protocols.
+            LogLevel level = hasSentFrame ? LogLevel.Warning : LogLevel.Debug;
+            NodeLog.HostileConnection(logger, level, local.Identity.Name, connection.RemoteAddress, reason);
         }
         else
         {
@@ -153,16 +156,10 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         }
     }
 
-    private static async Task<bool> EndsWithinAsync(Task task, TimeSpan time)
+    internal static async Task<bool> EndsWithinAsync(Task task, TimeSpan time)
     {
-        try
-        {
-            await task.WaitAsync(time).ConfigureAwait(false);
-            return true;
-        }
-        catch (TimeoutException) when (!task.IsCompleted)
-        {
-            return false;
-        }
+        // The task may end just after the wait has timed out, so only the task itself says what happened.
+        await task.WaitAsync(time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
     }
 }

@@ -23,6 +23,7 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
     private string _asking = "";
     private RosterLink? _admitted;
     private long _link;
+    private bool _hasSentFrame;
     private volatile bool _isHandshaken;
 
     /// <inheritdoc/>
@@ -50,6 +51,7 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
     /// <inheritdoc/>
     public void OnFrame(TcpConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
     {
+        _hasSentFrame = true;
         switch (_role)
         {
             case null when kind == FrameKind.Hello && !_isHandshaken:
@@ -103,7 +105,7 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
             acceptor.Local.Roster!.Close(link);
         }
 
-        acceptor.OnClosed(connection, reason);
+        acceptor.OnClosed(connection, reason, _hasSentFrame);
     }
 
     private void OnHello(Hello hello)

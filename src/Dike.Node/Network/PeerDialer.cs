@@ -134,7 +134,8 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         _lastTrouble = reason;
         if (_repeats == RepeatsWorthALine)
         {
-            NodeLog.LinkRefused(logger, acceptor.Local.Identity.Name, seed, reason);
+            LogLevel level = Refused.IsTransient(reason) ? LogLevel.Debug : LogLevel.Warning;
+            NodeLog.LinkRefused(logger, level, acceptor.Local.Identity.Name, seed, reason);
         }
     }
 

@@ -8,6 +8,7 @@ using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Transport;
+using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Runtime;
 
@@ -78,7 +79,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
                 NodeLog.EntriesLost(parts.Logger, identity.NodeName, group.Value, damage.Affected[0].First.Value, damage.Offset, damage.Path);
             });
-            NodeLog.Recovered(parts.Logger, identity.NodeName, records, recovered.Count);
+            LogLevel level = records > 0 ? LogLevel.Information : LogLevel.Debug;
+            NodeLog.Recovered(parts.Logger, level, identity.NodeName, records, recovered.Count);
             var snapshots = SnapshotFiles.Open(parts.Files.Directory);
             if (membership.Members.Length > 1)
             {

@@ -18,6 +18,7 @@ namespace Dike.Node.Shards;
 internal sealed class Errands(ShardSetup setup)
 {
     private readonly MarkGate _marks = new(setup.Marks);
+    private readonly HandlerFailureLog _failures = new(setup.Identity.Name, setup.Logger);
     private readonly HashSet<GroupId> _stalled = [];
 
     public void Run(GroupHost host)
@@ -66,6 +67,11 @@ internal sealed class Errands(ShardSetup setup)
         foreach (string stuck in outputs.StuckTransactions)
         {
             NodeLog.TransactionStuck(setup.Logger, setup.Identity.Name, host.Description.Group.Value, stuck);
+        }
+
+        foreach (FailedHandler failed in outputs.FailedHandlers)
+        {
+            _failures.Write(failed, host.Description.Ring, host.Core.View.SteppedAtMs);
         }
 
         foreach (FailedTimer timer in outputs.FailedTimers)

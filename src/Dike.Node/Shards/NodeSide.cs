@@ -6,6 +6,7 @@ using Dike.Node.Liveness;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Shards;
 
@@ -21,6 +22,7 @@ internal sealed class NodeSide
     private readonly NodeOutputs _outputs = new();
     private readonly PeerBriefing _briefing;
     private readonly (LinkReader? Reader, long AwayMs)[] _readers;
+    private readonly HashSet<int> _met = [];
     private bool _mayLead = true;
     private bool _mayBeSuperseded;
     private bool _isStopping;
@@ -202,7 +204,10 @@ internal sealed class NodeSide
     {
         foreach (PeerChange change in _outputs.Changes)
         {
-            NodeLog.PeerChanged(_setup.Logger, _setup.Identity.Name, _setup.Membership.Members[change.Member].Node, change.IsUp ? "up" : "down", change.Reason);
+            // Meeting a member for the first time is part of every start.
+            LogLevel level = _met.Add(change.Member) ? LogLevel.Debug : LogLevel.Information;
+            string peer = _setup.Membership.Members[change.Member].Node;
+            NodeLog.PeerChanged(_setup.Logger, level, _setup.Identity.Name, peer, change.IsUp ? "up" : "down", change.Reason);
             foreach (GroupHost host in _groups.All)
             {
                 _briefing.Tell(host, change.Member, change.IsUp, now);

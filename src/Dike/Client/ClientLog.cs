@@ -14,8 +14,8 @@ internal static partial class ClientLog
     [LoggerMessage(102, LogLevel.Information, "The connection to {Address} ended: {Reason}")]
     public static partial void ConnectionEnded(ILogger logger, string address, string reason);
 
-    [LoggerMessage(103, LogLevel.Warning, "The connection to {Address} was cut: {Reason}")]
-    public static partial void ConnectionCut(ILogger logger, string address, string reason);
+    [LoggerMessage(EventId = 103, Message = "The connection to {Address} was cut: {Reason}")]
+    public static partial void ConnectionCut(ILogger logger, LogLevel level, string address, string reason);
 
     [LoggerMessage(104, LogLevel.Debug, "A one-way command may be lost: {Reason}")]
     public static partial void OneWayLost(ILogger logger, string reason);

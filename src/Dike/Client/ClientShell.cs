@@ -112,7 +112,8 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
 
     void IClientShell.Disconnect(long linkId, string address, string reason)
     {
-        ClientLog.ConnectionCut(_logger, address, reason);
+        LogLevel level = Refused.IsTransient(reason) ? LogLevel.Debug : LogLevel.Warning;
+        ClientLog.ConnectionCut(_logger, level, address, reason);
         if (_connections.Remove(linkId, out TcpConnection? connection))
         {
             connection.Abort(reason);

@@ -16,6 +16,18 @@ public sealed class CommandFailedException : DikeException
         Slot = slot;
     }
 
+    /// <summary>The wire name of the machine whose handler threw, or null if the node did not say.</summary>
+    public string? Machine { get; internal init; }
+
+    /// <summary>The wire name of the command or query that threw, or null if the node did not say.</summary>
+    public string? Command { get; internal init; }
+
+    /// <summary>
+    /// The whole key; the message shows only its beginning. Null for a query over a partition, and in a transaction that runs the command
+    /// on several keys with the same beginning.
+    /// </summary>
+    public string? Key { get; internal init; }
+
     /// <summary>The full name of the exception's type.</summary>
     public string FailureType { get; }
 

@@ -78,8 +78,26 @@ internal static class Fail
     public static CommandRejectedException Rejected(PendingCall call, string code, string message, ReadOnlyMemory<byte> culprit) =>
         new(code, message.Length == 0 ? null : message, call.CommandId, Subject(culprit));
 
-    public static CommandFailedException Failed(PendingCall call, string type, string message, long slot, ReadOnlyMemory<byte> culprit) =>
-        new(type, message, slot, call.CommandId, Subject(culprit));
+    public static CommandFailedException Failed(PendingCall call, string type, string message, long slot, ReadOnlyMemory<byte> culprit)
+    {
+        string step = Encoding.UTF8.GetString(culprit.Span);
+        KeyedRequest[] suspects = call.Request switch
+        {
+            KeyedRequest { Commands: { } commands } =>
+                [.. commands.Where(command => StepName(command.Machine, command.Method.Name, command.Key) == step).DistinctBy(one => one.Key)],
+            KeyedRequest keyed => [keyed],
+            _ => [],
+        };
+        return new(type, message, slot, call.CommandId, Subject(culprit) ?? Name(call))
+        {
+            Machine = suspects.FirstOrDefault()?.Machine,
+            Command = suspects.FirstOrDefault()?.Method.Name,
+            Key = suspects is [var only] && only.Aim?.Partition is null ? only.Key : null,
+        };
+    }
+
+    /// <summary>Names the command that refused a transaction. Groups store this text, so it must not change.</summary>
+    public static string StepName(string machine, string? command, string key) => $"{machine}.{command} of key '{ShortKey(key)}'";
 
     public static DikeAbortedException Aborted(PendingCall call, string message) =>
         new($"{Name(call)} was aborted{Detail(message)}. {Words(Outcome.Refused)} Send it again as a new call.", call.CommandId)

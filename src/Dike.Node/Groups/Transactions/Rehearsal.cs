@@ -42,6 +42,10 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
             try
             {
                 refusal = Run(steps[index], index, outputs) is { } result ? result with { Value = Encoding.UTF8.GetBytes(NameOf(steps[index])) } : null;
+                if (refusal?.TakeError() is { } thrown && isHolder)
+                {
+                    outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, steps[index].Method, steps[index].Key, at.Slot, thrown));
+                }
             }
             catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not GroupHaltedException)
             {
@@ -115,5 +119,5 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
         return null;
     }
 
-    private string NameOf(TransactionStep step) => $"{applier.Contract.Name}.{applier.Contract.Find(step.Method)?.Name} of key '{Fail.ShortKey(step.Key)}'";
+    private string NameOf(TransactionStep step) => Fail.StepName(applier.Contract.Name, applier.Contract.Find(step.Method)?.Name, step.Key);
 }
