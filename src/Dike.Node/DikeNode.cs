@@ -39,6 +39,10 @@ public sealed class DikeNode : IAsyncDisposable
     /// <summary>Completes when the node has stopped; faults with the reason if it had to stop by itself, as after a failed write of its journal.</summary>
     public Task Completion => _runtime.Completion;
 
+    internal string AdvertisedAddress => _runtime.AdvertisedAddress;
+
+    internal Guid ClusterId => _runtime.ClusterId;
+
     /// <inheritdoc cref="NodeRuntime.StalledReason"/>
     internal string? StalledReason => _runtime.StalledReason;
 

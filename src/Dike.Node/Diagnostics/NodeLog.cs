@@ -162,6 +162,13 @@ internal static partial class NodeLog
         + "The copy is thrown away. This is said once")]
     public static partial void RestoredCopyDiffers(ILogger logger, string node, string machine, string command, string key, Slot slot, string difference);
 
+    [LoggerMessage(2416, LogLevel.Warning, "Node {Node} is a cluster of one, so ring {Ring} has 1 replica instead of {Replicas}. "
+        + "To replicate, bootstrap a cluster with Dike:Cluster:Seeds")]
+    public static partial void RingNotReplicated(ILogger logger, string node, string ring, int replicas);
+
+    [LoggerMessage(2417, LogLevel.Warning, "Node {Node} cannot create the declared ring {Ring} yet and keeps trying: {Reason}")]
+    public static partial void RingPostponed(ILogger logger, string node, string ring, string reason);
+
     [LoggerMessage(2500, LogLevel.Error, "Node {Node}: the reply delegate of command {Command} on {Machine} failed; the command was applied")]
     public static partial void ReplyFailed(ILogger logger, string node, CommandId command, string machine, Exception error);
 

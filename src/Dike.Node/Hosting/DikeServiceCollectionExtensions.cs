@@ -1,10 +1,8 @@
 using Dike;
 using Dike.Node;
 using Dike.Node.Hosting;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -13,7 +11,7 @@ public static class DikeServiceCollectionExtensions
 {
     /// <summary>
     /// Adds a node that starts and stops with the host, an <see cref="IDikeClient"/>, and the health checks <c>dike_live</c> and <c>dike_ready</c>.
-    /// Settings come from the section <c>Dike</c> if the services have a configuration.
+    /// Settings come from the section <c>Dike</c> if the services have a configuration. A further call configures the same node.
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Registers state machines and changes options.</param>
@@ -24,17 +22,21 @@ public static class DikeServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(configure);
         var builder = new DikeBuilder();
         configure(builder);
-        services.AddSingleton(provider => new HostedNode(
-            builder,
-            provider,
-            provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance,
-            provider.GetRequiredService<IHostApplicationLifetime>(),
-            provider.GetService<IConfiguration>()));
-        services.AddHostedService(static provider => provider.GetRequiredService<HostedNode>());
+        services.Configure<DikeNodeOptions>(builder.Apply);
+        if (services.Any(service => service.ServiceType == typeof(HostedNode)))
+        {
+            return services;
+        }
+
+        // In front of what is registered already: code overrides the section, and other hosted services find the node running.
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<DikeNodeOptions>, HostOptionsSetup>());
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService, HostedNode>(static provider => provider.GetRequiredService<HostedNode>()));
+        services.PostConfigure<DikeNodeOptions>(HostOptionsSetup.DropReboundSeeds);
+        services.AddSingleton<HostedNode>();
         services.AddSingleton<IDikeClient, HostedClient>();
         services.AddHealthChecks()
-            .AddCheck<LiveHealthCheck>(LiveHealthCheck.Name)
-            .AddCheck<ReadyHealthCheck>(ReadyHealthCheck.Name);
+            .AddCheck<LiveHealthCheck>(LiveHealthCheck.Name, tags: ["dike", "live"])
+            .AddCheck<ReadyHealthCheck>(ReadyHealthCheck.Name, tags: ["dike", "ready"]);
         return services;
     }
 }

@@ -4,16 +4,21 @@ namespace Dike.Node.Hosting;
 internal sealed class HostedClient(HostedNode hosted) : IDikeClient
 {
     /// <inheritdoc/>
-    public IDikeAdmin Admin => Client.Admin;
-
-    private IDikeClient Client => hosted.Node?.Client
-        ?? throw new DikeUnavailableException("The host's Dike node is not running: it has not been started yet or has been stopped. Call after the host has started.", CommandId.None);
+    public IDikeAdmin Admin => ClientFor(null).Admin;
 
     /// <inheritdoc/>
     public TClient Get<TClient>(ClientContract<TClient> contract, string key, DikeCallOptions? options = null)
-        where TClient : class => Client.Get(contract, key, options);
+        where TClient : class => ClientFor(options?.CommandId).Get(contract, key, options);
 
     /// <inheritdoc/>
     public Task TransactAsync(Action<IDikeTransaction> build, DikeCallOptions? options = null, CancellationToken cancellationToken = default) =>
-        Client.TransactAsync(build, options, cancellationToken);
+        ClientFor(options?.CommandId).TransactAsync(build, options, cancellationToken);
+
+    private IDikeClient ClientFor(CommandId? suppliedId) => hosted.Client ?? throw new DikeUnavailableException(
+        "The host has stopped, and its Dike node with it. This call was not sent.",
+        suppliedId ?? CommandId.None,
+        suppliedId is null ? Outcome.NotApplied : Outcome.Unknown)
+    {
+        IsTransient = false,
+    };
 }

@@ -1,43 +1,100 @@
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
+using Dike.Node.Runtime;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Dike.Node.Hosting;
 
 /// <summary>
-/// Runs a node with its host: reads the options when the host starts, starts the node, and stops it with the host. If the node has to stop by itself,
-/// the host is stopped too: a process without its node would answer health checks and nothing else.
+/// Runs a node with its host. It starts before other hosted services and stops after them, so they can call at any time. A node that stops
+/// by itself fails the host: a process without its node would answer health checks and nothing else.
 /// </summary>
-internal sealed class HostedNode(DikeBuilder builder, IServiceProvider services, ILoggerFactory loggers, IHostApplicationLifetime lifetime, IConfiguration? configuration)
-    : IHostedService
+internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
-    private DikeNode? _node;
+    private readonly IOptions<DikeNodeOptions> _options;
+    private readonly IHostApplicationLifetime _lifetime;
+    private readonly Lazy<DikeClient> _client;
+    private volatile DikeNode? _node;
+    private bool _hasLifecycle;
+    private bool _isStopped;
 
-    /// <summary>The running node, or null before the start and after the stop.</summary>
-    public DikeNode? Node => Volatile.Read(ref _node);
-
-    /// <inheritdoc/>
-    public async Task StartAsync(CancellationToken cancellationToken)
+    public HostedNode(IOptions<DikeNodeOptions> options, IHostApplicationLifetime lifetime)
     {
-        var options = new DikeNodeOptions { Services = services, LoggerFactory = loggers, Rehearse = services.GetService<IHostEnvironment>()?.IsProduction() == false };
-        if (configuration?.GetSection("Dike") is { } section)
-        {
-            ConfigurationReader.Read(section, options);
-        }
-
-        builder.Apply(options);
-        DikeNode node = await DikeNode.StartAsync(options, cancellationToken).ConfigureAwait(false);
-        Volatile.Write(ref _node, node);
-        _ = node.Completion.ContinueWith(_ => lifetime.StopApplication(), CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        _options = options;
+        _lifetime = lifetime;
+        _client = new Lazy<DikeClient>(CreateClient);
     }
 
-    /// <inheritdoc/>
-    public async Task StopAsync(CancellationToken cancellationToken)
+    /// <summary>The running node, or null before the start and after the stop.</summary>
+    public DikeNode? Node => Volatile.Read(ref _isStopped) ? null : _node;
+
+    /// <summary>The host's client, or null after the stop. Before the start its calls wait.</summary>
+    public IDikeClient? Client => Volatile.Read(ref _isStopped) ? null : _client.Value;
+
+    public Task StartingAsync(CancellationToken cancellationToken)
     {
-        if (Interlocked.Exchange(ref _node, null) is { } node)
+        _hasLifecycle = true;
+        return StartNodeAsync(cancellationToken);
+    }
+
+    // Some hosts know only IHostedService.
+    public Task StartAsync(CancellationToken cancellationToken) => _hasLifecycle ? Task.CompletedTask : StartNodeAsync(cancellationToken);
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => _hasLifecycle ? Task.CompletedTask : StoppedAsync(cancellationToken);
+
+    public async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        await DisposeAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (_node is { Completion.IsFaulted: true } failed)
         {
-            await node.DisposeAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
+            // Thrown out of the host's Run, because a Main that returns a number overrides Environment.ExitCode.
+            await failed.Completion.ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Also reached without a stop, when another service fails the host's start.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isStopped, true))
+        {
+            return;
+        }
+
+        if (_node is { } node)
+        {
+            await node.DisposeAsync().ConfigureAwait(false);
+        }
+
+        if (_client.IsValueCreated)
+        {
+            await _client.Value.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    private DikeClient CreateClient()
+    {
+        DikeNodeOptions options = _options.Value;
+        OptionsCheck.Validate(options);
+        return OwnClients.CreateUnopened(options, () => _node?.ClusterId ?? Guid.Empty, options.Client.MaxInFlight);
+    }
+
+    private async Task StartNodeAsync(CancellationToken cancellationToken)
+    {
+        DikeClient client = _client.Value;
+        DikeNode node = await DikeNode.StartAsync(_options.Value, cancellationToken).ConfigureAwait(false);
+        _node = node;
+        client.Open(OwnClients.EndpointsOf(_options.Value, node.AdvertisedAddress));
+        _ = node.Completion.ContinueWith(_ => FailHost(), CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+    }
+
+    private void FailHost()
+    {
+        Environment.ExitCode = 1;
+        _lifetime.StopApplication();
     }
 }

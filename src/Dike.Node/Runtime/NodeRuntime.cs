@@ -26,7 +26,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
+    private readonly DeclaredRings _rings;
     private NodeParts _parts;
+    private Task _creatingRings = Task.CompletedTask;
     private Task _joining = Task.CompletedTask;
     private Task? _ending;
     private MemberRuntime? _member;
@@ -36,6 +38,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     {
         _options = options;
         _files = files;
+        _rings = new DeclaredRings(options.StateMachines, () => Volatile.Read(ref _member)?.Shard.Routes ?? RoutingTable.Empty);
         Address = listener.Address;
         AdvertisedAddress = options.Node.Advertise ?? listener.Address;
         _parts = MakeParts();
@@ -207,7 +210,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     private NodeParts MakeParts()
     {
-        var parts = new NodeParts(_options, _files, () => Volatile.Read(ref _member)?.Shard.Routes ?? RoutingTable.Empty, Fail) { OnStalled = reason => StalledReason = reason };
+        var parts = new NodeParts(_options, _files, _rings.Routes, Fail) { OnStalled = reason => StalledReason = reason };
         parts.Addresses.Set(_files.Identity.Name, AdvertisedAddress);
         return parts;
     }
@@ -222,6 +225,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _parts.Local.Membership = membership;
         _parts.Local.NeedOf = member.Shard.NeedOf;
         member.Start();
+        _creatingRings = JoinLaterAsync(() => _rings.CreateAsync(_parts, membership, _founding.Token));
         _ready.TrySetResult();
     }
 
@@ -266,6 +270,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         try
         {
             await _joining.ConfigureAwait(false);
+            await _creatingRings.ConfigureAwait(false);
             if (_member is { } member)
             {
                 await (isPlanned ? member.DisposeAsync().AsTask() : member.AbortAsync(reason)).ConfigureAwait(false);

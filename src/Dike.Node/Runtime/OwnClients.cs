@@ -1,3 +1,7 @@
+using Dike.Client;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
 namespace Dike.Node.Runtime;
 
 /// <summary>Clients in a node's own process. They connect with their first call.</summary>
@@ -9,19 +13,23 @@ internal static class OwnClients
     /// <param name="maxInFlight">The most calls at once.</param>
     public static DikeClient Create(DikeNodeOptions options, string address, Func<Guid> clusterId, int maxInFlight)
     {
-        var settings = new DikeClientOptions
-        {
-            Timeout = options.Client.Timeout,
-            MaxInFlight = maxInFlight,
-            MaxFrameBytes = options.Limits.MaxFrameBytes,
-            ClusterName = options.Cluster.Name,
-            ClusterId = clusterId,
-        };
-        if (options.LoggerFactory is not null)
-        {
-            settings.LoggerFactory = options.LoggerFactory;
-        }
-
-        return DikeClient.Create([.. options.Cluster.Seeds.Prepend(address).Distinct(StringComparer.Ordinal)], settings);
+        DikeClient client = CreateUnopened(options, clusterId, maxInFlight);
+        client.Open(EndpointsOf(options, address));
+        return client;
     }
+
+    /// <summary>A client for a node that does not listen yet. Calls wait until it is opened.</summary>
+    public static DikeClient CreateUnopened(DikeNodeOptions options, Func<Guid> clusterId, int maxInFlight)
+    {
+        var settings = new ClientSettings([], options.Client.Timeout, maxInFlight, options.Limits.MaxFrameBytes, options.Cluster.Name)
+        {
+            ClusterId = clusterId,
+            DeclaredRings = [.. RingDeclaration.AllOf(options.StateMachines).Select(ring => ring.Name)],
+        };
+        ILogger logger = (options.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger<DikeClient>();
+        return new DikeClient(new ClientShell(settings, logger, TimeProvider.System), TimeProvider.System);
+    }
+
+    public static IEnumerable<string> EndpointsOf(DikeNodeOptions options, string address) =>
+        options.Cluster.Seeds.Prepend(address).Distinct(StringComparer.Ordinal);
 }

@@ -179,7 +179,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             call.Missing = (routes.Complete, tables < 0 ? 0 : times + 1);
         }
 
-        return call.Missing.Times >= TablesToProveMissing
+        return call.Missing.Times >= TablesToProveMissing && !settings.DeclaredRings.Contains(ring)
             ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(ring, machine, settings.ClusterName, call.CommandId, call.OutcomeIfNotNow))
             : new Placement(PlacementKind.WantRoutes);
     }

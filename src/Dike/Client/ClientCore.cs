@@ -46,6 +46,13 @@ internal sealed class ClientCore
     /// <summary>The client is being disposed: every call ends now.</summary>
     public void CancelAll() => _calls.CancelAll();
 
+    /// <summary>Gives a client that was created without endpoints its endpoints. Calls that waited continue.</summary>
+    public void Open(IEnumerable<string> endpoints, TimeSpan now)
+    {
+        _links.Endpoints = [.. endpoints];
+        _calls.PlaceWaiting(now);
+    }
+
     public void OnConnected(long linkId, TimeSpan now)
     {
         if (_links.Find(linkId) is not NodeLink link)

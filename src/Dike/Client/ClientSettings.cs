@@ -13,6 +13,9 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
     /// <summary>The only cluster to talk to; empty as long as it is not known, and then the first node that answers decides.</summary>
     public Func<Guid> ClusterId { get; init; } = static () => Guid.Empty;
 
+    /// <summary>Rings that the client's own node is about to create: a call waits for one that is missing.</summary>
+    public ImmutableArray<string> DeclaredRings { get; init; } = [];
+
     /// <exception cref="DikeConfigurationException">An option or endpoint is out of its range; the message names it, its value and the fix.</exception>
     public static ClientSettings Check(IReadOnlyList<string> endpoints, DikeClientOptions options)
     {

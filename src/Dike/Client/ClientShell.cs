@@ -85,6 +85,16 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="ClientCore.Open"/>
+    public void Open(IEnumerable<string> endpoints)
+    {
+        lock (_lock)
+        {
+            _core.Open(endpoints, Now);
+            ArmTimer();
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         TcpConnection[] connections;

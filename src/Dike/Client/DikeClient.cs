@@ -12,7 +12,7 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
 {
     private readonly ClientShell _shell;
 
-    private DikeClient(ClientShell shell, TimeProvider time)
+    internal DikeClient(ClientShell shell, TimeProvider time)
     {
         _shell = shell;
         Admin = new AdminClient(shell, time);
@@ -71,9 +71,13 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
     public ValueTask DisposeAsync() => _shell.DisposeAsync();
 
     /// <summary>Sends a call that no generated client makes.</summary>
-    internal Task<Wire.Frame> CallAsync(CallRequest request) => _shell.CallAsync(request, CancellationToken.None);
+    internal Task<Wire.Frame> CallAsync(CallRequest request, CancellationToken cancellationToken = default) =>
+        _shell.CallAsync(request, cancellationToken);
 
-    /// <summary>A client that connects with its first call: for a node's own client, which is there before the node listens.</summary>
+    /// <inheritdoc cref="ClientCore.Open"/>
+    internal void Open(IEnumerable<string> endpoints) => _shell.Open(endpoints);
+
+    /// <summary>A client that connects with its first call.</summary>
     internal static DikeClient Create(IReadOnlyList<string> endpoints, DikeClientOptions? options)
     {
         ArgumentNullException.ThrowIfNull(endpoints);

@@ -235,13 +235,16 @@ internal static class Fail
                 call.OutcomeIfNotNow);
         }
 
-        string what = members.Count == 0
-            ? $"no node could serve it: {Join(endpoints.Select(Describe).Concat(call.Notes.Select(note => $"{note.Key}: {note.Value}")))}"
+        string nodes = Join(endpoints.Select(Describe).Concat(call.Notes.Select(note => $"{note.Key}: {note.Value}")));
+        string what = endpoints.Length == 0 ? "the host has not started its Dike node"
+            : call.WaitsForRoutes ? $"no node knows its ring yet: {nodes}"
+            : members.Count == 0 ? $"no node could serve it: {nodes}"
             : $"no member of its group could: {Join(members.Select(DescribeMember))}";
         string advice = call.Request switch
         {
             SlotRequest { Action: SlotAction.Retry } => "Only a replica that has the slot in quarantine tries it again; its node must run.",
             SlotRequest { Action: SlotAction.GoOn } => "Ask again what would be lost: the log has changed since.",
+            _ when endpoints.Length == 0 => "Call from a hosted service, or after the host's StartAsync.",
             _ when links.AreAllRefused => "Every node refuses this client: correct its endpoints, or create a new client.",
             _ when call.UnreadableAnswers > 0 => "If the answer is too large, raise the client option MaxFrameBytes.",
             _ when 2 * members.Count(member => links.ReadyTo(member) is not null) > members.Count =>

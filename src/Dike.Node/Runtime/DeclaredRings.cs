@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using Dike.Client;
+using Dike.Node.Diagnostics;
+using Dike.Node.Identity;
+
+namespace Dike.Node.Runtime;
+
+/// <summary>Creates the rings that a node's options declare. Every node tries; the directory creates each ring once.</summary>
+internal sealed class DeclaredRings(StateMachineCollection machines, Func<RoutingTable> routes)
+{
+    private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly ImmutableArray<RingDeclaration> _rings = RingDeclaration.AllOf(machines);
+
+    /// <summary>The table for clients. It is marked incomplete while a declared ring is missing, which makes their calls wait.</summary>
+    public RoutingTable Routes()
+    {
+        RoutingTable table = routes();
+        return _rings.All(ring => ring.FindIn(table) is not null) ? table : table with { Version = RoutingTable.Empty.Version };
+    }
+
+    /// <summary>Runs until every declared ring exists.</summary>
+    /// <exception cref="DikeConfigurationException">A declaration contradicts the cluster.</exception>
+    public async Task CreateAsync(NodeParts parts, ClusterMembership cluster, CancellationToken cancellationToken)
+    {
+        string node = parts.Files.Identity.Name;
+        bool isAlone = cluster.Members.Length == 1;
+        DikeClient client = OwnClients.Create(parts.Options, parts.Addresses.Find(node), () => cluster.ClusterId, maxInFlight: 1);
+        await using (client.ConfigureAwait(false))
+        {
+            foreach (RingDeclaration ring in _rings)
+            {
+                if (isAlone && ring.Replicas > 1)
+                {
+                    NodeLog.RingNotReplicated(parts.Logger, node, ring.Name, ring.Replicas.Value);
+                }
+
+                await CreateAsync(isAlone ? ring with { Replicas = 1 } : ring, client, parts, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task CreateAsync(RingDeclaration ring, DikeClient client, NodeParts parts, CancellationToken cancellationToken)
+    {
+        string? reported = null;
+        while (true)
+        {
+            RoutingTable table = routes();
+            RingRoute? existing = ring.FindIn(table);
+            if (existing is not null && ring.IsMetBy(existing))
+            {
+                return;
+            }
+
+            if (table.Version == RoutingTable.Empty.Version)
+            {
+                await Task.Delay(PollPause, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+
+            int partitions = ring.Partitions ?? existing?.Partitions.Length ?? RingDeclaration.DefaultPartitions;
+            int replicas = ring.Replicas ?? RingDeclaration.DefaultReplicas;
+            try
+            {
+                var request = new CreateRingRequest(ring.Name, ring.Name, partitions, replicas) { Timeout = RequestTimeout };
+                await client.CallAsync(request, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (CommandRejectedException error) when ((error.RejectionCode, existing) is ("bad-ring", _) or ("ring-exists", not null))
+            {
+                throw Refusal.Configuration(
+                    $"Dike:StateMachines:{ring.Name} does not fit the cluster. {error.RejectionMessage} Correct or remove Partitions and Replicas.");
+            }
+            catch (DikeException error)
+            {
+                // During a rolling upgrade the directory's leader may not know the machine yet.
+                if (error is CommandRejectedException { RejectionCode: not "ring-exists", RejectionMessage: { } reason } && reason != reported)
+                {
+                    reported = reason;
+                    NodeLog.RingPostponed(parts.Logger, parts.Files.Identity.Name, ring.Name, reason);
+                }
+            }
+
+            await Task.Delay(RetryPause, cancellationToken).ConfigureAwait(false);
+        }
+    }
+}
