@@ -135,14 +135,27 @@ public sealed class NodeCoreViewTests
         long before = Ticks(network, 0);
 
         network.UtcOffMs[2] = 1_000_000_000;
-        network.Run(1000);
+        network.Run(1500);
 
-        Assert.All([0, 1, 2], node => Assert.Equal(before + 1000 * TimeSpan.TicksPerMillisecond, Ticks(network, node)));
+        Assert.All([0, 1, 2], node => Assert.Equal(before + 1500 * TimeSpan.TicksPerMillisecond, Ticks(network, node)));
         Assert.Equal([false, false, true], network.Nodes.Select(node => node.IsClockOff));
 
         network.UtcOffMs[2] = 0;
         network.Run(IntervalMs);
         Assert.False(network.Nodes[2].IsClockOff);
+    }
+
+    [Fact]
+    public void IsClockOff_HeartbeatsThatWaitedOutAPause_StaysFalse()
+    {
+        LivenessNetwork network = LivenessNetwork.Settled(3);
+        for (long passed = 0; passed < 4 * TimeoutMs; passed += IntervalMs)
+        {
+            // To node 0, readings that are five seconds old look like clocks that are five seconds late.
+            network.UtcOffMs[1] = network.UtcOffMs[2] = passed < TimeoutMs ? -5000 : 0;
+            network.Run(IntervalMs);
+            Assert.False(network.Nodes[0].IsClockOff);
+        }
     }
 
     /// <summary>Between two heartbeats the readings of the others go on with the monotonic clock.</summary>
@@ -163,7 +176,7 @@ public sealed class NodeCoreViewTests
     {
         LivenessNetwork network = LivenessNetwork.Settled(3);
         network.UtcOffMs[0] = 5000;
-        network.Run(2 * IntervalMs);
+        network.Run(3 * TimeoutMs);
         Assert.True(network.Nodes[0].IsClockOff);
 
         network.Cut(0, 1);

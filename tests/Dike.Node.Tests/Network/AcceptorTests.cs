@@ -11,6 +11,13 @@ namespace Dike.Node.Tests.Network;
 
 public sealed class AcceptorTests
 {
+    [Fact]
+    public async Task EndsWithinAsync_TimeoutMeetsAnEndedTask_DoesNotThrow()
+    {
+        Assert.True(await Acceptor.EndsWithinAsync(Task.FromException(new TimeoutException()), TimeSpan.Zero));
+        Assert.False(await Acceptor.EndsWithinAsync(new TaskCompletionSource().Task, TimeSpan.Zero));
+    }
+
     /// <summary>A restarted member is noted before it is let in. Where that finds no space it stays out, for now; the node goes on.</summary>
     [Fact]
     public void Open_DiskIsFull_RefusesTheLinkUntilThereIsSpace()
