@@ -21,6 +21,6 @@ public sealed class CutOffLeaderTests
         Assert.Equal((CallStatus.LeadershipLost, Outcome.Unknown), (first?.Status, first?.Outcome));
         Assert.Equal(CallStatus.NoQuorum, cluster.TryCallAt(leader, call, 1)?.Status);
         int next = Enumerable.Range(0, 3).Single(node => node != leader && cluster.Find(node, group)!.IsLeader);
-        Assert.Equal(5, Caller.Value(cluster.CallAt(next, call)));
+        Assert.Equal(5, Calls.Value(cluster.CallAt(next, call)));
     }
 }

@@ -219,10 +219,25 @@ public sealed class ClientCoreRoutingTests
         shell.Answer("a", shell.TakeCall("a"), CallStatus.UnknownGroup);
 
         shell.Advance(TimeSpan.FromMilliseconds(100), RoutingTable.Empty);
-        shell.TakeCall("b");
+
+        // The others do not confirm the route, so the call is back at the node that did.
+        shell.TakeCall("a");
 
         shell.Begin();
         shell.TakeCall("a");
+    }
+
+    [Fact]
+    public void Tick_NoMemberKnowsARememberedRingAfterAReconnect_SendsNothingAndIsNotFound()
+    {
+        FakeShell shell = ClientCoreTests.Ready(Three with { Version = 5 });
+        shell.Down("a");
+        long id = shell.Begin();
+
+        shell.Advance(TimeSpan.FromSeconds(5), Three with { Rings = [] });
+
+        Assert.DoesNotContain(shell.Sent, sent => sent.Frame is Call);
+        Assert.Equal(Outcome.NotApplied, shell.Error<DikeNotFoundException>(id).Outcome);
     }
 
     [Fact]

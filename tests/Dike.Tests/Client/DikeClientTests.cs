@@ -38,7 +38,7 @@ public sealed class DikeClientTests
             Assert.Throws<ArgumentException>(() => channel.Ring.SendOneWay(machine.Methods[0], 1, refuse)),
         ];
 
-        Assert.All(errors, error => Assert.Equal("The arguments of Add cannot be sent: It is odd. It was not applied and never will be.", error.Message));
+        Assert.All(errors, error => Assert.Equal("The arguments of Add cannot be sent: It is odd. Nothing was sent.", error.Message));
     }
 
     [Fact]
