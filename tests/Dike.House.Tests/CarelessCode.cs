@@ -39,7 +39,9 @@ internal static partial class CarelessCode
     private static string? Violation(SyntaxNode node, SourceFile file) => node switch
     {
         IdentifierNameSyntax { Identifier.ValueText: "NotImplementedException" } => "NotImplementedException: finish it.",
-        MemberAccessExpressionSyntax member when member.ToString() == "Thread.Sleep" => "Thread.Sleep: wait on a condition.",
+        // Windows gives no signal when another program closes a file, so that one retry has no condition to wait on.
+        MemberAccessExpressionSyntax member when member.ToString() == "Thread.Sleep" && file.Name != "SharingRetry"
+            => "Thread.Sleep: wait on a condition.",
         MemberAccessExpressionSyntax member when member.ToString() == "Task.Delay" && file.Path.StartsWith("tests/", StringComparison.Ordinal)
             => "Task.Delay in a test: wait on a condition, or use virtual time.",
         AttributeArgumentSyntax { NameEquals.Name.Identifier.ValueText: "Skip" } => "a skipped test.",

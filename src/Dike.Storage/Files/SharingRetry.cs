@@ -13,7 +13,7 @@ internal sealed class SharingRetry(bool isEnabled, Action<TimeSpan> wait)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
-    public static SharingRetry Default { get; } = new(OperatingSystem.IsWindows(), static pause => Thread.CurrentThread.Join(pause));
+    public static SharingRetry Default { get; } = new(OperatingSystem.IsWindows(), Thread.Sleep);
 
     public void Run(string path, Action operation) => Run(path, () =>
     {

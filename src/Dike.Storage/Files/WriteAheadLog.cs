@@ -57,7 +57,8 @@ public sealed class WriteAheadLog : ILogStore
         ArgumentNullException.ThrowIfNull(visit);
         RequireCall(_recovered is null, "Recover was called before; call it once.");
         RecoveredJournal recovered = JournalRecovery.Run(_files, visit);
-        StorageDiagnostics.Recovered(_logger, _files.Location, recovered.Records, _files.Segments.Count, recovered.LastPosition);
+        LogLevel level = recovered.Records > 0 ? LogLevel.Information : LogLevel.Debug;
+        StorageDiagnostics.Recovered(_logger, level, _files.Location, recovered.Records, _files.Segments.Count, recovered.LastPosition);
         if (recovered.CutBlocks > 0)
         {
             StorageDiagnostics.TailCut(_logger, _files.Location, recovered.CutBlocks);

@@ -27,10 +27,7 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
 
         ImmutableArray<string> addresses =
             [.. endpoints.SelectMany(AddressSetting.ValidItems).DistinctBy(address => address.Canonical).Select(address => address.Text)];
-        return new ClientSettings(addresses, options.Timeout, options.MaxInFlight, options.MaxFrameBytes, options.ClusterName ?? "")
-        {
-            ClusterId = options.ClusterId,
-        };
+        return new ClientSettings(addresses, options.Timeout, options.MaxInFlight, options.MaxFrameBytes, options.ClusterName ?? "");
     }
 
     private static IEnumerable<DikeConfigurationException> Problems(IReadOnlyList<string> endpoints, DikeClientOptions options)

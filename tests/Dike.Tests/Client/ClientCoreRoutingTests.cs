@@ -218,10 +218,9 @@ public sealed class ClientCoreRoutingTests
         shell.Begin();
         shell.Answer("a", shell.TakeCall("a"), CallStatus.UnknownGroup);
 
+        shell.Settle(Three);
         shell.Advance(TimeSpan.FromMilliseconds(100), RoutingTable.Empty);
-
-        // The others do not confirm the route, so the call is back at the node that did.
-        shell.TakeCall("a");
+        shell.TakeCall("b");
 
         shell.Begin();
         shell.TakeCall("a");
