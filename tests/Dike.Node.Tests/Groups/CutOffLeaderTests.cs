@@ -18,7 +18,11 @@ public sealed class CutOffLeaderTests
         harness.Settle();
         Assert.False(command.IsAnswered || query.IsAnswered);
 
-        harness.Isolate(old);
+        foreach (HarnessNode peer in harness.Nodes.Except([old]))
+        {
+            harness.Network.Tell(old.Core.Members.Here.Id, peer.Core.Members.Here.Id, isUp: false);
+        }
+
         harness.RunUntil(() => command.IsAnswered && query.IsAnswered);
 
         Assert.Equal((CallStatus.LeadershipLost, Outcome.Unknown), (command.Result.Status, command.Result.Outcome));

@@ -139,7 +139,7 @@ internal sealed class HarnessNetwork(GroupHarness harness)
         Link(other.Value, one.Value).Clear();
     }
 
-    private void Tell(ReplicaId one, ReplicaId other, bool isUp)
+    public void Tell(ReplicaId one, ReplicaId other, bool isUp)
     {
         if (harness.Node(one).IsUp && (harness.Node(other).IsUp || !isUp))
         {
