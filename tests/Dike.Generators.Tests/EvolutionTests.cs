@@ -48,7 +48,7 @@ public sealed class EvolutionTests
     private static readonly MachineProbe New = MachineProbe.Of(Next.Load(), "M");
 
     [Fact]
-    public void Generate_AppendedParts_ExactText() => Verified.Matches(Next.SingleFile(), "Appended");
+    public Task Generate_AppendedParts_ExactText() => Verify(Next.Result).UseFileName("Appended");
 
     [Fact]
     public void Generate_OnceItIsRecorded_NothingChanges()

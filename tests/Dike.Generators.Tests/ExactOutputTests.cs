@@ -7,23 +7,24 @@ namespace Dike.Generators.Tests;
 public sealed class ExactOutputTests
 {
     [Fact]
-    public void Generate_SmallMachine_ExactText() => Verified.Matches(Consumer.Of(Sources.Counter).SingleFile(), "Counter");
+    public Task Generate_SmallMachine_ExactText() => Verify(Consumer.Of(Sources.Counter).Result).UseFileName("Counter");
 
     [Fact]
-    public void Generate_MachineThatExportsItself_ExactText() => Verified.Matches(Consumer.Of(Sources.Window).SingleFile(), "Window");
+    public Task Generate_MachineThatExportsItself_ExactText() => Verify(Consumer.Of(Sources.Window).Result).UseFileName("Window");
 
     [Fact]
-    public void Generate_Arithmetic_ExactText() => Verified.Matches(Consumer.Of(Sources.Arithmetic).SingleFile(), "Arithmetic");
+    public Task Generate_Arithmetic_ExactText() => Verify(Consumer.Of(Sources.Arithmetic).Result).UseFileName("Arithmetic");
 
     [Fact]
-    public void Generate_EveryShapeOfType_ExactText()
+    public Task Generate_EveryShapeOfType_ExactText()
     {
         IEnumerable<string> fields = ShapeCases.All.Select(shape => shape.Type).Distinct().Select((type, index) => $"public {type} Value{index:d2} = default!;");
-        Verified.Matches(Consumer.Of(ShapeCases.Types, $"[StateMachine] public partial class All {{ {string.Join(' ', fields)} }}").SingleFile(), "Types");
+        return Verify(Consumer.Of(ShapeCases.Types, $"[StateMachine] public partial class All {{ {string.Join(' ', fields)} }}").Result)
+            .UseFileName("Types");
     }
 
     [Fact]
-    public void Generate_EveryShapeOfClassAndHandler_ExactText()
+    public Task Generate_EveryShapeOfClassAndHandler_ExactText()
     {
         var consumer = Consumer.Of(
             """
@@ -47,6 +48,6 @@ public sealed class ExactOutputTests
             """,
             "namespace Shop.@event; partial class Outer { partial class Till { [Query(Consistency = Consistency.Stale)] public (int Count, int Limit) Read() => (secrets.Count, Limit); } }");
         consumer.AssertClean();
-        Verified.Matches(consumer.SingleFile(), "Classes");
+        return Verify(consumer.Result).UseFileName("Classes");
     }
 }

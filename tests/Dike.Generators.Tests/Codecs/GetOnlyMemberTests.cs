@@ -229,8 +229,9 @@ public sealed class GetOnlyMemberTests
     public void Import_NoConstructorTakesTheMembers_NoneIsRun(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
     [Fact]
-    public void Generate_MembersWithoutSetters_ExactText() => Verified.Matches(
-        Consumer.Of("public sealed record Order<T>(int Id) { public HashSet<T> Tags { get; } = []; } [StateMachine] public partial class M { public Order<int>? Held; }").SingleFile(), "GetOnly");
+    public Task Generate_MembersWithoutSetters_ExactText() => Verify(
+        Consumer.Of("public sealed record Order<T>(int Id) { public HashSet<T> Tags { get; } = []; } [StateMachine] public partial class M { public Order<int>? Held; }").Result)
+        .UseFileName("GetOnly");
 
     private static void AssertRestored(string types, string value, string change, string holds)
     {
