@@ -10,7 +10,7 @@ public sealed class ContextInHelperFixTests
     private const string Bid = "private Guid id; [Command] public void Bid() => id = {|DIKE0003:Make()|}; ";
     private const string Make = "private static Guid Make() => Guid.NewGuid(); ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Make()", "Make(context)", "Guid Make()", "Guid Make(CommandContext context)")]
     [InlineData("this.Make(1)", "this.Make(1, context)", "Guid Make(int a)", "Guid Make(int a, CommandContext context)")]
     [InlineData("Make()", "Make(context)", "Guid Make(int a = 0)", "Guid Make(CommandContext context, int a = 0)")]
@@ -25,7 +25,7 @@ public sealed class ContextInHelperFixTests
         $"private Guid id; [Command] public void Bid() => id = {{|DIKE0003:{call}|}}; {helper} {{ {first} return Guid.NewGuid(); }}",
         $"private Guid id; [Command] public void Bid(CommandContext context) => id = {fixedCall}; {fixedHelper} {{ {first} return context.NewGuid(); }}");
 
-    [Theory]
+    [SampledTheory]
     [InlineData(
         "[Command] public Guid A(CommandContext ctx) => {|DIKE0003:Make()|}; [Command] public Guid B(int context) => {|DIKE0003:Via()|}; Guid Via() => Make(); Guid Make() => Guid.NewGuid();",
         "[Command] public Guid A(CommandContext ctx) => Make(ctx); [Command] public Guid B(int context, CommandContext commandContext) => Via(commandContext); "
@@ -143,7 +143,7 @@ public sealed class ContextInHelperFixTests
         "[Command] public int Roll() => {|DIKE0002:Die()|}; private static int Die() => Random.Shared.Next(1, 7);",
         "[Command] public int Roll(CommandContext context) => Die(context); private static int Die(CommandContext context) => context.Random.Next(1, 7);");
 
-    [Theory]
+    [SampledTheory]
     [InlineData(Bid + Make + "[Query] public Guid Read() => {|DIKE0003:Make()|};")]
     [InlineData(Bid + Make + "public Auction() => id = {|DIKE0003:Make()|};")]
     [InlineData(Bid + Make + "public Auction() => Bid();")]

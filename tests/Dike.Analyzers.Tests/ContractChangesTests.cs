@@ -25,7 +25,7 @@ public sealed class ContractChangesTests
         }
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class renamed, wire name kept", "same", "[StateMachine] public sealed partial class Account", "[StateMachine(\"Account\")] public sealed partial class Ledger", null)]
     [InlineData("handler renamed, wire name kept", "same", "[Command] public void Close", "[Command(\"Close\")] public void End", null)]
     [InlineData("members reordered in the source", "same", "private long balance; private int spare;", "private int spare; private long balance;", null)]

@@ -9,9 +9,9 @@ public sealed class RealisticMachinesTests
 {
     private static readonly string Folder = Repository.PathOf("tests/Dike.Analyzers.Tests/Machines");
 
-    public static TheoryData<string> Machines { get; } = [.. Directory.GetFiles(Folder).Select(file => Path.GetFileName(file))];
+    public static TheoryData<string> Machines { get; } = [.. Directory.GetFiles(Folder).Select(file => Path.GetFileName(file)).Order()];
 
-    [Theory]
+    [SampledTheory]
     [MemberData(nameof(Machines))]
     public async Task Machine_IsQuiet(string file)
     {
@@ -22,7 +22,7 @@ public sealed class RealisticMachinesTests
         Assert.True(said is [{ Id: "DIKE0020" }], string.Join('\n', said.AsEnumerable()));
     }
 
-    [Theory]
+    [SampledTheory]
     [MemberData(nameof(Machines))]
     public async Task Machine_WithAllMarksThatAreOffered_IsQuiet(string file)
     {

@@ -89,7 +89,7 @@ public sealed class RobustnessTests
                 string text = string.Concat(tokens.Where((_, index) => !cut.Contains(index)).Select(token => token.ToFullString()));
                 await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(text));
             },
-            iter: 60,
+            iter: Tier.Pick(quick: 10, full: 60),
             threads: 1);
     }
 
@@ -134,6 +134,7 @@ public sealed class RobustnessTests
     [InlineData("analyzers", "generators", "src/Dike/Compatibility")]
     public async Task ProductOfThisRepository_NeverFails(params string[] folders)
     {
+        Tier.FullOnly();
         CSharpCompilation compilation = CompileFolders(folders);
         await AnalyzerRun.DiagnosticsAsync(compilation);
 
@@ -151,6 +152,7 @@ public sealed class RobustnessTests
     [InlineData("tests")]
     public async Task MachinesOfThisRepository_NeverFail(string folder)
     {
+        Tier.FullOnly();
         foreach (string project in Directory.GetFiles(Repository.PathOf(folder), "*.csproj", SearchOption.AllDirectories))
         {
             await AnalyzerRun.DiagnosticsAsync(CompileFolders(Path.GetDirectoryName(project)!));
@@ -159,9 +161,10 @@ public sealed class RobustnessTests
 
     /// <summary>Machines of statements drawn from all that the rules look at, a line each. Each handler ends in a fault that must still be found.</summary>
     [Fact]
-    public async Task TwoHundredThousandLines_NeverFail()
+    public async Task ThousandsOfLines_NeverFail()
     {
-        const int Machines = 100, Handlers = 20, Statements = 50;
+        const int Handlers = 20, Statements = 50;
+        int machines = Tier.Pick(quick: 2, full: 100);
         string[] statements =
         [
             "count++;", "n += count;", "o = current;", "o = o.Copy();", "list = numbers;", "list = [.. list];", "list.Add(n);", "name += n;", "orders[name] = o;", "o.Grow();", "slots[^1] = n;",
@@ -176,14 +179,14 @@ public sealed class RobustnessTests
             private Guid Help{{index}}(Order o, List<int> list) { int n = 0;
             {{Body()}} return Guid.NewGuid(); }
             """;
-        string[] sources = [.. Enumerable.Range(0, Machines).Select(index => $"namespace Shop{index};\n" + Shop.Source(string.Join('\n', Enumerable.Range(0, Handlers).Select(Handler))))];
-        Assert.InRange(sources.Sum(source => source.AsSpan().Count('\n')), 200_000, 220_000);
+        string[] sources = [.. Enumerable.Range(0, machines).Select(index => $"namespace Shop{index};\n" + Shop.Source(string.Join('\n', Enumerable.Range(0, Handlers).Select(Handler))))];
+        Assert.InRange(sources.Sum(source => source.AsSpan().Count('\n')), machines * 2_000, machines * 2_200);
 
         // The compiler's own analysis of nulls would take most of the time.
         CSharpCompilation compilation = AnalyzerRun.Compile(sources);
         ImmutableArray<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(compilation.WithOptions(compilation.Options.WithNullableContextOptions(NullableContextOptions.Disable)));
 
-        Assert.Equal(Machines * Handlers, said.Count(one => one.Id == "DIKE0003"));
+        Assert.Equal(machines * Handlers, said.Count(one => one.Id == "DIKE0003"));
     }
 
     private static CSharpCompilation CompileFolders(params string[] folders)

@@ -13,6 +13,7 @@ public sealed partial class BenchmarkTests
     [Fact]
     public async Task Cluster_ShortRun_HasItsFiguresAndLeavesNothing()
     {
+        Tier.FullOnly();
         using var directory = new TemporaryDirectory();
         using Process process = Start(directory, "--callers", "2", "--seconds", "0.1", "--runs", "1", "--reads", "--json");
 
@@ -38,6 +39,7 @@ public sealed partial class BenchmarkTests
     [InlineData("-KILL")]
     public async Task Cluster_ProcessEndedDuringTheLoad_TakesItsNodesAlong(string signal)
     {
+        Tier.FullOnly();
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no signal that one process could send to another.");
         using var directory = new TemporaryDirectory();
         using Process process = Start(directory, "--nodes", "1", "--callers", "2", "--seconds", "60", "--no-skeleton");

@@ -11,6 +11,7 @@ public sealed class KillTests
     [Fact]
     public async Task Kill_OneNodeTwiceThenAllAtOnce_LosesNothingThatWasAnswered()
     {
+        Tier.FullOnly();
         using var directory = new TemporaryDirectory();
         using Process process = BenchmarkProcess.Start(directory, "kill", "--cycles", "3", "--all-every", "3", "--commands", "100", "--callers", "8", "--json");
 

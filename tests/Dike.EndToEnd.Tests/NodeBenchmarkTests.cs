@@ -34,6 +34,7 @@ public sealed class NodeBenchmarkTests
     [Theory, MemberData(nameof(Verbs))]
     public async Task Verb_SmallSizes_HasItsFiguresAndLeavesNothing(string command, string[] positive)
     {
+        Tier.FullOnly();
         using var directory = new TemporaryDirectory();
         using Process process = BenchmarkProcess.Start(directory, [.. command.Split(' '), "--json"]);
 

@@ -9,7 +9,7 @@ public sealed class ProcessTests
 
     private const string Results = "somekey add 15 = 15\nsomekey add 1 = 16\nsomekey div 2 = 8\nsomekey div 0 ! division-by-zero\nsomekey read = 8\n";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("1")]
     [InlineData("3")]
     [InlineData("5")]

@@ -72,8 +72,10 @@ internal static class SampleProcess
         }
     }
 
-    private static ProcessStartInfo RunInfo(string[] arguments) =>
-        StartInfo(["run", "--project", "samples/Arithmetic", "--no-build", "-c", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "--", .. arguments]);
+    /// <summary><c>dotnet run</c> takes seconds to evaluate the project, so the quick tier uses it only for the README's command.</summary>
+    private static ProcessStartInfo RunInfo(string[] arguments) => !Tier.IsFull && arguments.Length > 0
+        ? StartInfo([Path.Combine(AppContext.BaseDirectory, "Arithmetic.dll"), .. arguments])
+        : StartInfo(["run", "--project", "samples/Arithmetic", "--no-build", "-c", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "--", .. arguments]);
 
     private static ProcessStartInfo StartInfo(string[] arguments) =>
         new("dotnet", arguments)

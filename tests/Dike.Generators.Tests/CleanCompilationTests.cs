@@ -5,7 +5,7 @@ namespace Dike.Generators.Tests;
 /// <summary>Generated code compiles without a warning under warnings as errors, whatever the user's names, nesting and attributes are.</summary>
 public sealed class CleanCompilationTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData(Sources.Counter)]
     [InlineData(Sources.Arithmetic)]
     [InlineData(Sources.Book)]

@@ -11,7 +11,7 @@ namespace Dike.Generators.Tests;
 /// </summary>
 public sealed class InvalidMachineTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[StateMachine] public class M { [Command] public int F(int n) => n; }", "NotPartial")]
     [InlineData("[StateMachine] public partial class M<T> { [Command] public int F(int n) => n; [Command] public T? G(T x) => x; }", "Generic")]
     [InlineData("public class Outer { [StateMachine] public partial class M { [Command] public int F(int n) => n; } }", "NotPartial")]
@@ -56,7 +56,7 @@ public sealed class InvalidMachineTests
         Assert.Equal(problem, MachineOf(source).Problem.ToString());
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public async Task<int> H() { await Task.Yield(); return 1; }", "Asynchronous", "int x = await d.HAsync();")]
     [InlineData("[Command] public ValueTask H() => default;", "Asynchronous", "await d.HAsync();")]
     [InlineData("[Command] public static int H() => 1;", "Static", "int x = await d.HAsync();")]

@@ -24,7 +24,7 @@ public sealed class SharingTests
         }
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Dictionary<int, Order> a = []; Queue<Order> b = [];", "b.Enqueue(a[1] = new())", "a[1].Paid = true", "Order")]
     [InlineData("List<int> a = [], b = [];", "a = b", "a.Add(1)", "List<int>")]
     [InlineData("Holder a = new([]), b = new([]);", "a = b", "a.Items!.Add(1)", "List<int>")]

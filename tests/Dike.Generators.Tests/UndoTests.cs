@@ -121,7 +121,7 @@ public sealed class UndoTests
             """);
         var random = new Random(keys);
         long[] hashes = new long[keys];
-        for (int command = 1; command <= 40_000 + UndoPoints.MostSlots; command++)
+        for (int command = 1; command <= Tier.Pick(quick: 6_000, full: 40_000 + UndoPoints.MostSlots); command++)
         {
             (int key, byte n) = (random.Next(keys), (byte)(random.Next(commandsPerFailure) == 0 ? 0 : random.Next(1, 256)));
             StoredResult result = replica.Apply("Do", [n], $"key-{key}");

@@ -31,6 +31,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task Pack_InACloneWithARemote_PackageAndSymbolsLeadToTheCommit()
     {
+        Tier.FullOnly();
         string clone = await feed.MakeCloneAsync(
             "https://github.com/example/dike.git",
             ["Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json", "README.md", "NOTICE", "src/Directory.Build.props", "src/Dike.Paxos/Dike.Paxos.csproj", "src/Dike.Paxos/Values/Slot.cs"]);
@@ -79,6 +80,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task PackableType_WithoutItsGenerator_HasOneErrorThatNamesThePackage()
     {
+        Tier.FullOnly();
         string project = feed.MakeProject("Post", "Dike", "");
         await File.WriteAllTextAsync(
             Path.Combine(project, "Box.cs"),
@@ -95,6 +97,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task TrialImports_OfPackableTypes_AreComparedWithTheRecordAsTheyWereGenerated()
     {
+        Tier.FullOnly();
         const string Source = """
             namespace Depot.@default;
             [MemoryPack.MemoryPackable] internal sealed partial class Bin { public int Count { get; set => field = int.Max(value, 0); } }
@@ -120,6 +123,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task Commands_MarkedAsProven_CountOnlyInABuildThatHasProvenThem()
     {
+        Tier.FullOnly();
         const string Source = """
             namespace Store;
             [Dike.StateMachine] internal sealed partial class Blobs
@@ -172,6 +176,10 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         await File.WriteAllTextAsync(Path.Combine(project, "Guests.cs"), Source, TestContext.Current.CancellationToken);
         await feed.DotnetAsync(project, 0, Build);
         await feed.DotnetAsync(project, 11, "out/Club.dll");
+        if (!Tier.IsFull)
+        {
+            return;
+        }
 
         await feed.DotnetAsync(project, 0, [.. Build, "-p:DikeProofs=false"]);
         await feed.DotnetAsync(project, 10, "out/Club.dll");
@@ -220,6 +228,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task Helpers_InALargePackage_AreKnownByFactsThatNobodyAskedFor()
     {
+        Tier.FullOnly();
         string stamps = feed.MakeProject("Stamps", "Dike", "");
         await File.WriteAllTextAsync(Path.Combine(stamps, "Clock.cs"), $"namespace Stamps; public static class Clock {{ public static int Now => System.Environment.TickCount; {ManyMethods} }} [Dike.StateMachine] public partial class Watch;", TestContext.Current.CancellationToken);
         await feed.DotnetAsync(stamps, 0, "build", "-c", "Release");
@@ -238,6 +247,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task Helpers_InAPackageThatCarriesItsSources_AreReadAsTheOwn()
     {
+        Tier.FullOnly();
         string later = feed.MakeProject("Later", "Dike", "<PropertyGroup><DebugType>embedded</DebugType><EmbedAllSources>true</EmbedAllSources></PropertyGroup>");
         await File.WriteAllTextAsync(
             Path.Combine(later, "Replies.cs"), "namespace Later; public static class Replies { public static Dike.Reply After(Action act) => Dike.Reply.Done.Then(_ => act()); }", TestContext.Current.CancellationToken);
@@ -258,6 +268,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task DotnetFormat_MarksWhatCouldBeProven_AndBringsTheContextToHelpers()
     {
+        Tier.FullOnly();
         string project = feed.MakeProject("Heap", "Dike", "");
         string file = Path.Combine(project, "Blobs.cs");
         await File.WriteAllTextAsync(
@@ -286,6 +297,10 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
         await feed.DotnetAsync(project, 0, "build", "-t:RecordContracts");
         string recorded = await File.ReadAllTextAsync(record, TestContext.Current.CancellationToken);
         Assert.Matches(@"Account command Add \| \w{8} \| \(n: Int64\) \| void \| \w{8}\n", recorded);
+        if (!Tier.IsFull)
+        {
+            return;
+        }
 
         await File.WriteAllTextAsync(file, Source.Replace("+=", "-=", StringComparison.Ordinal), TestContext.Current.CancellationToken);
         Assert.Contains("the body of command Add has changed", await feed.DotnetAsync(project, 1, "build", "-t:RecordContracts", "--no-restore"), StringComparison.Ordinal);
@@ -302,6 +317,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task PrivateState_InAnotherProject_IsWrittenUnlessItsCodeIsHiddenAndInItsReferenceAssemblySuspected()
     {
+        Tier.FullOnly();
         string types = feed.MakeProject("Types", "Dike", "");
         string till = feed.MakeProject("Till", "Dike", """<ItemGroup><ProjectReference Include="../Types/Types.csproj" /></ItemGroup>""");
         await File.WriteAllTextAsync(
@@ -323,6 +339,7 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     [Fact]
     public async Task Dike_WithoutTheGenerator_SaysSoAndNothingElse()
     {
+        Tier.FullOnly();
         const string Removed = """<Target Name="Remove" BeforeTargets="BeforeCompile"><ItemGroup><Analyzer Remove="@(Analyzer)" /></ItemGroup></Target>""";
 
         string said = await feed.DotnetAsync(feed.MakeProject("Bare", "Dike", Removed, "Shelf.cs"), 1, Build);

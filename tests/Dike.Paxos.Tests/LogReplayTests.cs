@@ -224,7 +224,7 @@ public sealed class LogReplayTests
 
     /// <summary>With quadratic work this would take hours: it would not end. Linear, it takes about a second.</summary>
     [Fact]
-    public void Add_AMillionRecords_Ends()
+    public void Add_ManyRecords_Ends()
     {
         LogReplay replay = Started();
         int end = Effort.Of(1_000_000);

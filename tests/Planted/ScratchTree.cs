@@ -11,6 +11,9 @@ internal sealed class ScratchTree : IDisposable
     private static readonly string[] CopiedFolders = ["src", "generators", "analyzers", "tests", "samples", "docs"];
     private static readonly string[] LeftOut = ["bin", "obj", "Planted"];
 
+    /// <summary>A bug has survived only if the tests miss it with all their seeds.</summary>
+    private static readonly KeyValuePair<string, string> FullTier = new("DIKE_TESTS", "full");
+
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("dike-planted-");
 
     /// <summary>Copies, plants and builds.</summary>
@@ -57,7 +60,7 @@ internal sealed class ScratchTree : IDisposable
             Path.Combine(_root.FullName, folder, "bin", "Release", "net10.0", program),
             arguments,
             _root.FullName,
-            bug is null ? [] : [KeyValuePair.Create(Variable, bug)],
+            bug is null ? [FullTier] : [FullTier, KeyValuePair.Create(Variable, bug)],
             limit,
             cancellationToken);
 

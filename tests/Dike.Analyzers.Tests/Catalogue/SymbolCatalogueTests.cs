@@ -16,7 +16,7 @@ public sealed class SymbolCatalogueTests
     public static TheoryData<string> Allowed { get; } = [.. CatalogueText.Rows.Values.Where(row => row.Verdict == Verdict.Allowed).Select(row => row.DocumentationId)];
 
     /// <summary>By the rule of its group, and as hard as it says; a hash code of a type argument is as bad as that type's.</summary>
-    [Theory]
+    [SampledTheory]
     [MemberData(nameof(Forbidden))]
     public async Task Row_UsedInHandler_IsFlagged(string id)
     {
@@ -29,7 +29,7 @@ public sealed class SymbolCatalogueTests
         Assert.True(said.Any(one => one.Id == HandlerRules.Of(row.Fault).Id && one.Severity == severity), $"{members}\n{string.Join('\n', said)}");
     }
 
-    [Theory]
+    [SampledTheory]
     [MemberData(nameof(Allowed))]
     public Task AllowedRow_UsedInHandler_IsQuiet(string id) => Shop.IsQuietAsync(new MemberUse(CatalogueText.Rows[id], Framework).Members());
 

@@ -6,7 +6,7 @@ namespace Dike.Analyzers.Tests.Engine;
 /// <summary>The ways into other code that depend on types: class hierarchy, generics, and what the framework calls back.</summary>
 public sealed class EdgesTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => [|Pick().Of()|]; IRule Pick() => count > 0 ? new Good() : new Bad(); interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } "
         + "class Bad : IRule { public int Of() => Environment.TickCount; }")]
     [InlineData("[Command] public int A() => [|Pick().Of()|]; Rule Pick() => count > 0 ? new() : new Bad(); public class Rule { public virtual int Of() => 1; } "

@@ -52,7 +52,7 @@ public sealed class FollowingTests
         public sealed class OnlyStatic : IStatic { public static long Read() => Rules.Now(); }
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("return {|DIKE0001:Rules.Now()|};")]
     [InlineData("return {|DIKE0001:Rules.Property|};")]
     [InlineData("return {|DIKE0001:Rules.Deep(3)|};")]

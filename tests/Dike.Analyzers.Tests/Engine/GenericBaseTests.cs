@@ -14,7 +14,7 @@ public sealed class GenericBaseTests
         public sealed record Timed : IStep { public int Next() => Environment.TickCount; }
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Quiet", "[Command] public int A() => state.Next();", "", "")]
     [InlineData("Timed", "[Command] public int A() => state.Next();", "", "DIKE0001")]
     [InlineData("Quiet", "[Command] public int A() => Environment.TickCount;", "", "DIKE0001")]

@@ -30,8 +30,9 @@ public sealed class InquiryTests
     [Fact]
     public void Value_ThroughAsManyHelpersAsAHandlerMayReach_IsFollowed()
     {
+        int depth = Tier.Pick(quick: 100, full: 1_900);
         Compilation project = AnalyzerRun.Compile(Shop.Source(
-            "[Query] public int A() => H0().Amount++;" + Chain(1_900, "Order H#() => count > 0 ? new[] { H+() }.Where(o => o.Amount > 0).First() : H+();", "Order H#() => current;")));
+            "[Query] public int A() => H0().Amount++;" + Chain(depth, "Order H#() => count > 0 ? new[] { H+() }.Where(o => o.Amount > 0).First() : H+();", "Order H#() => current;")));
         var engine = new DeterminismEngine(project, KnownTypes.TryCreate(project)!);
         ISymbol query = engine.Types.MachinesIn(project.Assembly.GlobalNamespace).Single().GetMembers("A")[0];
         Fault[] found = [];

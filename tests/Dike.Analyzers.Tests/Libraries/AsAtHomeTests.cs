@@ -79,7 +79,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     private static readonly Compilation Packed = WithFacts(Project, FactsGenerator.Always);
     private static readonly MetadataReference Package = Compiled(Packed);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("name = stock.Keys.Head();", "DIKE0005 Error")]
     [InlineData("name = Rules.HeadKey(stock);", "DIKE0005 Error")]
     [InlineData("name = Rules.Any(tags);", "DIKE0005 Error")]
@@ -97,7 +97,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     [InlineData("bills.Values.Each(bill => bill.Settle());", "")]
     public Task Order_OfItemsThatAHelperIsGiven_IsJudged(string body, string expected) => ExpectAsync(expected, $"[Command] public void A() {{ {body} }}");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("ledger.Post(bill.Due);", "DIKE0005 Error")]
     [InlineData("bill.NoteIn(names);", "DIKE0005 Error")]
     [InlineData("ledger.Touch(1, bill.Due);", "DIKE0005 Warning")]
@@ -119,7 +119,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     public Task State_ThatAHelperGivesOut_IsFollowed(string body, string expected) => ExpectAsync(expected, $"[Query] public int A() {{ {body} return 0; }}");
 
     /// <summary>What takes the code of both projects at once. The last column is what comes of the facts of a package.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData("private readonly Seat seat = new(); [Command] public string A() => seat.Label;", "", "DIKE0032 Warning")]
     [InlineData("[Command] public DateTimeOffset A(CommandContext context) => context.Now();", "", "DIKE0030 Warning")]
     [InlineData("sealed class Fixed : IClock { public long Now => 1; } [Command] public bool A() => new Deadline(new Fixed()).IsOver;", "", "DIKE0001 Error")]

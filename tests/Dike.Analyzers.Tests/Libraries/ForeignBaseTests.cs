@@ -54,7 +54,7 @@ public sealed class ForeignBaseTests
     public Task TypeArgument_IsJudgedAsAPartOfWhatRunsIt(string apply, string peek, string expected) => ExpectAsync(
         expected, Aggregate, $"public sealed class S : IState {{ public int N; public void Apply(int change) => {apply}; public int Peek() => {peek}; }} [StateMachine] public partial class M : B<S>;");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class B { protected void Raise(int n) => Apply(n); protected abstract void Apply(int n); }", "protected override void Apply(int n) { } [Command] public void A() => Raise(1);", "")]
     [InlineData("class B { protected void Raise(int n) => Apply(n); protected abstract void Apply(int n); }", "protected override void Apply(int n) => Guid.NewGuid(); [Command] public void A() => Raise(1);",
         "DIKE0003 A → B.Raise → Apply")]
@@ -94,7 +94,7 @@ public sealed class ForeignBaseTests
     public Task VirtualCall_OfTheBaseClass_LeadsToWhatTheMachineRuns(string level, string members, string expected, string? byFacts = null) =>
         ExpectAsync(expected, "public abstract class B { " + level, $"[StateMachine] public partial class M : B {{ {members} }}", byFacts);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly List<int> all = []; protected List<int> All => all;", "[Query] public bool A() => All.Remove(1);", "DIKE0052 A → List.Remove")]
     [InlineData("readonly List<int> all = []; protected List<int> All => [.. all];", "[Query] public bool A() => All.Remove(1);", "")]
     [InlineData("readonly List<Line> all = []; protected List<Line> All => [.. all];", "[Query] public bool A() => All.Remove(new());", "")]

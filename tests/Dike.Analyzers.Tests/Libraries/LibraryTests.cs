@@ -35,7 +35,7 @@ public sealed class LibraryTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => Rules.Twice(count).Half() + Rules.Timed() + Rules.Least(slots);", "")]
     [InlineData("[Command] public bool A(Money m) { var cart = new Cart { Size = 1 }; cart.Grow(); return m + m == m with { Amount = m.Amount }; }", "")]
     [InlineData("[Command] public int A() => Rules.Stamp();", "DIKE0001 A → Rules.Stamp → Rules.Now → Environment.TickCount; use context.Time")]
@@ -52,7 +52,7 @@ public sealed class LibraryTests
     public Task Project_SaysTheSameInTheEditorByItsSourcesAndByItsFacts(string members, string expected, string? byFacts = null) =>
         ExpectInEachFormAsync(expected, members, Library(Helpers), isReference: true, byFacts);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Ticket.Open(new Fixed())", "")]
     [InlineData("Ticket.OpenAll(new Fixed())", "")]
     [InlineData("Ticket.Open(new Zero())", "")]

@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Order;
 /// <summary>The order of hash collections in what recent versions of C# and .NET have added, and in the wrappers that go with that style.</summary>
 public sealed class OrderThroughWrappersTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() => [|numbers.AddRange(orders.Values.AggregateBy(o => o.Amount, 0, (sum, o) => sum + 1).Select(p => p.Value))|];")]
     [InlineData("[Command] public int A() => [|orders.Values.AggregateBy(o => o.Amount, \"\", (text, o) => text + o.Id)|].Count(p => p.Value == name);")]
     [InlineData("[Command] public string A() => [|orders.Values.LeftJoin(open, a => a.Id, b => b.Id, (a, b) => a.Id).First()|];")]
@@ -26,7 +26,7 @@ public sealed class OrderThroughWrappersTests
     [InlineData("[Command] public void A() => [|current.Notes.AddAll(tags)|]; } static class More { extension(List<string> lines) { public void AddAll(HashSet<string> all) { foreach (string one in all) lines.Add(one); } }")]
     public Task Order_ComesThrough_IsFlagged(string members) => Shop.FlagsAsync("DIKE0005", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => orders.Values.AggregateBy(o => o.Id, 0, (sum, o) => sum + o.Amount).Max(p => p.Value);")]
     [InlineData("[Command] public double A() => orders.Values.AggregateBy(o => o.Id, 0.0, (most, o) => Math.Max(most, o.Amount)).Max(p => p.Value);")]
     [InlineData("[Command] public void A() => numbers.AddRange(open.LeftJoin(stock, o => o.Id, p => p.Key, (o, p) => p.Value));")]

@@ -9,7 +9,7 @@ public sealed class OrderTrailTests
 {
     private const string Evicting = "private sealed record Use(int Last); private readonly Dictionary<string, Use> uses = []; [Command] public void A() => uses.Remove(";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() => name = [|First(tags)|]; private static string First(IEnumerable<string> all) => all.First();")]
     [InlineData("[Command] public void A() => name = [|Long().First()|]; private IEnumerable<string> Long() => tags.Where(tag => tag.Length > 3);")]
     [InlineData("[Command] public void A() => name = [|All().Last()|]; private IEnumerable<string> All() { foreach (string tag in tags) yield return tag; }")]
@@ -69,7 +69,7 @@ public sealed class OrderTrailTests
     [InlineData("ImmutableArray<string> line = []; [Command] public void A() => line = [|ImmutableArray.Create<string>([.. tags])|];")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => Long().Count() + Size(tags); private IEnumerable<string> Long() => tags.Where(tag => tag.Length > 3); "
         + "private static int Size(IEnumerable<string> all) => all.Count();")]
     [InlineData("[Command] public void A() { foreach (string id in Empty()) stock.Remove(id); } "

@@ -20,7 +20,7 @@ public sealed class SharedEntriesTests
 
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("foreach (Line l in lines.Values) [|bySku[l.Sku].Add(l.Id)|];")]
     [InlineData("foreach (var l in lines) [|bySku[l.Value.Sku].Add(l.Key)|];")]
     [InlineData("foreach (Line l in lines.Values) { string sku = l.Sku; if (!bySku.TryGetValue(sku, out var all)) bySku[sku] = all = []; [|all.Add(l.Id)|]; }")]
@@ -47,7 +47,7 @@ public sealed class SharedEntriesTests
     [InlineData("count = [|lines.Values.First(l => { if (count > 0) return l.Id == 1; return true; })|].Got;")]
     public Task Items_ThatMayMeet_AreFlagged(string body) => Shop.FlagsAsync("DIKE0005", Command(body), DiagnosticSeverity.Warning);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("foreach (Line l in lines.Values) byNumber[l.Id].Add(l.Sku);")]
     [InlineData("foreach (Line l in lines.Values) { bySku[l.Name].Add(l.Id); byNumber[l.LineNumber].Add(l.Sku); l.Log.Add(l.Count); }")]
     [InlineData("foreach (var (sku, left) in stock) bySku[sku].Add(left);")]

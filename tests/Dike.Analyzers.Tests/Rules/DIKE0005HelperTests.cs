@@ -45,7 +45,7 @@ public sealed class DIKE0005HelperTests
     [InlineData("foreach (string name in names) if (log.Count < 3) Note(name); log.Sort(StringComparer.Ordinal); void Note(string name) => log.Add(name);")]
     public async Task Order_ComesThrough_IsFlagged(string body) => Assert.Equal(["DIKE0005"], (await IdsOfAsync(body)).Distinct());
 
-    [Theory]
+    [SampledTheory]
     [InlineData("foreach (Bill bill in bills.Values) if (!TryPay(bill.Due)) return Reply.Reject(\"empty\", \"\");")]
     [InlineData("foreach (Bill bill in bills.Values) { if (TryPay(bill)) bill.Paid = true; else throw new InvalidOperationException(); }")]
     [InlineData("foreach (Bill bill in bills.Values) { string? why = Charge(bill); if (why is not null) return Reply.Reject(\"empty\", \"\"); }")]

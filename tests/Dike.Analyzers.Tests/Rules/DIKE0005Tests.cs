@@ -19,7 +19,7 @@ public sealed class DIKE0005Tests
 
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() => list = {|DIKE0005:names.ToList()|};")]
     [InlineData("[Command] public void A() => list = {|DIKE0005:[.. orders.Keys]|};")]
     [InlineData("[Command] public void A() => {|DIKE0005:list.AddRange(orders.Keys)|};")]
@@ -52,7 +52,7 @@ public sealed class DIKE0005Tests
     [InlineData("private ImmutableHashSet<string> held = []; [Query] public IImmutableSet<string> All() => held; [Command] public void A() => last = {|DIKE0005:All().First()|};")]
     public Task Order_ComesThrough_IsFlagged(string members) => FlagsAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => orders.Count + names.Count(n => n.Length > 1) + orders.Values.Sum(o => o.Count) + orders.Values.Max(o => o.Count);")]
     [InlineData("[Command] public bool A(string id) => orders.ContainsKey(id) && names.Contains(id) && orders.Values.Any(o => o.Count > 1) && names.SetEquals(orders.Keys);")]
     [InlineData("[Command] public void A() => list = names.Order(StringComparer.Ordinal).ToList();")]

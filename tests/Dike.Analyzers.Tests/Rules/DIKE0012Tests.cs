@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0012Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void Do(Action {|DIKE0012:work|}) { }")]
     [InlineData("[Command] public void Do(List<Stream> {|DIKE0012:work|}) { }")]
     [InlineData("[Command] public void Do(object {|DIKE0012:work|}) { }")]

@@ -17,7 +17,7 @@ public sealed class DIKE0015Tests
     [InlineData("private readonly int[] {|DIKE0015:seats|} = new int[4]; [Command] public void Book(int n) => seats[n] = 1; [Command] public bool Has(int n) => seats[n] > 0;")]
     public Task Field_InNoSnapshot_IsFlagged(string members) => VerifyAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Transient] private int cached; [Transient] public int Shown { get; set; } [Command] public void Book() { cached++; Shown++; }")]
     [InlineData("private int cached; [Command] public int Book() => ++cached; private void OnRestored() => cached = 0;")]
     [InlineData("private readonly int[] table = [1, 2]; private readonly int limit = 7; private readonly Func<int, int> twice = n => 2 * n; private static int {|DIKE0016:s_all|}; private const int Most = 3; [Query] public int F() => table[0] + limit + twice(Most) + s_all;")]

@@ -115,7 +115,7 @@ public sealed class DIKE0018Tests
     [InlineData(Ranked + "[Transient] readonly IList<int> [|view|]; public Auction() => view = scores.AsReadOnly(); [Command] public void A() => Reset(); void Reset() => scores = [];")]
     public Task Member_WhoseTieToTheStateARestoreCuts_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Transient] List<string> notes; public Auction() => notes = current.Notes; void OnRestored() => notes = current.Notes;")]
     [InlineData("[Transient] readonly IEnumerable<Order> large; [Transient] readonly IReadOnlyList<int> view; public Auction() { large = open.Where(o => o.Amount > 1); view = numbers.AsReadOnly(); }")]
     [InlineData("[Transient] readonly Order first; [Transient] readonly Func<int> amount; public Auction() { first = current.Copy(); amount = () => current.Amount; }")]

@@ -54,7 +54,7 @@ public sealed class DIKE0021Tests
         await project.AssertSaysAsync("DIKE0021", "member {Invoice}.Levy gets what was Amount");
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Cash, Cheque", "DIKE0021")]
     [InlineData("Cash, Cheque, Card", "DIKE0021")]
     [InlineData("Cash, Cheque = 2", "DIKE0022")]

@@ -23,7 +23,7 @@ public sealed class DIKE0023Tests
         Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Order()));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Left -= n", "Left -= 2 * n", "Spend")]
     [InlineData("Left > 0", "Left > 1", "Spend")]
     [InlineData("Fee = 1", "Fee = 2", "Spend")]
@@ -54,7 +54,7 @@ public sealed class DIKE0023Tests
         Assert.Equal(commands, await ChangedCommandsAsync(project));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("n * Percent", "n * Percent + 1", "Pay")]
     [InlineData("Base = 2", "Base = 3", "Pay")]
     [InlineData("int floor = 1", "int floor = 2", "Pay")]
@@ -177,7 +177,7 @@ public sealed class DIKE0023Tests
         Assert.Equal(commands, await ChangedCommandsAsync(project, "DIKE0022"));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("(string Code) {", "(string Code) { public List<int> All { get; init; } = [];", "Anonymous Drop Json Nested Pair")]
     [InlineData("(string Code) {", "(string Code) { public List<int>? All { get; init; } = [];", "Anonymous Drop Json Nested Pair")]
     [InlineData("(string Code) {", "(string Code) { public List<int>? All { get; init; }", "Anonymous Json Pair")]

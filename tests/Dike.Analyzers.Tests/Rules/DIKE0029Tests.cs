@@ -58,7 +58,7 @@ public sealed class DIKE0029Tests
     }
 
     /// <summary>The fix runs in an editor, which sees the source of another project. What it records must be what a build finds.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData("sealed class S(int n) { public int N { get; set; } = n; }", "compared")]
     [InlineData("sealed class S { public int N { get; set; } }", null)]
     [InlineData("sealed class S { public int N { get; set => field = Math.Max(value, 0); } }", "compared")]

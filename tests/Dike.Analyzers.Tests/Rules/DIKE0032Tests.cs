@@ -6,7 +6,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0032Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("""[Command] public bool A(string s) => [|s.StartsWith("a")|] || [|string.Compare(s, name)|] > 0 || s.Equals(name, [|StringComparison.CurrentCulture|]);""")]
     [InlineData("private readonly SortedSet<string> sorted = [|[]|];")]
     [InlineData("private readonly SortedSet<(int, string)> sorted = [|new()|];")]
@@ -60,7 +60,7 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string A(decimal d) { object boxed = [|d|]; return "at " + boxed; }""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("""[Command] public bool A(string s) => s.StartsWith("a", StringComparison.Ordinal) && s.IndexOf('a', 1) > 0 && s.Contains("b") && s == name.ToUpperInvariant();""")]
     [InlineData("""[Command] public string A(double d) => d.ToString(CultureInfo.InvariantCulture) + FormattableString.Invariant($"{d}") + string.Create(CultureInfo.InvariantCulture, $"{d:F2}");""")]
     [InlineData("""[Command] public string A(double d) => string.Format(CultureInfo.InvariantCulture, "{0}", d) + new StringBuilder().Append(CultureInfo.InvariantCulture, $"{d}");""")]
@@ -116,7 +116,7 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string A(double d) { object boxed = (uint)d; return "at " + boxed + boxed.ToString(); }""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData(
         """[Command] public bool A(string? s) => s?.ToUpper() == name.ToLower() && name.StartsWith("a") && s?.IndexOf("b", 1) > 0;""",
         """[Command] public bool A(string? s) => s?.ToUpperInvariant() == name.ToLowerInvariant() && name.StartsWith("a", StringComparison.Ordinal) && s?.IndexOf("b", 1, StringComparison.Ordinal) > 0;""")]

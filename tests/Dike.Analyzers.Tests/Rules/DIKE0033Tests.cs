@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0033Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public string A() => [|Environment.MachineName|];")]
     [InlineData("[Command] public string A() => [|new StringBuilder().AppendLine(name)|] + [|Environment.NewLine|];", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public void A() => System.Diagnostics.Debug.Assert([|tags.Remove(name)|]);", DiagnosticSeverity.Warning)]

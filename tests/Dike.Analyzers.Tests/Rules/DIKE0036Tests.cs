@@ -15,7 +15,7 @@ public sealed class DIKE0036Tests
     [InlineData("""[Command] public void A(int n) => Debug.Assert(n > 0, $"{n} is too small");""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData(
         "[Command] public void A(int n) => Trace.WriteLine(n);",
         "[Command] public Reply A(int n) => Reply.Done.Then(reply => Trace.WriteLine(n));")]

@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0052Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Query] public int A() => [|++count|];")]
     [InlineData("[Query] public int A() => [|waiting.Dequeue()|].Amount;")]
     [InlineData("""[Query] public int A() { [|stock["a"] = 1|]; [|slots[^1] = 2|]; [|corner.X = 3|]; [|corner.Move()|]; current?[|.Notes.Clear()|]; return 0; }""")]
@@ -57,7 +57,7 @@ public sealed class DIKE0052Tests
     [InlineData("Cart cart = new(); [Query] public int A() { var copy = cart.Clone(); [|copy.Items.Add(1)|]; return 0; } public sealed class Cart { public List<int> Items { get; set; } = []; public Cart Clone() => (Cart)MemberwiseClone(); }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Query] public List<int> A() { var copy = numbers.ToList(); copy.Sort(); copy.Add(1); return copy; }")]
     [InlineData("[Query] public List<Order> A() { var copy = new List<Order>(open); copy.Reverse(); copy.RemoveAt(0); copy[0] = current; return copy; }")]
     [InlineData("[Query] public Order A() { Order o = current; o = o.Copy(); o.Grow(); o.Notes.Clear(); return o; }")]

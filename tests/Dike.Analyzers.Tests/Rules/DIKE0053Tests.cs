@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0053Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public Reply<int> A(string id) { Order order = orders[id]; return Reply.From(reply => [|order|].Amount); }")]
     [InlineData("[Command] public Reply A() { var all = open.ToArray(); return Reply.Done.Then(reply => Console.WriteLine([|all|][0].Amount)); }")]
     [InlineData("[Command] public Reply<int> A() { var keys = stock.Keys; return Reply.From(reply => [|keys|].Count); }")]
@@ -41,7 +41,7 @@ public sealed class DIKE0053Tests
     [InlineData("sealed record Seen(IReadOnlyList<int> All); List<int> waits = []; [Command] public Reply A() { waits = []; var seen = new Seen(waits); return Reply.Done.Then(_ => Console.WriteLine([|seen.All|].Count)); }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0053", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public Reply<List<int>> A() => Reply.With(numbers); [Query] public Order B() => current;")]
     [InlineData("[Command] public Reply A() { int[] all = [.. numbers]; var ids = open.Select(o => o.Id).ToList(); return Reply.Done.Then(reply => Console.WriteLine(all[0] + ids[0])); }")]
     [InlineData("[Command] public Reply A() { Order copy = current.Copy(); return Reply.Done.Then(reply => Console.WriteLine(copy.Amount)); }")]
@@ -83,7 +83,7 @@ public sealed class DIKE0053Tests
     [InlineData("sealed record Seen(IReadOnlyList<int> All); List<int> waits = []; [Command] public Reply A() { var seen = new Seen(waits); waits = []; return Reply.Done.Then(_ => Console.WriteLine(seen.All.Count)); }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData(
         "[Command] public Reply<int> A() { Order o = current; return Reply.From(reply => o.Amount); }",
         "[Command] public Reply<int> A() { Order o = current; var oAmountNow = o.Amount; return Reply.From(reply => oAmountNow); }")]

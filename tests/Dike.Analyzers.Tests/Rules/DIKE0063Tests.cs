@@ -17,7 +17,7 @@ public sealed class DIKE0063Tests
 
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public bool A() => [|newest == oldest|];")]
     [InlineData("readonly SortedList<int, Lease> all = []; [Command] public int A() => [|all.IndexOfValue(newest)|];")]
     [InlineData("[Query] public bool A() { Lease head = leases[0]; return [|head != newest|]; }")]
@@ -54,7 +54,7 @@ public sealed class DIKE0063Tests
     [InlineData(Kept + "[Command] public void A(string name) { if (byHolder.TryGetValue(name, out Lease? lease)) kept = [|kept.Add(value: lease, key: name)|]; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public bool A() => first == last || first.Equals(last) || items.Remove(first);")]
     [InlineData("[Command] public bool A(long number) => leases.Remove(leases.First(lease => lease.Number == number));")]
     [InlineData("[Command] public bool A() => newest == null || newest.Number == oldest.Number || before.SequenceEqual(after);")]

@@ -11,7 +11,7 @@ public sealed class DIKE0071Tests
     private const string Base = "public class B { public Guid Id = Next(); protected static Guid Next() => Guid.NewGuid(); protected static Guid None() => Guid.Empty; }";
     private const string Rest = " public static class Ids { public static Guid Next() => Guid.NewGuid(); } [StateMachine] partial class M { [Command] public void Take(T request) { } }";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { public int A; «public Guid Z { get; init; } = Guid.NewGuid();» }", "new T() → T.Z → Guid.NewGuid")]
     [InlineData("class T { public Guid A = Ids.Next(); «public Guid Z = Ids.Next();» }", "new T() → T.Z → Ids.Next → Guid.NewGuid")]
     [InlineData("class T { public DateTime A; «public DateTime Z;» public T() { var now = DateTime.UtcNow; A = now; «Z = now;» } }", "new T() → DateTime.UtcNow")]
@@ -27,7 +27,7 @@ public sealed class DIKE0071Tests
         Assert.Equal(DiagnosticSeverity.Error, (await project.DiagnosticsAsync())[0].Severity);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { public Guid A = Guid.NewGuid(); «public TimeSpan Z = TimeSpan.FromSeconds(1);» }")]
     [InlineData("record T(int A) { public Guid B = Ids.Next(); «public Version Z = new(1, 2);» }")]
     [InlineData("class T { public Guid A; «public int Z;» public T() { A = Ids.Next(); «Z = 1;» } }")]

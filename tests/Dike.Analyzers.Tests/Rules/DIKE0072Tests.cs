@@ -8,7 +8,7 @@ public sealed class DIKE0072Tests
 
     private const string Keeper = "[StateMachine] public partial class M { private Time? at; [Command] public Time? Swap(Time next) { Time? last = at; at = next; return last; } }";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("C", "class C;")]
     [InlineData("C", "interface C : ISurrogateConverter<Time, int>;")]
     [InlineData("C", "file class C : Base<Time>;")]

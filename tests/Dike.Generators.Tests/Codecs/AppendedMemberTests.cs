@@ -11,7 +11,7 @@ public sealed class AppendedMemberTests
     private const string Guard = "ArgumentOutOfRangeException.ThrowIfZero(z); Z = z;";
     private const string Settable = "public int Z { get; set; }";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("record T(int Z«, string? A = null») { " + Check + " }", "A: null")]
     [InlineData("record T(int Z«, int A = 3») { " + Check + " }", "A: 3")]
     [InlineData("class T(int Z«, int a = 3») { " + Check + " «public int A { get; } = a;» }", "A: 3")]
@@ -58,7 +58,7 @@ public sealed class AppendedMemberTests
     [InlineData("class T { public T(int z) => Z = z; public T(T other) { Z = other.Z; «A = other.A?.Where(one => one > 0).ToList() ?? [];» } " + Settable + " «public List<int> A = [];» }", "A: []")]
     public void Import_MemberThatAConstructorFillsWasAppended_IsAsInAReplayAndNothingIsRefused(string types, string pattern) => AssertAppended(types, pattern);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("bool A { get; init; } = true;", "true")]
     [InlineData("long A = -3;", "-3")]
     [InlineData("int? A = 0;", "0")]
@@ -83,7 +83,7 @@ public sealed class AppendedMemberTests
     [InlineData("DayOfWeek A = Usual; const DayOfWeek Usual = DayOfWeek.Friday;", "DayOfWeek.Friday")]
     public void Import_MemberWithAPlainInitializerWasAppended_HasThatValue(string member, string pattern) => AssertAppended($"record T(int Z) {{ {Check} «public {member}» }}", "A: " + pattern);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Options A { get; init; } = new();", "{ Tries: 3 }")]
     [InlineData("Options A = new() { Tries = 5, Names = [\"a\", null] };", "{ Tries: 5, Names: [\"a\", null] }")]
     [InlineData("Money A = new(Unit: DayOfWeek.Friday, Amount: -1);", "{ Amount: -1, Unit: DayOfWeek.Friday }")]
@@ -107,7 +107,7 @@ public sealed class AppendedMemberTests
     public void Import_DictionaryWithAComparerWasAppended_HasThat() => AssertAppended(
         "class T(int z) { public int Z = z; «public Dictionary<string, int> A { get; } = new(StringComparer.OrdinalIgnoreCase) { [\"a\"] = 1 }; public int Found => A[\"A\"];» }", "Found: 1");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T(int z«, int? a = null») { public int Z = z; «public int? A = a ?? 2 * z;» }")]
     [InlineData("class T { public T(int z«, int? a = null») { Z = z; «A = a ?? Z;» } " + Settable + " «public int? A;» }")]
     [InlineData("class T(int z) { public int Z = z; «public int A = z;» }")]
@@ -158,7 +158,7 @@ public sealed class AppendedMemberTests
     public void Contract_MemberThatAReaderCannotMakeUp_HasNoValueInOldData(string types) =>
         Assert.Matches(@"\nM member \{T\}\.A \| 2 \| [^=\n]+\n", Builds(types, "").Next.Contract.Text);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("int A = 0;", "int A;")]
     [InlineData("long A = 3;", "long A = 3L;")]
     [InlineData("string A = \"\";", "string A = String.Empty;")]

@@ -29,7 +29,7 @@ public sealed class ComparerTests
         Assert.Contains("but a restored one would have", refused.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("HashSet<string> value = new(StringComparer.OrdinalIgnoreCase);", "value = new(StringComparer.OrdinalIgnoreCase);")]
     [InlineData("HashSet<string> value = new(StringComparer.Ordinal);", "value = [];")]
     [InlineData("Dictionary<string, int> value = [];", "value = new(StringComparer.Ordinal);")]

@@ -19,7 +19,7 @@ public sealed class GetOnlyMemberTests
 
     private const string IgnoreCase = "StringComparer.OrdinalIgnoreCase";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { public List<int> A { get; } = [7]; }", "new()", "t.A.Add(1);", "t.A is [7, 1]")]
     [InlineData("class T { public readonly List<int> A = []; public int B { get; private set; } public void Up() => B++; }", "new()", "t.A.Add(1); t.Up();", "t is { A: [1], B: 1 }")]
     [InlineData("record T(int Id) { public Queue<int> A { get; } = []; public required int B { get; init; } }", "new(1) { B = 2 }", "t.A.Enqueue(3);", "(t.Id, t.B, t.A.Peek()) == (1, 2, 3)")]
@@ -49,7 +49,7 @@ public sealed class GetOnlyMemberTests
     [InlineData("class B { public virtual int X { get; set; } } class T : B { public override int X => 2 * base.X; }", "new()", "((B)t).X = 2;", "t.X == 4")]
     public void Import_ConstructorOrAccessorChangesWhatItIsGiven_HasWhatWasExported(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { public T(int n) => N = n > 0 ? n : throw new FormatException(); public int N { get; private set; } public void Down() => N--; }", "new(1)", "t.Down();", "t.N == 0")]
     [InlineData("struct T { public T(int n) => N = n > 0 ? n : throw new FormatException(); public int N { get; private set; } public string? S; public void Down() => N--; }", "new(1) { S = \"s\" }", "t.Down();", "t is { N: 0, S: \"s\" }")]
     [InlineData("record T(int N) { public int N { get; init; } = N > 0 ? N : throw new FormatException(); }", "new(1)", "t = t with { N = 0 };", "t.N == 0")]
@@ -112,7 +112,7 @@ public sealed class GetOnlyMemberTests
     [InlineData("struct T { public ReadOnlyMemory<byte>? A; }")]
     public void Import_NullOfAValueThatAReferenceConvertsTo_IsNull(string types) => AssertRestored(types, "new()", "t.A = null;", "!t.A.HasValue");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("//host/a", "Absolute")]
     [InlineData("//host/a", "Relative")]
     [InlineData(" /a/b", "Absolute")]

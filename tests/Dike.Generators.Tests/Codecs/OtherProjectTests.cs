@@ -5,7 +5,7 @@ namespace Dike.Generators.Tests.Codecs;
 /// <summary>Of a type in another project a build sees neither code nor private fields.</summary>
 public sealed class OtherProjectTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { public T(string id) => Id = \"o-\" + id; public string Id { get; } }", "new(\"1\")", "t.Id == \"o-1\"")]
     [InlineData("class T { public T(string name) => Name = name.Trim(); public string Name { get; set; } }", "new(\"a\") { Name = \" b \" }", "t.Name == \" b \"")]
     [InlineData("class T(int cents) { public readonly int Cents = 100 * cents; }", "new(2)", "t.Cents == 200")]

@@ -20,7 +20,7 @@ public sealed class TrialImportTests
 
     private const string Checks = "public T(int n) { ArgumentOutOfRangeException.ThrowIfZero(n); N = n; } public int N { get; private set; } public void Take() => N--;";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { " + Checks + " [Transient] public int Seen; }")]
     [InlineData("class T { " + Checks + " public SortedSet<int> Tags { get; } = []; }")]
     [InlineData("class T(int n) { public int N { get; set; } = 2 / n * 0 + n; public void Take() => N--; [Transient] public int Seen; }")]
@@ -67,7 +67,7 @@ public sealed class TrialImportTests
         Assert.Equal((true, CallStatus.Done), (probe.Contract.NeedsTrialImport, new LoneReplica(probe).Apply("Take", []).Status));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { " + Checks + " }", false)]
     [InlineData("class T { public T(int n) { this.n = n; } public int n; [Transient] public int Seen; }", false)]
     [InlineData("class T(int n) { public int N { get; set; } = n; [Transient] public int Seen; public int Twice(int n) => 2 * n; }", false)]

@@ -27,9 +27,9 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
     /// <summary>A list of one 9.</summary>
     private static readonly byte[] Sent = [1, 0, 0, 0, 9, 0, 0, 0];
 
-    public static TheoryData<string> Guarded { get; } = [.. GuardCases.Guarded];
+    public static TheoryData<string> Guarded { get; } = [.. Tier.Sample(GuardCases.Guarded)];
 
-    public static TheoryData<string> Writing { get; } = [.. GuardCases.Writing];
+    public static TheoryData<string> Writing { get; } = [.. Tier.Sample(GuardCases.Writing)];
 
     [Theory]
     [MemberData(nameof(Guarded))]
@@ -182,7 +182,7 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
     /// <summary>A machine for each case, all compiled at once.</summary>
     public sealed class Builds
     {
-        private static readonly string[] Cases = [.. GuardCases.Guarded, .. GuardCases.Writing];
+        private static readonly string[] Cases = [.. Tier.Sample(GuardCases.Guarded), .. Tier.Sample(GuardCases.Writing)];
 
         private readonly Assembly _assembly = Build([GuardCases.Types, .. Cases.Select(MachineOf)]).Load();
 

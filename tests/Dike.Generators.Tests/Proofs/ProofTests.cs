@@ -26,9 +26,9 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     /// <summary>A byte array of one item, and an order of 7 without notes.</summary>
     private static readonly byte[] Sent = [1, 0, 0, 0, 5, 2, 7, 0, 0, 0, 0, 0, 0, 0];
 
-    public static TheoryData<string> Proven { get; } = [.. ProofCases.Proven];
+    public static TheoryData<string> Proven { get; } = [.. Tier.Sample(ProofCases.Proven)];
 
-    public static TheoryData<string> Spoiling { get; } = [.. ProofCases.Spoiling];
+    public static TheoryData<string> Spoiling { get; } = [.. Tier.Sample(ProofCases.Spoiling)];
 
     [Theory]
     [MemberData(nameof(Proven))]
@@ -64,7 +64,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         Assert.NotSame(first, replica.Applier.States.Find("key"));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Transient] public int B; [Command] public void Do() => A[0].X = B;", false)]
     [InlineData("[Transient] public int B; [Command] public void Do() => A[0].X++;", true)]
     [InlineData("public int B { get => field + 1; set; } [Command] public void Do() { }", false)]
@@ -329,7 +329,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
             [Command] public int Tell() => Cached;
             """;
 
-        private static readonly string[] Cases = [.. ProofCases.Proven, .. ProofCases.Spoiling];
+        private static readonly string[] Cases = [.. Tier.Sample(ProofCases.Proven), .. Tier.Sample(ProofCases.Spoiling)];
 
         private readonly Assembly _assembly = ProvenProject.Of(Consumer.Compile(
         [

@@ -12,7 +12,7 @@ namespace Dike.Node.Tests.Groups;
 /// </summary>
 public sealed class DeferredModelTests
 {
-    private const int Histories = 3_000;
+    private static readonly int Histories = Tier.Pick(quick: 300, full: 3_000);
     private const int CommandsPerHistory = 30;
     private static readonly long Expiry = TimeSpan.FromMinutes(1).Ticks;
     private static readonly long Day = TimeSpan.FromDays(1).Ticks;

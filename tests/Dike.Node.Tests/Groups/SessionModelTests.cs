@@ -8,7 +8,7 @@ namespace Dike.Node.Tests.Groups;
 /// <summary>Random histories against the model: retries in other slots, acknowledgements, sessions that expire and come back, times that go back, failing handlers.</summary>
 public sealed class SessionModelTests
 {
-    private const int Histories = 10_000;
+    private static readonly int Histories = Tier.Pick(quick: 1_000, full: 10_000);
     private const int CommandsPerHistory = 24;
     private static readonly long Expiry = TimeSpan.FromMinutes(1).Ticks;
     private static readonly uint[] Methods = [Ledger.Add, Ledger.Append, Ledger.Divide, Ledger.AddThenThrow, Ledger.AddThenReject];

@@ -75,10 +75,10 @@ internal static class DamagedCluster
         }
 
         // Three never change while a node runs. What becomes of one with an older identity is another test.
-        Assert.Equal(FileDamages.Of(file).Length - (leastRepairs == 0 ? 1 : 0), tried);
+        Assert.Equal(FileDamages.Of(file).Length - (Tier.IsFull && leastRepairs == 0 ? 1 : 0), tried);
         Tried.Damages(tried);
         int repairs = cluster.Logs.Sum(log => log.Count(IsSetAside) + log.Count(IsSalvaged));
-        Assert.True(repairs >= leastRepairs, $"{repairs} of {tried} damages were repaired");
+        Assert.True(repairs >= Tier.Pick(quick: Math.Min(leastRepairs, 1), full: leastRepairs), $"{repairs} of {tried} damages were repaired");
     }
 
     /// <summary>Enough for a snapshot.</summary>

@@ -27,10 +27,10 @@ public sealed class CrashAtSendTests
         int sends = 0;
         while (new ScriptedRun(sends + 1, isThirdAway).IsKilled())
         {
-            sends++;
+            sends += Tried.Stride;
         }
 
-        Tried.CrashPoints(sends);
+        Tried.CrashPoints(sends / Tried.Stride);
         Assert.InRange(sends, 100, 1000);
     }
 

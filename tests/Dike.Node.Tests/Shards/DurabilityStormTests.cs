@@ -25,7 +25,12 @@ public sealed class DurabilityStormTests
     // How many of the answered tokens no crash so far may have taken.
     private int _certain;
 
-    public static TheoryData<Durability, int> Runs => [.. from durability in new[] { Durability.Buffered, Durability.Memory } from seed in Enumerable.Range(1, 30) select (durability, seed)];
+    public static TheoryData<Durability, int> Runs =>
+    [
+        .. from durability in new[] { Durability.Buffered, Durability.Memory }
+           from seed in Enumerable.Range(1, Tier.Pick(quick: 4, full: 30))
+           select (durability, seed),
+    ];
 
     [Theory]
     [MemberData(nameof(Runs))]

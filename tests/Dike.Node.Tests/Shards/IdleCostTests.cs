@@ -6,10 +6,10 @@ namespace Dike.Node.Tests.Shards;
 public sealed class IdleCostTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Tick_TenThousandIdleGroups_CostTheMessagesOfOne()
+    public void Tick_ManyIdleGroups_CostTheMessagesOfOne()
     {
         (long Frames, long Bytes, long Records) one = Measure(1);
-        (long Frames, long Bytes, long Records) many = Measure(4096, 4096, 1808);
+        (long Frames, long Bytes, long Records) many = Measure(Tier.Pick<int[]>(quick: [128, 72], full: [4096, 4096, 1808]));
 
         Assert.Equal(one, many);
         // Three nodes, two heartbeats each per tick, nothing else.

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Dike.Paxos.Tests.Cluster;
 
 /// <summary>
-/// How many random schedules the tests run. DIKE_SCHEDULES_FACTOR multiplies them, for long runs by hand. DIKE_MUTANTS=1 leaves one in a hundred, because the tests
+/// How many random schedules the tests run. The quick tier runs one in ten.
+/// DIKE_SCHEDULES_FACTOR multiplies them, for long runs by hand. DIKE_MUTANTS=1 leaves one in a hundred, because the tests
 /// then run once per mutant; what only proves something about many schedules is left out there. The variable also makes the build stop a run at the first
 /// test that fails, see the project file.
 /// </summary>
@@ -17,5 +18,6 @@ internal static class Effort
     public static bool IsReduced { get; } = Environment.GetEnvironmentVariable(MutantsVariable) == "1";
 
     public static int Of(int usual) =>
-        IsReduced ? usual / 100 : usual * int.Parse(Environment.GetEnvironmentVariable(FactorVariable) ?? "1", CultureInfo.InvariantCulture);
+        IsReduced ? usual / 100
+        : Tier.Pick(quick: usual / 10, full: usual) * int.Parse(Environment.GetEnvironmentVariable(FactorVariable) ?? "1", CultureInfo.InvariantCulture);
 }

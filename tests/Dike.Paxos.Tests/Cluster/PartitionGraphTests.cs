@@ -17,7 +17,7 @@ public sealed class PartitionGraphTests(ITestOutputHelper output)
     [InlineData(5, 704)]
     public void Leader_KeepsItsQuorum_IsNeverDisturbed(int size, int expected)
     {
-        Assert.SkipWhen(size > 3 && Effort.IsReduced, Effort.WhyLeftOut);
+        SkipIfTooLarge(size);
         int graphs = 0;
         foreach (bool[,] graph in Graphs(size).Where(graph => Degree(graph, size - 1) + 1 > size / 2))
         {
@@ -41,7 +41,7 @@ public sealed class PartitionGraphTests(ITestOutputHelper output)
     [InlineData(5)]
     public void Group_OneMemberReachesAQuorum_RecoversInTimeAndRests(int size)
     {
-        Assert.SkipWhen(size > 3 && Effort.IsReduced, Effort.WhyLeftOut);
+        SkipIfTooLarge(size);
         List<int> recoveries = [];
         foreach (bool[,] graph in Graphs(size).Where(graph => Enumerable.Range(0, size).Any(member => Degree(graph, member) + 1 > size / 2)))
         {
@@ -84,6 +84,15 @@ public sealed class PartitionGraphTests(ITestOutputHelper output)
 
         output.WriteLine($"{name}, {size} members: {ticks} ticks of {TestCluster.TickMs} ms");
         Assert.InRange(ticks, Options.ElectionTimeoutTicks, Bound);
+    }
+
+    private static void SkipIfTooLarge(int size)
+    {
+        if (size > 3)
+        {
+            Assert.SkipWhen(Effort.IsReduced, Effort.WhyLeftOut);
+            Tier.FullOnly();
+        }
     }
 
     private static int Degree(bool[,] graph, int member) => Enumerable.Range(0, graph.GetLength(0)).Count(other => graph[member, other]);

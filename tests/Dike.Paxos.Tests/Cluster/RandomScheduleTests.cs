@@ -79,6 +79,7 @@ public sealed class RandomScheduleTests(ITestOutputHelper output)
     [Fact]
     public void Run_SomeSeeds_MakeEverySituation()
     {
+        Tier.FullOnly();
         Assert.SkipWhen(Effort.IsReduced, Effort.WhyLeftOut);
         Dictionary<MessageKind, int> kinds = [];
         int[] epochs = new int[6];

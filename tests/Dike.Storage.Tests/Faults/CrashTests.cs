@@ -19,7 +19,7 @@ public sealed class CrashTests
     {
         int operations = 0;
         bool crashed = true;
-        for (int k = 0; crashed; k++)
+        for (int k = 0; crashed; k += Tried.Stride)
         {
             FaultyFileSystem disk = new();
             int seen = 0;
@@ -31,15 +31,15 @@ public sealed class CrashTests
             await CheckAsync(disk.AfterCrash(), appended, reportedRecords, reported, $"crash at operation {k} of {string.Join("; ", disk.Operations)}");
         }
 
-        Tried.CrashPoints(operations);
+        Tried.CrashPoints(operations / Tried.Stride);
         Assert.InRange(operations, 60, 500);
     }
 
     [Fact]
     public async Task Crash_WriteTornIntoAnySectors_KeepsWhatWasReported()
     {
-        const int Seeds = 300;
-        for (int seed = 0; seed < Seeds; seed++)
+        int seeds = Tier.Pick(quick: 30, full: 300);
+        for (int seed = 0; seed < seeds; seed++)
         {
             FaultyFileSystem disk = new();
             Random random = new(seed);
@@ -53,7 +53,7 @@ public sealed class CrashTests
             await CheckAsync(disk.AfterCrash(), appended, reportedRecords, reported, $"seed {seed}");
         }
 
-        Tried.TornWrites(Seeds);
+        Tried.TornWrites(seeds);
     }
 
     [Fact]

@@ -31,11 +31,12 @@ public sealed class FailedCallTests
         for (bool isHit = true; isHit;)
         {
             FaultyFileSystem disk = new();
-            disk.FailCall(++calls, isDone, isForSpace);
+            calls += Tried.Stride;
+            disk.FailCall(calls, isDone, isForSpace);
             var node = new Node();
 
             // Started twice, so that what a start reads fails, too.
-            ended += await node.RunAsync(disk) && await node.RunAsync(disk) ? 0 : 1;
+            ended += await node.RunAsync(disk) && await node.RunAsync(disk) ? 0 : Tried.Stride;
             isHit = disk.Calls >= calls;
 
             disk.FailCall(0, isDone);
@@ -45,11 +46,12 @@ public sealed class FailedCallTests
             }
         }
 
-        Tried.FailedCalls(calls - 1);
+        Tried.FailedCalls((calls / Tried.Stride) - 1);
         Assert.InRange(calls, 200, 3000);
 
         // A full disk ends it only at its start, or where a batch or a sync is hit. Any other failure does, but for one at the very end or in tidying up.
-        Assert.InRange(ended, isForSpace ? 50 : calls * 9 / 10, isForSpace ? calls - 50 : calls);
+        // The quick tier only estimates that share, from a sample.
+        Assert.InRange(ended, isForSpace ? 50 : calls * Tier.Pick(quick: 8, full: 9) / 10, isForSpace ? calls - 50 : calls);
     }
 
     /// <summary>A node's files: a journal, a document and snapshots, and what was said to be in them.</summary>

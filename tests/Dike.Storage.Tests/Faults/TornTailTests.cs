@@ -16,7 +16,7 @@ public sealed class TornTailTests
         (FaultyFileSystem disk, byte[] without, byte[] with) = await WriteAsync();
         int from = without.AsSpan().CommonPrefixLength(with) / BlockFormat.BlockBytes * BlockFormat.BlockBytes;
         int to = from + (3 * BlockFormat.BlockBytes);
-        for (int written = from; written <= to; written++)
+        for (int written = from; written <= to; written += Tried.Stride)
         {
             disk.Damage(JournalOnFaultyDisk.SegmentPath(1), [.. with[..written], .. without[written..]]);
             List<LogRecord> recovered = JournalOnFaultyDisk.Recover(disk);
@@ -24,7 +24,7 @@ public sealed class TornTailTests
             Assert.True(recovered.Count == Before.Count + (whole ? 1 : 0), $"{recovered.Count} records with {written - from} bytes of the last batch written.");
         }
 
-        Tried.TornWrites(to - from + 1);
+        Tried.TornWrites(((to - from) / Tried.Stride) + 1);
     }
 
     [Fact]

@@ -3,6 +3,9 @@ namespace Dike.Storage.Tests.Faults;
 /// <summary>Says in the output of a test how much it has tried: a loop that ends too early would pass as well, and the sums are published. The runner shows it with <c>-showLiveOutput</c>.</summary>
 internal static class Tried
 {
+    /// <summary>The distance between the fault points of a long sweep. A prime, so that it does not keep hitting the same step of a cycle.</summary>
+    public static int Stride { get; } = Tier.Pick(quick: 7, full: 1);
+
     public static void CrashPoints(int count) => Say(count, "crash points");
 
     public static void TornWrites(int count) => Say(count, "torn writes");

@@ -55,7 +55,7 @@ public sealed class LeftDraftsTests
     {
         int resumed = 0;
         int at = 0;
-        for (bool crashed = true; crashed; at++)
+        for (bool crashed = true; crashed; at += Tried.Stride)
         {
             _disk = new FaultyFileSystem();
             ISnapshotDraft first = Start().Begin(Group, BlockBytes, Sample.Info);
@@ -69,8 +69,9 @@ public sealed class LeftDraftsTests
             Finish(store, draft);
         }
 
-        Tried.CrashPoints(at);
-        Assert.InRange(resumed, at / 3, at);
+        int points = at / Tried.Stride;
+        Tried.CrashPoints(points);
+        Assert.InRange(resumed, points / 3, points);
     }
 
     [Theory]

@@ -157,7 +157,7 @@ public sealed class SnapshotPackTests
     private static int TryEverywhere(Func<FaultyFileSystem, int, int> places, Action<FaultyFileSystem, int> plan)
     {
         const int Groups = 6;
-        for (int at = 0; ; at++)
+        for (int at = 0; ; at += Tried.Stride)
         {
             var disk = new FaultyFileSystem();
             SnapshotFiles store = Open(disk);
@@ -175,7 +175,7 @@ public sealed class SnapshotPackTests
             if (thrown is null && at >= places(disk, callsBefore))
             {
                 Assert.True(disk.HasDone("rename 0000000002.pack", "delete 0000000001.pack"));
-                return at;
+                return at / Tried.Stride;
             }
 
             // What cannot be read is left where it is, and no snapshot fails for it.

@@ -3,17 +3,18 @@ using Dike.Testing.Swarm;
 
 namespace Dike.Testing.Tests.Swarm;
 
-/// <summary>Whole clusters, for every change: fifty seeds that stay the same. Thousands of others are for <c>simulate</c>.</summary>
+/// <summary>Whole clusters, for every change: seeds that stay the same. Thousands of others are for <c>simulate</c>.</summary>
 public sealed class SeedsTests
 {
-    private const long From = 1_000_001;
+    /// <summary>Both ranges include a multiple of 20, which is run twice.</summary>
+    private static readonly long From = Tier.Pick(quick: 1_000_011, full: 1_000_001);
 
-    private const int Seeds = 50;
+    private static readonly int Seeds = Tier.Pick(quick: 10, full: 50);
 
-    private const long SpoiledSeed = From + 2;
+    private static readonly long SpoiledSeed = From + 2;
 
     [Fact]
-    public async Task RunAsync_FiftyFixedSeeds_AreClean()
+    public async Task RunAsync_FixedSeeds_AreClean()
     {
         SwarmSummary summary = await RunAsync(Seeds, Canary.IsAsked ? Canary.Spoil(Simulator.Run, SpoiledSeed) : Simulator.Run);
 
@@ -47,6 +48,7 @@ public sealed class SeedsTests
     [Fact]
     public void Run_FollowersPullALongLogFromAfar_IsClean()
     {
+        Tier.FullOnly();
         FaultPlan plan = PlanText.Parse(
             "seed=102045 nodes=5 replicas=5 groups=2 clients=2 commands=291 snapshot=8 until=107100 faults=delay@2000+97020:r106.846;full-partition@2387+2359:v19;crash-all@5709+491;"
             + "leader-isolation@8461+838:r0.955,v5;mixed-versions@17230+14362:v1;clock-drift@22961+6087:n4,r1.004;session-expiry@23894+14368;crash-all@38008+2671");

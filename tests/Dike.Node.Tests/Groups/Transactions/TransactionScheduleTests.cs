@@ -8,7 +8,9 @@ public sealed class TransactionScheduleTests
     [Fact]
     public void Run_ManySeeds_EveryHistoryIsStrictlySerializableAndNoLockIsLeft()
     {
-        int seeds = int.Parse(Environment.GetEnvironmentVariable("DIKE_TRANSACTION_SEEDS") ?? "200", CultureInfo.InvariantCulture);
+        int seeds = Environment.GetEnvironmentVariable("DIKE_TRANSACTION_SEEDS") is { } asked
+            ? int.Parse(asked, CultureInfo.InvariantCulture)
+            : Tier.Pick(quick: 15, full: 200);
         var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
         for (int seed = 1; seed <= seeds; seed++)
         {
