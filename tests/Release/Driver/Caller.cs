@@ -14,28 +14,15 @@ internal sealed class Caller(IDikeClient client, int id)
 
     public async Task RunAsync(Func<bool> isStopped)
     {
-        IAccount payer = client.Account(_payer);
+        Func<Task>[] round = [DepositAsync, ScheduleAsync, TransferAsync, QueryAsync, OverdrawAsync, FailAsync];
         while (!isStopped())
         {
-            Expect.Equal(Rounds + 1 - Transfers, await payer.DepositAsync(1, "caller"), $"Deposit to {_payer}");
-            await client.Account(_saver).DepositLaterAsync(1, TimeSpan.FromSeconds(1));
-
-            Task transfer = client.TransactAsync(transaction =>
+            foreach (Func<Task> call in round)
             {
-                transaction.Account(_payer).Withdraw(1);
-                transaction.Account(_payee).Deposit(1, "transfer");
-            });
-            if (await Expect.ErrorOfAsync<DikeAbortedException>(transfer) is null)
-            {
-                Interlocked.Increment(ref _transfers);
+                // A node that is stopping may refuse a call as overloaded, which guarantees that the call was not applied.
+                await Expect.EventuallyAsync(async () => await Expect.ErrorOfAsync<DikeOverloadedException>(call()) is null, "an accepted call");
             }
 
-            Expect.Equal(Transfers, await client.Account(_payee).BalanceAsync(), $"Balance of {_payee}");
-
-            CommandRejectedException? rejection = await Expect.ErrorOfAsync<CommandRejectedException>(payer.WithdrawAsync(long.MaxValue));
-            Expect.Equal("overdrawn", rejection?.RejectionCode, "Rejection code");
-            CommandFailedException? failure = await Expect.ErrorOfAsync<CommandFailedException>(payer.FailAsync());
-            Expect.Equal((typeof(InvalidOperationException).FullName, "deliberate"), (failure?.FailureType, failure?.FailureMessage), "Failure");
             Rounds++;
         }
     }
@@ -52,5 +39,37 @@ internal sealed class Caller(IDikeClient client, int id)
         Expect.Equal(Rounds, await client.Account(_payer).DepositedByAsync("caller"), $"Deposits to {_payer}");
         Expect.Equal(Rounds - Transfers, await client.Account(_payer).BalanceAsync(), $"Balance of {_payer}");
         Expect.Equal(Transfers, await client.Account(_payee).BalanceAsync(), $"Balance of {_payee}");
+    }
+
+    private async Task DepositAsync() =>
+        Expect.Equal(Rounds + 1 - Transfers, await client.Account(_payer).DepositAsync(1, "caller"), $"Deposit to {_payer}");
+
+    private Task ScheduleAsync() => client.Account(_saver).DepositLaterAsync(1, TimeSpan.FromSeconds(1));
+
+    private async Task TransferAsync()
+    {
+        Task transfer = client.TransactAsync(transaction =>
+        {
+            transaction.Account(_payer).Withdraw(1);
+            transaction.Account(_payee).Deposit(1, "transfer");
+        });
+        if (await Expect.ErrorOfAsync<DikeAbortedException>(transfer) is null)
+        {
+            Interlocked.Increment(ref _transfers);
+        }
+    }
+
+    private async Task QueryAsync() => Expect.Equal(Transfers, await client.Account(_payee).BalanceAsync(), $"Balance of {_payee}");
+
+    private async Task OverdrawAsync()
+    {
+        Task call = client.Account(_payer).WithdrawAsync(long.MaxValue);
+        Expect.Equal("overdrawn", (await Expect.ErrorOfAsync<CommandRejectedException>(call))?.RejectionCode, "Rejection code");
+    }
+
+    private async Task FailAsync()
+    {
+        CommandFailedException? failure = await Expect.ErrorOfAsync<CommandFailedException>(client.Account(_payer).FailAsync());
+        Expect.Equal((typeof(InvalidOperationException).FullName, "deliberate"), (failure?.FailureType, failure?.FailureMessage), "Failure");
     }
 }
