@@ -14,7 +14,7 @@ internal static class GeneratedNames
     public const string SharedObjects = "global::Dike.SharedObjects";
     public const string TaskType = "global::System.Threading.Tasks.Task";
     public const string TokenType = "global::System.Threading.CancellationToken";
-    public const string GeneratedCode = "[global::System.CodeDom.Compiler.GeneratedCodeAttribute(\"Dike.Generators\", \"0.1\")]";
+    public const string GeneratedCode = "[global::System.CodeDom.Compiler.GeneratedCodeAttribute(\"Dike.Generators\", \"0.2\")]";
     public const string HiddenFromEditor =
         "[global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]";
     public const string PrivateClass = KnownNames.PrivateClass;

@@ -4,7 +4,7 @@
 #pragma warning disable
 
 /// <summary>The commands and queries, on one key, of the state machine <c>M</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IM
 {
     /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
@@ -52,7 +52,7 @@ public interface IM
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>M</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IMOneWay
 {
     /// <summary>Command <c>Flag</c>.</summary>
@@ -72,19 +72,19 @@ public interface IMOneWay
 }
 
 /// <summary>The queries, on one key at each of its replicas, of the state machine <c>M</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IMReplicas
 {
 }
 
 /// <summary>The queries, on every key that has a state, of the state machine <c>M</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IMPartitions : global::Dike.IKeyListing
 {
 }
 
 /// <summary>Adds <c>dike.M(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class MClientExtensions
 {
     /// <summary>The commands and queries, on one key, of the state machine <c>M</c>. Cheap; sends nothing.</summary>
@@ -132,7 +132,7 @@ public static class MClientExtensions
 }
 
 /// <summary>The commands of the state machine <c>M</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class MScheduleExtensions
 {
     /// <summary>Command <c>Flag</c>.</summary>
@@ -163,15 +163,15 @@ public static class MScheduleExtensions
 
 partial class M : global::Dike.IStateMachine<global::M>
 {
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::Dike.MachineContract global::Dike.IStateMachine<global::M>.Contract => global::MContract.Machine;
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::M global::Dike.IStateMachine<global::M>.Create() => new global::M();
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::M>.Invoke(global::M machine, ref global::Dike.MachineCall call)
     {
@@ -220,7 +220,7 @@ partial class M : global::Dike.IStateMachine<global::M>
         }
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::M>.Export(global::M machine, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer)
     {
@@ -235,7 +235,7 @@ partial class M : global::Dike.IStateMachine<global::M>
         if (count > 3) global::MCodec.WriteEntriesOfHashSetOfString(ref writer, machine.flags);
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::M>.Import(global::M machine, ref global::MemoryPack.MemoryPackReader reader)
     {
@@ -252,7 +252,7 @@ partial class M : global::Dike.IStateMachine<global::M>
         machine.OnRestored();
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::M>.Visit(global::M machine, global::Dike.SharedObjects shared)
     {
@@ -267,7 +267,7 @@ partial class M : global::Dike.IStateMachine<global::M>
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
     partial void OnRestored();
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     private static class DikeState
     {
         /// <summary>Shows what the constructor makes: comparers, collections that all machines have in common, members that need not be written. Never changed.</summary>
@@ -289,7 +289,7 @@ partial class M : global::Dike.IStateMachine<global::M>
     }
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class MContract
 {
     internal static readonly global::Dike.MethodContract Method_55212797 = new(
@@ -327,7 +327,7 @@ file static class MContract
         Machine, static channel => new global::MProxy(channel));
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file sealed class MProxy : global::IM, global::IMOneWay, global::IMReplicas, global::IMPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
@@ -393,7 +393,7 @@ file sealed class MProxy : global::IM, global::IMOneWay, global::IMReplicas, glo
         this._channel.Ring.CountAsync(cancellationToken);
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class MCodec
 {
     internal static void WriteByte(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, byte value)

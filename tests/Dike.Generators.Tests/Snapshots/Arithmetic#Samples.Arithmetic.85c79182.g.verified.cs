@@ -6,7 +6,7 @@
 namespace Samples;
 
 /// <summary>The commands and queries, on one key, of the state machine <c>Arithmetic</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IArithmetic
 {
     /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
@@ -53,7 +53,7 @@ public interface IArithmetic
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>Arithmetic</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IArithmeticOneWay
 {
     /// <summary>Adds to the value.</summary>
@@ -76,7 +76,7 @@ public interface IArithmeticOneWay
 }
 
 /// <summary>The queries, on one key at each of its replicas, of the state machine <c>Arithmetic</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IArithmeticReplicas
 {
     /// <summary>Query <c>Read</c>.</summary>
@@ -85,7 +85,7 @@ public interface IArithmeticReplicas
 }
 
 /// <summary>The queries, on every key that has a state, of the state machine <c>Arithmetic</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IArithmeticPartitions : global::Dike.IKeyListing
 {
     /// <summary>Query <c>Read</c>.</summary>
@@ -94,7 +94,7 @@ public interface IArithmeticPartitions : global::Dike.IKeyListing
 }
 
 /// <summary>Adds <c>dike.Arithmetic(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class ArithmeticClientExtensions
 {
     /// <summary>The commands and queries, on one key, of the state machine <c>Arithmetic</c>. Cheap; sends nothing.</summary>
@@ -142,7 +142,7 @@ public static class ArithmeticClientExtensions
 }
 
 /// <summary>The commands of the state machine <c>Arithmetic</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class ArithmeticScheduleExtensions
 {
     /// <summary>Adds to the value.</summary>
@@ -176,15 +176,15 @@ public static class ArithmeticScheduleExtensions
 
 partial class Arithmetic : global::Dike.IStateMachine<global::Samples.Arithmetic>
 {
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::Dike.MachineContract global::Dike.IStateMachine<global::Samples.Arithmetic>.Contract => global::Samples.ArithmeticContract.Machine;
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::Samples.Arithmetic global::Dike.IStateMachine<global::Samples.Arithmetic>.Create() => new global::Samples.Arithmetic();
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Samples.Arithmetic>.Invoke(global::Samples.Arithmetic machine, ref global::Dike.MachineCall call)
     {
@@ -250,7 +250,7 @@ partial class Arithmetic : global::Dike.IStateMachine<global::Samples.Arithmetic
         }
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Samples.Arithmetic>.Export(global::Samples.Arithmetic machine, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer)
     {
@@ -258,7 +258,7 @@ partial class Arithmetic : global::Dike.IStateMachine<global::Samples.Arithmetic
         global::Samples.ArithmeticCodec.WriteInt64(ref writer, machine.value);
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Samples.Arithmetic>.Import(global::Samples.Arithmetic machine, ref global::MemoryPack.MemoryPackReader reader)
     {
@@ -275,7 +275,7 @@ partial class Arithmetic : global::Dike.IStateMachine<global::Samples.Arithmetic
     partial void OnRestored();
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class ArithmeticContract
 {
     internal static readonly global::Dike.MethodContract Method_9fd728c6 = new(
@@ -315,7 +315,7 @@ file static class ArithmeticContract
         Machine, static channel => new global::Samples.ArithmeticProxy(channel));
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file sealed class ArithmeticProxy : global::Samples.IArithmetic, global::Samples.IArithmeticOneWay, global::Samples.IArithmeticReplicas, global::Samples.IArithmeticPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
@@ -390,7 +390,7 @@ file sealed class ArithmeticProxy : global::Samples.IArithmetic, global::Samples
         this._channel.Ring.CountAsync(cancellationToken);
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class ArithmeticCodec
 {
     internal static readonly global::Dike.Encode<long> EncodeInt64 = WriteInt64;

@@ -6,7 +6,7 @@
 namespace Shop.@event;
 
 /// <summary>The commands and queries, on one key, of the state machine <c>till-1</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 internal interface IRegister
 {
     /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
@@ -46,7 +46,7 @@ internal interface IRegister
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>till-1</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 internal interface IRegisterOneWay
 {
     /// <summary>Command <c>Own</c>.</summary>
@@ -58,7 +58,7 @@ internal interface IRegisterOneWay
 }
 
 /// <summary>The queries, on one key at each of its replicas, of the state machine <c>till-1</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 internal interface IRegisterReplicas
 {
     /// <summary>Query <c>Read</c>.</summary>
@@ -67,7 +67,7 @@ internal interface IRegisterReplicas
 }
 
 /// <summary>The queries, on every partition, of the state machine <c>till-1</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 internal interface IRegisterPartitions
 {
     /// <summary>Query <c>Read</c>.</summary>
@@ -76,7 +76,7 @@ internal interface IRegisterPartitions
 }
 
 /// <summary>Adds <c>dike.Register(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 internal static class RegisterClientExtensions
 {
     /// <summary>The commands and queries, on one key, of the state machine <c>till-1</c>. Cheap; sends nothing.</summary>
@@ -124,7 +124,7 @@ internal static class RegisterClientExtensions
 }
 
 /// <summary>The commands of the state machine <c>till-1</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 internal static class RegisterScheduleExtensions
 {
     /// <summary>Command <c>Own</c>.</summary>
@@ -143,15 +143,15 @@ partial class Outer
 {
     partial class Till : global::Dike.IStateMachine<global::Shop.@event.Outer.Till>
     {
-        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
         [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
         static global::Dike.MachineContract global::Dike.IStateMachine<global::Shop.@event.Outer.Till>.Contract => global::Shop.@event.RegisterContract.Machine;
 
-        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
         [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
         static global::Shop.@event.Outer.Till global::Dike.IStateMachine<global::Shop.@event.Outer.Till>.Create() => new global::Shop.@event.Outer.Till();
 
-        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
         [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
         static void global::Dike.IStateMachine<global::Shop.@event.Outer.Till>.Invoke(global::Shop.@event.Outer.Till machine, ref global::Dike.MachineCall call)
         {
@@ -184,7 +184,7 @@ partial class Outer
             }
         }
 
-        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
         [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
         static void global::Dike.IStateMachine<global::Shop.@event.Outer.Till>.Export(global::Shop.@event.Outer.Till machine, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer)
         {
@@ -194,7 +194,7 @@ partial class Outer
             DikeState.WriteListOfSecret(ref writer, machine.secrets);
         }
 
-        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
         [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
         static void global::Dike.IStateMachine<global::Shop.@event.Outer.Till>.Import(global::Shop.@event.Outer.Till machine, ref global::MemoryPack.MemoryPackReader reader)
         {
@@ -213,7 +213,7 @@ partial class Outer
         /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
         partial void OnRestored();
 
-        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+        [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
         private static class DikeState
         {
             /// <summary>Shows what the constructor makes: comparers, collections that all machines have in common, members that need not be written. Never changed.</summary>
@@ -297,7 +297,7 @@ partial class Outer
     }
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class RegisterContract
 {
     internal static readonly global::Dike.MethodContract Method_81b34dba = new(
@@ -332,7 +332,7 @@ file static class RegisterContract
         Machine, static channel => new global::Shop.@event.RegisterProxy(channel));
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file sealed class RegisterProxy : global::Shop.@event.IRegister, global::Shop.@event.IRegisterOneWay, global::Shop.@event.IRegisterReplicas, global::Shop.@event.IRegisterPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
@@ -377,7 +377,7 @@ file sealed class RegisterProxy : global::Shop.@event.IRegister, global::Shop.@e
     };
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class RegisterCodec
 {
     internal static void WriteCommandId(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::Dike.CommandId value)

@@ -6,7 +6,7 @@
 namespace Small;
 
 /// <summary>The commands and queries, on one key, of the state machine <c>Counter</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface ICounter
 {
     /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
@@ -24,7 +24,7 @@ public interface ICounter
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>Counter</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface ICounterOneWay
 {
     /// <summary>Command <c>Increment</c>.</summary>
@@ -32,19 +32,19 @@ public interface ICounterOneWay
 }
 
 /// <summary>The queries, on one key at each of its replicas, of the state machine <c>Counter</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface ICounterReplicas
 {
 }
 
 /// <summary>The queries, on every key that has a state, of the state machine <c>Counter</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface ICounterPartitions : global::Dike.IKeyListing
 {
 }
 
 /// <summary>Adds <c>dike.Counter(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class CounterClientExtensions
 {
     /// <summary>The commands and queries, on one key, of the state machine <c>Counter</c>. Cheap; sends nothing.</summary>
@@ -92,7 +92,7 @@ public static class CounterClientExtensions
 }
 
 /// <summary>The commands of the state machine <c>Counter</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class CounterScheduleExtensions
 {
     /// <summary>Command <c>Increment</c>.</summary>
@@ -103,15 +103,15 @@ public static class CounterScheduleExtensions
 
 partial class Counter : global::Dike.IStateMachine<global::Small.Counter>
 {
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::Dike.MachineContract global::Dike.IStateMachine<global::Small.Counter>.Contract => global::Small.CounterContract.Machine;
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::Small.Counter global::Dike.IStateMachine<global::Small.Counter>.Create() => new global::Small.Counter();
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Small.Counter>.Invoke(global::Small.Counter machine, ref global::Dike.MachineCall call)
     {
@@ -141,7 +141,7 @@ partial class Counter : global::Dike.IStateMachine<global::Small.Counter>
         }
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Small.Counter>.Export(global::Small.Counter machine, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer)
     {
@@ -149,7 +149,7 @@ partial class Counter : global::Dike.IStateMachine<global::Small.Counter>
         global::Small.CounterCodec.WriteInt32(ref writer, machine.count);
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Small.Counter>.Import(global::Small.Counter machine, ref global::MemoryPack.MemoryPackReader reader)
     {
@@ -166,7 +166,7 @@ partial class Counter : global::Dike.IStateMachine<global::Small.Counter>
     partial void OnRestored();
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class CounterContract
 {
     internal static readonly global::Dike.MethodContract Method_c7b1c3c9 = new(
@@ -196,7 +196,7 @@ file static class CounterContract
         Machine, static channel => new global::Small.CounterProxy(channel));
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file sealed class CounterProxy : global::Small.ICounter, global::Small.ICounterOneWay, global::Small.ICounterReplicas, global::Small.ICounterPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
@@ -220,7 +220,7 @@ file sealed class CounterProxy : global::Small.ICounter, global::Small.ICounterO
         this._channel.Ring.CountAsync(cancellationToken);
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class CounterCodec
 {
     internal static readonly global::Dike.Encode<int> EncodeInt32 = WriteInt32;

@@ -4,7 +4,7 @@
 #pragma warning disable
 
 /// <summary>The commands and queries, on one key, of the state machine <c>M</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IM
 {
     /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
@@ -20,25 +20,25 @@ public interface IM
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>M</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IMOneWay
 {
 }
 
 /// <summary>The queries, on one key at each of its replicas, of the state machine <c>M</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IMReplicas
 {
 }
 
 /// <summary>The queries, on every key that has a state, of the state machine <c>M</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IMPartitions : global::Dike.IKeyListing
 {
 }
 
 /// <summary>Adds <c>dike.M(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class MClientExtensions
 {
     /// <summary>The commands and queries, on one key, of the state machine <c>M</c>. Cheap; sends nothing.</summary>
@@ -87,15 +87,15 @@ public static class MClientExtensions
 
 partial class M : global::Dike.IStateMachine<global::M>
 {
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::Dike.MachineContract global::Dike.IStateMachine<global::M>.Contract => global::MContract.Machine;
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::M global::Dike.IStateMachine<global::M>.Create() => new global::M();
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::M>.Invoke(global::M machine, ref global::Dike.MachineCall call)
     {
@@ -107,7 +107,7 @@ partial class M : global::Dike.IStateMachine<global::M>
         }
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::M>.Export(global::M machine, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer)
     {
@@ -115,7 +115,7 @@ partial class M : global::Dike.IStateMachine<global::M>
         global::MCodec.WriteOrderOfInt32(ref writer, machine.Held);
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::M>.Import(global::M machine, ref global::MemoryPack.MemoryPackReader reader)
     {
@@ -128,7 +128,7 @@ partial class M : global::Dike.IStateMachine<global::M>
         machine.OnRestored();
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::M>.Visit(global::M machine, global::Dike.SharedObjects shared)
     {
@@ -140,7 +140,7 @@ partial class M : global::Dike.IStateMachine<global::M>
     partial void OnRestored();
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class MContract
 {
 
@@ -168,7 +168,7 @@ file static class MContract
         Machine, static channel => new global::MProxy(channel));
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file sealed class MProxy : global::IM, global::IMOneWay, global::IMReplicas, global::IMPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
@@ -181,7 +181,7 @@ file sealed class MProxy : global::IM, global::IMOneWay, global::IMReplicas, glo
         this._channel.Ring.CountAsync(cancellationToken);
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class MCodec
 {
     internal static void WriteEntriesOfHashSetOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, global::System.Collections.Generic.HashSet<int> value)

@@ -4,7 +4,7 @@
 #pragma warning disable
 
 /// <summary>The commands and queries, on one key, of the state machine <c>All</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IAll
 {
     /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
@@ -197,25 +197,25 @@ public interface IAll
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>All</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IAllOneWay
 {
 }
 
 /// <summary>The queries, on one key at each of its replicas, of the state machine <c>All</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IAllReplicas
 {
 }
 
 /// <summary>The queries, on every key that has a state, of the state machine <c>All</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IAllPartitions : global::Dike.IKeyListing
 {
 }
 
 /// <summary>Adds <c>dike.All(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class AllClientExtensions
 {
     /// <summary>The commands and queries, on one key, of the state machine <c>All</c>. Cheap; sends nothing.</summary>
@@ -264,15 +264,15 @@ public static class AllClientExtensions
 
 partial class All : global::Dike.IStateMachine<global::All>
 {
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::Dike.MachineContract global::Dike.IStateMachine<global::All>.Contract => global::AllContract.Machine;
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::All global::Dike.IStateMachine<global::All>.Create() => new global::All();
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::All>.Invoke(global::All machine, ref global::Dike.MachineCall call)
     {
@@ -284,7 +284,7 @@ partial class All : global::Dike.IStateMachine<global::All>
         }
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::All>.Export(global::All machine, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer)
     {
@@ -399,7 +399,7 @@ partial class All : global::Dike.IStateMachine<global::All>
         global::AllCodec.ExportHashSetOfCircle(ref writer, machine.Value99, DikeState.Initial.Value99);
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::All>.Import(global::All machine, ref global::MemoryPack.MemoryPackReader reader)
     {
@@ -520,7 +520,7 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.OnRestored();
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::All>.Visit(global::All machine, global::Dike.SharedObjects shared)
     {
@@ -627,7 +627,7 @@ partial class All : global::Dike.IStateMachine<global::All>
     /// <summary>Called after the state was restored, to rebuild transient members from it.</summary>
     partial void OnRestored();
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     private static class DikeState
     {
         /// <summary>Shows what the constructor makes: comparers, collections that all machines have in common, members that need not be written. Never changed.</summary>
@@ -734,7 +734,7 @@ partial class All : global::Dike.IStateMachine<global::All>
     }
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class AllContract
 {
 
@@ -764,7 +764,7 @@ file static class AllContract
         Machine, static channel => new global::AllProxy(channel));
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file sealed class AllProxy : global::IAll, global::IAllOneWay, global::IAllReplicas, global::IAllPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
@@ -777,7 +777,7 @@ file sealed class AllProxy : global::IAll, global::IAllOneWay, global::IAllRepli
         this._channel.Ring.CountAsync(cancellationToken);
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class AllCodec
 {
     internal static void WriteArrayOfArrayOfInt32(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, int[][] value)

@@ -6,7 +6,7 @@
 namespace Small;
 
 /// <summary>The commands and queries, on one key, of the state machine <c>Window</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IWindow
 {
     /// <summary>What callers and nodes must agree on, in the lines of a contract file.</summary>
@@ -24,7 +24,7 @@ public interface IWindow
 }
 
 /// <summary>The commands, on one key, applied at most once and not waited for, of the state machine <c>Window</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IWindowOneWay
 {
     /// <summary>Command <c>Put</c>.</summary>
@@ -32,19 +32,19 @@ public interface IWindowOneWay
 }
 
 /// <summary>The queries, on one key at each of its replicas, of the state machine <c>Window</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IWindowReplicas
 {
 }
 
 /// <summary>The queries, on every key that has a state, of the state machine <c>Window</c>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public interface IWindowPartitions : global::Dike.IKeyListing
 {
 }
 
 /// <summary>Adds <c>dike.Window(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class WindowClientExtensions
 {
     /// <summary>The commands and queries, on one key, of the state machine <c>Window</c>. Cheap; sends nothing.</summary>
@@ -92,7 +92,7 @@ public static class WindowClientExtensions
 }
 
 /// <summary>The commands of the state machine <c>Window</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 public static class WindowScheduleExtensions
 {
     /// <summary>Command <c>Put</c>.</summary>
@@ -103,15 +103,15 @@ public static class WindowScheduleExtensions
 
 partial class Window : global::Dike.IStateMachine<global::Small.Window>
 {
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::Dike.MachineContract global::Dike.IStateMachine<global::Small.Window>.Contract => global::Small.WindowContract.Machine;
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static global::Small.Window global::Dike.IStateMachine<global::Small.Window>.Create() => new global::Small.Window();
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Small.Window>.Invoke(global::Small.Window machine, ref global::Dike.MachineCall call)
     {
@@ -130,7 +130,7 @@ partial class Window : global::Dike.IStateMachine<global::Small.Window>
         }
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Small.Window>.Export(global::Small.Window machine, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer)
     {
@@ -138,7 +138,7 @@ partial class Window : global::Dike.IStateMachine<global::Small.Window>
         global::Small.WindowCodec.WriteArrayOfInt64(ref writer, global::Small.WindowCodec.RequireSnapshot(((global::Dike.ISnapshotState<long[]>)machine).Export(), "Window"));
     }
 
-    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
     static void global::Dike.IStateMachine<global::Small.Window>.Import(global::Small.Window machine, ref global::MemoryPack.MemoryPackReader reader)
     {
@@ -155,7 +155,7 @@ partial class Window : global::Dike.IStateMachine<global::Small.Window>
     partial void OnRestored();
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class WindowContract
 {
     internal static readonly global::Dike.MethodContract Method_6568d080 = new(
@@ -186,7 +186,7 @@ file static class WindowContract
         Machine, static channel => new global::Small.WindowProxy(channel));
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file sealed class WindowProxy : global::Small.IWindow, global::Small.IWindowOneWay, global::Small.IWindowReplicas, global::Small.IWindowPartitions
 {
     private readonly global::Dike.ICallChannel _channel;
@@ -207,7 +207,7 @@ file sealed class WindowProxy : global::Small.IWindow, global::Small.IWindowOneW
         this._channel.Ring.CountAsync(cancellationToken);
 }
 
-[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.1")]
+[global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
 file static class WindowCodec
 {
     internal static void WriteArrayOfInt64(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, long[] value)
