@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Network;
@@ -21,7 +20,7 @@ internal sealed class DamagedMember(NodeIdentity self, ClusterMembership members
     /// <exception cref="DikeConfigurationException">A seed refuses this node.</exception>
     public async Task WaitUntilSparedAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
-        var backoff = new Backoff(LongestPauseMs);
+        var backoff = new Backoff(LongestPauseMs, seeds.Platform);
         string said = "";
         long? since = null;
         while (true)
@@ -29,7 +28,7 @@ internal sealed class DamagedMember(NodeIdentity self, ClusterMembership members
             IReadOnlyDictionary<string, FoundingAnswer> answers = await seeds.AskAllAsync(cancellationToken).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             string? need = NeedOf(self.Name, membership, answers.Values);
-            if (need is null && Stopwatch.GetElapsedTime(since ??= Stopwatch.GetTimestamp()) >= patience)
+            if (need is null && seeds.Platform.Time.GetElapsedTime(since ??= seeds.Platform.Time.GetTimestamp()) >= patience)
             {
                 return;
             }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Network;
@@ -23,14 +22,14 @@ internal sealed class Founder(LocalNode local, NodeFiles files, SeedPoll seeds, 
     /// <exception cref="IOException">The membership could not be written.</exception>
     public async Task<ClusterMembership> RunAsync(CancellationToken cancellationToken)
     {
-        var backoff = new Backoff(LongestPauseMs);
-        long start = Stopwatch.GetTimestamp();
+        var backoff = new Backoff(LongestPauseMs, seeds.Platform);
+        long start = seeds.Platform.Time.GetTimestamp();
         (string Reason, LogLevel Level) said = ("", LogLevel.Debug);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
             FoundingDecision decision = FoundingRule.Decide(local.Identity, local.ClusterName, local.Seeds, await seeds.AskAllAsync(cancellationToken).ConfigureAwait(false));
-            LogLevel level = Stopwatch.GetElapsedTime(start) < UsualWait ? LogLevel.Debug : LogLevel.Information;
+            LogLevel level = seeds.Platform.Time.GetElapsedTime(start) < UsualWait ? LogLevel.Debug : LogLevel.Information;
             switch (decision)
             {
                 case FoundingDecision.Adopt adopt:
@@ -45,7 +44,7 @@ internal sealed class Founder(LocalNode local, NodeFiles files, SeedPoll seeds, 
                     return rejoin.Membership;
                 case FoundingDecision.Found found:
                     // Version 4 GUIDs carry 122 bits of the system's random source: two clusters never share an id.
-                    var membership = new ClusterMembership(Guid.NewGuid(), local.ClusterName, found.Members);
+                    var membership = new ClusterMembership(local.Platform.NewGuid(), local.ClusterName, found.Members);
                     files.Found(membership);
                     NodeLog.Founded(logger, local.Identity.Name, membership.ToString());
                     return membership;

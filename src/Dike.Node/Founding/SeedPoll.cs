@@ -11,6 +11,8 @@ internal sealed class SeedPoll(LocalNode local, TransportLimits limits, Founding
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
 
+    public NodePlatform Platform => local.Platform;
+
     /// <summary>Asks all at once.</summary>
     /// <returns>The answers, by seed; a seed that did not answer is absent.</returns>
     /// <exception cref="DikeConfigurationException">A seed refuses this node.</exception>
@@ -31,20 +33,20 @@ internal sealed class SeedPoll(LocalNode local, TransportLimits limits, Founding
     {
         try
         {
-            TcpConnection connection = await TcpConnection.ConnectAsync(seed, limits, cancellationToken).ConfigureAwait(false);
+            IConnection connection = await Platform.ConnectAsync(seed, limits, cancellationToken).ConfigureAwait(false);
             await using (connection.ConfigureAwait(false))
             {
-                var receiver = new OutboundConnection();
+                var receiver = new OutboundConnection(Platform);
                 connection.Start(receiver);
                 connection.Send(local.MakeHello(ConnectionRole.Founding));
-                Frame hello = await receiver.HelloAnswer.WaitAsync(AskTimeout, cancellationToken).ConfigureAwait(false);
+                Frame hello = await receiver.HelloAnswer.WaitAsync(AskTimeout, Platform.Time, cancellationToken).ConfigureAwait(false);
                 if (hello is Refused refused)
                 {
                     throw Refusal.Configuration($"Seed {seed} refuses this node: {refused.Reason}. Correct Dike:Cluster:Name or Dike:Cluster:Seeds.");
                 }
 
                 connection.Send(FrameKind.FoundingProbe, probe.Write);
-                byte[] body = await receiver.FoundingAnswer.WaitAsync(AskTimeout, cancellationToken).ConfigureAwait(false);
+                byte[] body = await receiver.FoundingAnswer.WaitAsync(AskTimeout, Platform.Time, cancellationToken).ConfigureAwait(false);
                 return FoundingAnswer.Read(body);
             }
         }

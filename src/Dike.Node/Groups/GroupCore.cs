@@ -96,6 +96,9 @@ internal sealed class GroupCore
     /// <inheritdoc cref="Proposer.HasDueTimer"/>
     public bool HasDueTimer(in Moment now) => _proposer.HasDueTimer(now);
 
+    /// <summary>The log time at which the next timer is due, or null.</summary>
+    public long? NextTimerDue => _applier.Timers.NextDue;
+
     /// <summary>Whether this leader has nothing left to do: its members are those that are wanted, and everything is decided, applied and known to them.</summary>
     public bool HasSettled => IsLeader && _replica.IsQuiet && !Members.Keeper.IsBusy && _loop.IsCurrent;
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Security.Cryptography;
 using Dike.Node.Recovery;
 using Dike.Storage;
 using Dike.Transport;
@@ -39,7 +38,7 @@ internal sealed class NodeFiles : IDisposable
     {
         try
         {
-            DataDirectory directory = DataDirectory.Open(options.Node.DataDirectory);
+            DataDirectory directory = DataDirectory.Open(options.Node.DataDirectory, options.Platform.OpenFiles());
             try
             {
                 return Open(directory, options);
@@ -135,12 +134,12 @@ internal sealed class NodeFiles : IDisposable
     /// <summary>Sets all that is in the directory aside and makes this node a new incarnation, which belongs to no cluster yet and has never voted.</summary>
     /// <returns>Where everything is now.</returns>
     /// <exception cref="IOException">It could not be done, or not to its end; the next start does the rest.</exception>
-    public string BeginAnew()
+    public string BeginAnew(NodePlatform platform)
     {
         ulong before = Identity.Incarnation;
         string place = Directory.SetAside($"damaged-{before:x16}");
         Membership = null;
-        Identity = new NodeIdentity(Identity.Name, DrawId(), 1) { GrantMs = Identity.GrantMs, Starts = [DrawId()] };
+        Identity = new NodeIdentity(Identity.Name, platform.NextId(), 1) { GrantMs = Identity.GrantMs, Starts = [platform.NextId()] };
         Write(Directory, IdentityDocument, Identity.Write);
         Paxos.Invariant.Require(Identity.Incarnation != before, $"incarnation {before} again");
         return place;
@@ -164,15 +163,14 @@ internal sealed class NodeFiles : IDisposable
         }
 
         NodeIdentity identity = known is null
-            ? new NodeIdentity(options.Node.Name, DrawId(), 1)
+            ? new NodeIdentity(options.Node.Name, options.Platform.NextId(), 1)
             : known with { Boot = known.Boot + 1 };
-        identity = identity with { GrantMs = Math.Max(identity.GrantMs, options.Leases.GrantMs), Starts = StartIds.Add(identity.Starts, DrawId()) };
+        ulong startId = options.Platform.NextId();
+        identity = identity with { GrantMs = Math.Max(identity.GrantMs, options.Leases.GrantMs), Starts = StartIds.Add(identity.Starts, startId) };
         // Durable before anything of this start leaves the node: peers tell a restarted node from the one they knew by its boot.
         Write(directory, IdentityDocument, identity.Write);
         return new NodeFiles(directory, identity, membership);
     }
-
-    private static ulong DrawId() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 
     private static void Compare(string location, ClusterMembership membership, DikeNodeOptions options)
     {

@@ -21,7 +21,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
 
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<TcpConnection, byte> _connections = new();
+    private readonly ConcurrentDictionary<IConnection, byte> _connections = new();
     private readonly OnceLog _refusals = new();
     private long _lastLink;
     private volatile bool _isEnded;
@@ -44,7 +44,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     public long NextLink() => Interlocked.Increment(ref _lastLink);
 
     /// <summary>Takes over an accepted connection.</summary>
-    public void OnAccepted(TcpConnection connection)
+    public void OnAccepted(IConnection connection)
     {
         var inbound = new InboundConnection(connection, this);
         _connections.TryAdd(connection, 0);
@@ -103,7 +103,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         }
     }
 
-    public void OnClosed(TcpConnection connection, string reason, bool hasSentFrame)
+    public void OnClosed(IConnection connection, string reason, bool hasSentFrame)
     {
         _connections.TryRemove(connection, out _);
         if (connection.IsHostile)
@@ -131,17 +131,17 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     public void AbortAll(string reason)
     {
         _isEnded = true;
-        foreach (TcpConnection connection in _connections.Keys)
+        foreach (IConnection connection in _connections.Keys)
         {
             connection.Abort(reason);
         }
     }
 
-    private async Task WatchAsync(TcpConnection connection, InboundConnection inbound)
+    private async Task WatchAsync(IConnection connection, InboundConnection inbound)
     {
         try
         {
-            if (!await EndsWithinAsync(connection.Completion, HandshakeTimeout).ConfigureAwait(false) && !inbound.IsHandshaken)
+            if (!await EndsWithinAsync(connection.Completion, HandshakeTimeout, local.Platform.Time).ConfigureAwait(false) && !inbound.IsHandshaken)
             {
                 connection.Abort($"no Hello within {HandshakeTimeout.TotalSeconds} s");
             }
@@ -156,10 +156,10 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         }
     }
 
-    internal static async Task<bool> EndsWithinAsync(Task task, TimeSpan time)
+    internal static async Task<bool> EndsWithinAsync(Task task, TimeSpan time, TimeProvider clock)
     {
         // The task may end just after the wait has timed out, so only the task itself says what happened.
-        await task.WaitAsync(time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await task.WaitAsync(time, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return task.IsCompleted;
     }
 }

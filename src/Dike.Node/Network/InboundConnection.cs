@@ -12,7 +12,7 @@ namespace Dike.Node.Network;
 /// A connection that somebody made to this node. The first frame must be a Hello that <see cref="HandshakeRule"/> accepts; what may follow depends on the
 /// role. Anything else closes the connection with one line in the log and no other effect. Called by the connection's reading task.
 /// </summary>
-internal sealed class InboundConnection(TcpConnection connection, Acceptor acceptor) : IFrameReceiver, IAnswerSink
+internal sealed class InboundConnection(IConnection connection, Acceptor acceptor) : IFrameReceiver, IAnswerSink
 {
     private const int SmallResultBytes = 1 << 10;
 
@@ -49,7 +49,7 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
     }
 
     /// <inheritdoc/>
-    public void OnFrame(TcpConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
+    public void OnFrame(IConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
     {
         _hasSentFrame = true;
         switch (_role)
@@ -81,14 +81,14 @@ internal sealed class InboundConnection(TcpConnection connection, Acceptor accep
         }
         else if (_link != 0)
         {
-            _reader.Leave(MonotonicClock.NowMs());
+            _reader.Leave(acceptor.Local.Platform.MonotonicMs);
             acceptor.Queue.Work();
-            _reader.Return(MonotonicClock.NowMs());
+            _reader.Return(acceptor.Local.Platform.MonotonicMs);
         }
     }
 
     /// <inheritdoc/>
-    public void OnClosed(TcpConnection connection, string reason)
+    public void OnClosed(IConnection connection, string reason)
     {
         if (_link != 0)
         {

@@ -19,6 +19,8 @@ internal sealed class LocalNode(
 {
     private ClusterMembership? _membership;
 
+    public NodePlatform Platform { get; init; } = NodePlatform.Default;
+
     public NodeIdentity Identity => identity;
 
     public string ClusterName => clusterName;
@@ -48,7 +50,7 @@ internal sealed class LocalNode(
     };
 
     public Welcome MakeWelcome(ConnectionRole role) => new(
-        Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId, DateTime.UtcNow.Ticks, maxFrameBytes)
+        Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId, Platform.UtcTicks, maxFrameBytes)
     {
         EarlierStarts = EarlierStarts,
         Contracts = role == ConnectionRole.Client ? Contracts : "",

@@ -7,10 +7,10 @@ namespace Dike.Node.Network;
 /// The receiving half of a connection that this node made to another: the answer to its Hello, then at most one answer to a question. Everything else
 /// travels on the connection that the other node makes.
 /// </summary>
-internal sealed class OutboundConnection : IFrameReceiver
+internal sealed class OutboundConnection(NodePlatform platform) : IFrameReceiver
 {
-    private readonly TaskCompletionSource<Frame> _hello = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource<byte[]> _founding = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Frame> _hello = new(platform.Completions);
+    private readonly TaskCompletionSource<byte[]> _founding = new(platform.Completions);
 
     /// <summary>The <see cref="Welcome"/> or <see cref="Refused"/>; fails with <see cref="IOException"/> if the connection ends before.</summary>
     public Task<Frame> HelloAnswer => _hello.Task;
@@ -19,7 +19,7 @@ internal sealed class OutboundConnection : IFrameReceiver
     public Task<byte[]> FoundingAnswer => _founding.Task;
 
     /// <inheritdoc/>
-    public void OnFrame(TcpConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
+    public void OnFrame(IConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
     {
         bool isTaken = kind switch
         {
@@ -34,7 +34,7 @@ internal sealed class OutboundConnection : IFrameReceiver
     }
 
     /// <inheritdoc/>
-    public void OnClosed(TcpConnection connection, string reason)
+    public void OnClosed(IConnection connection, string reason)
     {
         Fail(_hello, reason);
         Fail(_founding, reason);

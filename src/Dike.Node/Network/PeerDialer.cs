@@ -26,14 +26,15 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
     private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(5);
 
     private readonly TransportLimits _limits = limits with { SendBufferBytes = SendBufferBytes };
+    private readonly NodePlatform _platform = acceptor.Local.Platform;
     private string _lastTrouble = "";
     private int _repeats;
-    private TcpConnection? _current;
+    private IConnection? _current;
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var backoff = new Backoff(LongestPauseMs);
+        var backoff = new Backoff(LongestPauseMs, _platform);
         while (!cancellationToken.IsCancellationRequested)
         {
             DialEnd end = await DialAsync(cancellationToken).ConfigureAwait(false);
@@ -54,7 +55,7 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         long connected = boots.Moment;
         try
         {
-            TcpConnection connection = await TcpConnection.ConnectAsync(seed, _limits, cancellationToken).ConfigureAwait(false);
+            IConnection connection = await _platform.ConnectAsync(seed, _limits, cancellationToken).ConfigureAwait(false);
             Volatile.Write(ref _current, connection);
             await using (connection.ConfigureAwait(false))
             {
@@ -79,12 +80,12 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         }
     }
 
-    private async Task<DialEnd> LinkAsync(TcpConnection connection, long connected)
+    private async Task<DialEnd> LinkAsync(IConnection connection, long connected)
     {
-        var receiver = new OutboundConnection();
+        var receiver = new OutboundConnection(_platform);
         connection.Start(receiver);
         connection.Send(acceptor.Local.MakeHello(ConnectionRole.Peer));
-        Frame answer = await receiver.HelloAnswer.WaitAsync(HelloTimeout).ConfigureAwait(false);
+        Frame answer = await receiver.HelloAnswer.WaitAsync(HelloTimeout, _platform.Time).ConfigureAwait(false);
         ClusterMembership membership = acceptor.Local.Membership!;
         if (answer is not Welcome welcome)
         {
@@ -110,7 +111,7 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
 
         int member = membership.IndexOf(welcome.NodeName);
         long link = acceptor.NextLink();
-        acceptor.Queue.Post(new LinkOpened(member, welcome.Incarnation, LinkDirection.Outgoing, link, new TcpPeerLink(connection)));
+        acceptor.Queue.Post(new LinkOpened(member, welcome.Incarnation, LinkDirection.Outgoing, link, new PeerLink(connection)));
         try
         {
             await connection.Completion.ConfigureAwait(false);

@@ -26,13 +26,13 @@ internal sealed class RingRequests(ShardQueue queue, StateMachineCollection mach
         }
 
         // This node's clock may be wrong: then the directory says from when on a session may start, and the second one starts there.
-        Post(sink, request, DateTime.UtcNow.Ticks, start => Post(sink, request, start, null));
+        Post(sink, request, local.Platform.UtcTicks, start => Post(sink, request, start, null));
     }
 
     private void Post(IAnswerSink sink, CreateRing request, long start, Action<long>? repeat)
     {
         // The command is idempotent by the ring's name, so each request may have a session of its own: a retry finds the ring.
-        var id = new CommandId(start, unchecked((ulong)Random.Shared.NextInt64()), 1);
+        var id = new CommandId(start, local.Platform.NextRandom(), 1);
         if (queue.PostCall(MakeCall(sink, request, local.Membership!, local.Roster!.Current, id, repeat)) is { } limit)
         {
             sink.Answer(new RingCreated(request.Correlation, ShardQueue.StatusOf(limit), Outcome.NotApplied, "", limit));

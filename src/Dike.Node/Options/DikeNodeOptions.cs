@@ -83,6 +83,9 @@ public sealed class DikeNodeOptions
     /// <summary>Each setting as it was typed and as it was read, by path, so that errors can quote it.</summary>
     internal Dictionary<string, (string Text, object Value)> TypedValues { get; } = new(StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>What the node runs on.</summary>
+    internal NodePlatform Platform { get; set; } = NodePlatform.Default;
+
     /// <summary>Opens the node's log. Default: the journal in files.</summary>
     internal OpenStore OpenStore { get; set; } = NodeStore.OpenJournal;
 

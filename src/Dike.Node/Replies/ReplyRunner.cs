@@ -22,20 +22,25 @@ internal sealed class ReplyRunner(
     private int _running;
     private long _fetchedByMs = long.MinValue;
 
+    public required NodePlatform Platform { get; init; }
+
+    /// <summary>Whether any delegate is running.</summary>
+    public bool IsBusy => Volatile.Read(ref _running) > 0;
+
     /// <inheritdoc/>
     public void Run(GroupId group, ReplyWork work)
     {
         Interlocked.Increment(ref _running);
-        _ = Task.Run(() => RunAsync(group, work), CancellationToken.None);
+        _ = Platform.RunAsync(() => RunAsync(group, work));
     }
 
     /// <summary>Waits for running delegates before a planned stop, because no other node can run them.</summary>
     public async Task DrainAsync(TimeSpan patience)
     {
-        long deadlineMs = MonotonicClock.NowMs() + (long)patience.TotalMilliseconds;
-        while (MonotonicClock.NowMs() is long now && now < deadlineMs && (Volatile.Read(ref _running) > 0 || now < Volatile.Read(ref _fetchedByMs)))
+        long deadlineMs = Platform.MonotonicMs + (long)patience.TotalMilliseconds;
+        while (Platform.MonotonicMs is long now && now < deadlineMs && (IsBusy || now < Volatile.Read(ref _fetchedByMs)))
         {
-            await Task.Delay(PollMs, CancellationToken.None).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(PollMs), Platform.Time, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -52,7 +57,7 @@ internal sealed class ReplyRunner(
                 {
                     byte[] value = await work.Computation.RunAsync(context).ConfigureAwait(false);
                     isReported = true;
-                    Volatile.Write(ref _fetchedByMs, MonotonicClock.NowMs() + FetchMs);
+                    Volatile.Write(ref _fetchedByMs, Platform.MonotonicMs + FetchMs);
                     queue.Post(new ReplyEnded(group, work.CommandId, value, null));
                 }
 

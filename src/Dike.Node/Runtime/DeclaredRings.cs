@@ -56,7 +56,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
 
             if (table.Version == RoutingTable.Empty.Version)
             {
-                await Task.Delay(PollPause, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(PollPause, parts.Options.Platform.Time, cancellationToken).ConfigureAwait(false);
                 continue;
             }
 
@@ -83,7 +83,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
                 }
             }
 
-            await Task.Delay(RetryPause, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(RetryPause, parts.Options.Platform.Time, cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -3,12 +3,13 @@ using Dike.Node.Shards;
 namespace Dike.Node.Runtime;
 
 /// <summary>Reads from the log store for the shard, off the shard's thread and one after the other: whoever catches up reads on where it was, and leaves the disk to commands in between.</summary>
-internal sealed class EntryReads(ShardQueue queue, Action<Exception> onFailed)
+internal sealed class EntryReads(ShardQueue queue, TaskScheduler scheduler, Action<Exception> onFailed)
 {
     private Task _last = Task.CompletedTask;
 
     /// <inheritdoc cref="ShardSetup.RunAside"/>
-    public void Run(Func<ShardInput> read) => _last = _last.ContinueWith(_ => Do(read), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+    public void Run(Func<ShardInput> read) =>
+        _last = _last.ContinueWith(_ => Do(read), CancellationToken.None, TaskContinuationOptions.None, scheduler);
 
     /// <summary>Call when the shard has ended, and before the store is closed.</summary>
     public Task EndAsync() => _last;

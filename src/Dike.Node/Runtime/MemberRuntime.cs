@@ -111,7 +111,11 @@ internal sealed class MemberRuntime : IAsyncDisposable
     public void Start()
     {
         _loop.Start();
-        _patrol.Start();
+        if (_loop.Platform.HasThreads)
+        {
+            _patrol.Start();
+        }
+
         _links = Task.WhenAll(_dialers.Select(dialer => dialer.RunAsync(_dialing.Token)));
     }
 
@@ -120,7 +124,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _queue.Post(new HandOverAsked(done.SetResult));
-        await Task.WhenAny(done.Task, Task.Delay(patience)).ConfigureAwait(false);
+        await Task.WhenAny(done.Task, Task.Delay(patience, _loop.Platform.Time)).ConfigureAwait(false);
     }
 
     /// <summary>Ends as planned: the turn that runs is finished, what was appended is synced.</summary>
@@ -152,9 +156,17 @@ internal sealed class MemberRuntime : IAsyncDisposable
         await _snapshots.EndAsync().ConfigureAwait(false);
 
         // A disk that hangs may be the reason for the end.
-        await Task.WhenAny(Task.WhenAll(_probe.EndAsync(), _reads.EndAsync()), Task.Delay(ProbePatience)).ConfigureAwait(false);
+        await Task.WhenAny(Task.WhenAll(_probe.EndAsync(), _reads.EndAsync()), Task.Delay(ProbePatience, _loop.Platform.Time)).ConfigureAwait(false);
         _store.Abandon();
         await EndLinksAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>A virtual process was killed and none of its code runs again: releases what it holds in the real one.</summary>
+    public void Abandon()
+    {
+        _queue.End();
+        _replies.Cancel();
+        Shard.Close();
     }
 
     private async Task EndDataAsync()
@@ -199,14 +211,20 @@ internal sealed class MemberRuntime : IAsyncDisposable
         string name = parts.Files.Identity.Name;
         var replies = new CancellationTokenSource();
         var marks = new ApplyMarks(parts.Files.Directory, parts.Files.Identity, parts.Queue, file => NodeLog.DocumentIgnored(parts.Logger, name, file));
-        var snapshots = new SnapshotRunner(name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException));
+        var snapshots = new SnapshotRunner(name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException))
+        {
+            Scheduler = options.Platform.Scheduler,
+        };
         var probe = new DiskProbe(name, parts.Files.Directory, parts.Queue, error => onFailed(error, error is IOException));
-        var reads = new EntryReads(parts.Queue, error => onFailed(error, false));
+        var reads = new EntryReads(parts.Queue, options.Platform.Scheduler, error => onFailed(error, false));
         files.Rest = snapshots.Rest;
         Roster roster = parts.Local.Roster!;
         RunningHandler running = WatchHandlers(parts, name);
         var caller = new GroupCaller(parts, membership.ClusterId);
-        var runner = new ReplyRunner(name, options.Services, parts.Loggers, parts.Logger, parts.Queue, replies.Token);
+        var runner = new ReplyRunner(name, options.Services, parts.Loggers, parts.Logger, parts.Queue, replies.Token)
+        {
+            Platform = options.Platform,
+        };
         var shard = new Shard(new ShardSetup
         {
             Identity = parts.Files.Identity,
@@ -242,7 +260,10 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Logger = parts.Logger,
         });
         var pacer = new CollectionPacer(options.CollectionPause, new ProcessCollector());
-        var loop = new ShardLoop(name, shard, parts.Queue, options.HeartbeatInterval, pacer, store.Write, error => onFailed(error, error is IOException));
+        var loop = new ShardLoop(name, shard, parts.Queue, options.HeartbeatInterval, pacer, store.Write, error => onFailed(error, error is IOException))
+        {
+            Platform = options.Platform,
+        };
         ImmutableArray<PeerDialer> dialers =
             [.. parts.Local.Seeds.Select(seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger))];
         var patrol = new HandlerPatrol(name, running, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);
@@ -258,7 +279,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             ? (call, difference) => NodeLog.RestoredCopyDiffers(
                 parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, call.Key, call.Slot, difference)
             : null,
-        hasClock: true);
+        hasClock: parts.Options.Platform.HasThreads);
 
     private static GroupOptions GroupOptionsOf(DikeNodeOptions options) => new()
     {

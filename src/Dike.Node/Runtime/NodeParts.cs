@@ -28,7 +28,11 @@ internal sealed class NodeParts
         // A queue that is half full still takes the largest frame.
         Limits = new TransportLimits { MaxFrameBytes = options.Limits.MaxFrameBytes, MaxQueuedBytes = Math.Max(LeastQueuedBytes, 4L * options.Limits.MaxFrameBytes) };
         ImmutableArray<string> seeds = [.. options.Cluster.Seeds.Order(StringComparer.Ordinal)];
-        Local = new LocalNode(files.Identity, options.Cluster.Name, seeds, options.Limits.MaxFrameBytes, () => files.Membership) { Contracts = options.StateMachines.Contracts };
+        Local = new LocalNode(files.Identity, options.Cluster.Name, seeds, options.Limits.MaxFrameBytes, () => files.Membership)
+        {
+            Contracts = options.StateMachines.Contracts,
+            Platform = options.Platform,
+        };
         Local.Roster = files.Membership is { } known ? Read(Roster.DocumentName, () => new Roster(files.Directory, known, files.Identity)) : null;
         Queue = new ShardQueue(options.Limits.MaxInFlight);
         Boots = Read(PeerBoots.DocumentName, () => new PeerBoots(files.Directory)) ?? new PeerBoots(files.Directory, document: null);

@@ -1,9 +1,9 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Founding;
 using Dike.Node.Identity;
+using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
 
 namespace Dike.Node.Runtime;
 
@@ -21,7 +21,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     private readonly DikeNodeOptions _options;
     private readonly NodeFiles _files;
-    private readonly FrameListener _listener;
+    private readonly IAsyncDisposable _listener;
     private readonly CancellationTokenSource _founding = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -34,7 +34,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private MemberRuntime? _member;
     private Exception? _failure;
 
-    private NodeRuntime(DikeNodeOptions options, NodeFiles files, DikeListener listener)
+    private NodeRuntime(DikeNodeOptions options, NodeFiles files, IBoundPort listener)
     {
         _options = options;
         _files = files;
@@ -43,9 +43,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         AdvertisedAddress = options.Node.Advertise ?? listener.Address;
         _parts = MakeParts();
         NodeLog.Started(_parts.Logger, files.Identity.Name, files.Identity.Incarnation, files.Identity.Boot, Address, files.Directory.Location);
-        _listener = FrameListener.Start(
-            listener.Socket,
-            listener.Address,
+        _listener = listener.Accept(
             _parts.Limits,
             connection => Volatile.Read(ref _parts).Acceptor.OnAccepted(connection),
             trouble => NodeLog.AcceptTrouble(_parts.Logger, files.Identity.Name, trouble));
@@ -57,6 +55,11 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     /// <summary>The cluster this node belongs to, or empty while it belongs to none.</summary>
     public Guid ClusterId => _files.Membership?.ClusterId ?? Guid.Empty;
+
+    /// <summary>What it has as a member of a cluster, or null before that.</summary>
+    public MemberRuntime? Member => Volatile.Read(ref _member);
+
+    public ShardQueue Queue => Volatile.Read(ref _parts).Queue;
 
     public Task Ready => _ready.Task;
 
@@ -74,7 +77,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         OptionsCheck.Validate(options);
         cancellationToken.ThrowIfCancellationRequested();
         // The port first: a port in use must not have cost the data directory a boot.
-        DikeListener listener = options.Node.Listener ?? DikeListener.Bind(options.Node.Listen);
+        IBoundPort listener = options.Platform.Bind(options.Node.Listen, options.Node.Listener);
         NodeFiles? files = null;
         NodeRuntime? runtime = null;
         try
@@ -103,7 +106,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     {
         lock (_gate)
         {
-            return _ending ??= Task.Run(() => EndCoreAsync(reason, isPlanned));
+            return _ending ??= _options.Platform.RunAsync(() => EndCoreAsync(reason, isPlanned));
         }
     }
 
@@ -121,7 +124,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         if (granted > own)
         {
             NodeLog.OutlivingGrants(_parts.Logger, _files.Identity.Name, granted);
-            await Task.Delay(TimeSpan.FromMilliseconds(granted), cancellationToken).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(granted), _options.Platform.Time, cancellationToken).ConfigureAwait(false);
             _files.OutliveGrants(own);
         }
     }
@@ -138,7 +141,8 @@ internal sealed class NodeRuntime : IAsyncDisposable
         else if (_options.Cluster.Seeds.Count == 0)
         {
             NodeIdentity self = _files.Identity;
-            var alone = new ClusterMembership(Guid.NewGuid(), _options.Cluster.Name, [new FoundingMember(self.Name, self.Incarnation, new ReplicaId(1))]);
+            Guid id = _options.Platform.NewGuid();
+            var alone = new ClusterMembership(id, _options.Cluster.Name, [new FoundingMember(self.Name, self.Incarnation, new ReplicaId(1))]);
             _files.Found(alone);
             NodeLog.Founded(_parts.Logger, self.Name, alone.ToString());
             Join(alone, cancellationToken);
@@ -180,7 +184,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         }
 
         await repair.WaitUntilSparedAsync(default, _founding.Token).ConfigureAwait(false);
-        string place = _files.BeginAnew();
+        string place = _files.BeginAnew(_options.Platform);
         NodeParts before = _parts;
         Volatile.Write(ref _parts, MakeParts());
         await before.Acceptor.CloseAllAsync("the node comes back as another incarnation").ConfigureAwait(false);

@@ -27,7 +27,7 @@ internal static class OwnClients
             DeclaredRings = [.. RingDeclaration.AllOf(options.StateMachines).Select(ring => ring.Name)],
         };
         ILogger logger = (options.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger<DikeClient>();
-        return new DikeClient(new ClientShell(settings, logger, TimeProvider.System), TimeProvider.System);
+        return new DikeClient(new ClientShell(settings, logger, options.Platform), options.Platform.Time);
     }
 
     public static IEnumerable<string> EndpointsOf(DikeNodeOptions options, string address) =>

@@ -20,6 +20,8 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
     private Task _lastLong = Task.CompletedTask;
     private int _hurried;
 
+    public TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
+
     /// <summary>
     /// Whether nothing waits but blocks of other large snapshots, which are in no hurry either. A read must not wait for a rest, nor a small snapshot, which is saved with one request: thousands of
     /// them would take twice as long.
@@ -73,7 +75,8 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
         }
     }
 
-    private static Task Behind(Task last, Action work) => last.ContinueWith(_ => work(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+    private Task Behind(Task last, Action work) =>
+        last.ContinueWith(_ => work(), CancellationToken.None, TaskContinuationOptions.None, Scheduler);
 
     private void Do(GroupId group, SnapshotRequest request)
     {

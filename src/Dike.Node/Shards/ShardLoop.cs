@@ -52,7 +52,19 @@ internal sealed class ShardLoop
         shard.BeforeApply = PassOn;
     }
 
-    public void Start() => _thread.Start();
+    public NodePlatform Platform { get; init; } = NodePlatform.Default;
+
+    public void Start()
+    {
+        if (Platform.HasThreads)
+        {
+            _thread.Start();
+        }
+        else
+        {
+            _ = Platform.RunAsync(RunWithoutThreadAsync);
+        }
+    }
 
     /// <summary>Ends the loop after the turn that runs; what waits is dropped.</summary>
     public Task EndAsync()
@@ -61,7 +73,7 @@ internal sealed class ShardLoop
         return _ended.Task;
     }
 
-    private static Moment Now() => new(DateTime.UtcNow.Ticks, MonotonicClock.NowMs(), unchecked((ulong)Random.Shared.NextInt64(long.MinValue, long.MaxValue)));
+    private Moment Now() => new(Platform.UtcTicks, Platform.MonotonicMs, Platform.NextRandom());
 
     private void Run()
     {
@@ -70,7 +82,7 @@ internal sealed class ShardLoop
 
         // Nobody else has a turn before the first one.
         _queue.Worker = Work;
-        while (isRunning && _queue.Wait((int)Math.Clamp(Volatile.Read(ref _nextTickMs) - MonotonicClock.NowMs(), 0, _intervalMs)))
+        while (isRunning && _queue.Wait((int)Math.Clamp(Volatile.Read(ref _nextTickMs) - Platform.MonotonicMs, 0, _intervalMs)))
         {
             Monitor.Enter(_turn);
             isRunning = HaveShard(isStart: false, isOwn: true);
@@ -80,6 +92,22 @@ internal sealed class ShardLoop
         lock (_turn)
         {
             _queue.End();
+        }
+
+        _ended.SetResult();
+    }
+
+    /// <summary>The same on a platform that runs one thing at a time: wake-ups and ticks are its events.</summary>
+    private async Task RunWithoutThreadAsync()
+    {
+        _queue.Worker = Work;
+        _queue.OnWake = () => _ = Task.Factory.StartNew(Work, CancellationToken.None, TaskCreationOptions.HideScheduler, Platform.Scheduler);
+        Monitor.Enter(_turn);
+        for (bool isStart = true; HaveShard(isStart, isOwn: true); isStart = false)
+        {
+            long waitMs = _queue.HasInputs ? 1 : Math.Max(1, _nextTickMs - Platform.MonotonicMs);
+            await Task.Delay(TimeSpan.FromMilliseconds(waitMs), Platform.Time).ConfigureAwait(false);
+            Monitor.Enter(_turn);
         }
 
         _ended.SetResult();
@@ -236,7 +264,7 @@ internal sealed class ShardLoop
 
         if (_shard.Groups.TakeApplied() is > 0 and long slots)
         {
-            _pacer.Count(slots, MonotonicClock.NowMs());
+            _pacer.Count(slots, Platform.MonotonicMs);
         }
     }
 }

@@ -29,6 +29,9 @@ internal sealed class ShardQueue(int maxCalls, long maxCallBytes = ShardQueue.De
     /// <summary>Gives the shard a turn on the calling thread if nobody has it; set by its loop. Without it <see cref="Work"/> wakes whoever waits.</summary>
     public Action? Worker { get; set; }
 
+    /// <summary>Told by <see cref="Wake"/>, for a loop that has no thread to wait with.</summary>
+    public Action? OnWake { get; set; }
+
     /// <summary>Whether anything waits.</summary>
     public bool HasInputs
     {
@@ -92,6 +95,7 @@ internal sealed class ShardQueue(int maxCalls, long maxCallBytes = ShardQueue.De
     /// <summary>Wakes who waits for inputs.</summary>
     public void Wake()
     {
+        OnWake?.Invoke();
         lock (_gate)
         {
             Monitor.Pulse(_gate);

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using Dike.Transport;
 using Dike.Wire;
 using Microsoft.Extensions.Logging;
@@ -19,28 +18,47 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly TransportLimits _limits;
     private readonly ClientCore _core;
-    private readonly PendingCalls _pending = new();
-    private readonly Dictionary<long, TcpConnection> _connections = [];
+    private readonly PendingCalls _pending;
+    private readonly ClientPlatform _platform;
+    private readonly Dictionary<long, IConnection> _connections = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly ITimer _timer;
     private readonly long _startedAt;
     private TimeSpan _timerDue = TimeSpan.MaxValue;
     private bool _isDisposed;
 
-    public ClientShell(ClientSettings settings, ILogger logger, TimeProvider time)
+    public ClientShell(ClientSettings settings, ILogger logger, ClientPlatform platform)
     {
+        TimeProvider time = platform.Time;
+        _platform = platform;
+        _pending = new PendingCalls(platform.Resume);
         Settings = settings;
         _logger = logger;
         _time = time;
         _startedAt = time.GetTimestamp();
         _limits = new TransportLimits { MaxFrameBytes = settings.MaxFrameBytes, ConnectTimeout = ConnectTimeout };
-        _core = new ClientCore(settings, this, static () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+        _core = new ClientCore(settings, this, platform.NextId);
         _timer = time.CreateTimer(static shell => ((ClientShell)shell!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public ClientSettings Settings { get; }
 
     public ILogger Logger => _logger;
+
+    /// <summary>Calls that have not ended.</summary>
+    public int Pending
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _core.Count;
+            }
+        }
+    }
+
+    /// <summary>Told after each call has begun, outside the lock. A virtual clock runs only while a call waits for it.</summary>
+    public Action? OnCall { get; init; }
 
     private TimeSpan Now => _time.GetElapsedTime(_startedAt);
 
@@ -73,6 +91,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
             }
         }
 
+        OnCall?.Invoke();
         return caller.Task;
     }
 
@@ -97,7 +116,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        TcpConnection[] connections;
+        IConnection[] connections;
         lock (_lock)
         {
             if (_isDisposed)
@@ -116,15 +135,16 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         _stop.Dispose();
     }
 
-    void IClientShell.Connect(long linkId, string address) => _ = ConnectAsync(linkId, address);
+    // Off the caller's thread and out of the core: the caller holds the lock.
+    void IClientShell.Connect(long linkId, string address) => _ = _platform.RunAsync(() => ConnectAsync(linkId, address));
 
-    bool IClientShell.Send(long linkId, Frame frame) => _connections.TryGetValue(linkId, out TcpConnection? connection) && connection.Send(frame);
+    bool IClientShell.Send(long linkId, Frame frame) => _connections.TryGetValue(linkId, out IConnection? connection) && connection.Send(frame);
 
     void IClientShell.Disconnect(long linkId, string address, string reason)
     {
         LogLevel level = Refused.IsTransient(reason) ? LogLevel.Debug : LogLevel.Warning;
         ClientLog.ConnectionCut(_logger, level, address, reason);
-        if (_connections.Remove(linkId, out TcpConnection? connection))
+        if (_connections.Remove(linkId, out IConnection? connection))
         {
             connection.Abort(reason);
         }
@@ -154,7 +174,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         }
     }
 
-    private void OnClosed(long linkId, TcpConnection connection, string reason)
+    private void OnClosed(long linkId, IConnection connection, string reason)
     {
         lock (_lock)
         {
@@ -170,13 +190,11 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
 
     private async Task ConnectAsync(long linkId, string address)
     {
-        // Off the caller's thread and out of the core: the caller holds the lock.
-        await Task.Yield();
-        TcpConnection? connection = null;
+        IConnection? connection = null;
         string failure = "";
         try
         {
-            connection = await TcpConnection.ConnectAsync(address, _limits, _stop.Token).ConfigureAwait(false);
+            connection = await _platform.ConnectAsync(address, _limits, _stop.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or DikeConfigurationException)
         {
@@ -258,7 +276,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         private readonly List<Frame> _frames = [];
         private readonly List<ICaller> _ended = [];
 
-        public void OnFrame(TcpConnection connection, FrameKind kind, ReadOnlySpan<byte> body) => _frames.Add(FrameCodec.Read(kind, body));
+        public void OnFrame(IConnection connection, FrameKind kind, ReadOnlySpan<byte> body) => _frames.Add(FrameCodec.Read(kind, body));
 
         public void OnRead()
         {
@@ -269,12 +287,12 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
             finally
             {
                 _frames.Clear();
-                _ended.ForEach(PendingCalls.Resume);
+                _ended.ForEach(shell._pending.Resume);
                 _ended.Clear();
             }
         }
 
-        public void OnClosed(TcpConnection connection, string reason)
+        public void OnClosed(IConnection connection, string reason)
         {
             // Answers that came in front of a frame that is nonsense count all the same.
             OnRead();

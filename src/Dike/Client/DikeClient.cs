@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Dike.Client;
+using Dike.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Dike;
@@ -83,6 +84,7 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(endpoints);
         options ??= new DikeClientOptions();
         ClientSettings settings = ClientSettings.Check(endpoints, options);
-        return new DikeClient(new ClientShell(settings, options.LoggerFactory.CreateLogger<DikeClient>(), options.TimeProvider), options.TimeProvider);
+        var shell = new ClientShell(settings, options.LoggerFactory.CreateLogger<DikeClient>(), new ClientPlatform(options.TimeProvider));
+        return new DikeClient(shell, options.TimeProvider);
     }
 }

@@ -3,7 +3,7 @@ using Dike.Wire;
 namespace Dike.Client;
 
 /// <summary>The callers that wait, by call id. Used under the lock of <see cref="ClientShell"/>.</summary>
-internal sealed class PendingCalls
+internal sealed class PendingCalls(Action<ICaller> resume)
 {
     private readonly Dictionary<long, ICaller> _waiting = [];
     private long _lastId;
@@ -11,7 +11,7 @@ internal sealed class PendingCalls
     /// <summary>While set, takes the callers whose calls end, for whoever has the lock to let them go on behind it: most of them call again at once, and would wait for it.</summary>
     public List<ICaller>? Ended { get; set; }
 
-    public static void Resume(ICaller caller) => ThreadPool.UnsafeQueueUserWorkItem(caller, preferLocal: false);
+    public Action<ICaller> Resume => resume;
 
     public long Add(ICaller caller)
     {

@@ -7,7 +7,7 @@ internal interface IFrameReceiver
 {
     /// <summary>A whole frame arrived. <paramref name="body"/> is valid only during the call.</summary>
     /// <exception cref="InvalidFrameException">The body is nonsense: the connection is closed with this reason.</exception>
-    void OnFrame(TcpConnection connection, FrameKind kind, ReadOnlySpan<byte> body);
+    void OnFrame(IConnection connection, FrameKind kind, ReadOnlySpan<byte> body);
 
     /// <summary>Everything that had arrived was handed over: what the frames ask for may be begun now, on this thread. Not called before <see cref="OnClosed"/>.</summary>
     void OnRead()
@@ -15,5 +15,5 @@ internal interface IFrameReceiver
     }
 
     /// <summary>The connection has ended; nothing more comes. Called exactly once.</summary>
-    void OnClosed(TcpConnection connection, string reason);
+    void OnClosed(IConnection connection, string reason);
 }

@@ -11,7 +11,7 @@ namespace Dike.Transport;
 /// One reading task owns the receiver: <see cref="IFrameReceiver.OnFrame"/> and, at the very end and exactly once, <see cref="IFrameReceiver.OnClosed"/>
 /// are called on it and nowhere else. Whoever ends the connection only records the reason (the first one counts) and cuts the socket; the reading task notices.
 /// </remarks>
-internal sealed class TcpConnection : IAsyncDisposable
+internal sealed class TcpConnection : IConnection
 {
     private readonly Socket _socket;
     private readonly TransportLimits _limits;

@@ -14,8 +14,8 @@ public sealed class AcceptorTests
     [Fact]
     public async Task EndsWithinAsync_TimeoutMeetsAnEndedTask_DoesNotThrow()
     {
-        Assert.True(await Acceptor.EndsWithinAsync(Task.FromException(new TimeoutException()), TimeSpan.Zero));
-        Assert.False(await Acceptor.EndsWithinAsync(new TaskCompletionSource().Task, TimeSpan.Zero));
+        Assert.True(await Acceptor.EndsWithinAsync(Task.FromException(new TimeoutException()), TimeSpan.Zero, TimeProvider.System));
+        Assert.False(await Acceptor.EndsWithinAsync(new TaskCompletionSource().Task, TimeSpan.Zero, TimeProvider.System));
     }
 
     /// <summary>A restarted member is noted before it is let in. Where that finds no space it stays out, for now; the node goes on.</summary>

@@ -9,7 +9,7 @@ namespace Dike.Tests.Client;
 internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
 {
     private readonly Channel<Received> _received = Channel.CreateUnbounded<Received>();
-    private readonly ConcurrentDictionary<TcpConnection, bool> _connections = new();
+    private readonly ConcurrentDictionary<IConnection, bool> _connections = new();
     private readonly FrameListener _listener;
 
     public ScriptedNode(string name, Guid? clusterId = null)
@@ -48,13 +48,13 @@ internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
     /// <summary>Cuts all connections, as a crash would; new ones are accepted.</summary>
     public void CutAll()
     {
-        foreach (TcpConnection connection in _connections.Keys)
+        foreach (IConnection connection in _connections.Keys)
         {
             connection.Abort("cut by the test");
         }
     }
 
-    public void OnFrame(TcpConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
+    public void OnFrame(IConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
     {
         Frame frame = FrameCodec.Read(kind, body);
         switch (frame)
@@ -78,7 +78,7 @@ internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
         }
     }
 
-    public void OnClosed(TcpConnection connection, string reason) => _connections.TryRemove(connection, out _);
+    public void OnClosed(IConnection connection, string reason) => _connections.TryRemove(connection, out _);
 
     public async ValueTask DisposeAsync()
     {
@@ -87,7 +87,7 @@ internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
     }
 
     /// <summary>A frame and the way to answer it.</summary>
-    internal sealed record Received(Frame Frame, TcpConnection Connection)
+    internal sealed record Received(Frame Frame, IConnection Connection)
     {
         public Call Call => Assert.IsType<Call>(Frame);
 

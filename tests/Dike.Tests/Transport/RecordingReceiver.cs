@@ -14,16 +14,16 @@ internal sealed class RecordingReceiver : IFrameReceiver
     public int ClosedCount => Volatile.Read(ref _closedCount);
 
     /// <summary>What to do with each frame before it is kept.</summary>
-    public Action<TcpConnection, FrameKind, byte[]> Inspect { get; init; } = static (_, _, _) => { };
+    public Action<IConnection, FrameKind, byte[]> Inspect { get; init; } = static (_, _, _) => { };
 
-    public void OnFrame(TcpConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
+    public void OnFrame(IConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
     {
         byte[] copy = body.ToArray();
         Inspect(connection, kind, copy);
         Assert.True(_frames.Writer.TryWrite((kind, copy)));
     }
 
-    public void OnClosed(TcpConnection connection, string reason)
+    public void OnClosed(IConnection connection, string reason)
     {
         Interlocked.Increment(ref _closedCount);
         _frames.Writer.TryComplete();

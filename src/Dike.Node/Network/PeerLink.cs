@@ -5,7 +5,7 @@ using Dike.Wire;
 namespace Dike.Node.Network;
 
 /// <summary>A link to a member over its connection.</summary>
-internal sealed class TcpPeerLink(TcpConnection connection) : IPeerLink
+internal sealed class PeerLink(IConnection connection) : IPeerLink
 {
     /// <inheritdoc/>
     public bool IsBehind => connection.IsBehind;

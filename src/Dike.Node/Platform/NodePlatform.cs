@@ -1,0 +1,45 @@
+using Dike.Node.Shards;
+using Dike.Storage.Files;
+using Dike.Transport;
+
+namespace Dike.Node;
+
+/// <summary>
+/// All that a node takes from its surroundings: transport, file system, clocks, randomness and threads. This class gives the operating
+/// system's. The test cluster overrides it, and so runs the same node on one thread under virtual time.
+/// </summary>
+internal class NodePlatform(TimeProvider time) : ClientPlatform(time)
+{
+    public static NodePlatform Default { get; } = new(TimeProvider.System);
+
+    /// <summary>Whether the node may start threads. If not, everything runs on the scheduler, in an order that a seed repeats.</summary>
+    public virtual bool HasThreads => true;
+
+    /// <inheritdoc cref="MonotonicClock"/>
+    public virtual long MonotonicMs => MonotonicClock.NowMs();
+
+    public long UtcTicks => Time.GetUtcNow().UtcTicks;
+
+    /// <summary>For tasks that a connection's reader completes: a real reader must not run what awaits them, a virtual one must.</summary>
+    public TaskCreationOptions Completions => HasThreads ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None;
+
+    /// <summary>A cheap random number, for jitter and seeds.</summary>
+    public virtual ulong NextRandom() => unchecked((ulong)Random.Shared.NextInt64(long.MinValue, long.MaxValue));
+
+    public virtual Guid NewGuid() => Guid.NewGuid();
+
+    public virtual IFileSystem OpenFiles() => new SystemFileSystem();
+
+    /// <exception cref="DikeConfigurationException">The address is wrong or in use.</exception>
+    public virtual IBoundPort Bind(string address, DikeListener? bound) => new TcpPort(bound ?? DikeListener.Bind(address));
+
+    private sealed class TcpPort(DikeListener listener) : IBoundPort
+    {
+        public string Address => listener.Address;
+
+        public IAsyncDisposable Accept(TransportLimits limits, Action<IConnection> onAccepted, Action<string> onTrouble) =>
+            FrameListener.Start(listener.Socket, listener.Address, limits, onAccepted, onTrouble);
+
+        public void Dispose() => listener.Dispose();
+    }
+}
