@@ -1,7 +1,6 @@
 using Dike;
 using Dike.Node;
 using Dike.Node.Hosting;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -30,7 +29,7 @@ public static class DikeServiceCollectionExtensions
 
         // In front of what is registered already: code overrides the section, and other hosted services find the node running.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<DikeNodeOptions>, HostOptionsSetup>());
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService, HostedNode>(static provider => provider.GetRequiredService<HostedNode>()));
+        services.Insert(0, HostedNode.Registration);
         services.PostConfigure<DikeNodeOptions>(HostOptionsSetup.DropReboundSeeds);
         services.AddSingleton<HostedNode>();
         services.AddSingleton<IDikeClient, HostedClient>();

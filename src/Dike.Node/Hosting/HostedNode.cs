@@ -1,4 +1,5 @@
 using Dike.Node.Runtime;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
@@ -23,6 +24,10 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
         _lifetime = lifetime;
         _client = new Lazy<DikeClient>(CreateClient);
     }
+
+    /// <summary>Makes the host run the node. A test cluster removes it.</summary>
+    public static ServiceDescriptor Registration { get; } =
+        ServiceDescriptor.Singleton<IHostedService, HostedNode>(static provider => provider.GetRequiredService<HostedNode>());
 
     /// <summary>The running node, or null before the start and after the stop.</summary>
     public DikeNode? Node => Volatile.Read(ref _isStopped) ? null : _node;

@@ -1,0 +1,173 @@
+using System.Collections.Concurrent;
+using Dike.Client;
+using Dike.Testing.Virtual;
+
+namespace Dike.Testing;
+
+/// <summary>
+/// Runs a virtual cluster for a test on other threads, and decides when its clock moves: only while the test waits for something. The test
+/// continues only when no work is under way, so that a test which awaits each step meets the same cluster on every run.
+/// </summary>
+internal sealed class ClusterPump : IAsyncDisposable
+{
+    /// <summary>A call that has waited this long is not waiting for an election.</summary>
+    private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(3);
+
+    /// <summary>The real time that the test then gets to repair the cluster, before the call runs to its deadline.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(50);
+
+    private readonly VirtualCluster _cluster;
+    private readonly ClientShell _shell;
+    private readonly Task _running;
+    private readonly ConcurrentQueue<Action> _continuations = new();
+    private readonly ConcurrentQueue<Func<Task>> _operations = new();
+    private readonly object _gate = new();
+    private Task _operation = Task.CompletedTask;
+    private TimeSpan _runUntil;
+    private TimeSpan _graceAt;
+    private bool _isSignaled;
+    private volatile bool _isDisposed;
+
+    public ClusterPump(VirtualCluster cluster)
+    {
+        _cluster = cluster;
+        _shell = cluster.CreateShell(new VirtualProcess("client", cluster.Loop, cluster.Network) { OnResume = Resume }, Signal);
+        Client = new DikeClient(_shell, new VirtualClock(cluster.Loop, isWork: true));
+        cluster.Loop.OnForeignEvent = Signal;
+        _running = cluster.Loop.RunAsync(Run);
+    }
+
+    public DikeClient Client { get; }
+
+    /// <summary>Runs an operation on the loop, after those before it.</summary>
+    public async Task RunAsync(Func<Task> operation)
+    {
+        if (_cluster.Loop.IsCurrentThread)
+        {
+            throw new InvalidOperationException("A handler or reply delegate cannot control the test cluster. Do that in the test.");
+        }
+
+        var ended = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _operations.Enqueue(async () =>
+        {
+            Task task = CaptureAsync(operation);
+            await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _continuations.Enqueue(() => ended.SetResult(task));
+        });
+        Signal();
+        await Task.WhenAny(ended.Task, _running).Unwrap().ConfigureAwait(false);
+        ObjectDisposedException.ThrowIf(!ended.Task.IsCompleted, typeof(DikeTestCluster));
+        await ended.Task.Unwrap().ConfigureAwait(false);
+
+        static async Task CaptureAsync(Func<Task> start) => await start().ConfigureAwait(false);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _isDisposed = true;
+        Signal();
+        return new ValueTask(_running);
+    }
+
+    private void Resume(IThreadPoolWorkItem caller)
+    {
+        _continuations.Enqueue(() => ThreadPool.UnsafeQueueUserWorkItem(caller, preferLocal: false));
+        Signal();
+    }
+
+    private void Run()
+    {
+        try
+        {
+            while (!_isDisposed)
+            {
+                if ((_cluster.Loop.HasWork || MayTimePass()) && !_cluster.Loop.Step())
+                {
+                    Wait(Slice);
+                }
+            }
+        }
+        finally
+        {
+            // Also after a failure of the loop itself, so that no call waits for ever.
+            Client.DisposeAsync().AsTask().GetAwaiter().GetResult();
+            Continue();
+            _cluster.Dispose();
+        }
+    }
+
+    /// <summary>No work is under way. False if something else has happened instead, and the loop is to be looked at again.</summary>
+    private bool MayTimePass()
+    {
+        TimeSpan now = _cluster.Loop.Elapsed;
+        if (Wait(TimeSpan.Zero) | Continue())
+        {
+            (_runUntil, _graceAt) = (now, now + LongWait);
+            return false;
+        }
+
+        if (!_operation.IsCompleted || now < _runUntil)
+        {
+            return true;
+        }
+
+        if (_operations.TryDequeue(out Func<Task>? next))
+        {
+            _operation = next();
+            return false;
+        }
+
+        // A deferred reply waits for the test's next command, and a delegate for real time: neither may see its deadline rush by.
+        int calls = _shell.Pending;
+        TimeSpan pause = calls == 0 ? Timeout.InfiniteTimeSpan
+            : _cluster.RunsDelegates || calls <= _cluster.Replicas.Sum(replica => replica.View.Answers) ? Slice
+            : now >= _graceAt ? Grace
+            : TimeSpan.Zero;
+        if (Wait(pause))
+        {
+            _graceAt = now + LongWait;
+            return false;
+        }
+
+        _graceAt = pause == Grace ? TimeSpan.MaxValue : _graceAt;
+        _runUntil = pause == Slice ? now + Slice : now;
+        return true;
+    }
+
+    private bool Continue()
+    {
+        bool any = false;
+        while (_continuations.TryDequeue(out Action? continuation))
+        {
+            any = true;
+            continuation();
+        }
+
+        return any;
+    }
+
+    private void Signal()
+    {
+        lock (_gate)
+        {
+            _isSignaled = true;
+            Monitor.Pulse(_gate);
+        }
+    }
+
+    /// <summary>Waits in real time for a signal; true if there was one.</summary>
+    private bool Wait(TimeSpan time)
+    {
+        lock (_gate)
+        {
+            if (!_isSignaled && time != TimeSpan.Zero)
+            {
+                Monitor.Wait(_gate, time);
+            }
+
+            return Interlocked.Exchange(ref _isSignaled, false);
+        }
+    }
+}

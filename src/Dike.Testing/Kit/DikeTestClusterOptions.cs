@@ -1,0 +1,44 @@
+using Dike.Node;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Testing;
+
+/// <summary>Describes the cluster of a test or a simulation.</summary>
+public sealed class DikeTestClusterOptions
+{
+    private readonly List<Action<DikeNodeOptions>> _configure = [];
+
+    /// <summary>The number of nodes: 1, 3 or 5. Default: 3.</summary>
+    public int Nodes { get; set; } = 3;
+
+    /// <summary>Decides delays, faults and what handlers draw from their context. A simulation begins with this seed. Default: 1.</summary>
+    public int Seed { get; set; } = 1;
+
+    /// <summary>Where the virtual clock starts. Default: 2025-01-01, midnight UTC.</summary>
+    public DateTimeOffset StartTime { get; set; } = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    /// <summary>Where reply delegates get their services. Default: none.</summary>
+    public IServiceProvider? Services { get; set; }
+
+    /// <summary>Where the nodes log. Default: nowhere.</summary>
+    public ILoggerFactory? LoggerFactory { get; set; }
+
+    /// <summary>Registers a state machine and declares its ring: by default 4 partitions, with a replica on every node.</summary>
+    /// <typeparam name="T">The class, marked with <see cref="StateMachineAttribute"/>.</typeparam>
+    /// <param name="configure">Changes how it is run.</param>
+    /// <returns>These options.</returns>
+    public DikeTestClusterOptions AddStateMachine<T>(Action<StateMachineOptions>? configure = null)
+        where T : class, IStateMachine<T> => Configure(options => options.StateMachines.Add<T>(configure));
+
+    /// <summary>Changes the options of every node and of the client. The cluster sets names, addresses, storage and logging itself.</summary>
+    /// <param name="configure">Called for each start of a node.</param>
+    /// <returns>These options.</returns>
+    public DikeTestClusterOptions Configure(Action<DikeNodeOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        _configure.Add(configure);
+        return this;
+    }
+
+    internal void Apply(DikeNodeOptions options) => _configure.ForEach(configure => configure(options));
+}

@@ -1,0 +1,100 @@
+using Dike.Testing.Virtual;
+
+namespace Dike.Testing;
+
+/// <summary>One seed of a user's simulation. It is also the synchronization context that keeps the user's awaits on the loop.</summary>
+internal sealed class SeededRun(VirtualCluster cluster) : SynchronizationContext
+{
+    // Slow, so that even a short workload spans several faults and meets them with commands under way.
+    private static readonly TimeSpan NodeLatency = TimeSpan.FromMilliseconds(15);
+    private static readonly TimeSpan ClientLatency = TimeSpan.FromMilliseconds(80);
+    private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
+
+    private readonly FaultInjector _faults = new(cluster);
+    private string _phase = "the start";
+    private volatile bool _hasEscaped;
+
+    public static async Task RunAsync(
+        DikeTestClusterOptions options, int seed, Func<SimulationContext, Task> workload, Func<SimulationContext, Task> invariant)
+    {
+        using var cluster = new VirtualCluster(options, seed, NodeLatency);
+        await cluster.Loop.RunAsync(() => new SeededRun(cluster).Run(workload, invariant)).ConfigureAwait(false);
+    }
+
+    public override SynchronizationContext CreateCopy() => this;
+
+    public override void Post(SendOrPostCallback d, object? state) => cluster.Loop.Add(TimeSpan.Zero, () => Enter(() => d(state)));
+
+    private void Run(Func<SimulationContext, Task> workload, Func<SimulationContext, Task> invariant)
+    {
+        cluster.Loop.OnForeignEvent = () => _hasEscaped = true;
+        var process = new VirtualProcess("client", cluster.Loop, cluster.Network) { Latency = ClientLatency };
+        var context = new SimulationContext(cluster.Seed, new DikeClient(cluster.CreateShell(process), process.Time), process.Time);
+        try
+        {
+            Finish("the start", cluster.StartAsync(cluster.Nodes));
+            Task faults = _faults.RunAsync();
+            Finish("the workload", Begin(workload), faults);
+            _faults.Stop();
+            Finish("the recovery from faults", faults);
+            Finish("the comparison of replicas", cluster.VerifyReplicasAsync());
+            Finish("the invariant", Begin(invariant));
+            Finish("the restore of all replicas", cluster.SnapshotAndRestoreAsync(cluster.Nodes));
+            Finish("the comparison of restored replicas", cluster.VerifyReplicasAsync());
+            Finish("the invariant, after all replicas were restored from snapshots", Begin(invariant));
+        }
+        catch (Exception error)
+        {
+            string reason = (error as DikeTestException)?.Reason ?? error.Message;
+            string[] lines = [$"Seed {cluster.Seed} failed in {_phase}: {reason}", "Last faults:", .. _faults.History.TakeLast(20)];
+            throw new DikeTestException(cluster.Seed, string.Join(Environment.NewLine, lines), error);
+        }
+
+        async Task Begin(Func<SimulationContext, Task> step)
+        {
+            Task? task = null;
+            Enter(() => task = step(context));
+
+            // An await here would continue on the thread pool, because the task ends under this context.
+            while (!task!.IsCompleted)
+            {
+                await cluster.Loop.DelayAsync(ClientLatency).ConfigureAwait(false);
+            }
+
+            await task.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs the loop until a task has ended, or one beside it has failed.</summary>
+    private void Finish(string phase, Task task, Task? beside = null)
+    {
+        _phase = phase;
+        while (!task.IsCompleted && beside?.IsFaulted != true)
+        {
+            cluster.Loop.Step();
+            cluster.ThrowIfBroken();
+            if (_hasEscaped || cluster.Loop.Elapsed > Longest)
+            {
+                throw new InvalidOperationException(
+                    $"The run {(_hasEscaped ? "left its thread, so no seed can repeat it" : "did not end within an hour of virtual time")}. "
+                    + "Workloads and reply delegates must not use Task.Run, real delays or I/O; wait with Task.Delay(delay, context.Time).");
+            }
+        }
+
+        (task.IsCompleted ? task : beside!).GetAwaiter().GetResult();
+    }
+
+    /// <summary>Only the user's code runs under this context: under it, the nodes' own awaits would continue on the thread pool.</summary>
+    private void Enter(Action code)
+    {
+        SetSynchronizationContext(this);
+        try
+        {
+            code();
+        }
+        finally
+        {
+            SetSynchronizationContext(null);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Testing.Virtual;
+
+/// <summary>Passes the nodes' log on, and keeps the first event that shows a broken node or replica.</summary>
+internal sealed class ProblemLog(ILoggerFactory inner) : ILoggerFactory
+{
+    private const int MembersDisagree = 2414;
+    private const int RestoredCopyDiffers = 2415;
+
+    public (string Text, Exception? Error)? First { get; private set; }
+
+    public ILogger CreateLogger(string categoryName) => categoryName == typeof(Node.DikeNode).FullName
+        ? new Watcher(this, inner.CreateLogger(categoryName))
+        : inner.CreateLogger(categoryName);
+
+    public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
+
+    public void Dispose()
+    {
+    }
+
+    private sealed class Watcher(ProblemLog problems, ILogger logger) : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => logger.BeginScope(state);
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error || logger.IsEnabled(logLevel);
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            if (logLevel == LogLevel.Critical || eventId.Id is MembersDisagree or RestoredCopyDiffers)
+            {
+                problems.First ??= ($"{formatter(state, exception)}. {exception?.Message}".TrimEnd(), exception);
+            }
+
+            logger.Log(logLevel, eventId, state, exception, formatter);
+        }
+    }
+}

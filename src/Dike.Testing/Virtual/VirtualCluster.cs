@@ -1,0 +1,227 @@
+using System.Collections.Immutable;
+using Dike.Client;
+using Dike.Node;
+using Dike.Node.Groups;
+using Dike.Paxos;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Dike.Testing.Virtual;
+
+/// <summary>Production nodes on one event loop, and what tests do with them. Its methods start and continue on the loop's thread.</summary>
+internal sealed class VirtualCluster : IServiceProvider, IDisposable
+{
+    private const int DefaultPartitions = 4;
+
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
+
+    private readonly DikeTestClusterOptions _options;
+    private readonly ProblemLog _problems;
+    private readonly DikeClient _admin;
+
+    public VirtualCluster(DikeTestClusterOptions options, int seed, TimeSpan latency)
+    {
+        if (options.Nodes is not (1 or 3 or 5))
+        {
+            throw new ArgumentOutOfRangeException(nameof(options), options.Nodes, "A test cluster has 1, 3 or 5 nodes.");
+        }
+
+        (_options, Seed, Latency, Services) = (options, seed, latency, options.Services);
+        _problems = new ProblemLog(options.LoggerFactory ?? NullLoggerFactory.Instance);
+        Loop = new EventLoop(options.StartTime, seed);
+        Nodes = [.. Enumerable.Range(1, options.Nodes).Select(number => new VirtualNode($"node-{number}", this))];
+        Settings = CreateOptions(Nodes[0]);
+        OptionsCheck.Validate(Settings);
+        var admin = new VirtualProcess("admin", Loop, Network);
+        _admin = new DikeClient(CreateShell(admin), admin.Time);
+    }
+
+    public int Seed { get; }
+
+    /// <summary>The longest time of a sync, and of a frame between nodes.</summary>
+    public TimeSpan Latency { get; }
+
+    public EventLoop Loop { get; }
+
+    public VirtualNetwork Network { get; } = new();
+
+    public ImmutableArray<VirtualNode> Nodes { get; }
+
+    /// <summary>The options that all nodes share.</summary>
+    public DikeNodeOptions Settings { get; }
+
+    /// <summary>The services of reply delegates. A web host brings its own after the cluster has started.</summary>
+    public IServiceProvider? Services { get; set; }
+
+    public bool IsWhole => !Network.IsPartitioned && Nodes.All(node => node.Runtime is not null);
+
+    public bool RunsDelegates => Nodes.Any(node => node.Runtime?.Member?.Replies.IsBusy == true);
+
+    public IEnumerable<GroupCore> Replicas => Nodes.SelectMany(node => node.Replicas);
+
+    public ImmutableArray<RingRoute> Rings => Nodes.Select(node => node.Shard?.Routes.Rings ?? []).MaxBy(rings => rings.Length);
+
+    /// <summary>Enough for an election.</summary>
+    private TimeSpan Failover => 4 * Settings.ElectionTimeout;
+
+    public object? GetService(Type serviceType) => Services?.GetService(serviceType);
+
+    public void Dispose()
+    {
+        foreach (VirtualNode node in Nodes)
+        {
+            node.Kill();
+        }
+
+        _problems.Dispose();
+    }
+
+    public DikeNodeOptions CreateOptions(VirtualNode node)
+    {
+        var options = new DikeNodeOptions { Client = { Timeout = TimeSpan.FromSeconds(30) }, Rehearse = true, Services = this };
+        _options.Apply(options);
+        options.Node = new NodeOptions { Name = node.Name, Listen = node.Address, DataDirectory = "in-memory" };
+        (options.LoggerFactory, options.DiskProbeInterval, options.CollectionPause) = (_problems, TimeSpan.Zero, TimeSpan.Zero);
+        options.Cluster.Seeds.Clear();
+        foreach (VirtualNode seed in Nodes)
+        {
+            options.Cluster.Seeds.Add(seed.Address);
+        }
+
+        foreach (StateMachineOptions machine in options.StateMachines.Names.Select(options.StateMachines.OptionsOf))
+        {
+            machine.Partitions ??= DefaultPartitions;
+            machine.Replicas ??= Nodes.Length;
+        }
+
+        return options;
+    }
+
+    public ClientShell CreateShell(VirtualProcess process, Action? onCall = null)
+    {
+        var settings = new ClientSettings(
+            [.. Settings.Cluster.Seeds], Settings.Client.Timeout, Settings.Client.MaxInFlight, Settings.Limits.MaxFrameBytes, Settings.Cluster.Name);
+        return new ClientShell(settings, _problems.CreateLogger<DikeClient>(), process) { OnCall = onCall };
+    }
+
+    /// <summary>Starts nodes, those that run anew, and waits until they have caught up.</summary>
+    public async Task StartAsync(params IReadOnlyList<VirtualNode> nodes)
+    {
+        foreach (VirtualNode node in nodes)
+        {
+            await node.StartAsync().ConfigureAwait(false);
+        }
+
+        await SettleAsync().ConfigureAwait(false);
+    }
+
+    public void Partition(IReadOnlyList<VirtualNode> side)
+    {
+        foreach ((VirtualNode inside, VirtualNode outside) in side.SelectMany(_ => Nodes.Except(side), (one, other) => (one, other)))
+        {
+            Network.Cut(inside.Name, outside.Name);
+        }
+    }
+
+    /// <summary>Waits until every replica votes and has what its leader had decided. A cluster that is not whole gets time for an election.</summary>
+    public Task SettleAsync()
+    {
+        Dictionary<int, Slot> goals = [];
+        return !IsWhole ? Loop.DelayAsync(Failover) : UntilAsync("all replicas to catch up", () =>
+            Settings.StateMachines.Names.All(name => Rings.Any(ring => ring.Name == name))
+            && Rings.SelectMany(ring => ring.Partitions).Select(partition => partition.Group).Prepend(0).All(HasCaughtUp));
+
+        bool HasCaughtUp(int group)
+        {
+            if (LeaderOf(group)?.ReplicaOf(group) is not { Members.Keeper.IsBusy: false, IsTransferring: false } leader)
+            {
+                return false;
+            }
+
+            goals.TryAdd(group, leader.Decided);
+            return leader.Members.Current.All(member => NodeOf(member).ReplicaOf(group) is { HasCaughtUp: true } replica
+                && replica.LeaderNode == leader.LeaderNode
+                && replica.Applied >= goals[group]);
+        }
+    }
+
+    /// <summary>The node that leads a group and that a majority follows, or null. A leader that was just cut off does not count.</summary>
+    public VirtualNode? LeaderOf(int group) => Nodes.FirstOrDefault(node =>
+        node.ReplicaOf(group) is { IsLeader: true, Members.Current: var members }
+        && 2 * members.Count(one => !Network.IsCut(node.Name, one.Node) && NodeOf(one).ReplicaOf(group)?.LeaderNode == node.Name) > members.Length);
+
+    /// <summary>Restarts the running nodes one by one, each from fresh snapshots.</summary>
+    public async Task SnapshotAndRestoreAsync(IReadOnlyList<VirtualNode> nodes)
+    {
+        await SettleAsync().ConfigureAwait(false);
+        foreach (VirtualNode node in nodes.Where(node => node.Runtime is not null))
+        {
+            await node.SnapshotAsync().ConfigureAwait(false);
+            await StartAsync(node).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Lets time pass. Stretches without a timer are skipped, but for a margin in which the nodes get over the pause.</summary>
+    public async Task AdvanceAsync(TimeSpan time)
+    {
+        DateTimeOffset end = Loop.Now + time;
+        while (end - Loop.Now > Failover)
+        {
+            await Loop.DelayAsync(Failover).ConfigureAwait(false);
+            long next = Replicas.Select(replica => replica.NextTimerDue).Append(end.UtcTicks).Min()!.Value;
+            TimeSpan idle = new TimeSpan(next - Loop.Now.UtcTicks) - (Failover * 0.75);
+            if (idle > Failover)
+            {
+                Loop.Skip(idle);
+            }
+        }
+
+        // A timer runs at its leader's next tick.
+        await Loop.DelayAsync(end - Loop.Now + Settings.HeartbeatInterval + Poll).ConfigureAwait(false);
+    }
+
+    public async Task VerifyReplicasAsync()
+    {
+        await SettleAsync().ConfigureAwait(false);
+        foreach (RingRoute ring in Rings)
+        {
+            for (int partition = 0; partition < ring.Partitions.Length; partition++)
+            {
+                IReadOnlyList<ReplicaCheck> checks = await _admin.Admin.CompareReplicasAsync(ring.Name, partition).ConfigureAwait(false);
+                ThrowIfBroken();
+                if (checks.Any(check => !check.IsCompared || check.StateHash != checks[0].StateHash))
+                {
+                    string hashes = string.Join(", ", checks.Select(check => $"{check.Node} {check.StateHash ?? "no answer"}"));
+                    throw new DikeTestException(Seed, $"The replicas of ring '{ring.Name}', partition {partition}, differ: {hashes}.");
+                }
+            }
+        }
+    }
+
+    public async Task UntilAsync(string what, Func<bool> condition)
+    {
+        TimeSpan deadline = Loop.Elapsed + (30 * Failover);
+        while (!condition())
+        {
+            ThrowIfBroken();
+            if (Loop.Elapsed > deadline)
+            {
+                string running = string.Join(", ", Nodes.Where(node => node.Runtime is not null).Select(node => node.Name).DefaultIfEmpty("none"));
+                throw new DikeTestException(
+                    Seed, $"Waited in vain for {what}. A group needs a connected majority of its replicas. Running nodes: {running}.");
+            }
+
+            await Loop.DelayAsync(Poll).ConfigureAwait(false);
+        }
+    }
+
+    public void ThrowIfBroken()
+    {
+        if (_problems.First is var (text, error))
+        {
+            throw new DikeTestException(Seed, text, error);
+        }
+    }
+
+    private VirtualNode NodeOf(Member member) => Nodes.First(node => node.Name == member.Node);
+}

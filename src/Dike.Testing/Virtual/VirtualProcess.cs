@@ -1,0 +1,77 @@
+using Dike.Node;
+using Dike.Storage.Files;
+using Dike.Transport;
+
+namespace Dike.Testing.Virtual;
+
+/// <summary>The platform of one node's or client's process. Once it is killed, none of its events runs.</summary>
+internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork network) : NodePlatform(new VirtualClock(loop))
+{
+    public string Host => host;
+
+    public EventLoop Loop => loop;
+
+    public bool IsAlive => !((VirtualClock)Time).IsStopped;
+
+    public MemoryFiles Files { get; init; } = new();
+
+    /// <summary>The longest time that a frame takes on the connections that this process makes.</summary>
+    public TimeSpan Latency { get; init; } = TimeSpan.FromMicroseconds(200);
+
+    /// <summary>Takes callers that must not continue on the loop, or null.</summary>
+    public Action<IThreadPoolWorkItem>? OnResume { get; init; }
+
+    public override bool HasThreads => false;
+
+    public override long MonotonicMs => (long)loop.Elapsed.TotalMilliseconds;
+
+    public override TaskScheduler Scheduler => field ??= new LoopScheduler(this);
+
+    public override ulong NextId() => loop.NextRandom();
+
+    public override ulong NextRandom() => loop.NextRandom();
+
+    public override Guid NewGuid() => new([.. BitConverter.GetBytes(NextId()), .. BitConverter.GetBytes(NextId())]);
+
+    public override IFileSystem OpenFiles() => Files;
+
+    public override IBoundPort Bind(string address, DikeListener? bound) => network.Bind(this, address);
+
+    public override Task<IConnection> ConnectAsync(string address, TransportLimits limits, CancellationToken cancellationToken) =>
+        network.ConnectAsync(this, address, limits);
+
+    public override void Resume(IThreadPoolWorkItem caller)
+    {
+        if (OnResume is { } resume)
+        {
+            resume(caller);
+        }
+        else
+        {
+            Post(TimeSpan.Zero, caller.Execute);
+        }
+    }
+
+    public void Post(TimeSpan delay, Action work) => loop.Add(delay, () =>
+    {
+        if (IsAlive)
+        {
+            work();
+        }
+    });
+
+    public void Kill()
+    {
+        ((VirtualClock)Time).IsStopped = true;
+        network.Disconnect(this);
+    }
+
+    private sealed class LoopScheduler(VirtualProcess process) : TaskScheduler
+    {
+        protected override void QueueTask(Task task) => process.Post(TimeSpan.Zero, () => TryExecuteTask(task));
+
+        protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
+
+        protected override IEnumerable<Task>? GetScheduledTasks() => null;
+    }
+}
