@@ -12,6 +12,7 @@ namespace Dike.Testing.Virtual;
 internal sealed class VirtualCluster : IServiceProvider, IDisposable
 {
     private const int DefaultPartitions = 4;
+    private const int MostComparisons = 3;
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
 
@@ -187,8 +188,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         {
             for (int partition = 0; partition < ring.Partitions.Length; partition++)
             {
-                IReadOnlyList<ReplicaCheck> checks = await _admin.Admin.CompareReplicasAsync(ring.Name, partition).ConfigureAwait(false);
-                ThrowIfBroken();
+                IReadOnlyList<ReplicaCheck> checks = await CompareAsync(ring.Name, partition).ConfigureAwait(false);
                 if (checks.Any(check => !check.IsCompared || check.StateHash != checks[0].StateHash))
                 {
                     string hashes = string.Join(", ", checks.Select(check => $"{check.Node} {check.StateHash ?? "no answer"}"));
@@ -220,6 +220,20 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         if (_problems.First is var (text, error))
         {
             throw new DikeTestException(Seed, text, error);
+        }
+    }
+
+    /// <summary>A change of leader can drop the comparison's entry, and a snapshot can carry a replica past it. Then it is repeated.</summary>
+    private async Task<IReadOnlyList<ReplicaCheck>> CompareAsync(string ring, int partition)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            IReadOnlyList<ReplicaCheck> checks = await _admin.Admin.CompareReplicasAsync(ring, partition).ConfigureAwait(false);
+            ThrowIfBroken();
+            if (attempt == MostComparisons || checks.All(check => check.IsCompared))
+            {
+                return checks;
+            }
         }
     }
 
