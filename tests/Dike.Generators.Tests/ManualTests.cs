@@ -16,6 +16,7 @@ public sealed class ManualTests
     private const string Scope = """
         global using System.IO;
         global using Dike.Node;
+        global using Dike.Testing;
         global using Microsoft.AspNetCore.Builder;
         global using Microsoft.AspNetCore.Http;
         global using Microsoft.Extensions.DependencyInjection;
@@ -30,7 +31,8 @@ public sealed class ManualTests
         }
         """;
 
-    private static readonly string[] Libraries = ["Microsoft.AspNetCore.", "Microsoft.Extensions.", "Dike.Node.", "Dike.Storage.", "xunit.v3.assert."];
+    private static readonly string[] Libraries =
+        ["Microsoft.AspNetCore.", "Microsoft.Extensions.", "Dike.Node.", "Dike.Storage.", "Dike.Testing.", "xunit.v3.assert."];
 
     private static readonly MetadataReference[] References =
     [
