@@ -10,6 +10,10 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
 {
     public bool IsHealthy => Findings.Count == 0;
 
+    /// <summary>The most advanced view of any node. A pending level is no finding: a rolling upgrade waits for health after each node.</summary>
+    public FeatureLevelStatus? FeatureLevel =>
+        Nodes.Select(node => node.FeatureLevel).OfType<FeatureLevelStatus>().MaxBy(level => (level.Active, level.Supported));
+
     /// <param name="table">Which replicas there should be; asked for before the nodes were.</param>
     /// <param name="nodes">What the nodes have said.</param>
     public static StatusDocument Of(RoutingTable table, IReadOnlyList<NodeStatus> nodes)

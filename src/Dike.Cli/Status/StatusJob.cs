@@ -77,6 +77,11 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
                 Number(row.Replica.Group), row.Replica.Ring, Number(row.Replica.Partition), row.Replica.Durability, row.Node, row.Replica.Role.ToString(), row.Replica.Leader,
                 Number(row.Replica.Decided), Number(row.Replica.Applied), Number(row.Replica.Snapshot), VersionsOf(row.Replica),
             ]);
+        if (status.FeatureLevel is { } level)
+        {
+            terminal.Output.WriteLine($"The cluster is at feature level {Number(level.Active)}. {level.PendingReason}".TrimEnd());
+        }
+
         foreach (string finding in status.Findings.Take(rows))
         {
             terminal.Output.WriteLine(finding);

@@ -1,10 +1,13 @@
+using Dike.Wire;
+
 namespace Dike.Node.Directory;
 
 /// <summary>
 /// The cluster's directory: which rings exist and which node runs which group. Group 0, written with this SDK and replicated on all members like any
 /// other machine. Every node follows its own replica and runs what the directory gives it: nothing depends on the process that took the request.
+/// Its version is the cluster's feature level. At each level, results and exported state must equal those of every build that supports that level.
 /// </summary>
-[StateMachine("dike.directory", Scope = StateScope.Partition)]
+[StateMachine("dike.directory", Scope = StateScope.Partition, Version = FeatureLevels.Newest)]
 internal sealed partial class DirectoryMachine
 {
     /// <summary>The wire name of the machine.</summary>

@@ -14,9 +14,9 @@ internal static class HandshakeRule
     public static string? Refuse(Hello hello, LocalNode local)
     {
         string self = local.Identity.Name;
-        if (hello.Protocol != Hello.CurrentProtocol)
+        if (Protocols.Choose(hello) is null)
         {
-            return $"protocol {hello.Protocol} is not spoken here; node '{self}' speaks protocol {Hello.CurrentProtocol}";
+            return $"protocol {hello.Protocol} is not spoken here; node '{self}' speaks protocol {Protocols.Oldest} to {Protocols.Newest}";
         }
 
         if (hello.Role == ConnectionRole.Founding)
@@ -26,8 +26,15 @@ internal static class HandshakeRule
 
         return hello.ClusterName.Length > 0 && hello.ClusterName != local.ClusterName
             ? $"node '{self}' belongs to cluster '{local.ClusterName}', not to '{hello.ClusterName}'"
-            : RefuseByMembership(hello, local.Membership, self) ?? RefuseContracts(hello, local);
+            : RefuseByMembership(hello, local.Membership, self) ?? RefuseContracts(hello, local)
+                ?? (hello.Role == ConnectionRole.Peer && !IsOwn(hello, local) ? RefuseLevel(hello.NodeName, hello.Extensions, local) : null);
     }
+
+    /// <summary>A peer below the active feature level would be sent frames and entries that it cannot read.</summary>
+    public static string? RefuseLevel(string peer, HandshakeExtensions extensions, LocalNode local) => extensions.FeatureLevel < local.Features.Active
+        ? $"the cluster is at feature level {local.Features.Active}, and the build of node '{peer}' supports only level {extensions.FeatureLevel}. "
+            + $"Start '{peer}' with the version of Dike that the other nodes run"
+        : null;
 
     /// <summary>
     /// Whether <paramref name="hello"/> names this very node as its sender: its dialer on the way to all seeds, or somebody who read the Welcome and

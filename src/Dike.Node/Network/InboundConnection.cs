@@ -23,6 +23,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     private string _asking = "";
     private RosterLink? _admitted;
     private long _link;
+    private ushort _protocol;
     private bool _hasSentFrame;
     private volatile bool _isHandshaken;
 
@@ -41,7 +42,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             answer = new CallResult(large.Correlation, CallStatus.LeadershipLost, Outcome.Unknown, 0, CallResult.CongestedCode, "", default);
         }
 
-        if (!connection.Send(answer))
+        if (!connection.Send(answer.ForProtocol(_protocol)))
         {
             // A caller that does not read its answers must notice that one is lost: it asks again on a new connection, under the same command id.
             connection.Abort("it does not read its answers");
@@ -119,8 +120,10 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             return;
         }
 
+        _protocol = Protocols.Choose(hello)!.Value;
+
         // The Welcome is queued before the role is open: it is the first frame the other end sees.
-        connection.Send(acceptor.Local.MakeWelcome(hello.Role));
+        connection.Send(acceptor.Local.MakeWelcome(hello.Role, _protocol));
         if (HandshakeRule.IsOwn(hello, acceptor.Local))
         {
             // A node that dials all seeds finds itself among them and learns from the Welcome which one it is. The connection never gets a role: whatever

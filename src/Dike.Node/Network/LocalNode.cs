@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Node.Directory;
 using Dike.Node.Founding;
 using Dike.Node.Identity;
 using Dike.Wire;
@@ -20,6 +21,8 @@ internal sealed class LocalNode(
     private ClusterMembership? _membership;
 
     public NodePlatform Platform { get; init; } = NodePlatform.Default;
+
+    public FeatureGate Features { get; init; } = new();
 
     public NodeIdentity Identity => identity;
 
@@ -43,16 +46,18 @@ internal sealed class LocalNode(
     public Func<string, IReadOnlySet<int>?, string?> NeedOf { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = static (_, _) => "it does not take part itself yet";
 
     public Hello MakeHello(ConnectionRole role) => new(
-        Hello.CurrentProtocol, role, clusterName, Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId)
+        Protocols.Oldest, role, clusterName, Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId)
     {
         EarlierStarts = EarlierStarts,
+        Extensions = HandshakeExtensions.OfThisBuild,
         Contracts = role == ConnectionRole.Peer ? Contracts : "",
     };
 
-    public Welcome MakeWelcome(ConnectionRole role) => new(
+    public Welcome MakeWelcome(ConnectionRole role, ushort protocol) => new(
         Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId, Platform.UtcTicks, maxFrameBytes)
     {
         EarlierStarts = EarlierStarts,
+        Extensions = HandshakeExtensions.OfThisBuild with { Protocol = protocol },
         Contracts = role == ConnectionRole.Client ? Contracts : "",
     };
 

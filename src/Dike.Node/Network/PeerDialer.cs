@@ -102,6 +102,7 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
 
         RosterLink? admitted = null;
         string? refusal = HandshakeRule.RefuseWelcome(welcome, membership)
+            ?? HandshakeRule.RefuseLevel(welcome.NodeName, welcome.Extensions, acceptor.Local)
             ?? acceptor.Open(welcome.NodeName, welcome.Incarnation, () => Refuse(welcome, connected), connection.Abort, out admitted);
         if (refusal is not null)
         {

@@ -12,4 +12,10 @@ public sealed class ClusterOptions
     /// The order does not matter. Default: none, a cluster of this node alone.
     /// </summary>
     public IList<string> Seeds { get; } = [];
+
+    /// <summary>
+    /// The highest feature level that this node lets the cluster rise to, 1 or more. Set it to the active level during an upgrade of Dike
+    /// to keep a downgrade possible. It never lowers the level. Default: no limit.
+    /// </summary>
+    public int? MaxFeatureLevel { get; set; }
 }

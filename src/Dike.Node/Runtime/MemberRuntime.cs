@@ -250,6 +250,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             CallGroup = caller.Call,
             AddressOf = parts.Addresses.Find,
             OnMembersDecided = roster.Decided,
+            Features = parts.Local.Features,
             OnStalled = parts.OnStalled,
             Superseded = () => roster.State.Superseded,
             WriteLate = () =>

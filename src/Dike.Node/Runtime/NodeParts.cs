@@ -30,6 +30,7 @@ internal sealed class NodeParts
         ImmutableArray<string> seeds = [.. options.Cluster.Seeds.Order(StringComparer.Ordinal)];
         Local = new LocalNode(files.Identity, options.Cluster.Name, seeds, options.Limits.MaxFrameBytes, () => files.Membership)
         {
+            Features = new(options.Cluster.MaxFeatureLevel),
             Contracts = options.StateMachines.Contracts,
             Platform = options.Platform,
         };

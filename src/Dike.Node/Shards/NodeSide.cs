@@ -36,8 +36,9 @@ internal sealed class NodeSide
         int members = setup.Membership.Members.Length;
         _readers = new (LinkReader?, long)[members];
         Core = new NodeCore(self, members, setup.Identity.Boot, (long)setup.ElectionTimeout.TotalMilliseconds, JumpMs(setup.GroupOptions.Paxos));
-        Core.SetBuild(BuildReport.Of(setup.Machines.Names.Select(name => setup.Machines.Find(name)!.Contract).Append(new MachineType<DirectoryMachine>().Contract)));
-        _briefing = new PeerBriefing(setup.Membership, self, Core);
+        IEnumerable<MachineContract> contracts = setup.Machines.Names.Select(name => setup.Machines.Find(name)!.Contract);
+        Core.SetBuild(setup.Features.Limit(BuildReport.Of(contracts.Append(new MachineType<DirectoryMachine>().Contract))));
+        _briefing = new PeerBriefing(setup.Membership, self, Core, setup.Features);
         Disk = new DiskWatch((long)setup.DiskProbeInterval.TotalMilliseconds);
     }
 
@@ -63,6 +64,7 @@ internal sealed class NodeSide
     /// <returns>The moment as the groups see it: with the time of the cluster instead of this node's wall clock, so that one mad clock moves nothing.</returns>
     public Moment Begin(in Moment now)
     {
+        _setup.Features.Applied(_groups.Directory?.Core.Version.Number ?? 0);
         Core.ObserveClocks(now, _outputs);
         Moment shared = now with { UtcTicks = Core.ClusterTicks(now.UtcTicks, now.MonotonicMs) };
         if (_outputs.ClockJumped)
@@ -159,6 +161,7 @@ internal sealed class NodeSide
     {
         if (host.Description.Group == GroupId.Directory)
         {
+            _setup.Features.Applied(host.Core.Version.Number);
             _setup.OnMembersDecided(host.Core.Members.Configuration, host.Core.Members.Current);
             _mayBeSuperseded = true;
         }

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Versions;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Paxos;
+using Dike.Storage;
 
 namespace Dike.Node.Shards;
 
@@ -11,7 +13,7 @@ namespace Dike.Node.Shards;
 /// Tells the groups what this node sees of the others: liveness is between nodes, once, and each group hears of it as of its own members. Which incarnation of a
 /// node is linked decides for whom it speaks: a member of another incarnation is not there, whoever answers under its node's name. Owned by the shard.
 /// </summary>
-internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeCore node)
+internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeCore node, FeatureGate features)
 {
     private readonly ulong[] _linked = new ulong[membership.Members.Length];
 
@@ -135,6 +137,12 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
         }
 
         var support = new MemberVersions(highestMin, lowest, isKnown);
+        if (host.Description.Group == GroupId.Directory)
+        {
+            features.SetBuilds(membership.Members.Select((member, place) => (member.Node, node.BuildOf(place))));
+            support = features.Support;
+        }
+
         BuildContracts[] others = [.. host.Core.Members.Current.Select(member => _contracts.ElementAtOrDefault(membership.IndexOf(member.Node))).OfType<BuildContracts>()];
         host.Step(static (core, builds, _, _) => core.MembersSupport(builds.support, builds.others), (support, others), now);
     }

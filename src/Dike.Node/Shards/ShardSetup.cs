@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Identity;
@@ -23,6 +24,8 @@ internal sealed record ShardSetup
     public required Dictionary<GroupId, RecoveredState> Recovered { get; init; }
 
     public required StateMachineCollection Machines { get; init; }
+
+    public FeatureGate Features { get; init; } = new();
 
     public required GroupOptions GroupOptions { get; init; }
 

@@ -18,19 +18,20 @@ internal static class StatusPages
     {
         IEnumerable<int> numbers = groups.All.Select(static host => host.Description.Group.Value).Union(notOpened).Where(number => number >= question.FirstGroup);
         List<GroupStatus> page = [];
+        FeatureLevelStatus level = setup.Features.Status;
         int bytes = 0;
         foreach (int number in numbers.Order().Take(StatusPage.MaxGroups + 1))
         {
             if (page.Count == StatusPage.MaxGroups || bytes >= setup.TargetFrameBytes)
             {
-                return new StatusPage(question.Correlation, setup.Identity.Boot, shortage, [.. page], HasMore: true);
+                return new StatusPage(question.Correlation, setup.Identity.Boot, shortage, [.. page], HasMore: true) { FeatureLevel = level };
             }
 
             page.Add(groups.Find(number) is { } host ? Of(host) : OfClosed(number, setup, groups));
             bytes += StatusPage.BytesOf(page[^1]);
         }
 
-        return new StatusPage(question.Correlation, setup.Identity.Boot, shortage, [.. page], HasMore: false);
+        return new StatusPage(question.Correlation, setup.Identity.Boot, shortage, [.. page], HasMore: false) { FeatureLevel = level };
     }
 
     private static GroupStatus Of(GroupHost host)

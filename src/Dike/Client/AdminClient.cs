@@ -90,7 +90,8 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
                 groups.AddRange(page.Groups);
                 if (!page.HasMore)
                 {
-                    return status with { Boot = page.Boot, Shortage = page.Shortage, Groups = [.. groups] };
+                    FeatureLevelStatus level = page.FeatureLevel ?? new(FeatureLevels.Initial, FeatureLevels.Initial, null);
+                    return status with { Boot = page.Boot, Shortage = page.Shortage, FeatureLevel = level, Groups = [.. groups] };
                 }
             }
         }

@@ -109,7 +109,10 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
 
         link.State = LinkState.Greeting;
         link.Heard(now);
-        var hello = new Hello(Hello.CurrentProtocol, ConnectionRole.Client, settings.ClusterName, _clusterId, "", 0, 0, 0);
+        var hello = new Hello(Protocols.Oldest, ConnectionRole.Client, settings.ClusterName, _clusterId, "", 0, 0, 0)
+        {
+            Extensions = HandshakeExtensions.OfThisBuild,
+        };
         if (shell.Send(link.Id, hello))
         {
             return true;

@@ -16,6 +16,9 @@ public sealed record NodeStatus(string Name, string Address)
     /// <summary>Why it takes no commands for want of space, or null.</summary>
     public string? Shortage { get; init; }
 
+    /// <summary>The cluster's feature level as this node sees it; null if it did not answer.</summary>
+    public FeatureLevelStatus? FeatureLevel { get; init; }
+
     /// <summary>Its replicas, in the order of their groups' numbers. Many are read in several steps, so not at one moment.</summary>
     public ImmutableArray<GroupStatus> Groups { get; init; } = [];
 }

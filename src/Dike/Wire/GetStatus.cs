@@ -31,6 +31,9 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
 
     public override FrameKind Kind => FrameKind.StatusPage;
 
+    /// <summary>Null before <see cref="Protocols.LevelsInStatus"/>.</summary>
+    public FeatureLevelStatus? FeatureLevel { get; init; }
+
     /// <summary>How many bytes a group takes in a page, at most.</summary>
     public static int BytesOf(GroupStatus group) =>
         MinGroupBytes + (3 * (group.Ring.Length + group.Durability.Length + (group.Leader?.Length ?? 0))) + (group.Problem is null ? 0 : MaxReasonBytes);
@@ -58,8 +61,13 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
             });
         }
 
-        return new StatusPage(correlation, boot, shortage, groups.MoveToImmutable(), reader.Bool());
+        return new StatusPage(correlation, boot, shortage, groups.MoveToImmutable(), reader.Bool())
+        {
+            FeatureLevel = reader.Remaining == 0 ? null : new(reader.Int32(), reader.Int32(), OrNull(reader.String(MaxReasonBytes))),
+        };
     }
+
+    public override Frame ForProtocol(ushort protocol) => protocol < Protocols.LevelsInStatus ? this with { FeatureLevel = null } : this;
 
     public override void Write(WireWriter writer)
     {
@@ -84,10 +92,21 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
         }
 
         writer.Bool(HasMore);
+        if (FeatureLevel is { } level)
+        {
+            writer.Int32(level.Active);
+            writer.Int32(level.Supported);
+            writer.String(FrameLimits.Shorten(level.PendingReason ?? "", MaxReasonBytes));
+        }
     }
 
     public override string? Invalid()
     {
+        if (FeatureLevel is { Active: < FeatureLevels.Initial } or { Supported: < FeatureLevels.Initial })
+        {
+            return $"a feature level is below {FeatureLevels.Initial}";
+        }
+
         int last = -1;
         foreach (GroupStatus group in Groups)
         {

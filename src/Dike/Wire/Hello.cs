@@ -15,12 +15,11 @@ internal enum ConnectionRole : byte
 /// <summary>
 /// The first frame of whoever connects. A client that does not know its cluster yet leaves <paramref name="ClusterId"/> zero and may leave
 /// <paramref name="ClusterName"/> empty; clients have no node name, incarnation, boot or start id.
+/// <paramref name="Protocol"/> is the oldest version that the sender speaks; <see cref="Extensions"/> has the newest.
 /// </summary>
 internal sealed record Hello(
     ushort Protocol, ConnectionRole Role, string ClusterName, Guid ClusterId, string NodeName, ulong Incarnation, ulong Boot, ulong StartId) : Frame
 {
-    public const ushort CurrentProtocol = 1;
-
     /// <summary>The ids of the starts before this one, see <see cref="StartIds"/>.</summary>
     public ImmutableArray<ulong> EarlierStarts { get; init; } = [];
 
@@ -28,6 +27,8 @@ internal sealed record Hello(
 
     /// <summary>A member names the contracts of its machines here; empty from others.</summary>
     public string Contracts { get; init; } = "";
+
+    public HandshakeExtensions Extensions { get; init; } = HandshakeExtensions.None;
 
     public static Hello Read(ref WireReader reader) => new(
         reader.UInt16(),
@@ -40,7 +41,8 @@ internal sealed record Hello(
         reader.UInt64())
     {
         EarlierStarts = StartIds.Read(ref reader),
-        Contracts = reader.String(int.MaxValue),
+        Extensions = HandshakeExtensions.Read(ref reader, out string contracts),
+        Contracts = contracts,
     };
 
     public override void Write(WireWriter writer)
@@ -54,7 +56,7 @@ internal sealed record Hello(
         writer.UInt64(Boot);
         writer.UInt64(StartId);
         StartIds.Write(writer, EarlierStarts);
-        writer.String(Contracts);
+        Extensions.Write(writer, Contracts);
     }
 
     // A protocol of another number is not nonsense: the node refuses it with a reason that names both.

@@ -13,11 +13,14 @@ internal sealed record Welcome(Guid ClusterId, string NodeName, ulong Incarnatio
     /// <summary>The contracts of the node's machines, for a client; empty for others.</summary>
     public string Contracts { get; init; } = "";
 
+    public HandshakeExtensions Extensions { get; init; } = HandshakeExtensions.None;
+
     public static Welcome Read(ref WireReader reader) => new(
         reader.Guid(), reader.String(FrameLimits.MaxNameBytes), reader.UInt64(), reader.UInt64(), reader.UInt64(), reader.Int64(), reader.Int32())
     {
         EarlierStarts = StartIds.Read(ref reader),
-        Contracts = reader.String(int.MaxValue),
+        Extensions = HandshakeExtensions.Read(ref reader, out string contracts),
+        Contracts = contracts,
     };
 
     public override void Write(WireWriter writer)
@@ -30,7 +33,7 @@ internal sealed record Welcome(Guid ClusterId, string NodeName, ulong Incarnatio
         writer.Int64(Time);
         writer.Int32(MaxFrameBytes);
         StartIds.Write(writer, EarlierStarts);
-        writer.String(Contracts);
+        Extensions.Write(writer, Contracts);
     }
 
     public override string? Invalid()
@@ -38,6 +41,11 @@ internal sealed record Welcome(Guid ClusterId, string NodeName, ulong Incarnatio
         if (Time < 0 || Time > DateTime.MaxValue.Ticks)
         {
             return $"the time {Time} is not a time";
+        }
+
+        if (Extensions.Protocol is < Protocols.Oldest or > Protocols.Newest)
+        {
+            return $"protocol {Extensions.Protocol} was chosen, but {Protocols.Oldest} to {Protocols.Newest} were offered";
         }
 
         return MaxFrameBytes < FrameHeader.MinMaxFrameBytes

@@ -20,6 +20,16 @@ public sealed class HandshakeRuleTests
     public void Refuse_MemberWithAnotherIncarnation_LeftToTheRoster() => Assert.Null(HandshakeRule.Refuse(Peer("b", 9), _local));
 
     [Fact]
+    public void Refuse_BuildBelowTheActiveFeatureLevel_RefusedAsPeerOnly()
+    {
+        _local.Features.Applied(2);
+
+        Assert.Contains("node 'b' supports only level 1", HandshakeRule.Refuse(Peer("b", 2), _local), StringComparison.Ordinal);
+        Assert.Null(HandshakeRule.Refuse(Peer("b", 2) with { Extensions = HandshakeExtensions.OfThisBuild }, _local));
+        Assert.Null(HandshakeRule.Refuse(Peer("", 0) with { Role = ConnectionRole.Client }, _local));
+    }
+
+    [Fact]
     public void Refuse_UnknownNode_Refused() => Assert.Contains("no member", HandshakeRule.Refuse(Peer("x", 2), _local), StringComparison.Ordinal);
 
     [Fact]
@@ -66,7 +76,7 @@ public sealed class HandshakeRuleTests
     [InlineData("x", false)]
     public void Refuse_ClientByClusterName_OnlyTheRightOneOrNone(string name, bool isAccepted)
     {
-        var hello = new Hello(Hello.CurrentProtocol, ConnectionRole.Client, name, Guid.Empty, "", 0, 0, 0);
+        var hello = new Hello(Protocols.Oldest, ConnectionRole.Client, name, Guid.Empty, "", 0, 0, 0);
 
         Assert.Equal(isAccepted, HandshakeRule.Refuse(hello, _local) is null);
     }
@@ -102,5 +112,5 @@ public sealed class HandshakeRuleTests
         Assert.NotNull(HandshakeRule.RefuseWelcome(welcome with { ClusterId = Guid.Empty }, Cluster));
     }
 
-    private static Hello Peer(string name, ulong incarnation) => new(Hello.CurrentProtocol, ConnectionRole.Peer, "c", Cluster.ClusterId, name, incarnation, 1, 1);
+    private static Hello Peer(string name, ulong incarnation) => new(Protocols.Oldest, ConnectionRole.Peer, "c", Cluster.ClusterId, name, incarnation, 1, 1);
 }

@@ -73,14 +73,14 @@ public sealed class HostileConnectionTests
     }
 
     [Theory]
-    [InlineData("protocol", "protocol 2 is not spoken here")]
+    [InlineData("protocol", "protocol 99 is not spoken here")]
     [InlineData("cluster name", "belongs to cluster 'dike', not to 'other'")]
     [InlineData("cluster id", "not to 00000000-0000-4000-8000-000000000001")]
     public async Task OnFrame_ForeignHello_RefusedAndClosedWithTheReasonLoggedOnceAndTheNodeGoesOn(string difference, string reason)
     {
         await using TestCluster cluster = await StartAsync();
         var hello = new Hello(
-            difference == "protocol" ? (ushort)(Hello.CurrentProtocol + 1) : Hello.CurrentProtocol,
+            difference == "protocol" ? (ushort)99 : Protocols.Oldest,
             ConnectionRole.Peer,
             difference == "cluster name" ? "other" : "dike",
             OtherCluster,

@@ -62,7 +62,7 @@ public sealed class HostileTests
         }
 
         using Socket socket = await ConnectAsync(cluster.Addresses[0]);
-        var hello = new Hello(Hello.CurrentProtocol, ConnectionRole.Peer, "dike", self.ClusterId, self.NodeName, self.Incarnation, self.Boot + 7, 1);
+        var hello = new Hello(Protocols.Oldest, ConnectionRole.Peer, "dike", self.ClusterId, self.NodeName, self.Incarnation, self.Boot + 7, 1);
         await socket.SendAsync(FrameOf(FrameKind.Hello, hello.Write));
         await socket.SendAsync(FrameOf(FrameKind.Heartbeat, new Heartbeat { Boot = self.Boot, Counter = 1, Heard = 1, Connected = 1 }.Write));
 
@@ -87,7 +87,7 @@ public sealed class HostileTests
     };
 
     private static byte[] HelloOf(ConnectionRole role, string cluster, Guid id) =>
-        FrameOf(FrameKind.Hello, new Hello(Hello.CurrentProtocol, role, cluster, id, role == ConnectionRole.Client ? "" : "stranger", 77, 1, 1).Write);
+        FrameOf(FrameKind.Hello, new Hello(Protocols.Oldest, role, cluster, id, role == ConnectionRole.Client ? "" : "stranger", 77, 1, 1).Write);
 
     private static byte[] FrameOf(FrameKind kind, Action<WireWriter> writeBody)
     {

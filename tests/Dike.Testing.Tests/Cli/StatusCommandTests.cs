@@ -18,6 +18,7 @@ public sealed class StatusCommandTests
         using var json = new RecordedCommandLine(_ => null);
         var options = new DikeNodeOptions { Node = { Name = "a", Listen = "127.0.0.1:0", DataDirectory = cli.PathOf("node") } };
         options.StateMachines.Add<SimulatedMachine>(machine => machine.Durability = Durability.Buffered);
+        options.Cluster.MaxFeatureLevel = 1;
         string address;
         await using (DikeNode node = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken))
         {
@@ -31,6 +32,8 @@ public sealed class StatusCommandTests
         Assert.Contains("Buffered", cli.Output, StringComparison.Ordinal);
         using JsonDocument document = JsonDocument.Parse(json.Output);
         Assert.True(document.RootElement.GetProperty("isHealthy").GetBoolean());
+        Assert.Equal(1, document.RootElement.GetProperty("featureLevel").GetProperty("active").GetInt32());
+        Assert.Contains("is not active: node 'a' allows only level 1", cli.Output, StringComparison.Ordinal);
         JsonElement replica = document.RootElement.GetProperty("nodes")[0].GetProperty("groups")[2];
         Assert.Equal(("Buffered", "Leader", 1), (replica.GetProperty("durability").GetString(), replica.GetProperty("role").GetString(), replica.GetProperty("partition").GetInt32()));
 

@@ -33,6 +33,26 @@ public sealed class FrameCodecGoldenTests
     }
 
     [Fact]
+    public void Frames_OfProtocol2_MatchTheGoldenBytes()
+    {
+        Frame[] frames =
+        [
+            (Hello)SampleFrames.Of(FrameKind.Hello) with { Extensions = new(2, 3), Contracts = "abc" },
+            (Welcome)SampleFrames.Of(FrameKind.Welcome) with { Extensions = new(2, 3), Contracts = "abc" },
+            (StatusPage)SampleFrames.Of(FrameKind.StatusPage) with { FeatureLevel = new(1, 2, "old") },
+        ];
+
+        foreach (Frame frame in frames)
+        {
+            string golden = Golden($"{frame.Kind}2");
+            Assert.Equal(golden, Convert.ToHexStringLower(Encode(frame.ForProtocol(2))));
+            FrameAssert.Same(frame, FrameCodec.Read(frame.Kind, Convert.FromHexString(golden)));
+        }
+
+        Assert.Equal(Golden("StatusPage"), Convert.ToHexStringLower(Encode(frames[^1].ForProtocol(1))));
+    }
+
+    [Fact]
     public void Kinds_EveryKindBetweenClientsAndNodes_HasASample() =>
         Assert.Equal(Enum.GetValues<FrameKind>().Where(kind => kind < FrameKind.PeerMessages), SampleFrames.All.Select(frame => frame.Kind));
 

@@ -32,7 +32,7 @@ internal sealed class VersionPlan(MachineContract contract)
 
         if (active == 0)
         {
-            return hasCommands ? First : null;
+            return hasCommands || Support is { RaisesWhenIdle: true, LowestVersion: > 1 } ? First : null;
         }
 
         return Support is { AreAllKnown: true } support && support.LowestVersion > active && support.LowestVersion >= support.HighestMinVersion ? support.LowestVersion : null;

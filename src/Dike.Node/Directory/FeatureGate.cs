@@ -1,0 +1,52 @@
+using Dike.Node.Groups.Versions;
+using Dike.Node.Liveness;
+using Dike.Wire;
+
+namespace Dike.Node.Directory;
+
+/// <summary>
+/// Says whether this node may send or propose what needs a feature level. The shard writes it; any thread may read it.
+/// It can lag behind the log, so code that applies entries must not ask it: the directory's commands use <c>context.Version</c>.
+/// </summary>
+/// <param name="maxLevel">The configured limit, or null.</param>
+internal sealed class FeatureGate(int? maxLevel = null)
+{
+    private volatile int _active = FeatureLevels.Initial;
+    private volatile (string Node, int? Level)[] _offers = [];
+
+    public int Active => _active;
+
+    public FeatureLevelStatus Status => new(_active, FeatureLevels.Newest, Refuse(FeatureLevels.Newest));
+
+    /// <summary>What the directory's leader may raise the level to. An absent node may run any build, so it counts as the oldest.</summary>
+    public MemberVersions Support =>
+        new(FeatureLevels.Initial, _offers.Min(offer => offer.Level ?? FeatureLevels.Initial)) { RaisesWhenIdle = true };
+
+    /// <summary>Why a feature that needs <paramref name="level"/> cannot be used, naming the nodes that hold it back; null if it can.</summary>
+    public string? Refuse(int level) => level <= _active ? null : PendingReason(level);
+
+    /// <summary>The report for this node's heartbeats, which offers no level above the configured limit.</summary>
+    public BuildReport Limit(BuildReport build)
+    {
+        MachineBuild directory = build.Find(DirectoryMachine.WireName)!.Value;
+        return maxLevel < directory.Version ? new(build.Machines.Replace(directory, directory with { Version = maxLevel.Value })) : build;
+    }
+
+    /// <summary>Takes the builds of all nodes of the cluster; null for a node that is not connected.</summary>
+    public void SetBuilds(IEnumerable<(string Node, BuildReport? Build)> builds) =>
+        _offers = [.. builds.Select(one => (one.Node, one.Build?.Find(DirectoryMachine.WireName)?.Version))];
+
+    /// <summary>Takes the applied version of the directory, which starts again from 0 when a replica is rebuilt.</summary>
+    public void Applied(int version) => _active = Math.Max(_active, version);
+
+    private string PendingReason(int level)
+    {
+        IEnumerable<string> reasons = _offers
+            .Where(offer => offer.Level is null || offer.Level < level)
+            .Select(offer => offer.Level is null
+                ? $"node '{offer.Node}' is not connected"
+                : $"node '{offer.Node}' allows only level {offer.Level} (upgrade it, or raise its Dike:Cluster:MaxFeatureLevel)")
+            .DefaultIfEmpty("all nodes allow it, but this node's replica of the directory has not applied it yet");
+        return $"Feature level {level} is not active: {string.Join("; ", reasons)}.";
+    }
+}

@@ -1,0 +1,15 @@
+namespace Dike.Wire;
+
+/// <summary>
+/// What all nodes of a cluster understand. The active level is the machine version of the directory, so its log raises it and nothing lowers it.
+/// A new peer frame, log entry or snapshot section needs a new level, and must not be used before that level is active.
+/// </summary>
+internal static class FeatureLevels
+{
+    public const int Initial = 1;
+
+    /// <summary>Every node negotiates the protocol and refuses peers below the active level.</summary>
+    public const int Negotiation = 2;
+
+    public const int Newest = Negotiation;
+}

@@ -1,0 +1,58 @@
+using System.Globalization;
+using Dike.Transport;
+
+namespace Dike.Wire;
+
+/// <summary>
+/// The extensible part of <see cref="Hello"/> and <see cref="Welcome"/>: a line <c>#dike name=value ...</c> before the contracts, in the same string.
+/// Protocol 1 refuses bytes after a frame's last field, but ignores this line as a comment. Readers skip names that they do not know.
+/// </summary>
+/// <param name="Protocol">In a Hello, the newest version that the sender speaks. In a Welcome, the version chosen for the connection.</param>
+/// <param name="FeatureLevel">The highest level that the sender's build supports.</param>
+internal readonly record struct HandshakeExtensions(ushort Protocol, ushort FeatureLevel)
+{
+    private const string Prefix = "#dike ";
+
+    /// <summary>What a handshake without the line means.</summary>
+    public static HandshakeExtensions None => new(1, FeatureLevels.Initial);
+
+    public static HandshakeExtensions OfThisBuild => new(Protocols.Newest, FeatureLevels.Newest);
+
+    /// <exception cref="InvalidFrameException">The line has no end, or a known extension has an illegal value.</exception>
+    public static HandshakeExtensions Read(ref WireReader reader, out string contracts)
+    {
+        HandshakeExtensions extensions = None;
+        contracts = reader.String(int.MaxValue);
+        if (!contracts.StartsWith(Prefix, StringComparison.Ordinal))
+        {
+            return extensions;
+        }
+
+        int end = contracts.IndexOf('\n', StringComparison.Ordinal);
+        if (end is < 0 or > FrameLimits.MaxMessageBytes)
+        {
+            throw new InvalidFrameException($"the line of extensions does not end within {FrameLimits.MaxMessageBytes} characters");
+        }
+
+        foreach (string item in contracts[Prefix.Length..end].Split(' '))
+        {
+            extensions = item.Split('=', 2) switch
+            {
+                ["protocol", string value] => extensions with { Protocol = Number("protocol", value) },
+                ["level", string value] => extensions with { FeatureLevel = Number("level", value) },
+                _ => extensions,
+            };
+        }
+
+        contracts = contracts[(end + 1)..];
+        return extensions;
+    }
+
+    public void Write(WireWriter writer, string contracts) => writer.String(
+        this == None ? contracts : string.Create(CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}\n{contracts}"));
+
+    private static ushort Number(string name, string value) =>
+        ushort.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out ushort number) && number > 0
+            ? number
+            : throw new InvalidFrameException($"the extension '{name}' is not a number from 1 to {ushort.MaxValue}");
+}

@@ -1,0 +1,19 @@
+namespace Dike.Wire;
+
+/// <summary>The versions of the wire protocol. Each connection uses the newest one that both ends speak.</summary>
+internal static class Protocols
+{
+    public const ushort Oldest = 1;
+
+    /// <summary>A <see cref="StatusPage"/> ends with the node's feature levels.</summary>
+    public const ushort LevelsInStatus = 2;
+
+    public const ushort Newest = LevelsInStatus;
+
+    /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>
+    public static ushort? Choose(Hello hello)
+    {
+        ushort newest = Math.Min(hello.Extensions.Protocol, Newest);
+        return newest >= Math.Max(hello.Protocol, Oldest) ? newest : null;
+    }
+}
