@@ -46,7 +46,7 @@ internal sealed class FeatureGate(int? maxLevel = null)
             .Select(offer => offer.Level is null
                 ? $"node '{offer.Node}' is not connected"
                 : $"node '{offer.Node}' allows only level {offer.Level} (upgrade it, or raise its Dike:Cluster:MaxFeatureLevel)")
-            .DefaultIfEmpty("all nodes allow it, but this node's replica of the directory has not applied it yet");
+            .DefaultIfEmpty("this node's replica of the directory has not applied it yet");
         return $"Feature level {level} is not active: {string.Join("; ", reasons)}.";
     }
 }

@@ -46,7 +46,8 @@ internal sealed class LocalNode(
     public Func<string, IReadOnlySet<int>?, string?> NeedOf { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = static (_, _) => "it does not take part itself yet";
 
     public Hello MakeHello(ConnectionRole role) => new(
-        Protocols.Oldest, role, clusterName, Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId)
+        Protocols.Oldest, role, clusterName, Membership?.ClusterId ?? Guid.Empty,
+        identity.Name, identity.Incarnation, identity.Boot, identity.StartId)
     {
         EarlierStarts = EarlierStarts,
         Extensions = HandshakeExtensions.OfThisBuild,

@@ -111,8 +111,9 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         }
 
         int member = membership.IndexOf(welcome.NodeName);
+        var sender = new PeerLink(connection, welcome.Extensions.FeatureLevel, acceptor.Local.Features);
         long link = acceptor.NextLink();
-        acceptor.Queue.Post(new LinkOpened(member, welcome.Incarnation, LinkDirection.Outgoing, link, new PeerLink(connection)));
+        acceptor.Queue.Post(new LinkOpened(member, welcome.Incarnation, LinkDirection.Outgoing, link, sender));
         try
         {
             await connection.Completion.ConfigureAwait(false);
