@@ -52,6 +52,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options)
     private void ReadCluster(IConfigurationSection section, ClusterOptions cluster) => ReadSettings(section, new()
     {
         ["Name"] = Text(value => cluster.Name = value),
+        ["MaxFeatureLevel"] = Number(value => cluster.MaxFeatureLevel = value),
         ["Seeds"] = seeds => ReadSeeds(seeds, cluster.Seeds),
     });
 
