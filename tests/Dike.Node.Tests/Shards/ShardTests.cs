@@ -77,7 +77,7 @@ public sealed class ShardTests : IAsyncDisposable
 
         Turn(shard, isTick: false, new PositionSynced(_store.Position), new CallReceived(new CallTicket(_answers, 8), CreateRing() with { CommandId = new CommandId(DateTime.UnixEpoch.Ticks, 1, 2) }));
 
-        Assert.Equal((2, 1, 0), seen); // A version is raised in front of the first command.
+        Assert.Equal((1, 1, 0), seen);
         Assert.Equal(7, Assert.Single(_answers.Results).Correlation);
     }
 
@@ -143,7 +143,7 @@ public sealed class ShardTests : IAsyncDisposable
         Shard shard = Follower();
 
         Heartbeat first = _link.Heartbeats[0];
-        Assert.Equal([new MachineBuild("Ledger", 2, 3), new MachineBuild("dike.directory", 1, 1)], first.Build!.Machines);
+        Assert.Equal([new MachineBuild("Ledger", 2, 3), new MachineBuild("dike.directory", 1, FeatureLevels.Newest)], first.Build!.Machines);
         Assert.Equal(DateTime.UnixEpoch.Ticks + 1001 * TimeSpan.TicksPerMillisecond, first.UtcTicks);
         Ticks(shard, 1);
         Assert.True(_link.Heartbeats[^1].Counter > first.Counter);
