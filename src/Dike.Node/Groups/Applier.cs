@@ -31,6 +31,7 @@ internal sealed class Applier
     private readonly int _checkpointEvery;
     private readonly LogConfiguration _founding;
     private readonly IHandlerNotes? _notes;
+    private ReplicatedTables _tables;
     private CommandRunner _runner;
     private TransactionRunner _transactions;
     private Slot _batch;
@@ -83,13 +84,15 @@ internal sealed class Applier
 
     public SnapshotSchedule Schedule { get; }
 
-    public SessionTable Sessions { get; private set; }
+    public ReplicatedTables Tables => _tables;
 
-    public TimerTable Timers { get; private set; }
+    public SessionTable Sessions => _tables.Sessions;
 
-    public TransactionTable Transactions { get; private set; }
+    public TimerTable Timers => _tables.Timers;
 
-    public StateTable States { get; private set; }
+    public TransactionTable Transactions => _tables.Transactions;
+
+    public StateTable States => _tables.States;
 
     /// <summary>The group.</summary>
     public GroupDescription Description => _description;
@@ -145,7 +148,7 @@ internal sealed class Applier
     public void ReleaseLog() => _runner.ReleaseLog();
 
     /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
-    [MemberNotNull(nameof(Version), nameof(Chain), nameof(Sessions), nameof(Timers), nameof(Transactions), nameof(States), nameof(_runner), nameof(_transactions))]
+    [MemberNotNull(nameof(Version), nameof(Chain), nameof(_runner), nameof(_transactions))]
     public void Reset()
     {
         Applied = Slot.None;
@@ -156,10 +159,7 @@ internal sealed class Applier
         Chain = new ResultChain();
         Configuration = _founding;
         Schedule.Restore(0);
-        Sessions = new SessionTable();
-        Timers = new TimerTable();
-        States = new StateTable(_type);
-        Transactions = new TransactionTable(_type.Contract.Scope);
+        _tables = ReplicatedTables.Empty(_type);
         Passed.Clear();
         MakeRunners();
     }
@@ -171,7 +171,7 @@ internal sealed class Applier
         SessionTable before = Sessions;
         Reset();
         (Applied, LogTime, Configuration) = (state.Slot, state.LogTime, state.Configuration);
-        (Sessions, Timers, Transactions, States) = (state.Sessions, state.Timers, state.Transactions, state.States);
+        _tables = state.Tables;
         Version.Restore(state.Version, state.Slot + 1);
         Chain.Restore(state.Chain);
         Skipped.Restore(state.Skipped, state.Slot);

@@ -2,8 +2,6 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using Dike.Node.Groups.Snapshots;
-using Dike.Node.Groups.Timers;
-using Dike.Node.Groups.Transactions;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
@@ -18,13 +16,6 @@ internal sealed class StateHash
     private readonly XxHash128 _hash = new();
     private readonly ArrayBufferWriter<byte> _session = new();
     private WireWriter? _sessionWriter;
-
-    /// <summary>What is known before any item: first of all.</summary>
-    public void Begin(long logTime, long horizon)
-    {
-        Append(logTime);
-        Append(horizon);
-    }
 
     /// <summary>So many items follow: sessions first, then timers, then those about transactions if there are any, then keys.</summary>
     public void Section(int items) => Append(items);
@@ -42,7 +33,7 @@ internal sealed class StateHash
 
     public UInt128 End() => _hash.GetCurrentHashAsUInt128();
 
-    private void Append(long number)
+    public void Append(long number)
     {
         Span<byte> bytes = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
@@ -52,57 +43,13 @@ internal sealed class StateHash
     /// <summary>The hash of a state that is there as a whole.</summary>
     public static UInt128 Compute(Applier applier)
     {
-        (SessionTable sessions, TimerTable timers, StateTable states) = (applier.Sessions, applier.Timers, applier.States);
         var hash = new StateHash();
-        var output = new ArrayBufferWriter<byte>(1024);
-        var writer = new WireWriter(output);
-        hash.Begin(applier.LogTime, sessions.Horizon);
-        hash.Section(sessions.Count);
-        foreach (Session session in sessions.Sorted())
+        hash.Append(applier.LogTime);
+        foreach (ReplicatedPart part in ReplicatedPart.All)
         {
-            hash.Session(session);
-        }
-
-        hash.Section(timers.Count);
-        foreach (PendingTimer timer in timers.All)
-        {
-            TimerCodec.Write(writer, timer);
-            Flush(hash, output);
-        }
-
-        if (TransactionCodec.CountOf(applier.Transactions) is > 0 and int items)
-        {
-            hash.Section(items);
-            foreach (ReadOnlyMemory<byte> item in TransactionCodec.ItemsOf(applier.Transactions))
-            {
-                hash.Item(item.Span);
-            }
-        }
-
-        hash.Section(states.Count);
-        foreach (string key in states.Keys)
-        {
-            writer.String(key);
-            if (states.TryExport(states.Find(key)!, out ReadOnlySpan<byte> state, out Exception? failure))
-            {
-                writer.Bytes(state);
-            }
-            else
-            {
-                // The length of no state: there is no snapshot of this one either.
-                writer.Int32(-1);
-                writer.String(failure.GetType().ToString());
-            }
-
-            Flush(hash, output);
+            part.Hash(applier.Tables, hash);
         }
 
         return hash.End();
-    }
-
-    private static void Flush(StateHash hash, ArrayBufferWriter<byte> output)
-    {
-        hash.Item(output.WrittenSpan);
-        output.ResetWrittenCount();
     }
 }

@@ -108,7 +108,7 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
         Boot++;
         RecoveredState recovered = Recovered;
         RestoredState? state = SnapshotRecovery.Load(Snapshots, description.Group, recovered.Snapshot, Machine);
-        Restored = state is null ? null : (state.Transactions.Prepared.Count, state.Transactions.Waiters.Count);
+        Restored = state is null ? null : (state.Tables.Transactions.Prepared.Count, state.Tables.Transactions.Waiters.Count);
         _core = new GroupCore(description, Machine, new Holder((ulong)Index + 100, Boot), recovered, Options, new GroupStart(IsUnclean, Mark) { Refutation = Refutation }, state);
         IsUnclean = true;
         Act((core, now) => core.Start(now, _outputs));

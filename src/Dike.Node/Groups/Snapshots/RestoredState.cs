@@ -1,5 +1,3 @@
-using Dike.Node.Groups.Timers;
-using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups.Snapshots;
@@ -12,10 +10,7 @@ namespace Dike.Node.Groups.Snapshots;
 /// <param name="Version">The active machine version.</param>
 /// <param name="Chain">The chained hash over all outcomes.</param>
 /// <param name="Skipped">The slots whose commands count as rejected.</param>
-/// <param name="Sessions">The sessions.</param>
-/// <param name="Timers">The timers.</param>
-/// <param name="Transactions">The prepared transactions, and what waits for them.</param>
-/// <param name="States">The machines.</param>
+/// <param name="Tables">Sessions, timers, transactions and machines.</param>
 /// <param name="Hash">The <see cref="StateHash"/> of it.</param>
 internal sealed record RestoredState(
     Slot Slot,
@@ -25,8 +20,5 @@ internal sealed record RestoredState(
     int Version,
     UInt128 Chain,
     IReadOnlyList<Slot> Skipped,
-    SessionTable Sessions,
-    TimerTable Timers,
-    TransactionTable Transactions,
-    StateTable States,
+    ReplicatedTables Tables,
     UInt128 Hash);

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Node.Groups.Timers;
-using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Transport;
 using Dike.Wire;
@@ -53,12 +51,15 @@ internal static class SnapshotLoader
         UInt128 chain = ReadChain(reader.Single(SnapshotSection.Chain));
         Slot[] skipped = ReadSkipped(reader, info.Slot);
         var hash = new StateHash();
-        SessionTable sessions = ReadSessions(reader, logTime, hash);
-        TimerTable timers = ReadTimers(reader, info.Slot, hash);
-        TransactionTable transactions = ReadTransactions(reader, type, hash);
-        StateTable states = ReadStates(reader, type, hash);
+        hash.Append(logTime);
+        var tables = ReplicatedTables.Empty(type);
+        foreach (ReplicatedPart part in ReplicatedPart.All)
+        {
+            tables = part.Load(tables, hash, reader, info.Slot, type);
+        }
+
         reader.End();
-        return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, sessions, timers, transactions, states, hash.End());
+        return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, tables, hash.End());
     }
 
     private static (LogConfiguration Configuration, long LogTime, long BytesSinceDue) ReadHeader(ReadOnlySpan<byte> item, SnapshotInfo info, int group, MachineType type)
@@ -105,104 +106,6 @@ internal static class SnapshotLoader
         }
 
         return skipped;
-    }
-
-    private static SessionTable ReadSessions(ContentReader content, long logTime, StateHash hash)
-    {
-        var horizon = new WireReader(content.Single(SnapshotSection.Horizon));
-        long greatest = horizon.Int64();
-        horizon.End();
-        var sessions = new Session[content.Section(SnapshotSection.Sessions)];
-        hash.Begin(logTime, greatest);
-        hash.Section(sessions.Length);
-        for (int index = 0; index < sessions.Length; index++)
-        {
-            var reader = new WireReader(content.Item());
-            sessions[index] = SessionCodec.Read(ref reader);
-            reader.End();
-            hash.Session(sessions[index]);
-            if (index > 0 && sessions[index].Id.CompareTo(sessions[index - 1].Id) <= 0)
-            {
-                throw new InvalidFrameException($"session {sessions[index].Id} is out of order");
-            }
-        }
-
-        return SessionTable.Restore(greatest, sessions);
-    }
-
-    private static TimerTable ReadTimers(ContentReader content, Slot applied, StateHash hash)
-    {
-        var timers = new TimerTable();
-        int count = content.Section(SnapshotSection.Timers);
-        hash.Section(count);
-        TimerId previous = default;
-        for (int left = count; left > 0; left--)
-        {
-            ReadOnlySpan<byte> item = content.Item();
-            hash.Item(item);
-            var reader = new WireReader(item);
-            PendingTimer timer = TimerCodec.Read(ref reader);
-            reader.End();
-            if (timer.Id.CompareTo(previous) <= 0 || timer.Id.Slot < Slot.First || timer.Id.Slot > applied || timer.Id.Ordinal < 0)
-            {
-                throw new InvalidFrameException($"the timer {timer.Id} is out of order or was never set");
-            }
-
-            timers.Add(timer);
-            previous = timer.Id;
-        }
-
-        return timers;
-    }
-
-    private static TransactionTable ReadTransactions(ContentReader content, MachineType type, StateHash hash)
-    {
-        var table = new TransactionTable(type.Contract.Scope);
-        if (!content.IsNext(SnapshotSection.Transactions))
-        {
-            return table;
-        }
-
-        int count = content.Section(SnapshotSection.Transactions);
-        hash.Section(count);
-        for (int left = count; left > 0; left--)
-        {
-            ReadOnlySpan<byte> item = content.Item();
-            hash.Item(item);
-            TransactionCodec.Read(item, table, type);
-        }
-
-        return table;
-    }
-
-    private static StateTable ReadStates(ContentReader content, MachineType type, StateHash hash)
-    {
-        var states = new StateTable(type);
-        string? previous = null;
-        int keys = content.Section(SnapshotSection.States);
-        hash.Section(keys);
-        for (int left = keys; left > 0; left--)
-        {
-            ReadOnlySpan<byte> item = content.Item();
-            hash.Item(item);
-            var reader = new WireReader(item);
-            string key = reader.String(item.Length);
-            byte[] state = reader.Bytes(item.Length);
-            reader.End();
-            if (previous is not null && string.CompareOrdinal(key, previous) <= 0)
-            {
-                throw new InvalidFrameException($"key '{key}' is out of order");
-            }
-
-            if (!states.TryImport(key, state, out Exception? failure))
-            {
-                throw new InvalidFrameException($"the state of key '{key}' cannot be imported: {failure.GetType()}: {failure.Message}");
-            }
-
-            previous = key;
-        }
-
-        return states;
     }
 
     private readonly record struct Header(int Group, long Slot, ConfigurationId Configuration, byte[] Members, string Machine, long LogTime, long BytesSinceDue)

@@ -1,7 +1,4 @@
-using System.Buffers;
 using Dike.Node.Groups.Divergence;
-using Dike.Node.Groups.Timers;
-using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -32,10 +29,8 @@ internal sealed class SnapshotWriter
 
     // Keys that did not exist at the slot.
     private readonly HashSet<string> _created = new(StringComparer.Ordinal);
-    private readonly ArrayBufferWriter<byte> _item = new(1024);
+    private readonly ContentWriter _content;
     private readonly WireWriter _writer;
-    private readonly ArrayBufferWriter<byte> _head = new(16);
-    private readonly WireWriter _headWriter;
     private readonly StateHash _hash = new();
     private readonly UInt128 _chain;
     private string? _last;
@@ -50,15 +45,18 @@ internal sealed class SnapshotWriter
         _chain = applier.Chain.Value;
         Invariant.Require(_configuration.IsKnown && _slot >= Slot.First, $"slot {_slot}");
         _cutter = new BlockCutter(blockBytes);
-        _writer = new WireWriter(_item);
-        _headWriter = new WireWriter(_head);
+        _content = new ContentWriter(_cutter);
+        _writer = _content.Item;
         _keys = applier.States.Count;
         _cutter.Append(Magic);
         WriteHeader(applier, group, machine, bytesSinceDue);
         WriteSmallSections(applier);
-        WriteTransactions(applier.Transactions);
-        _hash.Section(_keys);
-        Begin(SnapshotSection.States, _keys);
+        _hash.Append(applier.LogTime);
+        foreach (ReplicatedPart part in ReplicatedPart.All)
+        {
+            part.Save(applier.Tables, _hash, _content);
+        }
+
         _states.Capture = this;
     }
 
@@ -160,7 +158,7 @@ internal sealed class SnapshotWriter
 
     private void WriteHeader(Applier applier, int group, string machine, long bytesSinceDue)
     {
-        Begin(SnapshotSection.Header, 1);
+        _content.Section(SnapshotSection.Header, 1);
         _writer.Int32(group);
         _writer.Int64(_slot.Value);
         _writer.UInt32(_configuration.Id.Value);
@@ -168,64 +166,24 @@ internal sealed class SnapshotWriter
         _writer.String(machine);
         _writer.Int64(applier.LogTime);
         _writer.Int64(bytesSinceDue);
-        EndItem();
+        _content.EndItem();
     }
 
     private void WriteSmallSections(Applier applier)
     {
-        Begin(SnapshotSection.Version, 1);
+        _content.Section(SnapshotSection.Version, 1);
         _writer.Int32(applier.Version.Number);
-        EndItem();
-        Begin(SnapshotSection.Chain, 1);
+        _content.EndItem();
+        _content.Section(SnapshotSection.Chain, 1);
         _writer.UInt64((ulong)(applier.Chain.Value >> 64));
         _writer.UInt64((ulong)applier.Chain.Value);
-        EndItem();
+        _content.EndItem();
         IReadOnlyList<Slot> skipped = applier.Skipped.Through(_slot);
-        Begin(SnapshotSection.Skipped, skipped.Count);
+        _content.Section(SnapshotSection.Skipped, skipped.Count);
         foreach (Slot slot in skipped)
         {
             _writer.Int64(slot.Value);
-            EndItem();
-        }
-
-        Begin(SnapshotSection.Horizon, 1);
-        _writer.Int64(applier.Sessions.Horizon);
-        EndItem();
-        IReadOnlyList<Session> sessions = applier.Sessions.Sorted();
-        _hash.Begin(applier.LogTime, applier.Sessions.Horizon);
-        _hash.Section(sessions.Count);
-        Begin(SnapshotSection.Sessions, sessions.Count);
-        foreach (Session session in sessions)
-        {
-            SessionCodec.Write(_writer, session, hasMessages: true);
-            _hash.Session(session);
-            EndItem();
-        }
-
-        _hash.Section(applier.Timers.Count);
-        Begin(SnapshotSection.Timers, applier.Timers.Count);
-        foreach (PendingTimer timer in applier.Timers.All)
-        {
-            TimerCodec.Write(_writer, timer);
-            _hash.Item(_item.WrittenSpan);
-            EndItem();
-        }
-    }
-
-    private void WriteTransactions(TransactionTable table)
-    {
-        if (TransactionCodec.CountOf(table) is not (> 0 and int items))
-        {
-            return;
-        }
-
-        _hash.Section(items);
-        Begin(SnapshotSection.Transactions, items);
-        foreach (ReadOnlyMemory<byte> item in TransactionCodec.ItemsOf(table))
-        {
-            _writer.Raw(item.Span);
-            _hash.Item(item.Span);
-            EndItem();
+            _content.EndItem();
         }
     }
 
@@ -247,8 +205,7 @@ internal sealed class SnapshotWriter
             return;
         }
 
-        _hash.Item(_item.WrittenSpan);
-        EndItem();
+        _content.EndItem(_hash);
     }
 
     private bool TryExport(string key, out ReadOnlySpan<byte> state)
@@ -259,26 +216,5 @@ internal sealed class SnapshotWriter
         }
 
         return failure is null;
-    }
-
-    private void Begin(SnapshotSection section, int items)
-    {
-        _headWriter.UInt16((ushort)section);
-        _headWriter.UInt32((uint)items);
-        FlushHead();
-    }
-
-    private void EndItem()
-    {
-        _headWriter.UInt32((uint)_item.WrittenCount);
-        FlushHead();
-        _cutter.Append(_item.WrittenSpan);
-        _item.ResetWrittenCount();
-    }
-
-    private void FlushHead()
-    {
-        _cutter.Append(_head.WrittenSpan);
-        _head.ResetWrittenCount();
     }
 }
