@@ -143,4 +143,7 @@ internal enum RareBranch
 
     /// <summary>What a follower lacks has left the leader's memory: it is read from the store.</summary>
     FollowerIsFedFromTheStore,
+
+    /// <summary>Another incarnation has replaced an absent member, so elections stop waiting for it.</summary>
+    ReplacedMemberIsGivenUp,
 }

@@ -227,6 +227,7 @@ internal sealed class Replica
         Begin(effects);
         if (_place.Members is { } members && members.IndexOf(peer) is >= 0 and int index && members.GiveUp(index))
         {
+            _outbox.Mark(RareBranch.ReplacedMemberIsGivenUp);
             Roles!.OnGivenUp();
         }
 

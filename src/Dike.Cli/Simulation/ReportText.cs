@@ -85,6 +85,7 @@ internal static class ReportText
             ("cluster hours", Text($"{statistics.ClusterHours:N2}")),
             ("elapsed, s", Text($"{summary.Elapsed.TotalSeconds:N1}")),
             ("processor time, s", Text($"{summary.CpuTime.TotalSeconds:N1}")),
+            ("cross-group transactions", Text($"{statistics.Transactions:N0}")),
             ("seeds per CPU-minute", Text($"{figures.SeedsPerCpuMinute:N1}")),
             ("cluster hours per CPU-minute", Text($"{figures.ClusterHoursPerCpuMinute:N2}")),
             ("leader changes per cluster hour", Text($"{figures.LeaderChangesPerHour:N1}")),

@@ -93,6 +93,9 @@ internal sealed class GroupCore
     public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
         && !_transactions.IsBusy;
 
+    /// <summary>Whether a transaction is prepared here, or a command waits for a lock.</summary>
+    public bool HasOpenTransactions => !_applier.Transactions.IsIdle;
+
     /// <inheritdoc cref="Proposer.HasDueTimer"/>
     public bool HasDueTimer(in Moment now) => _proposer.HasDueTimer(now);
 

@@ -62,6 +62,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             }
             else
             {
+                if (call is { Method: TransactionPart.Tag, Scan: null } && TransactionOf(call).Slot > applier.Applied.Value)
+                {
+                    // A successor may have begun it, and "unknown" means aborted. Atomicity must not depend on clocks, so a quorum confirms.
+                    replica.DropLeases();
+                }
+
                 replica.Read(readId, outputs.Paxos);
             }
         }
@@ -161,11 +167,13 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         outputs.Answers.Add((ticket, Answer.Of(ticket, result)));
     }
 
+    private static TransactionId TransactionOf(Call question) => ((AskCoordinator)TransactionMessage.Decode(question.Arguments.Span)).Id;
+
     private StoredResult ResultOf(Call call) => call switch
     {
         { Scan: { } scan } => Scans.Run(call, scan, applier),
         { Method: TransactionPart.Tag } => StoredResult.Done(
-            applier.Applied, new[] { applier.Transactions.Find(((AskCoordinator)TransactionMessage.Decode(call.Arguments.Span)).Id) is null ? (byte)0 : (byte)1 }),
+            applier.Applied, new[] { applier.Transactions.Find(TransactionOf(call)) is null ? (byte)0 : (byte)1 }),
         _ => applier.Query(call),
     };
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Network;
 using Dike.Node.Replies;
@@ -18,9 +17,6 @@ namespace Dike.Node.Runtime;
 /// </summary>
 internal sealed class MemberRuntime : IAsyncDisposable
 {
-    /// <summary>A follower that is less far behind is fed from memory.</summary>
-    private const long RecentLogBytes = 16 << 20;
-
     private static readonly TimeSpan ProbePatience = TimeSpan.FromSeconds(1);
 
     private readonly NodeStore _store;
@@ -35,10 +31,10 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private readonly DiskProbe _probe;
     private readonly ShardQueue _queue;
     private readonly HandlerPatrol _patrol;
-    private readonly GroupCaller _caller;
+    private readonly GroupClient _caller;
     private Task _links = Task.CompletedTask;
 
-    private MemberRuntime(NodeStore store, ApplyMarks marks, ReplayChecks checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupCaller caller, ImmutableArray<PeerDialer> dialers, CancellationTokenSource replies)
+    private MemberRuntime(NodeStore store, ApplyMarks marks, ReplayChecks checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupClient caller, ImmutableArray<PeerDialer> dialers, CancellationTokenSource replies)
     {
         _patrol = patrol;
         _caller = caller;
@@ -218,47 +214,26 @@ internal sealed class MemberRuntime : IAsyncDisposable
         var probe = new DiskProbe(name, parts.Files.Directory, parts.Queue, error => onFailed(error, error is IOException));
         var reads = new EntryReads(parts.Queue, options.Platform.Scheduler, error => onFailed(error, false));
         files.Rest = snapshots.Rest;
-        Roster roster = parts.Local.Roster!;
-        RunningHandler running = WatchHandlers(parts, name);
-        var caller = new GroupCaller(parts, membership.ClusterId);
-        var runner = new ReplyRunner(name, options.Services, parts.Loggers, parts.Logger, parts.Queue, replies.Token)
-        {
-            Platform = options.Platform,
-        };
-        var shard = new Shard(new ShardSetup
+        var caller = new GroupClient(options, parts.Addresses.Find(name), membership.ClusterId);
+        (Shard shard, ReplyRunner runner, RunningHandler running) = NodeComposition.MakeMember(options, ShardTuning.Of(options), new MemberEnvironment
         {
             Identity = parts.Files.Identity,
             Membership = membership,
+            Roster = parts.Local.Roster!,
+            Queue = parts.Queue,
             Store = store.Log,
             Recovered = recovered,
-            Machines = options.StateMachines,
-            GroupOptions = GroupOptionsOf(options),
-            ElectionTimeout = options.ElectionTimeout,
-            TargetFrameBytes = ChunkBytes(options),
-            MaxInFlightBytes = options.Limits.MaxNodeInFlightBytes,
-            RecentLogBytes = RecentLogBytes,
-            RunAside = reads.Run,
-            BufferedInterval = options.BufferedInterval,
-
-            // Alone, a node has nobody to vouch to.
-            DiskProbeInterval = membership.Members.Length == 1 ? TimeSpan.Zero : options.DiskProbeInterval ?? options.ElectionTimeout / 2,
-            ProbeDisk = probe.Write,
-            Marks = marks,
-            Running = running,
             Snapshots = snapshots,
-            Replies = runner,
-            CallGroup = caller.Call,
+            Marks = marks,
+            RetryMarks = marks.WriteLate,
+            RunAside = reads.Run,
+            ProbeDisk = probe.Write,
+            BeginCall = caller.Begin,
             AddressOf = parts.Addresses.Find,
-            OnMembersDecided = roster.Decided,
             Features = parts.Local.Features,
             OnStalled = parts.OnStalled,
-            Superseded = () => roster.State.Superseded,
-            WriteLate = () =>
-            {
-                marks.WriteLate();
-                roster.WriteLate();
-            },
-            Logger = parts.Logger,
+            Loggers = parts.Loggers,
+            Stopping = replies.Token,
         });
         var pacer = new CollectionPacer(options.CollectionPause, new ProcessCollector());
         var loop = new ShardLoop(name, shard, parts.Queue, options.HeartbeatInterval, pacer, store.Write, error => onFailed(error, error is IOException))
@@ -273,29 +248,4 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Replies = runner,
         };
     }
-
-    private static RunningHandler WatchHandlers(NodeParts parts, string name) => new(
-        (call, bytes) => NodeLog.CheckIsCostly(parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key),
-        parts.Options.Rehearse
-            ? (call, difference) => NodeLog.RestoredCopyDiffers(
-                parts.Logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, call.Key, call.Slot, difference)
-            : null,
-        hasClock: parts.Options.Platform.HasThreads);
-
-    private static GroupOptions GroupOptionsOf(DikeNodeOptions options) => new()
-    {
-        Paxos = options.Leases with
-        {
-            ElectionTimeoutTicks = (int)Math.Ceiling(options.ElectionTimeout / options.HeartbeatInterval),
-            MaxChunkBytes = ChunkBytes(options),
-        },
-        MaxInFlight = options.Limits.MaxInFlight,
-        MaxCommandBytes = options.Limits.MaxCommandBytes,
-        MaxTimers = options.Limits.MaxTimers,
-        MaxBatchBytes = ChunkBytes(options),
-        SnapshotEverySlots = options.SnapshotEverySlots,
-    };
-
-    /// <summary>A quarter of a frame, so that what was gathered and the largest single message behind it fit into one frame together.</summary>
-    private static int ChunkBytes(DikeNodeOptions options) => Math.Min(1 << 20, options.Limits.MaxFrameBytes / 4);
 }

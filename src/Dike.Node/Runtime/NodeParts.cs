@@ -42,8 +42,8 @@ internal sealed class NodeParts
             Refuse(missing.Message, missing);
         }
 
-        var rings = new RingRequests(Queue, options.StateMachines, Local);
-        Acceptor = new Acceptor(Local, Boots, Queue, new Router(Queue, rings, routes), Logger, error => onFailed(error, true))
+        Router router = NodeComposition.MakeRouter(options, Local, Queue, routes);
+        Acceptor = new Acceptor(Local, Boots, Queue, router, Logger, error => onFailed(error, true))
         {
             MaxConnectionInFlightBytes = options.Limits.MaxConnectionInFlightBytes,
         };

@@ -8,9 +8,9 @@ namespace Dike.Node.Shards;
 
 /// <summary>
 /// Who leads which group, as far as this node knows: from its own replicas, and for groups that it has no replica of from what the other nodes report
-/// with their heartbeats. Makes the report of this node and the routing table. Owned by the shard.
+/// with their heartbeats. Makes the report of this node and the routing table. Owned by <see cref="NodeControl"/>.
 /// </summary>
-internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node, GroupOpener opener)
+internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node)
 {
     private readonly Dictionary<int, string> _leaders = [];
     private bool _isChanged = true;
@@ -23,13 +23,13 @@ internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node, Gro
     public void MarkChanged() => _isChanged = true;
 
     /// <summary>Looks at the groups of the turn, and at whether the directory has caught up. True if report and routing table are to be made anew.</summary>
-    public bool Update(List<GroupHost> touched, GroupHost? directory)
+    public bool Update(List<GroupHost> touched, GroupHost? directory, int notOpened)
     {
         bool isComplete = directory is { IsHalted: false, Core.HasCaughtUp: true };
         _isChanged |= isComplete != _isComplete;
         _isComplete = isComplete;
-        _isChanged |= opener.NotOpened.Count != _notOpened;
-        _notOpened = opener.NotOpened.Count;
+        _isChanged |= notOpened != _notOpened;
+        _notOpened = notOpened;
         foreach (GroupHost host in touched)
         {
             int group = Number(host);
@@ -47,7 +47,7 @@ internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node, Gro
     }
 
     /// <summary>Tells the other nodes, with the next heartbeat, what this one leads, what it has halted or could not even open, and whether its disk is full.</summary>
-    public void Report(IReadOnlyList<GroupHost> all, bool isFull)
+    public void Report(IReadOnlyList<GroupHost> all, IReadOnlyCollection<int> notOpened, bool isFull)
     {
         ImmutableArray<LedGroup> led =
         [
@@ -56,7 +56,7 @@ internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node, Gro
                 .Select(host => new LedGroup(Number(host), host.Core.Members.Configuration, host.Core.Members.Here.Id))
                 .OrderBy(group => group.Group),
         ];
-        ImmutableArray<int> halted = [.. all.Where(host => host.IsHalted).Select(Number).Concat(opener.NotOpened).Order()];
+        ImmutableArray<int> halted = [.. all.Where(host => host.IsHalted).Select(Number).Concat(notOpened).Order()];
         node.SetReport(new GroupReport(led, halted) { IsFull = isFull });
     }
 

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Dike.Node.Shards;
 
 /// <summary>
-/// The half of a shard that concerns nodes, not groups: gives links, heartbeats and clocks to <see cref="NodeCore"/> and carries out what it wants, so that every
-/// group hears of it. Owned by the shard.
+/// The part of a turn that concerns nodes, not groups: gives links, heartbeats and clocks to <see cref="NodeCore"/> and carries out what it wants, so that every
+/// group hears of it. Owned by <see cref="NodeControl"/>.
 /// </summary>
 internal sealed class NodeSide
 {

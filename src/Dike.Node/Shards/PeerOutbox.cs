@@ -3,7 +3,7 @@ using Dike.Wire;
 namespace Dike.Node.Shards;
 
 /// <summary>
-/// What a turn sends to one node: envelopes of all groups, gathered into as few frames as fit the limit, those of bulk apart from the others. Owned by the shard; empty between turns.
+/// What a turn sends to one node: envelopes of all groups, gathered into as few frames as fit the limit, those of bulk apart from the others. Owned by <see cref="NodeControl"/>; empty between turns.
 /// A frame that the link does not take breaks the link: the groups are told so and send again, instead of missing a message in silence. What the receiver misses by itself does not: bulk
 /// that finds no room is left out, and so are entries for a link that is far behind. That bounds what all leaders together send to one node.
 /// </summary>

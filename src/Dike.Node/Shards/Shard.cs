@@ -1,5 +1,4 @@
 using Dike.Node.Diagnostics;
-using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
@@ -16,8 +15,8 @@ namespace Dike.Node.Shards;
 internal sealed class Shard
 {
     private readonly ShardSetup _setup;
-    private readonly GroupTable _groups = new();
-    private readonly PeerOutbox[] _outboxes;
+    private readonly GroupTable _groups;
+    private readonly NodeControl _control;
     private readonly NodeSide _node;
     private readonly TurnJournal _journal;
     private readonly RecentEntries _recent;
@@ -29,36 +28,32 @@ internal sealed class Shard
     private readonly Checkpoints _checkpoints;
     private readonly SpaceWatch _space;
     private readonly GroupOpener _opener;
-    private readonly LeaderBoard _leaders;
     private Action? _onHandedOver;
     private bool _isWhole;
 
-    public Shard(ShardSetup setup)
+    public Shard(ShardSetup setup, GroupTable groups, NodeControl control)
     {
         _setup = setup;
-        int self = setup.Membership.IndexOf(setup.Identity.Name);
-        Invariant.Require(self >= 0, $"node {setup.Identity.Name}");
-        _outboxes = [.. setup.Membership.Members.Select(_ => new PeerOutbox(setup.TargetFrameBytes))];
-        _node = new NodeSide(setup, self, _groups, _outboxes);
+        _groups = groups;
+        _control = control;
+        _node = control.Liveness;
         _journal = new TurnJournal(setup.Store, (long)setup.BufferedInterval.TotalMilliseconds);
         _recent = new RecentEntries(setup, _groups, _journal);
-        _comparisons = new Comparisons(setup.Membership, self, _outboxes);
+        _comparisons = new Comparisons(setup.Membership, _node.Core.Self, control.Outboxes);
         _orders = new SlotOrders(setup.Identity.Name, _groups);
         _regrowth = new Regrowth(setup.Membership, _node);
         _opener = new GroupOpener(setup, OnHalted);
         _errands = new Errands(setup);
-        _dispatch = new Dispatch(_outboxes, _recent, _errands, _comparisons);
+        _dispatch = new Dispatch(control.Outboxes, _recent, _errands, _comparisons);
         _checkpoints = new Checkpoints(setup, _groups);
         _space = new SpaceWatch(setup, _node.Core, _groups);
-        _leaders = new LeaderBoard(setup, self, _node.Core, _opener);
-        Routes = _leaders.MakeRoutes(_groups);
     }
 
-    /// <summary>The routing table after the last turn; before the first, which may restore large states, it names the nodes alone. Safe to read from any thread.</summary>
-    public RoutingTable Routes { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+    /// <inheritdoc cref="NodeControl.Routes"/>
+    public RoutingTable Routes => _control.Routes;
 
-    /// <summary>Why the cluster needs what a node has on its disk, of some groups or of all, as far as this one knows, or null. Safe to call from any thread.</summary>
-    public string? NeedOf(string node, IReadOnlySet<int>? groups) => NodeNeed.Of(node, Routes, _leaders.DirectoryLeader, groups);
+    /// <inheritdoc cref="NodeControl.NeedOf"/>
+    public string? NeedOf(string node, IReadOnlySet<int>? groups) => _control.NeedOf(node, groups);
 
     /// <summary>Told within a turn that records and messages are on their way, and how many slots are about to be applied.</summary>
     public Action<long>? BeforeApply { get; set; }
@@ -144,17 +139,8 @@ internal sealed class Shard
             case EntriesRead read:
                 _recent.Receive(read, shared);
                 break;
-            case ProbeSynced:
-                _node.Disk.Probed(now.MonotonicMs);
-                break;
-            case HeartbeatReceived heartbeat:
-                _node.Heard(heartbeat, now);
-                break;
-            case LinkOpened opened:
-                _node.Opened(opened, now);
-                break;
-            case LinkClosed closed:
-                _node.Closed(closed, now);
+            case ProbeSynced or HeartbeatReceived or LinkOpened or LinkClosed:
+                _control.Handle(input, now);
                 break;
             case GroupInput about:
                 _groups.Find(about.Group.Value)?.Step(static (core, what, moment, outputs) => what.GiveTo(core, moment, outputs), about, shared);
@@ -284,7 +270,7 @@ internal sealed class Shard
         _checkpoints.Tick(_journal.Records, shared);
         if (_space.Tick(shared))
         {
-            _leaders.MarkChanged();
+            _control.MarkChanged();
         }
     }
 
@@ -301,12 +287,7 @@ internal sealed class Shard
         _groups.AppliesLater = false;
         Conclude(now);
         _groups.AppliesLater = true;
-        if (_leaders.Update(_groups.Touched, _groups.Directory) | _node.TakeChange())
-        {
-            _leaders.Report(_groups.All, _space.Reason is not null);
-            Routes = _leaders.MakeRoutes(_groups);
-        }
-
+        _control.Publish(_opener.NotOpened, _space.Reason is not null);
         _recent.EndTurn(isTick);
         _groups.Release();
         EndHandOver();
@@ -351,7 +332,7 @@ internal sealed class Shard
     {
         _groups.Add(host);
         NodeMetrics.Groups.Add(1, NodeMetrics.Of(host.Records.Durability));
-        _leaders.MarkChanged();
+        _control.MarkChanged();
         host.RememberMembers();
         host.Step(static (core, _, moment, outputs) => core.Start(moment, outputs), 0, now);
         _node.Brief(host, now);
@@ -365,7 +346,7 @@ internal sealed class Shard
             if (host.Outputs.Paxos.ConfigurationChanged)
             {
                 host.Outputs.Paxos.ConfigurationChanged = false;
-                _leaders.MarkChanged();
+                _control.MarkChanged();
                 _errands.NoteMembers(host);
                 host.RememberMembers();
                 _node.Brief(host, now);
@@ -385,6 +366,6 @@ internal sealed class Shard
     private void OnHalted(GroupHost host, Exception error)
     {
         _errands.Halted(host, error);
-        _leaders.MarkChanged();
+        _control.MarkChanged();
     }
 }

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Shards;
 
-/// <summary>What a shard is made of.</summary>
+/// <summary>What a shard is made of. Every member is required, so that no caller can leave a capability out unnoticed.</summary>
 internal sealed record ShardSetup
 {
     public required NodeIdentity Identity { get; init; }
@@ -25,7 +25,7 @@ internal sealed record ShardSetup
 
     public required StateMachineCollection Machines { get; init; }
 
-    public FeatureGate Features { get; init; } = new();
+    public required FeatureGate Features { get; init; }
 
     public required GroupOptions GroupOptions { get; init; }
 
@@ -35,31 +35,31 @@ internal sealed record ShardSetup
     public required int TargetFrameBytes { get; init; }
 
     /// <summary>The most bytes of arguments of commands of all groups that may wait for a slot or a decision at once.</summary>
-    public long MaxInFlightBytes { get; init; } = 128 << 20;
+    public required long MaxInFlightBytes { get; init; }
 
     /// <summary>The most bytes of payload that the logs of all groups should have in memory, besides those that are no longer than their group's snapshot.</summary>
-    public long MaxLogBytes { get; init; } = 128 << 20;
+    public required long MaxLogBytes { get; init; }
 
     /// <summary>How many bytes of the newest entries all long logs together keep in memory. Older ones are read from the <see cref="Store"/>, through <see cref="RunAside"/>.</summary>
-    public long RecentLogBytes { get; init; } = long.MaxValue;
+    public required long RecentLogBytes { get; init; }
 
     /// <summary>Has work that waits for the disk done on another thread than the shard's, one after the other, and what it returns posted.</summary>
-    public Action<Func<ShardInput>> RunAside { get; init; } = static _ => { };
+    public required Action<Func<ShardInput>> RunAside { get; init; }
 
     /// <summary>How long records that nobody waits for may be kept before they are handed to the journal.</summary>
-    public TimeSpan BufferedInterval { get; init; } = TimeSpan.FromMilliseconds(100);
+    public required TimeSpan BufferedInterval { get; init; }
 
     /// <summary>After how long without a synced write the disk is probed; zero: never.</summary>
-    public TimeSpan DiskProbeInterval { get; init; }
+    public required TimeSpan DiskProbeInterval { get; init; }
 
     /// <summary>Has a block written to the disk that nobody needs, on another thread than the shard's, and <see cref="ProbeSynced"/> posted when it is synced.</summary>
-    public Action ProbeDisk { get; init; } = static () => { };
+    public required Action ProbeDisk { get; init; }
 
     /// <summary>Where marks of what is being applied are kept.</summary>
     public required IMarkStore Marks { get; init; }
 
     /// <summary>Says which handler runs, for whoever looks on from another thread.</summary>
-    public RunningHandler Running { get; init; } = new();
+    public required RunningHandler Running { get; init; }
 
     /// <summary>The node's snapshots.</summary>
     public required ISnapshotRunner Snapshots { get; init; }
@@ -67,22 +67,22 @@ internal sealed record ShardSetup
     public required IReplyRunner Replies { get; init; }
 
     /// <summary>Sends what one group has to say to another and returns at once; <see cref="GroupCallEnded"/> is posted in the end.</summary>
-    public Action<GroupId, GroupCall> CallGroup { get; init; } = static (_, _) => { };
+    public required Action<GroupId, GroupCall> CallGroup { get; init; }
 
     /// <summary>The address of a node by its name, or an empty text while unknown.</summary>
     public required Func<string, string> AddressOf { get; init; }
 
     /// <summary>Told of each configuration of the directory's group that this node learns of: whom the log names, wherever links lead. On the shard's thread.</summary>
-    public Action<ConfigurationId, ImmutableArray<Member>> OnMembersDecided { get; init; } = static (_, _) => { };
+    public required Action<ConfigurationId, ImmutableArray<Member>> OnMembersDecided { get; init; }
 
     /// <summary>Told why a replica applies nothing any more with this build, once for each. On the shard's thread.</summary>
-    public Action<string> OnStalled { get; init; } = static _ => { };
+    public required Action<string> OnStalled { get; init; }
 
     /// <summary>The incarnations of members that never count again, because the log has named others in their places. On the shard's thread.</summary>
-    public Func<ImmutableSortedSet<ulong>> Superseded { get; init; } = static () => [];
+    public required Func<ImmutableSortedSet<ulong>> Superseded { get; init; }
 
     /// <summary>Tries again to write the node's small documents for which a full disk had no space. Called now and then, on the shard's thread.</summary>
-    public Action WriteLate { get; init; } = static () => { };
+    public required Action WriteLate { get; init; }
 
     public required ILogger Logger { get; init; }
 }

@@ -19,6 +19,9 @@ internal sealed record Execution(WitnessEntry Entry, ModelStep Step, WitnessEntr
 /// </summary>
 internal sealed class WitnessLog
 {
+    /// <summary>Marks entries that <see cref="TransactionChecker"/> judges. They count here because their sessions move the horizon.</summary>
+    public const string SessionOnly = "(session only)";
+
     private readonly Dictionary<CommandId, Execution> _executions = [];
     private readonly Dictionary<CommandId, string> _refused = [];
     private readonly Dictionary<int, Group> _groups = [];
@@ -112,6 +115,12 @@ internal sealed class WitnessLog
         if (groupOf(entry.Key) != entry.Group)
         {
             return string.Create(CultureInfo.InvariantCulture, $"key '{entry.Key}' belongs to group {groupOf(entry.Key)}.");
+        }
+
+        if (entry.Method == SessionOnly)
+        {
+            _ = group.Sessions.Refuse(entry);
+            return null;
         }
 
         if (SequentialModel.Parse(entry.Method) is not ModelMethod method || method == ModelMethod.Read)

@@ -1,8 +1,6 @@
 using System.Buffers;
 using Dike.Node.Groups;
-using Dike.Node.Network;
 using Dike.Node.Shards;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Testing.Simulation;
@@ -79,21 +77,18 @@ internal sealed class ClientSession(SimulatedWorld world, SimulatedNode node, Ac
             case Hello:
                 Answer(new Welcome(world.Membership.ClusterId, node.Name, node.Incarnation, node.Boot, node.StartId, node.Clock.UtcTicks, 16 << 20));
                 break;
-            case Call call:
-                node.Post(new CallReceived(new CallTicket(this, call.Correlation) { Budget = Budget }, call));
-                break;
-            case GetRoutes ask:
-                Answer(new Routes(ask.Correlation, node.Shard.Routes));
-                break;
-            case CreateRing create:
-                var id = new CommandId(node.Clock.UtcTicks, (ulong)world.Random.NextInt64(), 1);
-                node.Post(RingRequests.MakeCall(this, create, world.Membership, node.Peers.Roster.Current, id));
-                break;
-            case CompareReplicas compare:
-                node.Post(new ComparisonAsked(this, compare));
-                break;
             default:
-                throw new InvalidFrameException($"a client sent a {frame.Kind} frame");
+                Route(node.Process!, frame);
+                break;
+        }
+    }
+
+    private void Route(SimulatedProcess process, Frame frame)
+    {
+        process.Router.OnFrame(this, frame);
+        if (process.Queue.HasInputs)
+        {
+            process.Queue.Work();
         }
     }
 

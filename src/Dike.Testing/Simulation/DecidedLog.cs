@@ -60,7 +60,7 @@ internal sealed class DecidedLog(Action onRaised)
             if (entries[index].Kind == LogEntryKind.Command)
             {
                 LogEntry entry = entries[index];
-                string method = SimulatedCalls.NameOf(entry.Method);
+                string method = TransactionWorkload.Owns(entry.Key) ? WitnessLog.SessionOnly : SimulatedCalls.NameOf(entry.Method);
                 long argument = entry.Arguments.Length >= sizeof(long) ? BinaryPrimitives.ReadInt64LittleEndian(entry.Arguments.Span[^sizeof(long)..]) : 0;
                 _commands.Add(new WitnessEntry(
                     group,

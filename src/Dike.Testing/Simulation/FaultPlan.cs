@@ -155,4 +155,7 @@ internal sealed record FaultPlan(
 {
     /// <summary>How the groups keep their entries. Below <see cref="Durability.Synced"/> a plan may kill only a minority of the nodes: beyond that losses are no fault.</summary>
     public Durability Durability { get; init; }
+
+    /// <summary>How many transactions run besides the <see cref="Commands"/>.</summary>
+    public int Transactions { get; init; }
 }

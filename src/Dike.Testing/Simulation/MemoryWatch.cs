@@ -74,13 +74,16 @@ internal sealed class MemoryWatch
         _world = world;
         FaultPlan plan = world.Plan;
         _nextSample = new long[plan.Nodes];
-        int calls = plan.Clients * CallsPerClient * CallsPerPause;
+
+        // With transactions, every node is a client too.
+        int clients = plan.Clients + (plan.Transactions > 0 ? TransactionWorkload.ClientCount + plan.Nodes : 0);
+        int calls = clients * CallsPerClient * CallsPerPause;
         foreach ((string name, int limit) in new[]
         {
             (Commands, calls),
             (Queries, calls),
             (Answers, calls),
-            (Sessions, plan.Clients * (plan.Groups + 1) * SessionsLeftBehind),
+            (Sessions, clients * (plan.Groups + 1) * SessionsLeftBehind),
             (LogSlots, 2 * ((plan.SnapshotEverySlots * SnapshotsBehind) + BatchSlots)),
             (UnappliedSlots, (plan.SnapshotEverySlots * SnapshotsBehind) + BatchSlots),
             (SnapshotBlocks, MostSnapshotBlocks),
@@ -90,7 +93,7 @@ internal sealed class MemoryWatch
             (LogBytes, MostLogBytes(plan.SnapshotEverySlots, world.GroupOptions)),
 
             // No more than the snapshot itself will take, in which every command of the run might wait.
-            (AsideBytes, SimulatedWorld.KeysPerGroup * (StateBytes + (plan.Commands * DeferralBytes))),
+            (AsideBytes, SimulatedWorld.KeysPerGroup * (StateBytes + ((plan.Commands + plan.Transactions) * DeferralBytes))),
         })
         {
             // Faults come and go at any time, so that sizes swing over much of what they may be.

@@ -16,6 +16,7 @@ namespace Dike.Testing.Simulation;
 /// <param name="HealingMs">For each group, how long after the faults until a command was acknowledged; see <see cref="HealingWatch"/>.</param>
 /// <param name="Fired">How often each kind of fault really hit.</param>
 /// <param name="RareBranches">The rare branches of the consensus core that some replica has passed.</param>
+/// <param name="Transactions">Transactions across groups that were acknowledged.</param>
 internal sealed record RunResult(
     FaultPlan Plan,
     string? Failure,
@@ -28,4 +29,5 @@ internal sealed record RunResult(
     ImmutableArray<long> RecoveryMs,
     ImmutableArray<long> HealingMs,
     ImmutableSortedDictionary<FaultKind, int> Fired,
-    RareBranches RareBranches = default);
+    RareBranches RareBranches = default,
+    int Transactions = 0);

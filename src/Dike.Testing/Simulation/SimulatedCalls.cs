@@ -40,6 +40,8 @@ internal static class SimulatedCalls
         nameof(SimulatedMachine.AddTimed) => machine.AddTimedAsync(argument),
         nameof(SimulatedMachine.Drop) => machine.DropAsync(argument),
         nameof(SimulatedMachine.Read) => machine.ReadAsync(),
+        nameof(SimulatedMachine.Append) => machine.AppendAsync(argument),
+        nameof(SimulatedMachine.Length) => machine.LengthAsync(),
         _ => throw new ArgumentException($"The simulated machine has no method '{method}'.", nameof(method)),
     });
 

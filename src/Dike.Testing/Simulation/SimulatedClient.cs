@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Dike.Client;
+using Dike.Node.Runtime;
 using Dike.Testing.Checkers;
 using Dike.Wire;
 
@@ -12,7 +13,7 @@ namespace Dike.Testing.Simulation;
 /// </summary>
 internal sealed class SimulatedClient : IClientShell
 {
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
     private readonly SimulatedWorld _world;
     private readonly int _index;
@@ -23,16 +24,21 @@ internal sealed class SimulatedClient : IClientShell
     private readonly SortedDictionary<long, ClientSession> _sessions = [];
     private readonly SortedDictionary<long, Action<Frame?, Exception?>> _calls = [];
     private readonly List<Action> _postponed = [];
+
+    // The node whose process it runs in, if any: then partitions between nodes affect it too.
+    private readonly SimulatedNode? _home;
+    private bool _isKilled;
     private long _lastCall;
     private long _alarm = long.MaxValue;
 
-    public SimulatedClient(SimulatedWorld world, int index, DeterministicRandom random)
+    public SimulatedClient(SimulatedWorld world, int index, DeterministicRandom random, SimulatedNode? home = null)
     {
+        _home = home;
         _world = world;
         _index = index;
         _random = random;
         ImmutableArray<string> endpoints = [.. world.Membership.Members.Select(member => $"{member.Node}:1")];
-        var settings = new ClientSettings(endpoints, CallTimeout, 64, 16 << 20, "simulation");
+        var settings = new ClientSettings(endpoints, CallTimeout, home is null ? 64 : GroupClient.MaxInFlight, 16 << 20, "simulation");
         _core = new ClientCore(settings, this, () => (ulong)_random.NextInt64());
     }
 
@@ -143,10 +149,27 @@ internal sealed class SimulatedClient : IClientShell
         }
     }
 
+    /// <summary>Its process has ended: connections close and nothing is retried.</summary>
+    public void Kill()
+    {
+        _isKilled = true;
+        _core.CancelAll();
+        foreach (long link in _sessions.Keys.ToArray())
+        {
+            Drop(link, "the client's process has ended");
+        }
+    }
+
+    private bool Reaches(SimulatedNode node) => _home is null || _home == node || _world.Network.AreConnected(_home.Index, node.Index);
+
     /// <summary>A frame from a node.</summary>
     private void Receive(long link, Frame frame)
     {
-        if (_sessions.ContainsKey(link))
+        if (_sessions.TryGetValue(link, out ClientSession? session) && !Reaches(session.Node))
+        {
+            Drop(link, "the connection broke");
+        }
+        else if (session is not null)
         {
             if (frame is CallResult { Status: CallStatus.SessionExpired } refused
                 && _sent.Values.FirstOrDefault(sent => sent.Last?.Correlation == refused.Correlation)?.Last is { } call)
@@ -164,8 +187,13 @@ internal sealed class SimulatedClient : IClientShell
         int node = int.Parse(address.AsSpan(1, address.IndexOf(':', StringComparison.Ordinal) - 1), CultureInfo.InvariantCulture);
         _world.Time.In(300 + _random.Next(700), () =>
         {
+            if (_isKilled)
+            {
+                return;
+            }
+
             SimulatedNode to = _world.Nodes[node];
-            if (to.IsAlive)
+            if (to.IsAlive && Reaches(to))
             {
                 _sessions[linkId] = new ClientSession(_world, to, frame => Receive(linkId, frame));
                 _core.OnConnected(linkId, Now);
@@ -194,7 +222,7 @@ internal sealed class SimulatedClient : IClientShell
             _world.Workload.OnSent(sent, isFirst);
         }
 
-        if (_world.Workload.LosesFrame())
+        if (!Reaches(session.Node) || _world.Workload.LosesFrame())
         {
             _world.Time.In(0, () => Drop(linkId, "the connection broke"));
             return true;
@@ -221,7 +249,7 @@ internal sealed class SimulatedClient : IClientShell
         }
     }
 
-    private static OperationEnd EndOf(CallResult? result, Exception? error) => error switch
+    public static OperationEnd EndOf(CallResult? result, Exception? error) => error switch
     {
         null when result is not null => OperationEnd.Done,
         CommandRejectedException => OperationEnd.Rejected,
@@ -246,7 +274,7 @@ internal sealed class SimulatedClient : IClientShell
 
     private void ArmTimer()
     {
-        if (_core.Due == TimeSpan.MaxValue)
+        if (_isKilled || _core.Due == TimeSpan.MaxValue)
         {
             return;
         }

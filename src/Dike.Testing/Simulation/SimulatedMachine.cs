@@ -12,6 +12,7 @@ internal sealed partial class SimulatedMachine
 
     private readonly List<Deferred<long>> _waiting = [];
     private readonly SortedDictionary<long, Timed> _timed = [];
+    private readonly List<long> _ledger = [];
     private long _value;
     private ulong _draws;
 
@@ -68,7 +69,7 @@ internal sealed partial class SimulatedMachine
             _value = unchecked((_value * 7) + 1);
         }
 
-        return Reply.Done.Then(static _ => ValueTask.CompletedTask);
+        return Reply.Done.Then(static reply => Report(reply));
     }
 
     /// <summary>Puts <paramref name="n"/> in place; returns the previous value.</summary>
@@ -139,7 +140,7 @@ internal sealed partial class SimulatedMachine
     public Reply<long> AddWithThen(long n)
     {
         _value = unchecked(_value + n);
-        return Reply.With(_value).Then(static _ => ValueTask.CompletedTask);
+        return Reply.With(_value).Then(static reply => Report(reply));
     }
 
     /// <summary>As <see cref="AddPadded"/>; the answer is computed by a delegate.</summary>
@@ -148,12 +149,44 @@ internal sealed partial class SimulatedMachine
     {
         _value = unchecked(_value + n);
         long result = _value;
-        return Reply.From(_ => result);
+        return Reply.From(reply =>
+        {
+            NoteStarted(reply);
+            return result;
+        });
     }
 
     /// <summary>Returns the value.</summary>
     [Query]
     public long Read() => _value;
+
+    /// <summary>Appends <paramref name="n"/> to the key's ledger; returns the ledger's length. A negative number is appended, then rejected.</summary>
+    [Command]
+    public Reply<long> Append(long n)
+    {
+        _ledger.Add(n);
+        return n < 0 ? Reply.Reject<long>("refused-on-purpose") : Reply.With((long)_ledger.Count);
+    }
+
+    /// <summary>Returns the ledger's length.</summary>
+    [Query]
+    public long Length() => _ledger.Count;
+
+    internal long[] CopyLedger() => [.. _ledger];
+
+    private static ValueTask Report(ReplyContext reply)
+    {
+        NoteStarted(reply);
+        return ValueTask.CompletedTask;
+    }
+
+    private static void NoteStarted(ReplyContext reply)
+    {
+        if (reply.Services.GetService(typeof(SimulatedWorld)) is SimulatedWorld world)
+        {
+            world.Observer.ReplyStarted(world.GroupOf(reply.Key), reply.CommandId);
+        }
+    }
 
     private void AnswerAll(CommandContext context)
     {

@@ -13,14 +13,8 @@ namespace Dike.Testing.Simulation;
 /// </summary>
 internal sealed class SimulatedNode
 {
-    /// <summary>How long the sync of a single block takes on a sound disk, in microseconds.</summary>
-    private const int ProbeUs = 500;
-
     private readonly SimulatedWorld _world;
     private readonly DeterministicRandom _random;
-    private readonly List<ShardInput> _inbox = [];
-    private readonly List<ShardInput> _turn = [];
-    private Shard? _shard;
     private bool _isInTurn;
     private bool _isTurnDue;
     private long _lastDue;
@@ -69,7 +63,10 @@ internal sealed class SimulatedNode
     /// <summary>Its snapshots, on its disk.</summary>
     public MemorySnapshotStore Snapshots { get; private set; }
 
-    public bool IsAlive => _shard is not null;
+    /// <summary>Null while the node is down.</summary>
+    public SimulatedProcess? Process { get; private set; }
+
+    public bool IsAlive => Process is not null;
 
     /// <summary>Which build of the software its next start runs.</summary>
     public int Build { get; set; } = 1;
@@ -96,7 +93,7 @@ internal sealed class SimulatedNode
     public long PausedUntil { get; private set; }
 
     /// <summary>The running shard.</summary>
-    public Shard Shard => _shard ?? throw new InvalidOperationException($"{Name} does not run.");
+    public Shard Shard => Process?.Shard ?? throw new InvalidOperationException($"{Name} does not run.");
 
     public static string NameOf(int index) => $"n{index}";
 
@@ -123,9 +120,9 @@ internal sealed class SimulatedNode
         ulong start = StartId;
         Store.Start(position => OnSynced(start, position), error => _world.Time.In(0, () => Die(start, error.Message)));
         Marks.Begin((group, mark) => Post(new MarkSaved(group, mark)));
-        _shard = new Shard(NodeSetup.Of(this, _world, ProbeDisk, recovered));
+        Process = new SimulatedProcess(_world, this, recovered);
+        Process.Queue.OnWake = Wake;
         RunningBuild = Build;
-        _inbox.Clear();
         if (crash is { } point)
         {
             Crash.At(point);
@@ -181,17 +178,15 @@ internal sealed class SimulatedNode
     }
 
     /// <summary>An input for the next turn; lost if the node does not run.</summary>
-    public void Post(ShardInput input)
+    public void Post(ShardInput input) => Process?.Queue.Post(input);
+
+    private void Wake()
     {
-        if (IsAlive)
+        ScheduleTurn();
+        if (_pausedBy is { } fault && _world.Time.Now < PausedUntil)
         {
-            _inbox.Add(input);
-            ScheduleTurn();
-            if (_pausedBy is { } fault && _world.Time.Now < PausedUntil)
-            {
-                _world.Probes.Fired(fault);
-                _pausedBy = null;
-            }
+            _world.Probes.Fired(fault);
+            _pausedBy = null;
         }
     }
 
@@ -264,19 +259,6 @@ internal sealed class SimulatedNode
         return new Moment(Clock.UtcTicks, Clock.MonotonicMs, (ulong)_random.NextInt64());
     }
 
-    /// <summary>A block that is no record waits for the disk like any other write. As in production its sync gives no turn: the next tick takes note of it.</summary>
-    private void ProbeDisk()
-    {
-        ulong start = StartId;
-        _world.Time.In(ProbeUs + Store.Disk.SlownessUs, () =>
-        {
-            if (start == StartId && IsAlive)
-            {
-                _inbox.Add(new ProbeSynced());
-            }
-        });
-    }
-
     private void OnSynced(ulong start, LogPosition position)
     {
         if (start == StartId && IsAlive)
@@ -330,14 +312,11 @@ internal sealed class SimulatedNode
         }
 
         // A machine that wakes up runs its processes before anything comes in that others have sent meanwhile.
-        int received = Clock.IsStanding ? 0 : _inbox.Count;
-        _turn.Clear();
-        _turn.AddRange(_inbox[..received]);
-        _inbox.RemoveRange(0, received);
+        IReadOnlyList<ShardInput> inputs = Clock.IsStanding ? [] : Process!.Queue.Take()!;
         bool isTick = _isTickDue;
         _isTickDue = false;
-        _world.Trace.Note(Index, TraceEvent.Turn, _turn.Count, isTick ? 1 : 0);
-        Step(() => Shard.Turn(_turn, isTick, Now()));
+        _world.Trace.Note(Index, TraceEvent.Turn, inputs.Count, isTick ? 1 : 0);
+        Step(() => Shard.Turn(inputs, isTick, Now()));
     }
 
     private void Step(Action step)
@@ -378,10 +357,10 @@ internal sealed class SimulatedNode
 
     private void End(string reason, bool losesUnsynced)
     {
-        _shard = null;
+        Process?.End();
+        Process = null;
         Crash.End();
         AskedSnapshots.Clear();
-        _inbox.Clear();
         if (!losesUnsynced && Store.TryFlush())
         {
             Marks.StopClean();

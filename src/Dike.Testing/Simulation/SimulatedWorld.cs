@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dike.Node;
+using Dike.Client;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Paxos;
@@ -21,7 +21,7 @@ internal sealed class SimulatedWorld
     /// <summary>How long a session lives without a command where the plan lets one end: not so long that a run would be over by then.</summary>
     public static readonly TimeSpan ShortSession = TimeSpan.FromSeconds(5);
 
-    private readonly SortedDictionary<(int Version, bool HasProofs), StateMachineCollection> _builds = [];
+    private readonly SortedDictionary<(int Version, bool HasProofs), SimulatedBuild> _builds = [];
 
     private readonly List<SimulatedNode> _nodes = [];
     private readonly List<SimulatedClient> _clients = [];
@@ -32,9 +32,7 @@ internal sealed class SimulatedWorld
         Plan = plan;
         foreach ((int Version, bool HasProofs) build in new[] { (1, false), (1, true), (2, false), (2, true) })
         {
-            var machine = new SimulatedBuild(build.Version, build.HasProofs);
-            _builds[build] = new StateMachineCollection().Add(machine);
-            _builds[build].OptionsOf(machine.Contract.Name).Durability = plan.Durability;
+            _builds[build] = new SimulatedBuild(build.Version, build.HasProofs);
         }
 
         Time = new VirtualTime();
@@ -59,6 +57,7 @@ internal sealed class SimulatedWorld
         Sizes = new GroupSizes(this);
         Observer = new RunObserver(this);
         Workload = new SimulatedWorkload(this);
+        Transactions = new TransactionWorkload(this);
         Network = new SimulatedNetwork(Time, new DeterministicRandom((ulong)plan.Seed, 2), Trace, Probes, _nodes, plan.Nodes);
         for (int index = 0; index < plan.Nodes; index++)
         {
@@ -84,6 +83,11 @@ internal sealed class SimulatedWorld
     public RunObserver Observer { get; }
 
     public SimulatedWorkload Workload { get; }
+
+    public TransactionWorkload Transactions { get; }
+
+    /// <summary>Lets a test falsify what one group tells another, to show that the checkers notice.</summary>
+    public Func<KeyedRequest, KeyedRequest> SpoilGroupCall { get; set; } = static request => request;
 
     public SimulatedNetwork Network { get; }
 
@@ -130,7 +134,7 @@ internal sealed class SimulatedWorld
         plan.Faults.IsEmpty || new DeterministicRandom((ulong)plan.Seed, 10).Next(2) == 0 ? new GroupOptions().MaxCheckpointLogBytes : 512;
 
     /// <summary>The machines that a node's build has. Every other node has proofs, so the two ways to undo are held against each other.</summary>
-    public StateMachineCollection MachinesOf(SimulatedNode node) => _builds[(node.Build, (Plan.Seed + node.Index) % 2 == 0)];
+    public SimulatedBuild BuildOf(SimulatedNode node) => _builds[(node.Build, (Plan.Seed + node.Index) % 2 == 0)];
 
     /// <summary>An epoch has begun at a node.</summary>
     public void NoteEpoch(SimulatedNode node) => EpochBegan?.Invoke(node);
@@ -166,7 +170,8 @@ internal sealed class SimulatedWorld
 
     public void NodeEnded(SimulatedNode node, string reason)
     {
-        foreach (SimulatedClient client in _clients)
+        IEnumerable<SimulatedClient> ofNodes = _nodes.Select(other => other.Process?.Client).OfType<SimulatedClient>();
+        foreach (SimulatedClient client in _clients.Concat(Transactions.Clients).Concat(ofNodes))
         {
             client.NodeGone(node.Index);
         }

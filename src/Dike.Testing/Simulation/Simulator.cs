@@ -63,7 +63,8 @@ internal sealed class Simulator
             _recovery.TimesMs,
             _healing.TimesMs,
             _world.Probes.ToDictionary(),
-            _world.Observer.RareBranches);
+            _world.Observer.RareBranches,
+            _world.Transactions.Committed);
     }
 
     private string? Suffer()
@@ -72,6 +73,7 @@ internal sealed class Simulator
         _faults.Schedule(start);
         _world.Observer.FaultsBegin();
         _recovery.FaultsBegin();
+        _world.Transactions.Go();
         foreach (SimulatedClient client in _world.Clients)
         {
             _world.Workload.Go(client);
@@ -99,7 +101,7 @@ internal sealed class Simulator
         _faults.HealAll();
         _healing.Begin();
         bool isOver = _world.Time.Run(_world.Time.Now + LongestSettlingUs, () => _world.Failure is not null || (_healing.IsOver && _world.Workload.IsDone && HaveSettled()));
-        return isOver ? _world.Failure ?? Compare() : Stuck();
+        return isOver ? _world.Failure ?? _world.Transactions.Check() ?? Compare() : Stuck();
     }
 
     private string? Compare()
@@ -182,7 +184,7 @@ internal sealed class Simulator
     /// <summary>Every node runs and goes on running, every group has a leader, and all its members are voters that hold what it has decided.</summary>
     private bool HaveSettled()
     {
-        if (_world.AwaitsEnd)
+        if (_world.AwaitsEnd || !_world.Transactions.IsDone)
         {
             return false;
         }
@@ -197,7 +199,8 @@ internal sealed class Simulator
 
         for (int group = 1; group <= _world.Plan.Groups; group++)
         {
-            if (_world.Observer.LeaderOf(group) is not (>= 0 and int leader) || _world.Nodes[leader].Shard.Groups.Find(group) is not { Core: { IsLeader: true } core } || !core.HasSettled || !AreLevel(core, group))
+            if (_world.Observer.LeaderOf(group) is not (>= 0 and int leader) || _world.Nodes[leader].Shard.Groups.Find(group) is not { Core: { IsLeader: true } core } || !core.HasSettled
+                || core.HasOpenTransactions || !AreLevel(core, group))
             {
                 return false;
             }
@@ -212,6 +215,7 @@ internal sealed class Simulator
 
     private static string Unrest(GroupCore core) => core switch
     {
+        { IsLeader: true, HasOpenTransactions: true } => " (transactions are open)",
         { IsLeader: false } or { HasSettled: true } => "",
         { Members.Keeper.IsBusy: true } => $" (wants other members than {string.Join(",", core.Members.Current.Select(member => $"{member.Id}@{member.Node}/{member.Incarnation}"))}: {core.Members.Keeper.Obstacle})",
         _ => " (not quiet)",

@@ -26,6 +26,7 @@ internal sealed class PlanReader(string line)
             Number<int>("snapshot"), Number<long>("until"), ReadFaults())
         {
             Durability = ReadDurability(),
+            Transactions = _fields.ContainsKey(PlanText.TransactionsField) ? Number<int>(PlanText.TransactionsField) : 0,
         };
     }
 
@@ -56,7 +57,7 @@ internal sealed class PlanReader(string line)
     {
         int equals = text.IndexOf('=', StringComparison.Ordinal);
         string name = equals < 0 ? text : text[..equals];
-        if (equals < 0 || !(PlanText.Fields.Contains(name) || name is PlanText.FaultsField or PlanText.DurabilityField))
+        if (equals < 0 || !(PlanText.Fields.Contains(name) || name is PlanText.FaultsField or PlanText.DurabilityField or PlanText.TransactionsField))
         {
             throw Refuse(start, text, $"a field: {string.Join(", ", PlanText.Fields)} or {PlanText.FaultsField}, each as name=value");
         }

@@ -20,6 +20,8 @@ internal static class PlanRules
 
     public const int MaxCommands = 1_000_000;
 
+    public const int MaxTransactions = 1_000;
+
     /// <summary>A virtual day.</summary>
     public const long MaxUntilMs = 86_400_000;
 
@@ -51,6 +53,7 @@ internal static class PlanRules
         _ when plan.Groups is < 1 or > MaxGroups => Invariant($"groups={plan.Groups}: expected 1 to {MaxGroups}."),
         _ when plan.Clients is < 1 or > MaxClients => Invariant($"clients={plan.Clients}: expected 1 to {MaxClients}."),
         _ when plan.Commands is < 1 or > MaxCommands => Invariant($"commands={plan.Commands}: expected 1 to {MaxCommands}."),
+        _ when plan.Transactions is < 0 or > MaxTransactions => Invariant($"transactions={plan.Transactions}: expected 0 to {MaxTransactions}."),
         _ when plan.SnapshotEverySlots is < 1 or > MaxCommands => Invariant($"snapshot={plan.SnapshotEverySlots}: expected 1 to {MaxCommands} slots."),
         _ when plan.FaultsUntilMs is < 1 or > MaxUntilMs => Invariant($"until={plan.FaultsUntilMs}: expected 1 to {MaxUntilMs} milliseconds."),
         _ => null,

@@ -91,6 +91,7 @@ internal sealed class PlanShrinker
 
         Reduce(Best.Groups, 1, 1, groups => Best with { Groups = (int)groups });
         Reduce(Best.Clients, 1, 1, clients => PlanReductions.WithClients(Best, (int)clients));
+        Reduce(Best.Transactions, 0, 1, transactions => Best with { Transactions = (int)transactions });
         Reduce(Best.Commands, 1, 1, commands => Best with { Commands = (int)commands });
         Reduce(Best.FaultsUntilMs, PlanReductions.LastEndMs(Best), PlanReductions.SmallestStepMs, until => Best with { FaultsUntilMs = until });
     }

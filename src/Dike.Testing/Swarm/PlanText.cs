@@ -8,7 +8,8 @@ namespace Dike.Testing.Swarm;
 /// <summary>
 /// A plan as one line, to be printed for a failing seed and typed to run it again:
 /// <c>seed=7 nodes=3 replicas=3 groups=1 clients=2 commands=200 snapshot=16 until=30000 faults=loss@2000+28000:r0.1;crash@5200+300:n2,v1</c>.
-/// Before the faults may stand <c>durability=buffered</c> or <c>memory</c>. A fault is <c>kind@begin[+length][:n NODE,o OTHER,r RATE,v VARIANT]</c> without the blanks, times in milliseconds; what has its default is left out.
+/// Before the faults may stand <c>durability=buffered</c> or <c>memory</c>, and <c>transactions=N</c>.
+/// A fault is <c>kind@begin[+length][:n NODE,o OTHER,r RATE,v VARIANT]</c> without the blanks, times in milliseconds; what has its default is left out.
 /// What is read back equals what was written.
 /// </summary>
 internal static class PlanText
@@ -19,6 +20,8 @@ internal static class PlanText
     public const string FaultsField = "faults";
 
     public const string DurabilityField = "durability";
+
+    public const string TransactionsField = "transactions";
 
     public const string NoFaults = "none";
 
@@ -35,6 +38,11 @@ internal static class PlanText
         if (plan.Durability != Durability.Synced)
         {
             line.Append(DurabilityField).Append('=').Append(NameOf(plan.Durability)).Append(' ');
+        }
+
+        if (plan.Transactions != 0)
+        {
+            line.Append(CultureInfo.InvariantCulture, $"{TransactionsField}={plan.Transactions} ");
         }
 
         line.Append(FaultsField).Append('=');

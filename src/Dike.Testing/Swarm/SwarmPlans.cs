@@ -16,6 +16,8 @@ internal static class SwarmPlans
 
     private const ulong DurabilityStream = 1_003;
 
+    private const ulong TransactionStream = 1_004;
+
     /// <summary>Of so many plans one has buffered entries, and one has them in memory.</summary>
     private const int PlansPerDurability = 16;
 
@@ -38,6 +40,12 @@ internal static class SwarmPlans
         // The sort is stable; what spoils a crash stands before the crash of the same instant.
         ImmutableArray<PlannedFault> ordered = [.. faults.OrderBy(fault => fault.AtMs).ThenBy(fault => IsSpoiler(fault.Kind) ? 0 : 1)];
         var plan = new FaultPlan(seed, shape.Nodes, shape.Replicas, shape.Groups, shape.Clients, shape.Commands, shape.SnapshotEverySlots, shape.UntilMs, ordered);
+        var random = new DeterministicRandom((ulong)seed, TransactionStream);
+        if (shape.Groups > 1 && limits.Profile != PlanProfile.Idle && random.Next(2) == 0)
+        {
+            plan = plan with { Transactions = random.Next(20, 61) };
+        }
+
         return new DeterministicRandom((ulong)seed, DurabilityStream).Next(PlansPerDurability) switch
         {
             1 when !shape.Damageable.IsEmpty => WithoutSyncs(plan, Durability.Buffered, shape.Damageable),

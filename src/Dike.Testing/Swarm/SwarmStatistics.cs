@@ -31,6 +31,9 @@ internal sealed class SwarmStatistics
     /// <summary>Commands that were acknowledged.</summary>
     public long Acknowledged { get; private set; }
 
+    /// <summary>Transactions across groups that were acknowledged.</summary>
+    public long Transactions { get; private set; }
+
     /// <summary>Events that were handled.</summary>
     public long Events { get; private set; }
 
@@ -71,6 +74,7 @@ internal sealed class SwarmStatistics
         Seeds++;
         RanTwice += outcome.RanTwice ? 1 : 0;
         Acknowledged += result.Acknowledged;
+        Transactions += result.Transactions;
         Events += result.Events;
         LeaderChanges += result.LeaderChanges;
         ClusterHours += result.VirtualMs / MsPerHour;

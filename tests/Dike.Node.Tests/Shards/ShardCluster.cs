@@ -353,7 +353,7 @@ internal sealed class ShardCluster
 
     private Shard Make(int node)
     {
-        var shard = new Shard(Equip(node, PlainSetup.Of(_stores[node], Nodes.Count) with
+        Shard shard = NodeComposition.MakeShard(Equip(node, PlainSetup.Of(_stores[node], Nodes.Count) with
         {
             Identity = new NodeIdentity(Nodes[node], _incarnations[node], ++_boots[node]),
             Recovered = JournalReplay.Run(_stores[node]).Groups,

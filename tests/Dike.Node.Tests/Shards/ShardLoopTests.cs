@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Dike.Node.Groups;
+using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
 using Dike.Paxos;
@@ -100,7 +101,7 @@ public sealed class ShardLoopTests : IAsyncDisposable
     {
         _store.Recover(static _ => { });
         _store.Start(position => _queue.Post(new PositionSynced(position)), _failed.SetResult);
-        _loop = new ShardLoop("node-0", new Shard(PlainSetup.Of(_store)), _queue, TimeSpan.FromMilliseconds(1), new CollectionPacer(TimeSpan.FromMilliseconds(12), _collector), mayWrite =>
+        _loop = new ShardLoop("node-0", NodeComposition.MakeShard(PlainSetup.Of(_store)), _queue, TimeSpan.FromMilliseconds(1), new CollectionPacer(TimeSpan.FromMilliseconds(12), _collector), mayWrite =>
         {
             _started.TrySetResult();
             return _write(mayWrite);

@@ -3,6 +3,7 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Liveness;
 using Dike.Node.Network;
+using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
 using Dike.Paxos;
@@ -298,7 +299,7 @@ public sealed class ShardTests : IAsyncDisposable
     private Shard Make(int members, int self, ulong? incarnation = null, Dictionary<GroupId, RecoveredState>? recovered = null)
     {
         ShardSetup setup = PlainSetup.Of(_store, members, self) with { Recovered = recovered ?? [] };
-        var shard = new Shard(setup with { Identity = setup.Identity with { Incarnation = incarnation ?? setup.Identity.Incarnation } });
+        Shard shard = NodeComposition.MakeShard(setup with { Identity = setup.Identity with { Incarnation = incarnation ?? setup.Identity.Incarnation } });
         shard.Start(new Moment(DateTime.UnixEpoch.Ticks, _nowMs, 1));
         return shard;
     }

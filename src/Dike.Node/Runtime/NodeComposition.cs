@@ -1,0 +1,77 @@
+using Dike.Node.Diagnostics;
+using Dike.Node.Network;
+using Dike.Node.Replies;
+using Dike.Node.Shards;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Node.Runtime;
+
+/// <summary>The composition root. Real nodes, the test cluster and the fault simulator all get their wiring here, so it cannot drift.</summary>
+internal static class NodeComposition
+{
+    /// <summary>The entry for clients' frames. It exists before the node is a member.</summary>
+    public static Router MakeRouter(DikeNodeOptions options, LocalNode local, ShardQueue queue, Func<RoutingTable> routes) =>
+        new(queue, new RingRequests(queue, options.StateMachines, local), routes);
+
+    /// <summary>Wires a member. Nothing runs until the host gives the shard its turns.</summary>
+    public static ComposedMember MakeMember(DikeNodeOptions options, ShardTuning tuning, MemberEnvironment host)
+    {
+        string name = host.Identity.Name;
+        ILogger logger = host.Loggers.CreateLogger<DikeNode>();
+        RunningHandler running = WatchHandlers(options, name, logger);
+        var replies = new ReplyRunner(name, options.Services, host.Loggers, logger, host.Queue, host.Stopping)
+        {
+            Platform = options.Platform,
+        };
+        Shard shard = MakeShard(new ShardSetup
+        {
+            Identity = host.Identity,
+            Membership = host.Membership,
+            Features = host.Features,
+            Store = host.Store,
+            Recovered = host.Recovered,
+            Machines = options.StateMachines,
+            GroupOptions = tuning.Groups,
+            ElectionTimeout = options.ElectionTimeout,
+            TargetFrameBytes = tuning.TargetFrameBytes,
+            MaxInFlightBytes = options.Limits.MaxNodeInFlightBytes,
+            MaxLogBytes = tuning.MaxLogBytes,
+            RecentLogBytes = tuning.RecentLogBytes,
+            RunAside = host.RunAside,
+            BufferedInterval = options.BufferedInterval,
+
+            // A single node has no peer to report a hanging disk to.
+            DiskProbeInterval = host.Membership.Members.Length == 1 ? TimeSpan.Zero : options.DiskProbeInterval ?? options.ElectionTimeout / 2,
+            ProbeDisk = host.ProbeDisk,
+            Marks = host.Marks,
+            Running = running,
+            Snapshots = host.Snapshots,
+            Replies = replies,
+            CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue).Call,
+            AddressOf = host.AddressOf,
+            OnMembersDecided = host.Roster.Decided,
+            OnStalled = host.OnStalled,
+            Superseded = () => host.Roster.State.Superseded,
+            WriteLate = host.RetryMarks + host.Roster.WriteLate,
+            Logger = logger,
+        });
+        return new ComposedMember(shard, replies, running);
+    }
+
+    public static Shard MakeShard(ShardSetup setup)
+    {
+        var groups = new GroupTable();
+        return new Shard(setup, groups, new NodeControl(setup, groups));
+    }
+
+    private static RunningHandler WatchHandlers(DikeNodeOptions options, string name, ILogger logger) => new(
+        (call, bytes) => NodeLog.CheckIsCostly(logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key),
+        options.Rehearse
+            ? (call, difference) => NodeLog.RestoredCopyDiffers(
+                logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, call.Key, call.Slot, difference)
+            : null,
+        hasClock: options.Platform.HasThreads);
+}
+
+/// <summary>The parts of a member that its host drives or watches.</summary>
+internal sealed record ComposedMember(Shard Shard, ReplyRunner Replies, RunningHandler Running);

@@ -1,0 +1,27 @@
+using Dike.Node.Groups;
+
+namespace Dike.Node.Runtime;
+
+/// <summary>A shard's sizes and intervals. The simulator shrinks them, so that short runs reach snapshots, chunks and reads from disk.</summary>
+internal sealed record ShardTuning(GroupOptions Groups, int TargetFrameBytes, long MaxLogBytes, long RecentLogBytes)
+{
+    public static ShardTuning Of(DikeNodeOptions options) =>
+        new(GroupOptionsOf(options), ChunkBytes(options), MaxLogBytes: 128 << 20, RecentLogBytes: 16 << 20);
+
+    private static GroupOptions GroupOptionsOf(DikeNodeOptions options) => new()
+    {
+        Paxos = options.Leases with
+        {
+            ElectionTimeoutTicks = (int)Math.Ceiling(options.ElectionTimeout / options.HeartbeatInterval),
+            MaxChunkBytes = ChunkBytes(options),
+        },
+        MaxInFlight = options.Limits.MaxInFlight,
+        MaxCommandBytes = options.Limits.MaxCommandBytes,
+        MaxTimers = options.Limits.MaxTimers,
+        MaxBatchBytes = ChunkBytes(options),
+        SnapshotEverySlots = options.SnapshotEverySlots,
+    };
+
+    /// <summary>A quarter of a frame, so that what was gathered and the largest single message behind it fit into one frame together.</summary>
+    private static int ChunkBytes(DikeNodeOptions options) => Math.Min(1 << 20, options.Limits.MaxFrameBytes / 4);
+}
