@@ -84,6 +84,21 @@ public sealed class TransactionTests
         Assert.Equal([7], _world.Tokens("2a"));
     }
 
+    /// <summary>If its clock is too slow, a successor may have committed the transaction, and "unknown" would abort one part of it.</summary>
+    [Fact]
+    public void Ask_CutOffLeaderWithALeaseHasNotSeenTheTransaction_DoesNotCallItAborted()
+    {
+        GroupHarness group = _world.Groups[0];
+        HarnessNode leader = group.ElectLeader();
+        Call ask = _caller.Send(new AskCoordinator(new TransactionId(1, group.UtcTicks, 1_000)));
+        Assert.Equal([0], group.CallAt(leader, ask).Value.ToArray());
+        Assert.True(leader.Core.View.HoldsLease);
+
+        group.Isolate(leader, unnoticed: true);
+
+        Assert.NotEqual(CallStatus.Done, group.CallAt(leader, ask with { TimeoutMs = 200 }).Status);
+    }
+
     [Fact]
     public void Transact_TheAbortIsLost_TheParticipantAsks()
     {
