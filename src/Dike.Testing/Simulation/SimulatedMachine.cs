@@ -160,7 +160,7 @@ internal sealed partial class SimulatedMachine
     [Query]
     public long Read() => _value;
 
-    /// <summary>Appends <paramref name="n"/> to the key's ledger; returns the ledger's length. A negative number is appended, then rejected.</summary>
+    /// <summary>Appends <paramref name="n"/> to the key's ledger; returns its length. A negative number is appended, then rejected.</summary>
     [Command]
     public Reply<long> Append(long n)
     {
