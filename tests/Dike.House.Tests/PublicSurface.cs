@@ -14,7 +14,7 @@ internal static class PublicSurface
     /// <summary>Files whose public types are read together or not at all.</summary>
     private static readonly ImmutableHashSet<string> Together = ImmutableHashSet.Create(
         StringComparer.Ordinal,
-        "src/Dike/Client/RoutingTable.cs",
+        "src/Dike/Model/RoutingTable.cs",
         "src/Dike/Contracts/Codecs.cs",
         "src/Dike.Paxos/Values/EntryBatch.cs",
         "src/Dike.Paxos/Values/LogWrite.cs");

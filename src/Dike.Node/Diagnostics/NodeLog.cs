@@ -9,6 +9,8 @@ namespace Dike.Node.Diagnostics;
 /// </summary>
 internal static partial class NodeLog
 {
+    public const string Category = "Dike.Node.DikeNode";
+
     [LoggerMessage(2100, LogLevel.Information, "Node {Node} (incarnation {Incarnation:x16}, boot {Boot}) listens at {Address}; data in {Directory}")]
     public static partial void Started(ILogger logger, string node, ulong incarnation, ulong boot, string address, string directory);
 

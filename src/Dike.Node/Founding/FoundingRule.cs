@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Node.Identity;
+using Dike.Node.Network;
 using Dike.Paxos;
 
 namespace Dike.Node.Founding;

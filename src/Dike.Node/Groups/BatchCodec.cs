@@ -3,7 +3,6 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;

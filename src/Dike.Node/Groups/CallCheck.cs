@@ -1,5 +1,4 @@
 using Dike.Node.Groups.Transactions;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;

@@ -42,7 +42,7 @@ internal static class Scans
             writer.String(key);
             if (scan.NamesMethod && WriteValue(call with { Key = key }, applier, writer) is { } failure)
             {
-                return failure with { LocalMessage = $"key '{Fail.ShortKey(key)}': {failure.LocalMessage}" };
+                return failure with { LocalMessage = $"key '{ErrorText.ShortKey(key)}': {failure.LocalMessage}" };
             }
         }
 

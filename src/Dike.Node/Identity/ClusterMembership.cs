@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Dike.Node.Persistence;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Identity;
@@ -89,7 +89,7 @@ internal sealed record ClusterMembership(Guid ClusterId, string ClusterName, Imm
     /// <exception cref="InvalidFrameException">The bytes are no membership of a known format.</exception>
     public static ClusterMembership Read(ref WireReader reader)
     {
-        RequireFormat(reader.Byte(), Format, "membership");
+        Documents.RequireFormat(reader.Byte(), Format, "membership");
         Guid clusterId = reader.Guid();
         string clusterName = reader.String(FrameLimits.MaxNameBytes);
         int count = reader.Byte();
@@ -116,14 +116,6 @@ internal sealed record ClusterMembership(Guid ClusterId, string ClusterName, Imm
     /// <summary>The members by name, for messages.</summary>
     /// <returns>The text.</returns>
     public override string ToString() => $"cluster '{ClusterName}' ({ClusterId}) of {string.Join(", ", Members.Select(member => member.Node))}";
-
-    public static void RequireFormat(byte found, byte known, string what)
-    {
-        if (found != known)
-        {
-            throw new InvalidFrameException($"the {what} has format {found}, this build knows format {known}");
-        }
-    }
 }
 
 /// <summary>A founding member of a cluster.</summary>

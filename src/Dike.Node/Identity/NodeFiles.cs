@@ -1,7 +1,5 @@
-using System.Buffers;
-using Dike.Node.Recovery;
+using Dike.Node.Persistence;
 using Dike.Storage;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Identity;
@@ -80,30 +78,6 @@ internal sealed class NodeFiles : IDisposable
             : null;
     }
 
-    /// <summary>Reads a document on which no vote depends; one that is damaged counts as one that is not there.</summary>
-    /// <exception cref="LogDamagedException">It is of another release.</exception>
-    public static byte[]? ReadUnlessLost(DataDirectory directory, string name, Action<string> onLost)
-    {
-        try
-        {
-            return directory.ReadDocument(name);
-        }
-        catch (LogDamagedException damage) when (damage.IsLoss)
-        {
-            onLost(damage.Path);
-            return null;
-        }
-    }
-
-    /// <summary>Writes a document, durably.</summary>
-    /// <exception cref="IOException">It could not be written.</exception>
-    public static void Write(DataDirectory directory, string name, Action<WireWriter> write)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        write(new WireWriter(output));
-        directory.WriteDocument(name, output.WrittenSpan);
-    }
-
     /// <summary>Writes the membership, durably. Once in the life of a directory.</summary>
     /// <exception cref="IOException">It could not be written.</exception>
     public void Found(ClusterMembership membership)
@@ -115,7 +89,7 @@ internal sealed class NodeFiles : IDisposable
             PeerBoots.Begin(Directory);
         }
 
-        Write(Directory, MembershipDocument, membership.Write);
+        Documents.Write(Directory, MembershipDocument, membership.Write);
         Membership = membership;
     }
 
@@ -128,7 +102,7 @@ internal sealed class NodeFiles : IDisposable
     {
         Paxos.Invariant.Require(grantMs < Identity.GrantMs, $"{grantMs} ms after {Identity.GrantMs}");
         Identity = Identity with { GrantMs = grantMs };
-        Write(Directory, IdentityDocument, Identity.Write);
+        Documents.Write(Directory, IdentityDocument, Identity.Write);
     }
 
     /// <summary>Sets all that is in the directory aside and makes this node a new incarnation, which belongs to no cluster yet and has never voted.</summary>
@@ -140,7 +114,7 @@ internal sealed class NodeFiles : IDisposable
         string place = Directory.SetAside($"damaged-{before:x16}");
         Membership = null;
         Identity = new NodeIdentity(Identity.Name, platform.NextId(), 1) { GrantMs = Identity.GrantMs, Starts = [platform.NextId()] };
-        Write(Directory, IdentityDocument, Identity.Write);
+        Documents.Write(Directory, IdentityDocument, Identity.Write);
         Paxos.Invariant.Require(Identity.Incarnation != before, $"incarnation {before} again");
         return place;
     }
@@ -168,7 +142,7 @@ internal sealed class NodeFiles : IDisposable
         ulong startId = options.Platform.NextId();
         identity = identity with { GrantMs = Math.Max(identity.GrantMs, options.Leases.GrantMs), Starts = StartIds.Add(identity.Starts, startId) };
         // Durable before anything of this start leaves the node: peers tell a restarted node from the one they knew by its boot.
-        Write(directory, IdentityDocument, identity.Write);
+        Documents.Write(directory, IdentityDocument, identity.Write);
         return new NodeFiles(directory, identity, membership);
     }
 

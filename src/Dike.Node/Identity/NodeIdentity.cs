@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dike.Transport;
+using Dike.Node.Persistence;
 using Dike.Wire;
 
 namespace Dike.Node.Identity;
@@ -36,7 +36,7 @@ internal sealed record NodeIdentity(string Name, ulong Incarnation, ulong Boot)
     public static NodeIdentity Read(ReadOnlySpan<byte> document)
     {
         var reader = new WireReader(document);
-        ClusterMembership.RequireFormat(reader.Byte(), Format, "identity");
+        Documents.RequireFormat(reader.Byte(), Format, "identity");
         var identity = new NodeIdentity(reader.String(FrameLimits.MaxNameBytes), reader.UInt64(), reader.UInt64()) { GrantMs = reader.Int64(), Starts = StartIds.Read(ref reader) };
         reader.End();
         return identity;

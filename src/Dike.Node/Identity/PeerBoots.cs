@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using Dike.Node.Persistence;
 using Dike.Storage;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Identity;
@@ -126,7 +126,7 @@ internal sealed class PeerBoots
         byte format = reader.Byte();
         if (format is not (1 or 2))
         {
-            ClusterMembership.RequireFormat(format, Format, "list of boots");
+            Documents.RequireFormat(format, Format, "list of boots");
         }
 
         int count = reader.Count(2 * sizeof(ulong));

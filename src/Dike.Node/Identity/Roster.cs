@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Collections.Immutable;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Identity;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Dike.Node.Persistence;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Identity;
@@ -74,7 +74,7 @@ internal sealed record RosterState(ConfigurationId Configuration, ImmutableArray
     /// <exception cref="InvalidFrameException">The bytes are no roster of a known format for this cluster.</exception>
     public static RosterState Read(ref WireReader reader, ClusterMembership membership)
     {
-        ClusterMembership.RequireFormat(reader.Byte(), Format, "roster");
+        Documents.RequireFormat(reader.Byte(), Format, "roster");
         var configuration = new ConfigurationId(reader.UInt32());
         int count = reader.Byte();
         if (count != membership.Members.Length || configuration.CompareTo(ConfigurationId.First) < 0)

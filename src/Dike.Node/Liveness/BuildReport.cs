@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Liveness;

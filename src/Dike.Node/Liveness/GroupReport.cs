@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Liveness;

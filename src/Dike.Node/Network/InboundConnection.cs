@@ -1,4 +1,3 @@
-using Dike.Node.Founding;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;

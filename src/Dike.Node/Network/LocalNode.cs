@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dike.Node.Directory;
-using Dike.Node.Founding;
 using Dike.Node.Identity;
 using Dike.Wire;
 

@@ -1,7 +1,6 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Shards;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Network;

@@ -1,4 +1,3 @@
-using Dike.Node.Shards;
 using Dike.Storage.Files;
 using Dike.Transport;
 

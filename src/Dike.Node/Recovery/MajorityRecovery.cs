@@ -4,11 +4,12 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Identity;
-using Dike.Node.Runtime;
+using Dike.Node.Persistence;
+using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Storage.Files;
-using Dike.Transport;
+using Dike.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dike.Node.Recovery;
@@ -88,7 +89,7 @@ internal static class MajorityRecovery
             PeerBoots.Renew(directory);
 
             // The last of all: from here on the node starts, as a member of the cluster with the new id.
-            NodeFiles.Write(directory, NodeFiles.MembershipDocument, membership.GiveUpOthers(next, self).Write);
+            Documents.Write(directory, NodeFiles.MembershipDocument, membership.GiveUpOthers(next, self).Write);
             return report with { NextClusterId = next, IsApplied = true };
         }
         catch (Exception error) when (IsDamage(error))

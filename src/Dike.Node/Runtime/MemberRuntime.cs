@@ -2,11 +2,13 @@ using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Network;
+using Dike.Node.Persistence;
+using Dike.Node.Recovery;
 using Dike.Node.Replies;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
+using Dike.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Runtime;

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Network;
 using Dike.Node.Shards;
 using Dike.Storage;
 using Dike.Transport;
+using Dike.Wire;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -24,7 +26,7 @@ internal sealed class NodeParts
         Options = options;
         Files = files;
         Loggers = options.LoggerFactory ?? NullLoggerFactory.Instance;
-        Logger = Loggers.CreateLogger<DikeNode>();
+        Logger = Loggers.CreateLogger(NodeLog.Category);
         // A queue that is half full still takes the largest frame.
         Limits = new TransportLimits { MaxFrameBytes = options.Limits.MaxFrameBytes, MaxQueuedBytes = Math.Max(LeastQueuedBytes, 4L * options.Limits.MaxFrameBytes) };
         ImmutableArray<string> seeds = [.. options.Cluster.Seeds.Order(StringComparer.Ordinal)];

@@ -3,7 +3,7 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Snapshots;
-using Dike.Node.Identity;
+using Dike.Node.Persistence;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
@@ -37,13 +37,13 @@ internal sealed class ReplayChecks
     public ReplayChecks(DataDirectory directory, string node, StateMachineCollection machines, ILogger logger)
     {
         (_directory, _node, _machines, _logger) = (directory, node, machines, logger);
-        if (NodeFiles.ReadUnlessLost(directory, DocumentName, path => NodeLog.CheckLost(logger, node, path)) is not { } document)
+        if (Documents.ReadUnlessLost(directory, DocumentName, path => NodeLog.CheckLost(logger, node, path)) is not { } document)
         {
             return;
         }
 
         var reader = new WireReader(document);
-        ClusterMembership.RequireFormat(reader.Byte(), Format, "list of replay checks");
+        Documents.RequireFormat(reader.Byte(), Format, "list of replay checks");
         for (int makers = reader.Count(3 * sizeof(int)); makers > 0; makers--)
         {
             var maker = new Maker(reader.String(int.MaxValue), reader.String(int.MaxValue));
@@ -95,7 +95,7 @@ internal sealed class ReplayChecks
 
             if (made.Count > 0)
             {
-                NodeFiles.Write(_directory, DocumentName, Write);
+                Documents.Write(_directory, DocumentName, Write);
             }
         }
         catch (Exception error) when (error is DiskFullException || HandlerFailure.IsOfTheProcess(error))

@@ -1,6 +1,6 @@
 using Dike.Compatibility;
 using Dike.Node.Diagnostics;
-using Dike.Node.Identity;
+using Dike.Node.Persistence;
 using Dike.Storage;
 using Dike.Wire;
 using Microsoft.Extensions.Logging;
@@ -33,7 +33,7 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
         Stored[] next = [.. (stored ?? []).Except(own).Select(WhatIsLeftOf).OfType<Stored>().Distinct(), .. own];
         if (stored is null || !stored.SequenceEqual(next))
         {
-            NodeFiles.Write(directory, DocumentName, writer =>
+            Documents.Write(directory, DocumentName, writer =>
             {
                 writer.Byte(Format);
                 writer.Int32(next.Length);
@@ -76,13 +76,13 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
 
     private Stored[]? Read()
     {
-        if (NodeFiles.ReadUnlessLost(directory, DocumentName, path => NodeLog.CheckLost(logger, node, path)) is not { } document)
+        if (Documents.ReadUnlessLost(directory, DocumentName, path => NodeLog.CheckLost(logger, node, path)) is not { } document)
         {
             return null;
         }
 
         var reader = new WireReader(document);
-        ClusterMembership.RequireFormat(reader.Byte(), Format, "list of contracts");
+        Documents.RequireFormat(reader.Byte(), Format, "list of contracts");
         var all = new Stored[reader.Count(sizeof(int) + 1)];
         for (int index = 0; index < all.Length; index++)
         {

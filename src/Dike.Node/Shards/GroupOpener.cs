@@ -5,7 +5,7 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Snapshots;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Shards;
 

@@ -1,6 +1,6 @@
 using Dike.Node.Groups.Poison;
 using Dike.Storage;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Shards;
 

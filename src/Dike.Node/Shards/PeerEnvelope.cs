@@ -3,7 +3,6 @@ using Dike.Node.Groups.Messages;
 using Dike.Node.Wire;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Shards;

@@ -1,5 +1,4 @@
 using Dike.Node.Liveness;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Shards;

@@ -3,7 +3,6 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Identity;
-using Dike.Node.Replies;
 using Dike.Paxos;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using Dike.Node;
 using Dike.Node.Groups;
-using Dike.Node.Runtime;
+using Dike.Node.Persistence;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;

@@ -1,5 +1,6 @@
 using Dike.Client;
 using Dike.Node;
+using Dike.Node.Directory;
 using Dike.Node.Identity;
 using Dike.Node.Network;
 using Dike.Node.Runtime;
@@ -31,11 +32,12 @@ internal sealed class SimulatedProcess : IServiceProvider
 
         // As little recent log as a group allows, so that short runs read from their stores.
         var tuning = new ShardTuning(world.GroupOptions, 256 << 10, 4 * world.GroupOptions.MaxCheckpointLogBytes, RecentLogBytes: 0);
+        var features = new FeatureGate();
         Shard = NodeComposition.MakeMember(options, tuning, new MemberEnvironment
         {
             Identity = identity,
             Membership = world.Membership,
-            Features = new(),
+            Features = features,
             Roster = node.Peers.Roster,
             Queue = Queue,
             Store = new CrashingStore(node.Store, node, world.Trace),
@@ -57,7 +59,7 @@ internal sealed class SimulatedProcess : IServiceProvider
         {
             Platform = options.Platform,
             Membership = world.Membership,
-            Features = new(),
+            Features = features,
             Roster = node.Peers.Roster,
         };
         Router = NodeComposition.MakeRouter(options, local, Queue, () => Shard.Routes);

@@ -1,5 +1,6 @@
 using Dike.Node;
 using Dike.Node.Groups;
+using Dike.Node.Persistence;
 using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Storage;

@@ -4,7 +4,7 @@ namespace Dike;
 public sealed class DikeCanceledException : OperationCanceledException
 {
     internal DikeCanceledException(CommandId commandId, Outcome outcome, CancellationToken cancellationToken)
-        : base(Fail.CanceledMessage(commandId, outcome), cancellationToken)
+        : base(ErrorText.CanceledMessage(commandId, outcome), cancellationToken)
     {
         CommandId = commandId;
         Outcome = outcome;

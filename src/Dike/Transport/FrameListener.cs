@@ -58,7 +58,7 @@ internal sealed class FrameListener : IAsyncDisposable
     {
         if (!HostAndPort.TryParse(address, out HostAndPort wanted))
         {
-            throw Fail.BadAddress(address);
+            throw ErrorText.BadAddress(address);
         }
 
         Socket? socket = null;
@@ -74,7 +74,7 @@ internal sealed class FrameListener : IAsyncDisposable
         catch (SocketException e)
         {
             socket?.Dispose();
-            throw Fail.CannotListen(address, e);
+            throw ErrorText.CannotListen(address, e);
         }
     }
 

@@ -64,7 +64,7 @@ internal sealed class TcpConnection : IConnection
     {
         if (!HostAndPort.TryParse(address, out HostAndPort target))
         {
-            throw Fail.BadAddress(address);
+            throw ErrorText.BadAddress(address);
         }
 
         Socket socket = await TcpConnector.Default.ConnectAsync(target, limits.ConnectTimeout, cancellationToken).ConfigureAwait(false);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dike.Transport;
 
 namespace Dike.Wire;
 

@@ -10,7 +10,7 @@ internal static class StartIds
     /// <summary>How many are kept. A copy that is started more often than that before anybody sees it again passes for the original.</summary>
     public const int Most = 32;
 
-    /// <exception cref="Dike.Transport.InvalidFrameException">There are more than <see cref="Most"/>.</exception>
+    /// <exception cref="Dike.Wire.InvalidFrameException">There are more than <see cref="Most"/>.</exception>
     public static ImmutableArray<ulong> Read(ref WireReader reader)
     {
         ulong[] ids = new ulong[reader.Count(sizeof(ulong), Most)];

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Transport;
 
 namespace Dike.Wire;
 
@@ -67,7 +66,7 @@ internal sealed record GroupAddress(string Ring, string Machine, string Key)
         writer.String(Key);
     }
 
-    public override string ToString() => $"the group of key '{Fail.ShortKey(Key)}' in ring '{Ring}'";
+    public override string ToString() => $"the group of key '{ErrorText.ShortKey(Key)}' in ring '{Ring}'";
 }
 
 /// <summary>The commands of a transaction that one group runs, in the caller's order.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dike.Node.Directory;
 using Dike.Node.Founding;
 using Dike.Node.Identity;
+using Dike.Node.Network;
 using Dike.Paxos;
 
 namespace Dike.Node.Tests.Founding;

@@ -2,7 +2,7 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Timers;
 using Dike.Node.Tests.Wire;
 using Dike.Paxos;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Tests.Groups;
 

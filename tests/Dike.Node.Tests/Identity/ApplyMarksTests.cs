@@ -4,7 +4,7 @@ using Dike.Node.Shards;
 using Dike.Node.Tests.Running;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Tests.Identity;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Identity;
-using Dike.Node.Recovery;
+using Dike.Node.Persistence;
 using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Running;

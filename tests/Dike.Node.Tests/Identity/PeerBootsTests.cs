@@ -1,7 +1,7 @@
 using Dike.Node.Identity;
 using Dike.Node.Tests.Running;
 using Dike.Storage;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Tests.Identity;
 

@@ -4,7 +4,6 @@ using Dike.Node.Identity;
 using Dike.Node.Tests.Running;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Identity;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Dike.Node.Liveness;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Liveness;

@@ -1,14 +1,13 @@
 using System.Buffers;
 using CsCheck;
-using Dike.Node.Founding;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
+using Dike.Node.Network;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Wire;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Network;

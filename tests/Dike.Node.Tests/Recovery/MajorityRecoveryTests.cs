@@ -1,6 +1,6 @@
 using Dike.Node.Identity;
+using Dike.Node.Persistence;
 using Dike.Node.Recovery;
-using Dike.Node.Runtime;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Storage.Tests.Faults;
@@ -123,8 +123,8 @@ public sealed class MajorityRecoveryTests
     {
         FaultyFileSystem disk = new();
         using DataDirectory directory = DataDirectory.Open(Place, disk);
-        NodeFiles.Write(directory, NodeFiles.IdentityDocument, Remains.Self.Write);
-        NodeFiles.Write(directory, NodeFiles.MembershipDocument, Remains.Cluster.Write);
+        Documents.Write(directory, NodeFiles.IdentityDocument, Remains.Self.Write);
+        Documents.Write(directory, NodeFiles.MembershipDocument, Remains.Cluster.Write);
         WriteAheadLog journal = OpenJournal(directory);
         journal.Recover(_ => { });
         journal.Start(_ => { }, error => Assert.Fail(error.Message));

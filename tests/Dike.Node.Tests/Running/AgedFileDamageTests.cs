@@ -1,6 +1,6 @@
 using System.IO.Hashing;
 using Dike.Node.Identity;
-using Dike.Node.Runtime;
+using Dike.Node.Persistence;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Storage.Files;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Dike.Node.Identity;
-using Dike.Node.Runtime;
+using Dike.Node.Persistence;
 using Dike.Storage;
 using Dike.Storage.Files;
 using Dike.Storage.Tests.Faults;

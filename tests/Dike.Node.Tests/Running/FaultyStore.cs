@@ -1,4 +1,4 @@
-using Dike.Node.Runtime;
+using Dike.Node.Persistence;
 using Dike.Paxos;
 using Dike.Storage;
 

@@ -1,3 +1,4 @@
+using Dike.Node.Identity;
 using Dike.Node.Recovery;
 using Dike.Storage;
 

@@ -1,4 +1,5 @@
 using Dike.Node.Groups.Divergence;
+using Dike.Node.Persistence;
 using Dike.Node.Runtime;
 using Dike.Storage;
 

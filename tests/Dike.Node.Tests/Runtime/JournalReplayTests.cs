@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dike.Node.Runtime;
+using Dike.Node.Persistence;
 using Dike.Paxos;
 using Dike.Storage;
 

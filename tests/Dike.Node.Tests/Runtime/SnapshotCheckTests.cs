@@ -1,4 +1,4 @@
-using Dike.Node.Runtime;
+using Dike.Node.Recovery;
 using Dike.Node.Tests.Running;
 using Dike.Paxos;
 using Dike.Storage;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Dike.Node.Shards;
 
 namespace Dike.Node.Tests.Shards;
 

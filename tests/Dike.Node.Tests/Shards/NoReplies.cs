@@ -1,5 +1,5 @@
 using Dike.Node.Groups;
-using Dike.Node.Replies;
+using Dike.Node.Shards;
 using Dike.Storage;
 
 namespace Dike.Node.Tests.Shards;

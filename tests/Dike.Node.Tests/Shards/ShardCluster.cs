@@ -4,6 +4,7 @@ using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Node.Network;
+using Dike.Node.Persistence;
 using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Paxos;

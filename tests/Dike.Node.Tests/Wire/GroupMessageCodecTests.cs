@@ -7,7 +7,6 @@ using Dike.Node.Shards;
 using Dike.Node.Wire;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Wire;

@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using CsCheck;
 using Dike.Node.Wire;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Wire;

@@ -66,9 +66,9 @@ public sealed class DikeExceptionTests
     [InlineData("0123456789abcdef", "0123456789abcdef")]
     [InlineData("0123456789abcdefg", "0123456789abcdef…")]
     [InlineData("0123456789abcde😀z", "0123456789abcde…")]
-    public void ShortKey_LongKey_ShowsTheBeginningOnly(string key, string expected) => Assert.Equal(expected, Fail.ShortKey(key));
+    public void ShortKey_LongKey_ShowsTheBeginningOnly(string key, string expected) => Assert.Equal(expected, ErrorText.ShortKey(key));
 
     [Fact]
     public void Words_EveryOutcome_IsASentence() =>
-        Assert.All(Enum.GetValues<Outcome>(), outcome => Assert.EndsWith(".", Fail.Words(outcome), StringComparison.Ordinal));
+        Assert.All(Enum.GetValues<Outcome>(), outcome => Assert.EndsWith(".", ErrorText.Words(outcome), StringComparison.Ordinal));
 }

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using CsCheck;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Tests.Wire;

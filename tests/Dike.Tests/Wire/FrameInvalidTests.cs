@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Tests.Wire;

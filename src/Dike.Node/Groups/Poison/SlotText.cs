@@ -1,7 +1,6 @@
 using System.Globalization;
 using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups.Poison;

@@ -1,5 +1,5 @@
 using Dike.Paxos;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Groups.Poison;
 

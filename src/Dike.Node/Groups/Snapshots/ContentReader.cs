@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Groups.Snapshots;
 

@@ -4,7 +4,7 @@ using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Groups.Snapshots;
 

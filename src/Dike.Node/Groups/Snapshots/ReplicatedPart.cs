@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Paxos;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Groups.Snapshots;
 

@@ -1,4 +1,3 @@
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups.Snapshots;

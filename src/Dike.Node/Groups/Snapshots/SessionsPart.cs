@@ -1,5 +1,4 @@
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups.Snapshots;

@@ -1,7 +1,7 @@
 using Dike.Node.Groups.Divergence;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Groups.Snapshots;
 

@@ -1,6 +1,6 @@
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
+using Dike.Wire;
 
 namespace Dike.Node.Groups.Snapshots;
 

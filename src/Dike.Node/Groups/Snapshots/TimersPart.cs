@@ -1,6 +1,5 @@
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups.Snapshots;

@@ -119,5 +119,5 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
         return null;
     }
 
-    private string NameOf(TransactionStep step) => Fail.StepName(applier.Contract.Name, applier.Contract.Find(step.Method)?.Name, step.Key);
+    private string NameOf(TransactionStep step) => ErrorText.StepName(applier.Contract.Name, applier.Contract.Find(step.Method)?.Name, step.Key);
 }

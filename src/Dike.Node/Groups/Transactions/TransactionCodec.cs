@@ -2,7 +2,6 @@ using System.Buffers;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups.Transactions;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups.Transactions;

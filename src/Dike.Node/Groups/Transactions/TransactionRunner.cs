@@ -1,7 +1,6 @@
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
-using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Node.Groups.Transactions;

@@ -5,7 +5,6 @@ using Dike.Node.Groups.Transactions;
 using Dike.Node.Tests.Wire;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
 using Dike.Wire;
 using static Dike.Node.Tests.Groups.Transactions.Transact;
 

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
-using Dike.Transport;
 using Dike.Wire;
 
-namespace Dike.Node.Founding;
+namespace Dike.Node.Network;
 
 /// <summary>The question who is there, of a node that takes no part; a <see cref="FoundingAnswer"/> follows.</summary>
 /// <param name="Groups">The only groups of which it has lost data; null if the others would have to do without all that it has.</param>

@@ -1,8 +1,8 @@
-using Dike.Node.Identity;
+using Dike.Node.Persistence;
 using Dike.Storage;
 using Dike.Wire;
 
-namespace Dike.Node.Recovery;
+namespace Dike.Node.Identity;
 
 /// <summary>
 /// The document that says under which id a cluster goes on when its recovery is done. It is written first, and the membership with that id last: in between some groups know of the recovery and
@@ -27,7 +27,7 @@ internal readonly record struct RecoveryMark(Guid ClusterId, bool BeginsLostAnew
         }
 
         var reader = new WireReader(document);
-        ClusterMembership.RequireFormat(reader.Byte(), Format, "mark of a recovery");
+        Documents.RequireFormat(reader.Byte(), Format, "mark of a recovery");
         var mark = new RecoveryMark(reader.Guid(), reader.Bool());
         reader.End();
         return mark.ClusterId == membership.ClusterId ? null : mark;
@@ -38,7 +38,7 @@ internal readonly record struct RecoveryMark(Guid ClusterId, bool BeginsLostAnew
     public void Write(DataDirectory directory)
     {
         RecoveryMark mark = this;
-        NodeFiles.Write(directory, DocumentName, writer =>
+        Documents.Write(directory, DocumentName, writer =>
         {
             writer.Byte(Format);
             writer.Guid(mark.ClusterId);

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 
-namespace Dike.Node.Shards;
+namespace Dike.Node;
 
 /// <summary>
 /// Milliseconds by a clock that nobody sets and that, on Linux, goes on while the machine is suspended. The usual one stands still then: a leader that wakes

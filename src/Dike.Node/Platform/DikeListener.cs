@@ -28,7 +28,7 @@ public sealed class DikeListener : IDisposable
     public static DikeListener Bind(string address)
     {
         ArgumentNullException.ThrowIfNull(address);
-        AddressSetting parsed = AddressSetting.Parse(address) ?? throw Fail.BadAddress(address);
+        AddressSetting parsed = AddressSetting.Parse(address) ?? throw ErrorText.BadAddress(address);
         Socket socket = FrameListener.Listen(parsed.Text, out string bound);
         return new DikeListener(socket, bound);
     }

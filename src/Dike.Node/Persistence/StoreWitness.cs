@@ -1,8 +1,7 @@
-using Dike.Node.Identity;
 using Dike.Storage;
 using Dike.Wire;
 
-namespace Dike.Node.Runtime;
+namespace Dike.Node.Persistence;
 
 /// <summary>
 /// Keeps a node from forgetting its votes in a store that an application has chosen, whatever care that takes itself. A document says which store it is, and whether it has synced anything: one
@@ -30,7 +29,7 @@ internal sealed class StoreWitness
         if (directory.ReadDocument(DocumentName) is { } document)
         {
             var reader = new WireReader(document);
-            ClusterMembership.RequireFormat(reader.Byte(), Format, "note of the log's store");
+            Documents.RequireFormat(reader.Byte(), Format, "note of the log's store");
             (_before, _hasRecords) = (reader.String(int.MaxValue), reader.Bool());
             reader.End();
         }
@@ -113,7 +112,7 @@ internal sealed class StoreWitness
 
     private void Write(bool hasRecords)
     {
-        NodeFiles.Write(_directory, DocumentName, writer =>
+        Documents.Write(_directory, DocumentName, writer =>
         {
             writer.Byte(Format);
             writer.String(_store);

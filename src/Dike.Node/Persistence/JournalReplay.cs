@@ -1,7 +1,7 @@
 using Dike.Paxos;
 using Dike.Storage;
 
-namespace Dike.Node.Runtime;
+namespace Dike.Node.Persistence;
 
 /// <summary>Sorts the records of a node's journal by group and folds each group's into what its replica starts from.</summary>
 internal static class JournalReplay

@@ -1,43 +1,24 @@
 using System.Globalization;
-using System.Net.Sockets;
 using System.Text;
 using Dike.Client;
 using Dike.Wire;
+using static Dike.ErrorText;
 
 namespace Dike;
 
 /// <summary>
-/// The only place that words exceptions of the client and the transport. Every message says what failed and where, what became of the command,
+/// The only place that words exceptions of the client. Every message says what failed and where, what became of the command,
 /// and what to do. Of a key it shows the beginning only: messages end up in logs, and keys may be personal.
 /// </summary>
 internal static class Fail
 {
     public const string AsynchronousTransaction = "The commands of a transaction are named by a synchronous delegate. Await what they need before calling TransactAsync.";
 
-    private const int ShownKeyCharacters = 16;
-
     // Nodes do not say yet how long; a few batches later there is room again in practice.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(100);
 
-    public static DikeConfigurationException BadAddress(string address) => new(
-        $"'{address}' is not an address. Give host:port, for example 127.0.0.1:7400, dike-0.dike:7400 or [::1]:7400, with a port of 0 to 65535.",
-        CommandId.None);
-
     public static DikeConfigurationException BadOption(string option, object value, string fix) => new(
         string.Create(CultureInfo.InvariantCulture, $"The client option {option} is {value}: {fix}."), CommandId.None);
-
-    public static DikeConfigurationException CannotListen(string address, SocketException cause)
-    {
-        string fix = cause.SocketErrorCode switch
-        {
-            SocketError.AddressAlreadyInUse => "Another process listens there: stop it, or configure another port (port 0 takes a free one).",
-            SocketError.AddressNotAvailable => "The address is not one of this machine: configure one that is, or 0.0.0.0 for all.",
-            SocketError.AccessDenied => "The process may not use that port: configure one of 1024 or more.",
-            SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain => "The name is unknown here: configure an address, or a name that resolves.",
-            _ => "Configure another address.",
-        };
-        return new($"Cannot listen at {address}: {cause.Message}. {fix} Nothing was started.", CommandId.None, inner: cause);
-    }
 
     public static ArgumentException BadKey(string reason, string parameter) => new(reason, parameter);
 
@@ -95,9 +76,6 @@ internal static class Fail
             Key = suspects is [var only] && only.Aim?.Partition is null ? only.Key : null,
         };
     }
-
-    /// <summary>Names the command that refused a transaction. Groups store this text, so it must not change.</summary>
-    public static string StepName(string machine, string? command, string key) => $"{machine}.{command} of key '{ShortKey(key)}'";
 
     public static DikeAbortedException Aborted(PendingCall call, string message) =>
         new($"{Name(call)} was aborted{Detail(message)}. {Words(Outcome.Refused)} Send it again as a new call.", call.CommandId)
@@ -272,35 +250,12 @@ internal static class Fail
     public static DikeCanceledException Canceled(PendingCall call, CancellationToken cancellationToken) =>
         new(call.CommandId, call.OutcomeIfNotNow, cancellationToken);
 
-    public static string CanceledMessage(CommandId commandId, Outcome outcome) => $"The caller stopped waiting. {Fate(commandId, outcome)}";
-
     public static ContractMismatchException BadValue(MethodContract method, CommandId commandId, Outcome outcome, Exception cause) => new(
         $"The answer of {method.Name} cannot be read as {method.Signature}: {cause.Message} {Words(outcome)} "
         + "Build caller and nodes from the same version of the machine.",
         commandId,
         outcome,
         cause);
-
-    /// <summary>What became of a command, as a sentence.</summary>
-    public static string Words(Outcome outcome) => outcome switch
-    {
-        Outcome.NotApplied => "It was not applied and never will be.",
-        Outcome.Refused => "It was decided and refused, the state is unchanged.",
-        Outcome.Applied => "It was applied.",
-        Outcome.Unknown => "It may have been applied, or may still be.",
-    };
-
-    /// <summary>The beginning of a key.</summary>
-    public static string ShortKey(string key)
-    {
-        int shown = Math.Min(key.Length, ShownKeyCharacters);
-        shown -= shown < key.Length && char.IsHighSurrogate(key[shown - 1]) ? 1 : 0;
-        return shown == key.Length ? key : $"{key[..shown]}…";
-    }
-
-    private static string Fate(CommandId id, Outcome outcome) => id == CommandId.None || outcome != Outcome.Unknown
-        ? Words(outcome)
-        : $"{Words(outcome)} A retry is safe under the same id: DikeCallOptions.CommandId = {id}.";
 
     private static string Unsent(CommandId id, Outcome outcome) => outcome == Outcome.NotApplied ? "Nothing was sent." : Fate(id, outcome);
 

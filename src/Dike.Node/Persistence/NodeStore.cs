@@ -1,7 +1,7 @@
 using Dike.Storage;
 using Microsoft.Extensions.Logging;
 
-namespace Dike.Node.Runtime;
+namespace Dike.Node.Persistence;
 
 /// <summary>A node's log together with the way to end it as a crash would.</summary>
 /// <param name="Log">The log.</param>

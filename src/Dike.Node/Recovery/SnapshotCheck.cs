@@ -2,9 +2,9 @@ using Dike.Node.Groups.Snapshots;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Storage.Files;
-using Dike.Transport;
+using Dike.Wire;
 
-namespace Dike.Node.Runtime;
+namespace Dike.Node.Recovery;
 
 /// <summary>
 /// Reads every snapshot that the journal names before the node takes part. A group whose snapshot is damaged could not be opened, and its vote would be missing until somebody noticed; found here,

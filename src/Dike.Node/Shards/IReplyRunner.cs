@@ -1,7 +1,7 @@
 using Dike.Node.Groups;
 using Dike.Storage;
 
-namespace Dike.Node.Replies;
+namespace Dike.Node.Shards;
 
 /// <summary>Runs reply delegates off the shard's thread.</summary>
 internal interface IReplyRunner

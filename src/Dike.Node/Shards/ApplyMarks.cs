@@ -1,13 +1,13 @@
 using System.Buffers;
 using System.Globalization;
 using Dike.Node.Groups.Poison;
-using Dike.Node.Shards;
+using Dike.Node.Identity;
+using Dike.Node.Persistence;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Transport;
 using Dike.Wire;
 
-namespace Dike.Node.Identity;
+namespace Dike.Node.Shards;
 
 /// <summary>
 /// How the last run of this node ended, and what its groups were applying then. Documents of their own, because the journal must be read before a command is applied, and a
@@ -50,14 +50,14 @@ internal sealed class ApplyMarks : IMarkStore
     {
         string? refutation = ReadRefutation(group);
         bool isLost = false;
-        if (NodeFiles.ReadUnlessLost(_directory, NameOf(group), _onIgnored + (_ => isLost = true)) is not { } document)
+        if (Documents.ReadUnlessLost(_directory, NameOf(group), _onIgnored + (_ => isLost = true)) is not { } document)
         {
             // A mark that is lost may have been open: the start takes the care of one after a crash, and finds the command anew.
             return new GroupStart(_isUnclean || isLost, ApplyMark.None) { Refutation = refutation };
         }
 
         var reader = new WireReader(document);
-        ClusterMembership.RequireFormat(reader.Byte(), Format, "apply mark");
+        Documents.RequireFormat(reader.Byte(), Format, "apply mark");
         var mark = new ApplyMark(new Slot(reader.Int64()), new Slot(reader.Int64()), reader.Int32());
         reader.End();
         return new GroupStart(_isUnclean, mark) { Refutation = refutation };
@@ -136,13 +136,13 @@ internal sealed class ApplyMarks : IMarkStore
 
     private ulong LastStopped()
     {
-        if (NodeFiles.ReadUnlessLost(_directory, StoppedDocument, _onIgnored) is not { } document)
+        if (Documents.ReadUnlessLost(_directory, StoppedDocument, _onIgnored) is not { } document)
         {
             return 0;
         }
 
         var reader = new WireReader(document);
-        ClusterMembership.RequireFormat(reader.Byte(), Format, "note of the last stop");
+        Documents.RequireFormat(reader.Byte(), Format, "note of the last stop");
         ulong boot = reader.UInt64();
         reader.End();
         return boot;
@@ -157,7 +157,7 @@ internal sealed class ApplyMarks : IMarkStore
         }
 
         var reader = new WireReader(document);
-        ClusterMembership.RequireFormat(reader.Byte(), Format, "note of a difference");
+        Documents.RequireFormat(reader.Byte(), Format, "note of a difference");
         string evidence = reader.String(MaxEvidenceBytes);
         reader.End();
         return $"{evidence} Start the node with an empty directory, so that it comes back as a new member from the others' state. If the cause is gone and the log alone can make "

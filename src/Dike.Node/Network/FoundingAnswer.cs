@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using Dike.Node.Identity;
-using Dike.Transport;
 using Dike.Wire;
 
-namespace Dike.Node.Founding;
+namespace Dike.Node.Network;
 
 /// <summary>What a node says to one that asks who is there: who it is, which seeds it was given, and its membership if it has one.</summary>
 /// <param name="Node">Its name.</param>

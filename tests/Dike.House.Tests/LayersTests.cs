@@ -1,0 +1,53 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.House.Tests;
+
+/// <summary>A project's top-level folders depend one way: each uses only those listed before it.</summary>
+public sealed class LayersTests
+{
+    [Theory]
+    [InlineData("src/Dike", "Model Errors Compatibility Contracts Wire Transport Settings Client")]
+    [InlineData(
+        "src/Dike.Node",
+        "Model Platform Diagnostics Groups Liveness Wire Persistence Options Identity Directory "
+        + "Shards Replies Network Founding Recovery Runtime Hosting")]
+    public void Folders_UseOnlyLowerOnes(string project, string order)
+    {
+        SourceFile[] files = [.. Repository.SourcesBelow(project)];
+
+        Assert.Equal(order.Split(' ').Order(), files.Select(FolderOf).Distinct().Order());
+        Verdict.NoViolations(UpwardUses(files, order.Split(' ')));
+    }
+
+    [Fact]
+    public void UpwardUses_ReportsATypeButNotAMemberOfTheSameName()
+    {
+        SourceFile[] files =
+        [
+            SourceFile.Parse("src/P/Low/A.cs", "class A { int Top; int Read() => Top; }"),
+            SourceFile.Parse("src/P/Low/B.cs", "class B { int Read() => Top.Value; }"),
+            SourceFile.Parse("src/P/High/Top.cs", "class Top : A { public static int Value; }"),
+        ];
+
+        Assert.StartsWith("src/P/Low/B.cs:1:", Assert.Single(UpwardUses(files, ["Low", "High"])), StringComparison.Ordinal);
+    }
+
+    private static string FolderOf(SourceFile file) => file.Path.Split('/')[2];
+
+    private static IEnumerable<string> UpwardUses(SourceFile[] files, string[] order)
+    {
+        var layers = files.ToDictionary(file => file.Unit.SyntaxTree, file => Array.IndexOf(order, FolderOf(file)));
+        var compilation = CSharpCompilation.Create("Layers", layers.Keys, [MetadataReference.CreateFromFile(typeof(object).Assembly.Location)]);
+        ILookup<string, ISymbol> types = compilation.GetSymbolsWithName(_ => true, SymbolFilter.Type).ToLookup(type => type.Name);
+        return from file in files
+               let model = compilation.GetSemanticModel(file.Unit.SyntaxTree)
+               from name in file.Unit.DescendantNodes().OfType<SimpleNameSyntax>()
+               from type in types[name.Identifier.ValueText]
+               let layer = layers[type.Locations[0].SourceTree!]
+               where layer > layers[name.SyntaxTree]
+               where SymbolEqualityComparer.Default.Equals(model.GetSymbolInfo(name).Symbol?.OriginalDefinition, type)
+               select file.At(name, $"{FolderOf(file)} uses {name} of the higher folder {order[layer]}.");
+    }
+}
