@@ -55,7 +55,7 @@ public sealed class SimulationTests
     [InlineData(5)]
     public Task Transfers_ThroughAllFaults_AreAtomicAndAppliedOnce(int nodes) => DikeSimulation.RunAsync(
         new DikeTestClusterOptions { Nodes = nodes }.AddStateMachine<Account>(),
-        seeds: 30,
+        seeds: Tier.Pick(7, 100),
         TransferAsync,
         async (run, expected) => Assert.Equal(expected, await Task.WhenAll(Keys.Select(key => run.Client.Account(key).BalanceAsync()))));
 

@@ -100,7 +100,7 @@ public sealed class TestClusterTests
     public async Task Replies_WaitForTheTestAndForServices()
     {
         var statement = new TaskCompletionSource<string>();
-        await using ServiceProvider services = new ServiceCollection().AddScoped<Func<Task<string>>>(_ => () => statement.Task).BuildServiceProvider();
+        await using var services = new ServiceCollection().AddScoped<Func<Task<string>>>(_ => () => statement.Task).BuildServiceProvider();
         await using var cluster = await DikeTestCluster.StartAsync<Account>(services: services);
         IAccount account = cluster.Client.Account("a");
         Task<long> watched = account.WatchAsync();
@@ -116,7 +116,8 @@ public sealed class TestClusterTests
     [Fact]
     public async Task Client_FromManyThreads_RunsTransactionsAndAdministration()
     {
-        await using var cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions().AddStateMachine<Account>().AddStateMachine<Counter>());
+        await using var cluster = await DikeTestCluster.StartAsync(
+            new DikeTestClusterOptions().AddStateMachine<Account>().AddStateMachine<Counter>());
 
         await Parallel.ForAsync(0, 50, async (number, _) => await cluster.Client.TransactAsync(transaction =>
         {

@@ -60,7 +60,11 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
     /// <summary>A handler that threw. The type is named without assemblies, whose versions differ between runtimes.</summary>
     public static StoredResult Failed(Dike.Paxos.Slot slot, Exception exception) =>
-        new(CallStatus.Failed, slot.Value, exception.GetType().ToString(), "", default, false) { LocalMessage = exception.Message, Error = exception };
+        new(CallStatus.Failed, slot.Value, exception.GetType().ToString(), "", default, false)
+        {
+            LocalMessage = exception.Message,
+            Error = exception,
+        };
 
     public static StoredResult ContractMismatch(Dike.Paxos.Slot slot, Exception exception) =>
         new(CallStatus.ContractMismatch, slot.Value, exception.GetType().ToString(), "", default, false) { LocalMessage = exception.Message };

@@ -25,7 +25,7 @@ internal sealed class EventLoop(DateTimeOffset start, int seed)
     /// <summary>Told when another thread has added an event.</summary>
     public Action? OnForeignEvent { get; set; }
 
-    /// <summary>Runs <paramref name="pump"/> on a new thread, which owns the loop. Without a synchronization context awaits continue inline.</summary>
+    /// <summary>Runs the pump on a new thread, which owns the loop. Without a synchronization context awaits continue inline.</summary>
     public Task RunAsync(Action pump) => Task.Factory.StartNew(
         () =>
         {

@@ -9,6 +9,9 @@ namespace Dike;
 [EditorBrowsable(EditorBrowsableState.Advanced)]
 public sealed class MachineContract
 {
+    /// <summary>The method number that is reserved for transactions.</summary>
+    internal const uint TransactionTag = 0;
+
     private readonly FrozenDictionary<uint, MethodContract> _byTag;
     private FrozenDictionary<uint, ArgumentLayout>? _layouts;
 
@@ -33,7 +36,7 @@ public sealed class MachineContract
         Hash = hash;
         Methods = methods;
         _byTag = methods.ToFrozenDictionary(method => method.Tag);
-        if (Find(Wire.TransactionPart.Tag) is { } reserved)
+        if (Find(TransactionTag) is { } reserved)
         {
             throw new ArgumentException($"The wire name of {name}.{reserved.Name} has the number 0, which is that of transactions. Give it another one.", nameof(methods));
         }

@@ -73,7 +73,7 @@ internal sealed record GroupAddress(string Ring, string Machine, string Key)
 internal sealed record TransactionPart(GroupAddress Address, ImmutableArray<TransactionStep> Steps)
 {
     /// <summary>The number that no method has. The arguments of a call with it are a message about a transaction.</summary>
-    public const uint Tag = 0;
+    public const uint Tag = MachineContract.TransactionTag;
 
     /// <summary>What such a call is sent as if it changes something.</summary>
     public static MethodContract Command { get; } = new(Tag, "Transact", IsQuery: false, Consistency.Linearizable, "");

@@ -25,6 +25,7 @@ public sealed class BadHistoriesTests
         [typeof(LinearizabilityChecker)] = InlineDataOf(typeof(LinearizabilityCheckerTests), "_Rejects"),
         [typeof(MemoryChecker)] = MemoryCheckerTests.BadNames.Count,
         [typeof(ReplyRules)] = ReplyRulesTests.BadNames.Count,
+        [typeof(TransactionChecker)] = TransactionCheckerTests.BadPairs.Count,
         [typeof(VoteRules)] = BadReports.Votes.Count(),
         [typeof(WitnessChecker)] = WitnessCheckerTests.BadRunNames.Count,
     };

@@ -12,6 +12,17 @@ public sealed class TransactionCheckerTests
         new(4, ["a", "b"], 20, 30, OperationEnd.NotApplied),
     ];
 
+    private static readonly string[] Valid = ["13", "123", "213", "132"];
+    private static readonly string[] Ledgers = [.. Valid, "", "31", "133", "134"];
+
+    /// <summary>Every write names both keys, so only two equal and valid ledgers are right.</summary>
+    public static TheoryData<string, string> BadPairs { get; } =
+        [.. from a in Ledgers from b in Ledgers where a != b || !Valid.Contains(a) select (a, b)];
+
+    [Theory]
+    [MemberData(nameof(BadPairs))]
+    public void Check_UnequalOrInvalidLedgers_Fails(string a, string b) => Assert.NotNull(Check(a, b));
+
     [Theory]
     [InlineData("13")]
     [InlineData("213")]

@@ -107,7 +107,7 @@ public sealed class RestoreEquivalenceTests
         {
             byte[] changed = [.. bytes];
             changed[index] ^= 0x10;
-            Assert.Throws<Wire.InvalidFrameException>(() => Load(content.Info, changed));
+            Assert.Throws<Dike.Wire.InvalidFrameException>(() => Load(content.Info, changed));
         }
     }
 
@@ -124,7 +124,7 @@ public sealed class RestoreEquivalenceTests
                 byte[] changed = [.. bytes];
                 changed[index] = value;
                 Exception? thrown = Record.Exception(() => Load(Rehashed(content.Info, changed), changed));
-                Assert.True(thrown is null or Wire.InvalidFrameException, $"byte {index}: {thrown}");
+                Assert.True(thrown is null or Dike.Wire.InvalidFrameException, $"byte {index}: {thrown}");
             }
         }
     }
@@ -151,7 +151,7 @@ public sealed class RestoreEquivalenceTests
     public void Write_Sample_GivesTheGoldenBytes() =>
         Tests.Wire.GoldenFile.Matches("Snapshots/SnapshotContent.hex", BytesOf(Sample()));
 
-    private static string Refusal(Action action) => Assert.Throws<Wire.InvalidFrameException>(action).Message;
+    private static string Refusal(Action action) => Assert.Throws<Dike.Wire.InvalidFrameException>(action).Message;
 
     private static SnapshotInfo Rehashed(SnapshotInfo info, byte[] bytes) =>
         info with { Bytes = bytes.Length, ContentHash = System.IO.Hashing.XxHash128.HashToUInt128(bytes) };
