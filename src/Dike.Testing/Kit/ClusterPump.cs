@@ -83,7 +83,7 @@ internal sealed class ClusterPump : IAsyncDisposable
         {
             while (!_isDisposed)
             {
-                if ((_cluster.Loop.HasWork || MayTimePass()) && !_cluster.Loop.Step())
+                if ((_cluster.Loop.HasWork || MayTimePass()) && !Step())
                 {
                     Wait(Slice);
                 }
@@ -96,6 +96,13 @@ internal sealed class ClusterPump : IAsyncDisposable
             Continue();
             _cluster.Dispose();
         }
+    }
+
+    private bool Step()
+    {
+        // Takes the client's lock. A call that is beginning on another thread adds all its events first, so their order is repeatable.
+        _ = _shell.Pending;
+        return _cluster.Loop.Step();
     }
 
     /// <summary>No work is under way. False if something else has happened instead, and the loop is to be looked at again.</summary>
