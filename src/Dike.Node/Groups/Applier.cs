@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
@@ -99,6 +100,11 @@ internal sealed class Applier
 
     /// <summary>What its machine can do.</summary>
     public MachineContract Contract => _type.Contract;
+
+    public MachineType Type => _type;
+
+    /// <inheritdoc cref="RestoreTable.IsClosed"/>
+    public bool IsClosed => _tables.Restore.IsClosed;
 
     public StateChecks Checks { get; } = new();
 
@@ -276,6 +282,9 @@ internal sealed class Applier
             case LogEntryKind.Transaction:
                 ApplyOwn(entry, at, applied, outputs);
                 break;
+            case LogEntryKind.Restore:
+                Chain.Advance(slot, entry.Kind, _tables.Restore.Apply(RestoreStep.Decode(entry.Arguments), this, slot));
+                break;
             case LogEntryKind.TakeSnapshot:
                 Chain.Advance(slot, entry.Kind, entry.BytesSinceDue);
                 Schedule.Ask(entry.BytesSinceDue);
@@ -336,7 +345,7 @@ internal sealed class Applier
 
     private StoredResult Execute(in LogEntry entry, HeldCommand? held, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        bool runsNow = !Skipped.Contains(at.Slot) && entry.Method != TransactionPart.Tag && !Transactions.IsLocked(entry.Key);
+        bool runsNow = !Skipped.Contains(at.Slot) && entry.Method != TransactionPart.Tag && !Transactions.IsLocked(entry.Key) && !IsClosed;
         CommandOutcome outcome = runsNow ? _runner.Run(entry, held, at) : PassOver(entry, held as Waiter, at, applied, outputs);
 
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
@@ -366,6 +375,12 @@ internal sealed class Applier
     private CommandOutcome PassOver(in LogEntry entry, Waiter? waiter, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
         _runner.Pass(at.Slot);
+        if (IsClosed)
+        {
+            // It was proposed before the leader had applied the entry that closed the group.
+            return new CommandOutcome(StoredResult.Aborted(at.Slot, RestoreTable.ClosedReason), null, null);
+        }
+
         return Skipped.Contains(at.Slot) ? _transactions.Skip(entry, at.Slot) : new CommandOutcome(_transactions.Run(entry, waiter, at, applied, outputs), null, null);
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
+using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
 using Dike.Wire;
@@ -24,6 +25,7 @@ namespace Dike.Node.Groups;
 ///   FireTimer: Int64 due | Int64 slot | Int32 ordinal | UInt64 holder's incarnation | UInt64 holder's boot
 ///   TakeSnapshot: Int64 payload bytes since a snapshot was due
 ///   Transaction: UInt64 holder's incarnation | UInt64 holder's boot | Bytes message
+///   Restore: Bytes step, which is Byte action | UInt64 backup id | Int64 offset | payload to the end
 /// </code>
 /// Integers are little-endian, String and Bytes have a UInt32 length, as in <see cref="WireWriter"/>.
 /// </remarks>
@@ -57,6 +59,7 @@ internal static class BatchCodec
         LogEntryKind.FireTimer => FireTimerBytes,
         LogEntryKind.TakeSnapshot => TakeSnapshotBytes,
         LogEntryKind.Transaction => TransactionBytes + entry.Arguments.Length,
+        LogEntryKind.Restore => sizeof(byte) + sizeof(uint) + entry.Arguments.Length,
     };
 
     /// <summary>
@@ -100,6 +103,7 @@ internal static class BatchCodec
                 LogEntryKind.FireTimer => WriteFireTimer(writer, entry),
                 LogEntryKind.TakeSnapshot => WriteTakeSnapshot(writer, entry),
                 LogEntryKind.Transaction => WriteTransaction(writer, entry),
+                LogEntryKind.Restore => WriteRestore(writer, entry),
             };
         }
 
@@ -140,6 +144,7 @@ internal static class BatchCodec
                 LogEntryKind.FireTimer => ReadFireTimer(ref reader),
                 LogEntryKind.TakeSnapshot => ReadTakeSnapshot(ref reader),
                 LogEntryKind.Transaction => LogEntry.Transaction(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
+                LogEntryKind.Restore => ReadRestore(ref reader),
                 _ => throw new InvalidFrameException($"entry {i} of the batch is of kind {kind}, which this build does not know"),
             };
         }
@@ -229,6 +234,19 @@ internal static class BatchCodec
         writer.UInt64(entry.Holder.Boot);
         writer.Bytes(entry.Arguments.Span);
         return writer;
+    }
+
+    private static WireWriter WriteRestore(WireWriter writer, in LogEntry entry)
+    {
+        writer.Bytes(entry.Arguments.Span);
+        return writer;
+    }
+
+    private static LogEntry ReadRestore(ref WireReader reader)
+    {
+        var entry = LogEntry.Restore(reader.Bytes(int.MaxValue));
+        _ = RestoreStep.Decode(entry.Arguments);
+        return entry;
     }
 
     private static LogEntry ReadRaiseVersion(ref WireReader reader)

@@ -1,3 +1,4 @@
+using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Transactions;
 using Dike.Wire;
 
@@ -40,6 +41,10 @@ internal sealed class CommandIntake(
         else if (call.TimeoutMs <= 0)
         {
             Give(outputs, ticket, Answer.Expired(ticket));
+        }
+        else if (applier.IsClosed)
+        {
+            Give(outputs, ticket, Answer.NoQuorum(ticket, RestoreTable.ClosedReason));
         }
         else if (OtherBuilds.Length > 0 && FindUnable(call) is { } unable)
         {

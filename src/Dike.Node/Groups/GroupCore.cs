@@ -1,3 +1,4 @@
+using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
@@ -135,6 +136,12 @@ internal sealed class GroupCore
     /// <inheritdoc cref="Replica.Checkpoint"/>
     public CheckpointWrite Checkpoint(long logBytes) => _replica.Checkpoint(logBytes);
 
+    /// <summary>The last slot of the log, decided or not.</summary>
+    public Slot Last => _replica.Last;
+
+    /// <summary>The applied state, for backups and listings on the shard's thread. They change nothing that is replicated.</summary>
+    public Applier Applier => _applier;
+
     /// <summary>The last applied slot.</summary>
     public Slot Applied => _applier.Applied;
 
@@ -265,6 +272,18 @@ internal sealed class GroupCore
 
         Leave();
         return IsLeader;
+    }
+
+    /// <inheritdoc cref="Proposer.ProposeRestore"/>
+    public void ProposeRestore(RestoreStep step, Moment now, GroupOutputs outputs)
+    {
+        Enter(now);
+        if (_leadership.CanServe)
+        {
+            _proposer.ProposeRestore(step, now, outputs);
+        }
+
+        Leave(now, outputs);
     }
 
     /// <summary>Which versions the builds of the members can apply; and the contracts of those that have others than this one.</summary>

@@ -28,6 +28,9 @@ internal enum LogEntryKind : byte
 
     /// <summary>What a leader says by itself about a transaction, or about a command that waits for one: its arguments are a <see cref="TransactionMessage"/>.</summary>
     Transaction = 7,
+
+    /// <summary>Its arguments are a <see cref="Backup.RestoreStep"/>. Needs <see cref="FeatureLevels.Restore"/>.</summary>
+    Restore = 8,
 }
 
 /// <summary>What one slot says. The fields behind <paramref name="Number"/> belong to <see cref="LogEntryKind.Command"/>.</summary>
@@ -80,6 +83,8 @@ internal readonly record struct LogEntry(
     public static LogEntry Transaction(TransactionMessage message, Holder holder) => Transaction(holder, message.Encode());
 
     public static LogEntry Transaction(Holder holder, ReadOnlyMemory<byte> message) => new(LogEntryKind.Transaction, 0, default, 0, holder, 0, "", message);
+
+    public static LogEntry Restore(ReadOnlyMemory<byte> step) => new(LogEntryKind.Restore, 0, default, 0, default, 0, "", step);
 
     public static LogEntry StateCheck(ulong checkId) => new(LogEntryKind.StateCheck, checkId, default, 0, default, 0, "", default);
 

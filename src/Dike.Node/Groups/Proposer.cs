@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
+using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Timers;
 using Dike.Node.Groups.Versions;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
@@ -101,6 +103,20 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         }
 
         CloseBatch(now, outputs);
+    }
+
+    /// <summary>Proposes a step of a restore if it is the next one. The client repeats it until it sees the effect.</summary>
+    public void ProposeRestore(RestoreStep step, Moment now, GroupOutputs outputs)
+    {
+        // One load at a time, or repeats would pile up in the log of a slow group.
+        if (applier.Tables.Restore.Accepts(step, applier) && (step.Action != BackupAction.Load || replica.Last == applier.Applied))
+        {
+            // Time must not go back for the restored state, even if this cluster's clock is earlier.
+            _logTime = Math.Max(_logTime, step.Summary?.LogTime ?? 0);
+            RaiseVersion(hasCommands: true, now, outputs);
+            Add(LogEntry.Restore(step.Encode()), null, now, outputs);
+            CloseBatch(now, outputs);
+        }
     }
 
     /// <summary>In front of the commands of this turn, so that those of a group's first batch are applied under a version already.</summary>

@@ -1,3 +1,4 @@
+using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Wire;
@@ -156,6 +157,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private void Run(CallTicket ticket, Call call, GroupOutputs outputs)
     {
+        if (applier.IsClosed && call is not { Method: TransactionPart.Tag, Scan: null })
+        {
+            outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, RestoreTable.ClosedReason)));
+            return;
+        }
+
         StoredResult result = ResultOf(call);
         if (result.TakeError() is { } thrown)
         {

@@ -56,6 +56,9 @@ internal sealed class SessionTable
         return table;
     }
 
+    /// <summary>From now on, unknown sessions that started at or before <paramref name="start"/> count as expired.</summary>
+    public void RaiseHorizon(long start) => Horizon = Math.Max(Horizon, start);
+
     /// <summary>All sessions in the order of their ids.</summary>
     public IReadOnlyList<Session> Sorted()
     {

@@ -27,11 +27,21 @@ internal sealed class StateTable(MachineType type)
     /// <summary>The snapshot that is being written of an earlier state, or null.</summary>
     public SnapshotWriter? Capture { get; set; }
 
+    /// <summary>The running backups: told before a key's state changes, goes or is created.</summary>
+    public Action<string>? Changing { get; set; }
+
+    /// <summary>Added to a slot to give <see cref="CommandContext.Index"/>, which so keeps growing after a backup is restored.</summary>
+    public long IndexOffset { get; set; }
+
     /// <summary>The undo points of these machines, once commands run on them.</summary>
     public UndoPoints? Points { get; set; }
 
     /// <summary>The key's machine is about to run a command.</summary>
-    public void BeforeChange(string key) => Capture?.BeforeChange(Place(key));
+    public void BeforeChange(string key)
+    {
+        Capture?.BeforeChange(Place(key));
+        Changing?.Invoke(Place(key));
+    }
 
     /// <summary>The machine of a key, or null.</summary>
     public object? Find(string key) => _machines.TryGetValue(Place(key), out KeptMachine kept) ? kept.Machine : null;
@@ -91,6 +101,7 @@ internal sealed class StateTable(MachineType type)
     /// <summary>Makes <paramref name="machine"/> the machine of a key that has none.</summary>
     public void Put(string key, KeptMachine machine)
     {
+        Changing?.Invoke(Place(key));
         Add(Place(key), machine);
         Capture?.Created(Place(key));
     }

@@ -1,6 +1,7 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Shards;
+using Dike.Node.Shards.Backup;
 using Dike.Wire;
 
 namespace Dike.Node.Network;
@@ -30,6 +31,12 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
                 break;
             case GetStatus status:
                 queue.Post(new StatusAsked(sink, status));
+                break;
+            case BackupCall step:
+                queue.Post(new BackupRequest(sink, step));
+                break;
+            case ListTransactions list:
+                queue.Post(new TransactionsAsked(sink, list));
                 break;
             default:
                 throw new InvalidFrameException($"a {frame.Kind} frame does not belong on a client's connection");

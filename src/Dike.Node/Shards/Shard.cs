@@ -2,6 +2,7 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Shards.Backup;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -27,6 +28,7 @@ internal sealed class Shard
     private readonly Dispatch _dispatch;
     private readonly Checkpoints _checkpoints;
     private readonly SpaceWatch _space;
+    private readonly BackupServer _backups;
     private readonly GroupOpener _opener;
     private Action? _onHandedOver;
     private bool _isWhole;
@@ -47,6 +49,7 @@ internal sealed class Shard
         _dispatch = new Dispatch(control.Outboxes, _recent, _errands, _comparisons);
         _checkpoints = new Checkpoints(setup, _groups);
         _space = new SpaceWatch(setup, _node.Core, _groups);
+        _backups = new BackupServer(setup, _groups, _space, (call, now) => OnCall(call, now));
     }
 
     /// <inheritdoc cref="NodeControl.Routes"/>
@@ -154,6 +157,12 @@ internal sealed class Shard
             case StatusAsked asked:
                 asked.Sink.Answer(StatusPages.Make(asked.Question, _setup, _groups, _opener.NotOpened, _space.Reason));
                 break;
+            case BackupRequest request:
+                _backups.Begin(request, shared);
+                break;
+            case TransactionsAsked asked:
+                asked.Reply(_groups, _setup.TargetFrameBytes);
+                break;
             case ComparisonAsked asked:
                 _comparisons.Begin(asked.Sink, asked.Request, _groups.Find(asked.Request.Group), shared);
                 break;
@@ -192,8 +201,9 @@ internal sealed class Shard
         }
         else
         {
+            Shortage? shortage = _space.Of(host) ?? _backups.Fences.Refuse(call, now.MonotonicMs);
             host.Step(
-                static (core, received, moment, outputs) => core.Submit(received.input.Ticket, received.input.Call, moment, outputs, received.shortage), (input, shortage: _space.Of(host)), now);
+                static (core, received, moment, outputs) => core.Submit(received.input.Ticket, received.input.Call, moment, outputs, received.shortage), (input, shortage), now);
         }
     }
 
@@ -289,6 +299,7 @@ internal sealed class Shard
         _groups.AppliesLater = true;
         _control.Publish(_opener.NotOpened, _space.Reason is not null);
         _recent.EndTurn(isTick);
+        _backups.EndTurn(Routes, now.MonotonicMs);
         _groups.Release();
         EndHandOver();
         _isWhole = true;

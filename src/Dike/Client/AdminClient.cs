@@ -7,6 +7,8 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
 {
     private static readonly TimeSpan LeaderPollPause = TimeSpan.FromMilliseconds(50);
 
+    public ToolChannel Tools => new(shell, time);
+
     public async Task<RoutingTable> CreateRingAsync(
         string machine, int partitions, int replicas, string? name = null, CancellationToken cancellationToken = default)
     {

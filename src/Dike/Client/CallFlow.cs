@@ -293,6 +293,12 @@ internal sealed class CallFlow(
             return false;
         }
 
+        if (call.Request is ToolRequest tool && link.Protocol < Protocols.Backup)
+        {
+            End(call, null, tool.TooOld(link));
+            return true;
+        }
+
         if (_placer.Unconfirmed(call.Request, link) is { } ring)
         {
             return TryAwaitTable(call, link, ring, now);
@@ -346,6 +352,7 @@ internal sealed class CallFlow(
             Scan = keyed.Aim?.Scan,
         },
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),
+        ToolRequest tool => tool.Make(correlation, Math.Max(group, 0), timeoutMs),
         CompareRequest => new CompareReplicas(correlation, group, timeoutMs),
         SlotRequest slot => new OrderSlot(correlation, slot.Group, slot.Slot, slot.Action, timeoutMs),
         StatusRequest status => new GetStatus(correlation, status.FirstGroup),

@@ -43,7 +43,9 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         return call.Request switch
         {
             KeyedRequest keyed => PlaceKeyed(call, keyed, now),
-            CompareRequest compare => PlaceCompare(call, compare, now),
+            CompareRequest compare => PlaceAtPartition(call, compare.Ring, compare.Partition, now),
+            ToolRequest { Ring: { } name } tool => PlaceAtPartition(call, name, tool.Partition, now),
+            ToolRequest { Node: { } node } => PlaceAtMember(call, -1, [node], now),
             StatusRequest status => PlaceAtMember(call, -1, [status.Node], now),
             RingRequest ring when routes.Ring(ring.Ring) is null => Missing(call, ring.Ring, ring.Machine),
             _ => PlaceAnywhere(call, now),
@@ -58,6 +60,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             KeyedRequest { Aim.Partition: int aimed } keyed => (keyed.Ring, null, aimed),
             KeyedRequest keyed => (keyed.Ring, keyed.Key, -1),
             CompareRequest compare => (compare.Ring, null, compare.Partition),
+            ToolRequest tool => (tool.Ring, null, tool.Partition),
             _ => ((string?)null, (string?)null, -1),
         };
         if (ring is null || routes.Ring(ring) is not RingRoute route)
@@ -77,7 +80,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             return layout.SkipWhile(link.Routes.Confirms).FirstOrDefault();
         }
 
-        string? name = (request as KeyedRequest)?.Ring ?? (request as CompareRequest)?.Ring;
+        string? name = (request as KeyedRequest)?.Ring ?? (request as CompareRequest)?.Ring ?? (request as ToolRequest)?.Ring;
         return name is not null && routes.Ring(name) is { } ring && !link.Routes.Confirms(ring) ? ring : null;
     }
 
@@ -154,19 +157,19 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
 
     private bool IsReplaced(RingRoute ring) => routes.Ring(ring.Name) is { } current && !ring.HasLayoutOf(current);
 
-    private Placement PlaceCompare(PendingCall call, CompareRequest request, TimeSpan now)
+    private Placement PlaceAtPartition(PendingCall call, string name, int index, TimeSpan now)
     {
-        if (routes.Ring(request.Ring) is not RingRoute ring)
+        if (routes.Ring(name) is not RingRoute ring)
         {
-            return Missing(call, request.Ring, request.Ring);
+            return Missing(call, name, name);
         }
 
-        if (request.Partition >= ring.Partitions.Length)
+        if (index >= ring.Partitions.Length)
         {
-            return new Placement(PlacementKind.Fail, Error: Fail.NoPartition(ring, request.Partition));
+            return new Placement(PlacementKind.Fail, Error: Fail.NoPartition(ring, index));
         }
 
-        PartitionRoute partition = ring.Partitions[request.Partition];
+        PartitionRoute partition = ring.Partitions[index];
         return PlaceAtMember(call, partition.Group, routes.Candidates(partition), now);
     }
 

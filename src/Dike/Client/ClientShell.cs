@@ -43,6 +43,8 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
 
     public ClientSettings Settings { get; }
 
+    public ClientPlatform Platform => _platform;
+
     public ILogger Logger => _logger;
 
     /// <summary>Calls that have not ended.</summary>

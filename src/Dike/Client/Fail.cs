@@ -57,7 +57,7 @@ internal static class Fail
         call.OutcomeIfNotNow);
 
     public static CommandRejectedException Rejected(PendingCall call, string code, string message, ReadOnlyMemory<byte> culprit) =>
-        new(code, message.Length == 0 ? null : message, call.CommandId, Subject(culprit));
+        new(code, message.Length == 0 ? null : message, call.CommandId, Subject(culprit) ?? (call.Request as ToolRequest)?.Name);
 
     public static CommandFailedException Failed(PendingCall call, string type, string message, long slot, ReadOnlyMemory<byte> culprit)
     {
@@ -181,7 +181,7 @@ internal static class Fail
         {
             _ when call.CommandId != CommandId.None => Fate(call.CommandId, outcome),
             CreateRingRequest => $"{Words(outcome)} Creating it again is harmless.",
-            SlotRequest when call.ChangesState => $"{Words(outcome)} Ordering it again is harmless.",
+            SlotRequest or ToolRequest when call.ChangesState => $"{Words(outcome)} Ordering it again is harmless.",
             _ => "Nothing was changed by it; ask again.",
         };
         string message = $"{Name(call)} was not answered within {Seconds(call)} (attempts: {call.Attempts}{Notes(call)}). {advice}";
@@ -269,6 +269,7 @@ internal static class Fail
         KeyedRequest keyed =>
             $"{(keyed.Method.IsQuery ? "Query" : "Command")} {keyed.Machine}.{keyed.Method.Name} of key '{ShortKey(keyed.Key)}' in ring '{keyed.Ring}'",
         CreateRingRequest ring => $"Creating ring '{ring.Name}'",
+        ToolRequest tool => tool.Name,
         CompareRequest compare => $"Comparing the replicas of ring '{compare.Ring}', partition {compare.Partition},",
         SlotRequest slot => string.Create(CultureInfo.InvariantCulture, $"The order '{slot.Action}' for slot {slot.Slot} of group {slot.Group}"),
         StatusRequest status => $"Reading the status of node '{status.Node}'",

@@ -139,6 +139,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
 
         link.State = LinkState.Ready;
         link.NodeName = welcome.NodeName;
+        link.Protocol = welcome.Extensions.Protocol;
         link.Contracts = new BuildContracts(welcome.NodeName, welcome.Contracts);
         link.MaxFrameBytes = Math.Min(settings.MaxFrameBytes, welcome.MaxFrameBytes);
         link.Problem = null;

@@ -44,7 +44,7 @@ public sealed class CommandContext
     /// <summary>The key the command was sent to.</summary>
     public string Key { get; }
 
-    /// <summary>The slot of the command in its group's log, from 1.</summary>
+    /// <summary>The slot of the command in its group's log, from 1. After a backup is restored, it continues above those of the backup.</summary>
     public long Index { get; }
 
     /// <summary>The version of the machine under which the command was decided.</summary>

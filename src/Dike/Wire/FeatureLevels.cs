@@ -11,5 +11,8 @@ internal static class FeatureLevels
     /// <summary>Every node negotiates the protocol and refuses peers below the active level.</summary>
     public const int Negotiation = 2;
 
+    /// <summary>Logs and snapshots may hold the restore of a backup.</summary>
+    public const int Restore = 2;
+
     public const int Newest = Negotiation;
 }

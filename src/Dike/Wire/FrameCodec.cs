@@ -47,6 +47,8 @@ internal static class FrameCodec
         FrameKind.SlotOrdered => SlotOrdered.Read(ref reader),
         FrameKind.GetStatus => GetStatus.Read(ref reader),
         FrameKind.StatusPage => StatusPage.Read(ref reader),
+        FrameKind.BackupCall => BackupCall.Read(ref reader),
+        FrameKind.ListTransactions => ListTransactions.Read(ref reader),
         FrameKind.PeerMessages or FrameKind.Heartbeat or FrameKind.FoundingProbe or FrameKind.FoundingAnswer
             or FrameKind.ReadStateCheck or FrameKind.StateCheck or FrameKind.BulkMessages =>
             throw new InvalidFrameException("this kind travels between nodes only"),

@@ -18,6 +18,8 @@ internal enum FrameKind : ushort
     SlotOrdered = 13,
     GetStatus = 14,
     StatusPage = 15,
+    BackupCall = 18,
+    ListTransactions = 19,
     PeerMessages = 64,
     Heartbeat = 65,
     FoundingProbe = 66,

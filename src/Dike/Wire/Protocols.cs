@@ -8,6 +8,9 @@ internal static class Protocols
     /// <summary>A <see cref="StatusPage"/> ends with the node's feature levels.</summary>
     public const ushort LevelsInStatus = 2;
 
+    /// <summary>Nodes take <see cref="BackupCall"/> and <see cref="ListTransactions"/>.</summary>
+    public const ushort Backup = 2;
+
     public const ushort Newest = LevelsInStatus;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

@@ -25,6 +25,10 @@ internal static class FrameAssert
                 Assert.Equal(x with { Value = default }, y with { Value = default });
                 Assert.Equal(x.Value.ToArray(), y.Value.ToArray());
                 break;
+            case (BackupCall x, BackupCall y):
+                Assert.Equal(x with { Payload = default }, y with { Payload = default });
+                Assert.Equal(x.Payload.ToArray(), y.Payload.ToArray());
+                break;
             case (ReplicasCompared x, ReplicasCompared y):
                 Assert.Equal(x with { Checks = [] }, y with { Checks = [] });
                 Assert.Equal(x.Checks, y.Checks);

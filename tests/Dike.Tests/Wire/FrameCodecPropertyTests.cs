@@ -56,6 +56,7 @@ public sealed class FrameCodecPropertyTests
         Comparisons.Select(frame => (Frame)frame),
         Gen.Select(Gen.UShort, Name, Gen.Guid, Name, Gen.ULong, (protocol, cluster, id, node, boot) => (Frame)new Hello(protocol, ConnectionRole.Founding, cluster, id, node, 1, boot, 6)),
         Gen.Select(Gen.Guid, Name, Gen.Int[1024, int.MaxValue], (id, node, max) => (Frame)new Welcome(id, node, 1, 2, 4, 3, max)),
+        Gen.Select(Gen.Int[8, 12], Bytes, (action, bytes) => (Frame)new BackupCall(1, 1, (BackupAction)action, 1, 0, 1, bytes)),
         Name.Select(reason => (Frame)new Refused(reason)),
         Gen.Select(Name, Name, Gen.Int[1, 4096], (name, machine, partitions) => (Frame)new CreateRing(1, name, machine, partitions, 3, 1)),
         Gen.Select(AnyStatus, AnyOutcome, Name, Text, (status, outcome, code, message) => (Frame)new RingCreated(1, status, outcome, code, message)),

@@ -30,6 +30,9 @@ internal enum SnapshotSection : ushort
     /// <summary>Prepared transactions, the queue behind their locks, and tombstones. Left out where there are none, so that groups without transactions have the snapshots that they had before those.</summary>
     Transactions = 9,
 
+    /// <summary>How far a backup is loaded. Left out of groups that were never restored.</summary>
+    Restore = 10,
+
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,
 }

@@ -24,6 +24,7 @@ internal sealed class TransactionsPart : ReplicatedPart
 
     public override ReplicatedTables Load(ReplicatedTables tables, StateHash hash, ContentReader content, Slot applied, MachineType type)
     {
+        tables.Transactions.LastCoordinated = applied.Value;
         if (!content.IsNext(SnapshotSection.Transactions))
         {
             return tables;

@@ -15,7 +15,7 @@ internal sealed class TimerPlan(Replica replica, Applier applier)
     private Slot _proposedThrough;
 
     /// <summary>Whether this replica leads and a timer is due in an entry of <paramref name="logTime"/>.</summary>
-    public bool IsDue(long logTime) => replica.IsLeader && applier.Timers.NextDue <= logTime;
+    public bool IsDue(long logTime) => replica.IsLeader && applier.Timers.NextDue <= logTime && !applier.IsClosed;
 
     /// <summary>The timers to be run by entries of <paramref name="logTime"/>. Those of a locked key stay where they are: the transaction may forget it.</summary>
     public IReadOnlyList<TimerId> Next(long logTime)

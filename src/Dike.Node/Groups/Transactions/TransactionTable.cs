@@ -37,6 +37,9 @@ internal sealed class TransactionTable(StateScope scope)
     /// <summary>How many timers their commits would set.</summary>
     public int Timers { get; private set; }
 
+    /// <summary>The group has begun no two-phase commit after this slot. Not replicated: a loaded snapshot gives its own slot.</summary>
+    public long LastCoordinated { get; set; }
+
     /// <summary>Whether a leader has nothing to do about it.</summary>
     public bool IsIdle => _prepared.Count == 0 && _waiters.Count == 0;
 
@@ -79,6 +82,7 @@ internal sealed class TransactionTable(StateScope scope)
     /// <summary>Keeps a transaction and locks its keys, which must be free.</summary>
     public void Add(PreparedTransaction transaction)
     {
+        LastCoordinated = Math.Max(LastCoordinated, transaction.IsCoordinatedHere ? transaction.Slot.Value : 0);
         bool isNew = _prepared.TryAdd(transaction.Id, transaction);
         foreach (KeyChange change in transaction.Effects?.Changes ?? [])
         {

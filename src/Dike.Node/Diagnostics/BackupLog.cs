@@ -1,0 +1,16 @@
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Node.Diagnostics;
+
+/// <summary>The log events of backups and restores.</summary>
+internal static partial class BackupLog
+{
+    [LoggerMessage(2800, LogLevel.Information, "Node {Node}: backup {Backup:x16} has begun")]
+    public static partial void Begun(ILogger logger, string node, ulong backup);
+
+    [LoggerMessage(2801, LogLevel.Warning, "Node {Node}: backup {Backup:x16} was dropped: {Reason}")]
+    public static partial void Dropped(ILogger logger, string node, ulong backup, string reason);
+
+    [LoggerMessage(2802, LogLevel.Information, "Node {Node}: partition {Partition} of ring {Ring} is restored from backup {Backup:x16}")]
+    public static partial void Restored(ILogger logger, string node, int partition, string ring, ulong backup);
+}

@@ -1,0 +1,50 @@
+using Dike.Node.Groups;
+using Dike.Node.Groups.Transactions;
+using Dike.Wire;
+
+namespace Dike.Node.Shards.Backup;
+
+/// <summary>The groups that begin no two-phase commit for now. Clients retry by themselves, and every fence expires.</summary>
+internal sealed class BackupFences
+{
+    private const long LongestMs = 10_000;
+
+    private static readonly Shortage Fenced = new("a backup holds new transactions back for a moment", IsPassing: true);
+
+    private readonly Dictionary<int, (ulong Backup, long UntilMs)> _fences = [];
+
+    /// <summary>Whether the group coordinates no transaction, and has none in its queue.</summary>
+    public static bool IsDrained(TransactionTable table) => !table.Prepared.Any(transaction => transaction.IsCoordinatedHere)
+        && !table.Waiters.Any(waiter => waiter.Message is BeginTransaction { Parts.Length: > 1 });
+
+    public void Raise(BackupCall call, long nowMs) => _fences[call.Group] = (call.Id, nowMs + Math.Min(call.Number, LongestMs));
+
+    public bool Holds(int group, long nowMs) => _fences.TryGetValue(group, out (ulong Backup, long UntilMs) fence) && nowMs < fence.UntilMs;
+
+    public void Lift(ulong backup, int group)
+    {
+        if (_fences.GetValueOrDefault(group).Backup == backup)
+        {
+            _fences.Remove(group);
+        }
+    }
+
+    public void LiftAll(ulong backup) => Array.ForEach([.. _fences.Keys], group => Lift(backup, group));
+
+    /// <summary>Why a call must come again later, or null.</summary>
+    public Shortage? Refuse(Call call, long nowMs) =>
+        call is { Method: TransactionPart.Tag, IsQuery: false } && Holds(call.Group, nowMs) && SpansGroups(call) ? Fenced : null;
+
+    private static bool SpansGroups(Call call)
+    {
+        try
+        {
+            return TransactionMessage.Decode(call.Arguments.Span) is BeginTransaction { Parts.Length: > 1 };
+        }
+        catch (InvalidFrameException)
+        {
+            // The group refuses it and says why.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,152 @@
+using Dike.Backup;
+using Dike.Node.Diagnostics;
+using Dike.Node.Groups;
+using Dike.Node.Groups.Backup;
+using Dike.Node.Groups.Transactions;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Shards.Backup;
+
+/// <summary>
+/// A node's side of backups and restores. A step for a group first passes a read barrier, which also redirects the client to the leader.
+/// Owned by the shard.
+/// </summary>
+internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWatch space, Action<CallReceived, Moment> submit)
+{
+    /// <summary>Asking after a future transaction runs no user code, waits for no lock, and is confirmed by a quorum instead of a lease.</summary>
+    private static readonly ReadOnlyMemory<byte> BarrierQuery = new AskCoordinator(new TransactionId(0, 0, long.MaxValue)).Encode();
+
+    private readonly RunningBackups _running = new(setup);
+    private readonly Queue<BackupRequest> _waiting = new();
+
+    public BackupFences Fences { get; } = new();
+
+    public void Begin(BackupRequest request, in Moment now)
+    {
+        CallResult? answer = request.Call.Action switch
+        {
+            BackupAction.Describe => Describe(request),
+            BackupAction.Read => _running.Read(request, now.MonotonicMs),
+            BackupAction.Release => Release(request),
+            _ => BeginAtGroup(request, now),
+        };
+        Settle(request, answer);
+    }
+
+    /// <summary>Answers the steps whose wait is over.</summary>
+    public void EndTurn(RoutingTable routes, long nowMs)
+    {
+        _running.Expire(nowMs);
+        for (int left = _waiting.Count; left > 0; left--)
+        {
+            BackupRequest request = _waiting.Dequeue();
+            Settle(request, nowMs > request.DeadlineMs ? Answer.Expired(request.Ticket) : TryFinish(request, routes, nowMs));
+        }
+    }
+
+    private void Settle(BackupRequest request, CallResult? answer)
+    {
+        if (answer is null)
+        {
+            _waiting.Enqueue(request);
+        }
+        else
+        {
+            request.Client.Answer(answer);
+        }
+    }
+
+    private CallResult Describe(BackupRequest request) => setup.Features.Refuse(int.CreateSaturating(request.Call.Number)) is { } reason
+        ? Answer.NoQuorum(request.Ticket, reason)
+        : request.Done(Payloads.Encode(new NodeBuild(setup.Identity.Name, setup.Machines.Contracts, _running.MaxPayloadBytes).Write));
+
+    private CallResult Release(BackupRequest request)
+    {
+        Fences.LiftAll(request.Call.Id);
+        _running.Release(request.Call.Id);
+        return request.Done();
+    }
+
+    private CallResult? BeginAtGroup(BackupRequest request, in Moment now)
+    {
+        BackupCall call = request.Call;
+        GroupHost? host = groups.Find(call.Group);
+        if (host is { Core.IsLeader: true } && call.Action == BackupAction.Fence)
+        {
+            Fences.Raise(call, now.MonotonicMs);
+        }
+        else if (host is { Core.IsLeader: true } && request.Step is { } step)
+        {
+            if (call.Payload.Length > _running.MaxPayloadBytes)
+            {
+                return request.Failed($"a step has {call.Payload.Length} bytes, and this node takes {_running.MaxPayloadBytes}");
+            }
+
+            if ((setup.Features.Refuse(FeatureLevels.Restore) ?? space.Of(host)?.Reason) is { } reason)
+            {
+                return Answer.NoQuorum(request.Ticket, reason);
+            }
+
+            host.Step(static (core, next, moment, outputs) => core.ProposeRestore(next, moment, outputs), step, now);
+        }
+
+        request.DeadlineMs = now.MonotonicMs + call.TimeoutMs;
+        string machine = host?.Core.Machine ?? "";
+        var barrier = new Call(
+            call.Correlation, call.Group, machine, TransactionPart.Tag, true, Consistency.Linearizable, default, 0, 1, call.TimeoutMs, "", BarrierQuery);
+        submit(new CallReceived(new CallTicket(request, call.Correlation), barrier), now);
+        return null;
+    }
+
+    private CallResult? TryFinish(BackupRequest request, RoutingTable routes, long nowMs)
+    {
+        if (request.Barrier is { Status: not CallStatus.Done } refusal)
+        {
+            return refusal;
+        }
+
+        if (groups.Find(request.Call.Group) is not { IsHalted: false, Core: { IsLeader: true } core })
+        {
+            return Answer.NotLeader(request.Ticket, null);
+        }
+
+        if (request.Barrier is null)
+        {
+            return null;
+        }
+
+        Slot through = request.Through ??= core.Last;
+        bool isApplied = core.Applied >= through;
+        return request.Call.Action switch
+        {
+            BackupAction.Rings => routes.Version > 0 ? request.Done(Payloads.Encode(new Routes(0, routes).Write)) : null,
+            BackupAction.Fence when isApplied && BackupFences.IsDrained(core.Applier.Transactions) => request.Done() with { Slot = core.Applied.Value },
+            BackupAction.Fence when Fences.Holds(request.Call.Group, nowMs) => null,
+            BackupAction.Fence => request.Interrupted("its transactions did not end in time; 'dike transactions' shows what they wait for"),
+            BackupAction.Capture when core.Applier.IsClosed => request.Failed(RestoreTable.ClosedReason),
+            BackupAction.Capture => _running.Capture(request, core.Applier, nowMs),
+            BackupAction.Unfence => Unfence(request, core.Applier.Transactions),
+            _ => isApplied ? Status(request, core.Applier) : null,
+        };
+    }
+
+    private CallResult Unfence(BackupRequest request, TransactionTable transactions)
+    {
+        Fences.Lift(request.Call.Id, request.Call.Group);
+        return transactions.LastCoordinated <= request.Call.Number
+            ? request.Done()
+            : request.Interrupted("a transaction began during the capture, because the leader changed or the cluster was slow");
+    }
+
+    private CallResult Status(BackupRequest request, Applier applier)
+    {
+        RestoreStatus status = applier.Tables.Restore.StatusOf(applier);
+        if (request.Call.Action == BackupAction.Open && status.Id == request.Call.Id && !status.IsClosed)
+        {
+            BackupLog.Restored(setup.Logger, setup.Identity.Name, applier.Description.Partition, applier.Description.Ring, status.Id);
+        }
+
+        return request.Done(Payloads.Encode(status.Write));
+    }
+}

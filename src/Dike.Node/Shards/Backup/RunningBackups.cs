@@ -1,0 +1,71 @@
+using System.Buffers.Binary;
+using Dike.Node.Diagnostics;
+using Dike.Node.Groups;
+using Dike.Node.Groups.Backup;
+using Dike.Wire;
+
+namespace Dike.Node.Shards.Backup;
+
+/// <summary>The spools of a node. One whose client has gone silent is dropped.</summary>
+internal sealed class RunningBackups(ShardSetup setup)
+{
+    private const int MaxBackups = 4;
+    private const int IdleMs = 60_000;
+    private const int MinPageBytes = 256;
+
+    private readonly SortedDictionary<ulong, BackupSpool> _spools = [];
+
+    public int MaxPayloadBytes => Math.Clamp(setup.TargetFrameBytes, MinPageBytes, BackupCall.MaxPayloadBytes);
+
+    public CallResult Capture(BackupRequest request, Applier applier, long nowMs)
+    {
+        BackupCall call = request.Call;
+        if (!_spools.TryGetValue(call.Id, out BackupSpool? spool))
+        {
+            if (_spools.Count == MaxBackups)
+            {
+                Release(_spools.MinBy(pair => pair.Value.UsedAtMs).Key, $"{MaxBackups} other backups are running");
+            }
+
+            int pageBytes = Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(call.Payload.Span), MinPageBytes, MaxPayloadBytes);
+            _spools.Add(call.Id, spool = new BackupSpool(pageBytes, call.Number));
+            BackupLog.Begun(setup.Logger, setup.Identity.Name, call.Id);
+        }
+
+        spool.UsedAtMs = nowMs;
+        return spool.Failure is { } failure ? request.Failed(failure) : request.Done(Payloads.Encode(spool.Capture(applier, setup.Identity.Name).Write));
+    }
+
+    /// <summary>The answer must be sent before the next read, which reuses its buffer.</summary>
+    public CallResult Read(BackupRequest request, long nowMs)
+    {
+        if (!_spools.TryGetValue(request.Call.Id, out BackupSpool? spool))
+        {
+            return request.Interrupted($"the node has restarted, or dropped the backup after {IdleMs / 1000} s without a read");
+        }
+
+        spool.UsedAtMs = nowMs;
+        bool isInOrder = spool.TryRead(request.Call.Number, out ReadOnlyMemory<byte> page);
+        return spool.Failure is { } failure ? request.Failed(failure)
+            : isInOrder ? request.Done(page)
+            : request.Interrupted($"page {request.Call.Number} is not the next one");
+    }
+
+    public void Release(ulong id, string? problem = null)
+    {
+        if (_spools.Remove(id, out BackupSpool? spool) && (spool.Failure ?? problem) is { } reason)
+        {
+            BackupLog.Dropped(setup.Logger, setup.Identity.Name, id, reason);
+        }
+
+        spool?.End("it was released");
+    }
+
+    public void Expire(long nowMs)
+    {
+        if (_spools.Count > 0 && _spools.MinBy(pair => pair.Value.UsedAtMs) is var oldest && nowMs - oldest.Value.UsedAtMs > IdleMs)
+        {
+            Release(oldest.Key, $"its client has read nothing for {IdleMs / 1000} s");
+        }
+    }
+}

@@ -1,0 +1,11 @@
+using System.Collections.Immutable;
+
+namespace Dike;
+
+/// <summary>What a backup holds.</summary>
+/// <param name="Id">Its random id, as the nodes' logs name it.</param>
+/// <param name="CreatedAt">When it began, by the client's clock.</param>
+/// <param name="TransactionPause">How long transactions across groups were held back for it, as the client measured it.</param>
+/// <param name="Bytes">Its length.</param>
+/// <param name="Rings">Its rings.</param>
+public sealed record BackupInfo(string Id, DateTimeOffset CreatedAt, TimeSpan TransactionPause, long Bytes, ImmutableArray<BackupRing> Rings);

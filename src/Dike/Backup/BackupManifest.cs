@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Dike.Wire;
+
+namespace Dike.Backup;
+
+/// <summary>The first block of a backup: its rings, and the builds that exported them.</summary>
+internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, ImmutableArray<NodeBuild> Builds, ImmutableArray<ManifestRing> Rings)
+{
+    public IEnumerable<PartitionSummary> Partitions => Rings.SelectMany(ring => ring.Partitions);
+
+    public static string NameOf(ulong id) => id.ToString("x16", CultureInfo.InvariantCulture);
+
+    public static BackupManifest Read(ref WireReader reader)
+    {
+        var read = new BackupManifest(
+            reader.UInt64(), reader.Int64(), new TimeSpan(reader.Int64()), reader.List(NodeBuild.Read), reader.List(ManifestRing.Read));
+        bool isValid = read.Id != 0
+            && PartitionSummary.IsTime(read.CreatedAt)
+            && read.Rings.CountBy(ring => ring.Name).All(count => count.Value == 1)
+            && read.Partitions.CountBy(partition => partition.Group).All(count => count.Value == 1)
+            && !read.Partitions.ExceptBy(read.Builds.Select(build => build.Node), partition => partition.Node).Any();
+        return isValid ? read : throw new InvalidFrameException("the manifest contradicts itself");
+    }
+
+    public void Write(WireWriter writer)
+    {
+        writer.UInt64(Id);
+        writer.Int64(CreatedAt);
+        writer.Int64(Pause.Ticks);
+        writer.List(Builds, build => build.Write(writer));
+        writer.List(Rings, ring => ring.Write(writer));
+    }
+
+    public BackupInfo ToInfo(long bytes) =>
+        new(NameOf(Id), new DateTimeOffset(CreatedAt, TimeSpan.Zero), Pause, bytes, [.. Rings.Select(ring => ring.ToInfo())]);
+}
+
+internal sealed record ManifestRing(string Name, string Machine, int Replicas, ImmutableArray<PartitionSummary> Partitions)
+{
+    /// <summary>The largest legal number of replicas that is not above <paramref name="most"/>.</summary>
+    public static int LegalReplicas(int most) => most >= 5 ? 5 : most >= 3 ? 3 : 1;
+
+    public static ManifestRing Read(ref WireReader reader)
+    {
+        var read = new ManifestRing(
+            reader.String(FrameLimits.MaxNameBytes), reader.String(FrameLimits.MaxNameBytes), reader.Int32(), reader.List(PartitionSummary.Read));
+        string? fault = FrameLimits.InvalidName(read.Name, "ring name") ?? FrameLimits.InvalidName(read.Machine, "machine name");
+        return fault is null && read is { Replicas: 1 or 3 or 5, Partitions.Length: >= 1 and <= FrameLimits.MaxPartitions }
+            ? read
+            : throw new InvalidFrameException(fault ?? $"ring '{read.Name}' has {read.Partitions.Length} partitions of {read.Replicas} replicas");
+    }
+
+    public void Write(WireWriter writer)
+    {
+        writer.String(Name);
+        writer.String(Machine);
+        writer.Int32(Replicas);
+        writer.List(Partitions, partition => partition.Write(writer));
+    }
+
+    public BackupRing ToInfo() =>
+        new(Name, Machine, Partitions.Length, Replicas, Partitions.Sum(one => (long)one.Keys), Partitions.Sum(one => (long)one.Timers));
+}

@@ -1,0 +1,16 @@
+namespace Dike;
+
+/// <summary>Options of <see cref="DikeBackup.CreateAsync"/>.</summary>
+public sealed class BackupOptions
+{
+    internal const long MinNodeMemoryBytes = 4 << 20;
+
+    /// <summary>Told after each block.</summary>
+    public IProgress<BackupProgress>? Progress { get; set; }
+
+    /// <summary>
+    /// How much a node may set aside for keys that change before the backup has read them. Beyond that the backup fails. The largest state and
+    /// partition-scoped states do not count. 4 MiB or more. Default: 256 MiB.
+    /// </summary>
+    public long MaxNodeMemoryBytes { get; set; } = 256 << 20;
+}

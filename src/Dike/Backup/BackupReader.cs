@@ -1,0 +1,56 @@
+using Dike.Wire;
+
+namespace Dike.Backup;
+
+/// <summary>One pass over a backup file: the manifest, pages, an empty block. Throws <see cref="InvalidDataException"/> for any fault.</summary>
+internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
+{
+    private const int MaxManifestBytes = 64 << 20;
+
+    public BackupManifest Manifest => manifest;
+
+    public BackupInfo Info => manifest.ToInfo(blocks.Position);
+
+    public static async Task<BackupReader> OpenAsync(Stream source, CancellationToken cancellationToken)
+    {
+        var blocks = new BackupBlocks(source, cancellationToken);
+        try
+        {
+            return new BackupReader(blocks, Payloads.Decode(await blocks.ReadAsync(MaxManifestBytes).ConfigureAwait(false), BackupManifest.Read));
+        }
+        catch (InvalidFrameException error)
+        {
+            throw Damaged(blocks, error);
+        }
+    }
+
+    public static async Task<BackupReader> VerifyAsync(Stream source, IProgress<BackupProgress>? progress, CancellationToken cancellationToken)
+    {
+        BackupReader reader = await OpenAsync(source, cancellationToken).ConfigureAwait(false);
+        await reader.ReadPagesAsync(_ => Task.CompletedTask, BackupStage.Verifying, progress).ConfigureAwait(false);
+        return reader;
+    }
+
+    public async Task ReadPagesAsync(Func<ReadOnlyMemory<byte>, Task> take, BackupStage stage, IProgress<BackupProgress>? progress)
+    {
+        var tally = new ItemTally(manifest);
+        try
+        {
+            while (await blocks.ReadAsync(BackupCall.MaxPayloadBytes).ConfigureAwait(false) is { IsEmpty: false } page)
+            {
+                tally.Add(page);
+                await take(page).ConfigureAwait(false);
+                progress?.Report(tally.Progress(stage, blocks.Position));
+            }
+
+            tally.End();
+        }
+        catch (InvalidFrameException error)
+        {
+            throw Damaged(blocks, error);
+        }
+    }
+
+    private static InvalidDataException Damaged(BackupBlocks blocks, InvalidFrameException error) =>
+        new($"The backup is damaged in the block before byte {blocks.Position}: {error.Message}. Use another copy or an earlier backup.");
+}

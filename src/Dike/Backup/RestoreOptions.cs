@@ -1,0 +1,11 @@
+namespace Dike;
+
+/// <summary>Options of <see cref="DikeBackup.RestoreAsync"/>.</summary>
+public sealed class RestoreOptions
+{
+    /// <summary>Told after each block.</summary>
+    public IProgress<BackupProgress>? Progress { get; set; }
+
+    /// <summary>Replicas of the rings that the restore creates: 1, 3 or 5. Default: as in the backup, or fewer if the cluster is too small.</summary>
+    public int? Replicas { get; set; }
+}

@@ -1,0 +1,163 @@
+using System.Buffers;
+using Dike.Client;
+using Dike.Wire;
+
+namespace Dike.Backup;
+
+/// <summary>
+/// Restores one backup through the groups' logs: checks, closes all partitions, loads all, then opens all. Each group knows how far it has come,
+/// so a second run continues where the first ended.
+/// </summary>
+internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupManifest manifest)
+{
+    private const int WindowBytes = 8 << 20;
+
+    private readonly Target[] _targets =
+        [.. manifest.Rings.SelectMany(ring => ring.Partitions.Select((summary, index) => new Target(new RingPartition(ring.Name, index), summary)))];
+
+    private int _payloadBytes;
+
+    public static async Task<BackupInfo> RunAsync(IDikeAdmin admin, Stream source, RestoreOptions options, CancellationToken cancellationToken)
+    {
+        var tools = ToolChannel.Of(admin);
+        long start = source.Position;
+        await BackupReader.VerifyAsync(source, options.Progress, cancellationToken).ConfigureAwait(false);
+        source.Position = start;
+        BackupReader reader = await BackupReader.OpenAsync(source, cancellationToken).ConfigureAwait(false);
+        var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", reader.Manifest.Id, cancellationToken), reader.Manifest);
+        await run.PrepareRingsAsync(options.Replicas).ConfigureAwait(false);
+        await run.CloseAsync().ConfigureAwait(false);
+        await run.LoadAsync(reader, options.Progress).ConfigureAwait(false);
+        await tools.ForEachAsync(run._targets, run.OpenAsync).ConfigureAwait(false);
+        return reader.Info;
+    }
+
+    private async Task PrepareRingsAsync(int? replicas)
+    {
+        // A node stops if a ring contradicts its declaration, so the nodes create theirs first. Their tables have version 0 until then.
+        await calls.UntilAsync(() => admin.GetRoutingTableAsync(calls.Token), routes => routes.Version > 0, "the cluster to start").ConfigureAwait(false);
+        RoutingTable table = await calls.ReadRingsAsync().ConfigureAwait(false);
+        NodeBuild[] builds = await calls.DescribeAsync(table.Nodes.Select(node => node.Name), FeatureLevels.Restore).ConfigureAwait(false);
+        _payloadBytes = Math.Clamp(builds.Min(build => build.MaxPayloadBytes), 1, calls.MaxPayloadBytes);
+        RestoreCheck.RequireReadable(manifest, builds);
+        Dictionary<string, RingRoute> existing = table.Rings.ToDictionary(ring => ring.Name);
+        foreach (ManifestRing ring in manifest.Rings.Where(ring => existing.ContainsKey(ring.Name)))
+        {
+            RestoreCheck.RequireLayout(ring, existing[ring.Name]);
+        }
+
+        Target[] present = [.. _targets.Where(target => existing.ContainsKey(target.At.Ring))];
+        await calls.Tools.ForEachAsync(present, target => StepAsync(target, BackupAction.Inspect, _ => true)).ConfigureAwait(false);
+        if (FindObstacle() is { } obstacle)
+        {
+            throw RestoreCheck.Refusal(obstacle);
+        }
+
+        foreach (ManifestRing ring in manifest.Rings.Where(ring => !existing.ContainsKey(ring.Name)))
+        {
+            int count = replicas ?? ManifestRing.LegalReplicas(Math.Min(ring.Replicas, table.Nodes.Length));
+            await admin.CreateRingAsync(ring.Machine, ring.Partitions.Length, count, ring.Name, calls.Token).ConfigureAwait(false);
+        }
+    }
+
+    private string? FindObstacle()
+    {
+        if (_targets.FirstOrDefault(target => target.Status.Id != calls.Id && (target.Status.HasData || target.Status.IsClosed)) is { } used)
+        {
+            return used.Status.IsClosed
+                ? $"The restore of backup {BackupManifest.NameOf(used.Status.Id)} into {used.At} is unfinished. Finish it, or start a new cluster."
+                : $"There is data in {used.At}, and a restore never overwrites data. Start a new cluster, and keep clients away from it.";
+        }
+
+        // Once open, a partition changes. Beside it, only the last step of an interrupted run may be repeated.
+        bool isResumable = _targets.All(target => target.Status.Id == calls.Id) && _targets.Any(target => target.Status.IsClosed);
+        return !isResumable && _targets.Any(target => target.Status.Id == calls.Id && !target.Status.IsClosed)
+            ? "This backup has already been restored into this cluster. To return to it once more, start a new cluster."
+            : null;
+    }
+
+    private async Task CloseAsync()
+    {
+        await calls.Tools
+            .ForEachAsync(_targets, target => StepAsync(target, BackupAction.Close, status => status.Id == calls.Id || status.IsClosed || status.HasData))
+            .ConfigureAwait(false);
+        if (FindObstacle() is { } obstacle)
+        {
+            // A client has written since the check. The other partitions must serve it again.
+            await calls.Tools.ForEachAsync(_targets, target => StepAsync(target, BackupAction.Cancel, IsPastCancel)).ConfigureAwait(false);
+            throw RestoreCheck.Refusal(obstacle);
+        }
+
+        bool IsPastCancel(RestoreStatus status) => status.Id != calls.Id || !status.IsClosed || status.Offset > 0;
+    }
+
+    private async Task LoadAsync(BackupReader reader, IProgress<BackupProgress>? progress)
+    {
+        Dictionary<int, Target> byGroup = _targets.ToDictionary(target => target.Summary.Group);
+        int buffered = 0;
+        await reader.ReadPagesAsync(TakeAsync, BackupStage.Restoring, progress).ConfigureAwait(false);
+        await FlushAsync().ConfigureAwait(false);
+
+        Task TakeAsync(ReadOnlyMemory<byte> page)
+        {
+            foreach (BackupChunk chunk in BackupChunk.AllOf(page))
+            {
+                (byGroup[chunk.Group].Unsent ??= new()).Write(chunk.Bytes.Span);
+            }
+
+            buffered += page.Length;
+            return buffered < WindowBytes ? Task.CompletedTask : FlushAsync();
+        }
+
+        Task FlushAsync()
+        {
+            buffered = 0;
+            return calls.Tools.ForEachAsync(Array.FindAll(_targets, target => target.Unsent is not null), SendAsync);
+        }
+    }
+
+    private async Task<long> SendAsync(Target target)
+    {
+        ReadOnlyMemory<byte> bytes = target.Unsent!.WrittenMemory;
+        long end = target.Sent + bytes.Length;
+        while (target.Status.Offset < end)
+        {
+            long offset = target.Status.Offset;
+            ReadOnlyMemory<byte> piece = bytes.Slice((int)(offset - target.Sent), (int)Math.Min(_payloadBytes, end - offset));
+            await StepAsync(target, BackupAction.Load, status => status.Id == calls.Id && status.Offset > offset, piece).ConfigureAwait(false);
+        }
+
+        target.Unsent = null;
+        return target.Sent = end;
+    }
+
+    private Task<RestoreStatus> OpenAsync(Target target) =>
+        StepAsync(target, BackupAction.Open, status => status.Id == calls.Id && !status.IsClosed, Payloads.Encode(target.Summary.Write));
+
+    /// <summary>Repeats a step until the status shows its effect, because a change of leader can drop its entry.</summary>
+    private async Task<RestoreStatus> StepAsync(Target target, BackupAction action, Predicate<RestoreStatus> isDone, ReadOnlyMemory<byte> payload = default)
+    {
+        target.Status = await calls.UntilAsync(
+            () => calls.StatusAsync(target.At, action, target.Status.Offset, payload),
+            status => isDone(status) || status.Failure.Length > 0,
+            target.At.ToString()).ConfigureAwait(false);
+        return target.Status.Failure.Length == 0 ? target.Status : throw new ContractMismatchException(
+            $"The restore of {target.At} failed: {target.Status.Failure}. Restore into a new cluster that runs the build that was backed up.",
+            CommandId.None,
+            Outcome.Unknown);
+    }
+
+    private sealed class Target(RingPartition at, PartitionSummary summary)
+    {
+        public RingPartition At => at;
+
+        public PartitionSummary Summary => summary;
+
+        public RestoreStatus Status { get; set; } = new(0, IsClosed: false, HasData: false, 0, "");
+
+        /// <summary>The offset of <see cref="Unsent"/> among the partition's items.</summary>
+        public long Sent { get; set; }
+
+        public ArrayBufferWriter<byte>? Unsent { get; set; }
+    }
+}

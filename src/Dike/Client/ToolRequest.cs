@@ -1,0 +1,26 @@
+using Dike.Wire;
+
+namespace Dike.Client;
+
+/// <summary>Makes the frame of one attempt. The group is 0 unless the request is for a partition.</summary>
+internal delegate Frame MakeFrame(long correlation, int group, int timeoutMs);
+
+/// <summary>An idempotent request of an operator's tool: to the leader of a partition, to one node, or else to any node.</summary>
+/// <param name="Name">The subject of its error messages.</param>
+/// <param name="Make">Makes its frame, which needs <see cref="Protocols.Backup"/>.</param>
+internal sealed record ToolRequest(string Name, MakeFrame Make) : CallRequest
+{
+    public override FrameKind AnswerKind => FrameKind.CallResult;
+
+    public string? Ring { get; init; }
+
+    public int Partition { get; init; }
+
+    public string? Node { get; init; }
+
+    /// <summary>Whether an attempt without an answer may have changed data.</summary>
+    public bool Writes { get; init; }
+
+    public DikeConfigurationException TooOld(NodeLink link) =>
+        new($"{Name} needs a newer release of Dike on node '{link.NodeName}'. Upgrade all nodes first.", CommandId.None);
+}
