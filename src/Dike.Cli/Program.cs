@@ -7,6 +7,6 @@ Terminal terminal = Terminal.OfProcess();
 ICliVerb[] verbs =
 [
     new SimulateCommand(terminal, Simulator.Run, MeasureRun.Run, Environment.CurrentDirectory), new LogCommand(terminal), new SkipCommand(terminal), new RetryCommand(terminal), new GoOnCommand(terminal),
-    new StatusCommand(terminal), new RecoverCommand(terminal), new ContractCommand(terminal),
+    new StatusCommand(terminal), new RecoverCommand(terminal), new ContractCommand(terminal), new CertsCommand(terminal),
 ];
 return await new CommandLine(terminal, verbs).RunAsync(args);

@@ -15,8 +15,8 @@ internal sealed class Terminal
 
     public Terminal(TextWriter output, TextWriter error, bool isOutputSeen, bool isErrorSeen)
     {
-        Output = output;
-        Error = error;
+        Output = new PlainTextWriter(output);
+        Error = new PlainTextWriter(error);
         IsErrorSeen = isErrorSeen;
         Results = ConsoleOver(output, isOutputSeen);
         Progress = ConsoleOver(error, isErrorSeen);

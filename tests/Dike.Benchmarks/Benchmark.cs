@@ -20,18 +20,20 @@ internal sealed class Benchmark(RunOptions options, Report report)
         {
             await using var processes = new ProcessSet(options.Limit);
             var starter = new SystemStarter(options, processes, directory.FullName);
-            MeasuredSystem? skeleton = options.HasSkeleton ? await starter.StartSkeletonAsync(cancellationToken) : null;
-            MeasuredSystem dike = await starter.StartDikeAsync(cancellationToken);
+            MeasuredSystem? baseline = options.HasTls ? await starter.StartDikeAsync(hasTls: false, cancellationToken)
+                : options.HasSkeleton ? await starter.StartSkeletonAsync(cancellationToken)
+                : null;
+            MeasuredSystem dike = await starter.StartDikeAsync(options.HasTls, cancellationToken);
 
             // The first series would otherwise be measured while the code is still being compiled: one caller alone does not call often enough.
-            foreach (Series series in SeriesOf(dike, skeleton, options.Callers.Max()))
+            foreach (Series series in SeriesOf(dike, baseline, options.Callers.Max()))
             {
                 await series.WarmUpAsync(cancellationToken);
             }
 
             foreach (int callers in options.Callers)
             {
-                Series[] all = [.. SeriesOf(dike, skeleton, callers)];
+                Series[] all = [.. SeriesOf(dike, baseline, callers)];
                 await MeasureAsync(all, cancellationToken);
                 Print(all);
             }
@@ -44,14 +46,14 @@ internal sealed class Benchmark(RunOptions options, Report report)
         report.Close();
     }
 
-    /// <summary>What is measured with a number of callers: Dike first, then the skeleton if there is one.</summary>
-    private IEnumerable<Series> SeriesOf(MeasuredSystem dike, MeasuredSystem? skeleton, int callers)
+    /// <summary>What is measured with a number of callers: Dike first, then its baseline if there is one.</summary>
+    private IEnumerable<Series> SeriesOf(MeasuredSystem dike, MeasuredSystem? baseline, int callers)
     {
         var writes = new Load(callers, options.Seconds, IsRead: false);
         yield return new Series(dike, writes);
-        if (skeleton is not null)
+        if (baseline is not null)
         {
-            yield return new Series(skeleton, writes);
+            yield return new Series(baseline, writes);
         }
 
         if (options.HasReads)
@@ -83,7 +85,7 @@ internal sealed class Benchmark(RunOptions options, Report report)
             report.Add(figure);
         }
 
-        if (options.HasSkeleton)
+        if (options.HasSkeleton || options.HasTls)
         {
             foreach (string metric in Compared)
             {

@@ -87,12 +87,13 @@ internal static class CommandLine
         Option<int> runs = Number("--runs", "How many runs a series has, after one that is not counted", 1, 100, normal: 3);
         Option<bool> reads = new("--reads") { Description = "Measures linearizable queries, too." };
         Option<bool> noSkeleton = new("--no-skeleton") { Description = "Leaves out the bare skeleton: the same messages and writes without any protocol." };
+        Option<bool> tls = new("--tls") { Description = "Uses mutual TLS, and compares with a plaintext cluster in place of the skeleton." };
         Option<bool> json = new("--json") { Description = "The figures as one JSON document." };
         nodes.Validators.Add(result => Require(result, text => text is "1" or "3" or "5", "1, 3 or 5"));
         durability.Validators.Add(result => Require(result, text => text is Synced or "buffered" or "memory", "synced, buffered or memory"));
         var command = new Command("cluster", "Starts a cluster of node processes, puts load on it and says what came out.")
         {
-            nodes, callers, payload, groups, durability, seconds, runs, reads, noSkeleton, json,
+            nodes, callers, payload, groups, durability, seconds, runs, reads, noSkeleton, tls, json,
         };
         command.SetAction((parsed, cancellationToken) => RunAsync(
             new RunOptions
@@ -105,7 +106,8 @@ internal static class CommandLine
                 Seconds = parsed.GetValue(seconds),
                 Runs = parsed.GetValue(runs),
                 HasReads = parsed.GetValue(reads),
-                HasSkeleton = !parsed.GetValue(noSkeleton),
+                HasSkeleton = !parsed.GetValue(noSkeleton) && !parsed.GetValue(tls),
+                HasTls = parsed.GetValue(tls),
             },
             parsed.GetValue(json),
             cancellationToken));

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Dike.Benchmarks.Cluster;
 using Dike.Benchmarks.Control;
 
 namespace Dike.Benchmarks;
@@ -11,19 +12,29 @@ namespace Dike.Benchmarks;
 internal sealed class SystemStarter(RunOptions options, ProcessSet processes, string directory)
 {
     /// <summary>A cluster of nodes with one ring.</summary>
-    public async Task<MeasuredSystem> StartDikeAsync(CancellationToken cancellationToken)
+    public async Task<MeasuredSystem> StartDikeAsync(bool hasTls, CancellationToken cancellationToken)
     {
-        ImmutableArray<ChildProcess> nodes =
-        [
-            .. Enumerable.Range(0, options.Nodes).Select(index => $"node{Text(index)}").Select(name => processes.Start(name, ChildVerbs.Node, name, Path.Combine(directory, name))),
-        ];
+        string[] names = [.. Enumerable.Range(0, options.Nodes).Select(index => $"{(hasTls ? "tls" : "node")}{Text(index)}")];
+        if (hasTls)
+        {
+            CertificateFiles.Create(directory, names);
+        }
+
+        ImmutableArray<ChildProcess> nodes = [.. names.Select(name => processes.Start(name, ChildVerbs.Node, name, Path.Combine(directory, name)))];
         ChildProcess client = processes.Start("client", ChildVerbs.Client, Text(options.Payload), Text(options.Groups));
         ImmutableArray<string> addresses = await ListenAsync(nodes, cancellationToken);
-        await Task.WhenAll(nodes.Select(node => node.AskAsync(new Order { Kind = OrderKind.Join, Addresses = addresses, Durability = options.Durability }, cancellationToken)));
-        Answer ready = await JoinAsync(client, addresses, cancellationToken);
+        var join = new Order
+        {
+            Kind = OrderKind.Join,
+            Addresses = addresses,
+            Durability = options.Durability,
+            Certificates = hasTls ? directory : null,
+        };
+        await Task.WhenAll(nodes.Select(node => node.AskAsync(join, cancellationToken)));
+        Answer ready = await client.AskAsync(join, cancellationToken);
         string ids = string.Join(", ", nodes.Select(node => Text(node.Id)));
         await Console.Error.WriteLineAsync($"Dike is ready: nodes {ids}, client {Text(client.Id)}; {ready.Leader} leads{(options.Groups == 1 ? "" : " the first group")}.");
-        return new MeasuredSystem("dike", client, nodes);
+        return new MeasuredSystem(hasTls ? "tls" : "dike", client, nodes);
     }
 
     /// <summary>The same number of replicas without any protocol. The first leads.</summary>

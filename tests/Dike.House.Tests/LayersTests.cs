@@ -8,11 +8,11 @@ namespace Dike.House.Tests;
 public sealed class LayersTests
 {
     [Theory]
-    [InlineData("src/Dike", "Model Errors Compatibility Contracts Wire Transport Settings Client Backup Locks")]
+    [InlineData("src/Dike", "Model Errors Compatibility Contracts Wire Security Transport Settings Client Backup Locks")]
     [InlineData(
         "src/Dike.Node",
         "Model Platform Diagnostics Groups Liveness Wire Persistence Options Identity Directory "
-        + "Shards Replies Network Founding Recovery Runtime Hosting")]
+        + "Shards Replies Security Network Founding Recovery Runtime Hosting")]
     public void Folders_UseOnlyLowerOnes(string project, string order)
     {
         SourceFile[] files = [.. Repository.SourcesBelow(project)];

@@ -41,6 +41,51 @@ internal static class ConnectionOptions
         },
     };
 
+    /// <summary>Adds the flags that <see cref="ClientOptions"/> reads. No flag takes a secret, because other users can see arguments.</summary>
+    public static void AddTls(Command command)
+    {
+        Add("--tls-ca", "Connects with TLS and trusts the CAs in this PEM file. Default: DIKE_TLS_CA.");
+        Add("--tls-cert", "Your certificate, as PEM or PFX. Default: DIKE_TLS_CERT. Put its password, if any, in DIKE_TLS_PASSWORD.");
+        Add("--tls-key", "The private key of a PEM certificate. Default: DIKE_TLS_KEY.");
+        Add("--token-file", "A file that holds your token. Default: the token in DIKE_TOKEN.");
+
+        void Add(string name, string description) => command.Options.Add(new Option<string>(name) { HelpName = "FILE", Description = description });
+    }
+
+    /// <exception cref="UsageException">The flags do not fit together, or the token cannot be read.</exception>
+    public static DikeClientOptions ClientOptions(ParseResult parsed, TimeSpan timeout)
+    {
+        var options = new DikeClientOptions
+        {
+            Timeout = timeout,
+            Token = (parsed.GetValue<string>("--token-file") is { } path ? ReadToken(path) : Variable("DIKE_TOKEN"))?.Trim(),
+        };
+        options.Tls.TrustedCa = parsed.GetValue<string>("--tls-ca") ?? Variable("DIKE_TLS_CA");
+        options.Tls.Certificate.Path = parsed.GetValue<string>("--tls-cert") ?? Variable("DIKE_TLS_CERT");
+        options.Tls.Certificate.KeyPath = parsed.GetValue<string>("--tls-key") ?? Variable("DIKE_TLS_KEY");
+        options.Tls.Certificate.Password = Variable("DIKE_TLS_PASSWORD");
+        return options.Tls.TrustedCa is null && (options.Tls.IsEnabled || options.Token is not null)
+            ? throw new UsageException("A certificate or token needs TLS: give the cluster's CA with --tls-ca or DIKE_TLS_CA.")
+            : options;
+    }
+
+    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
+
+    private static string ReadToken(string path)
+    {
+        try
+        {
+            using var reader = new StreamReader(path);
+            Span<char> text = stackalloc char[1024];
+            return text[..reader.ReadBlock(text)].ToString();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            // The path is left out, because it may be the token itself.
+            throw new UsageException("--token-file cannot be read: give the path of a readable file that holds the token.");
+        }
+    }
+
     // With one colon, "00:30" could be seconds or minutes.
     private static bool TryParseTimeout(string text, out TimeSpan timeout) =>
         SettingText.TryParseDuration(OptionNumbers.TryRead(text, out long seconds) ? $"{seconds}s" : text, out timeout)

@@ -32,6 +32,7 @@ internal static class SlotVerb
             command.Options.Add(isUnsafe);
         }
 
+        ConnectionOptions.AddTls(command);
         command.SetAction((parsed, cancellationToken) =>
         {
             if (danger is not null && !parsed.GetValue(isUnsafe))
@@ -45,7 +46,7 @@ internal static class SlotVerb
                 Group = parsed.GetRequiredValue(group),
                 Slot = parsed.GetValue(slot),
                 Order = order,
-                Timeout = parsed.GetValue(timeout),
+                Client = ConnectionOptions.ClientOptions(parsed, parsed.GetValue(timeout)),
                 Json = parsed.GetValue(json),
             };
             return new SlotJob(terminal, options).RunAsync(cancellationToken);

@@ -26,8 +26,9 @@ internal sealed class StatusCommand(Terminal terminal) : ICliVerb
         {
             nodes, timeout, rows, json,
         };
+        ConnectionOptions.AddTls(command);
         command.SetAction((parsed, cancellationToken) => new StatusJob(terminal, parsed.GetValue(rows), parsed.GetValue(json))
-            .RunAsync(parsed.GetRequiredValue(nodes), parsed.GetValue(timeout), cancellationToken));
+            .RunAsync(parsed.GetRequiredValue(nodes), ConnectionOptions.ClientOptions(parsed, parsed.GetValue(timeout)), cancellationToken));
         return command;
     }
 }

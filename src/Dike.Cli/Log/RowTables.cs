@@ -32,7 +32,7 @@ internal sealed class RowTables(Terminal terminal, int most)
 
         foreach (T row in rows.Skip(rows.Count - shown))
         {
-            table.AddRow([.. cells(row).Select(cell => Markup.Escape(cell ?? "-"))]);
+            table.AddRow([.. cells(row).Select(cell => Markup.Escape(PlainText.Escape(cell ?? "-", keepsLayout: true)))]);
         }
 
         terminal.Results.Write(table);

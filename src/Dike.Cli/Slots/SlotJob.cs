@@ -18,7 +18,7 @@ internal sealed class SlotJob(Terminal terminal, SlotOptions options)
     {
         try
         {
-            DikeClient client = await DikeClient.ConnectAsync(options.Nodes, new DikeClientOptions { Timeout = options.Timeout }, cancellationToken);
+            DikeClient client = await DikeClient.ConnectAsync(options.Nodes, options.Client, cancellationToken);
             await using (client)
             {
                 return await (options.Order switch

@@ -13,8 +13,8 @@ internal sealed record SlotOptions
 
     public required SlotOrderKind Order { get; init; }
 
-    /// <summary>How long each answer may take.</summary>
-    public required TimeSpan Timeout { get; init; }
+    /// <summary>The timeout and the credentials.</summary>
+    public required DikeClientOptions Client { get; init; }
 
     public bool Json { get; init; }
 }

@@ -14,9 +14,9 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
     /// <summary>Asks and reports.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     /// <exception cref="UsageException">An address is none.</exception>
-    public async Task<int> RunAsync(IReadOnlyList<string> addresses, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<int> RunAsync(IReadOnlyList<string> addresses, DikeClientOptions options, CancellationToken cancellationToken)
     {
-        StatusDocument status = await AskAsync(addresses, timeout, cancellationToken);
+        StatusDocument status = await AskAsync(addresses, options, cancellationToken);
         if (json)
         {
             await terminal.Output.WriteLineAsync(JsonSerializer.Serialize(status, ReportJson.Readable.StatusDocument));
@@ -29,11 +29,11 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
         return status.IsHealthy ? ExitCode.Done : ExitCode.Failed;
     }
 
-    private static async Task<StatusDocument> AskAsync(IReadOnlyList<string> addresses, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task<StatusDocument> AskAsync(IReadOnlyList<string> addresses, DikeClientOptions options, CancellationToken cancellationToken)
     {
         try
         {
-            DikeClient client = await DikeClient.ConnectAsync(addresses, new DikeClientOptions { Timeout = timeout }, cancellationToken);
+            DikeClient client = await DikeClient.ConnectAsync(addresses, options, cancellationToken);
             await using (client)
             {
                 return StatusDocument.Of(await client.Admin.GetRoutingTableAsync(cancellationToken), await client.Admin.GetStatusAsync(cancellationToken));
@@ -45,7 +45,7 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
         }
         catch (DikeException error)
         {
-            return new StatusDocument([$"No node answered: {error.Message}"], []);
+            return new StatusDocument([error is DikeAccessDeniedException ? error.Message : $"No node answered: {error.Message}"], []);
         }
         catch (DikeCanceledException)
         {
@@ -84,7 +84,7 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
 
         foreach (string finding in status.Findings.Take(rows))
         {
-            terminal.Output.WriteLine(finding);
+            terminal.Output.WriteLine(PlainText.Escape(finding));
         }
 
         terminal.Output.WriteLine(status.IsHealthy ? "All nodes answer and have space, every group has a leader and all its replicas, and none of them has a problem." : $"Findings: {Number(status.Findings.Count)}.");

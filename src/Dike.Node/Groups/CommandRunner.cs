@@ -164,7 +164,7 @@ internal sealed class CommandRunner
 
     private GroupHaltedException OfTheProcess(Exception exception, in LogEntry entry) => new(
         _at.Slot,
-        $"{exception.GetType()} in {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name} on key '{entry.Key}' is a failure of this process, "
+        $"{exception.GetType()} in {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name} on key '{PlainText.Escape(entry.Key)}' is a failure of this process, "
         + $"not a result of the command: {exception.Message}",
         exception);
 
@@ -258,7 +258,7 @@ internal sealed class CommandRunner
     /// <summary>Replicas export at different slots. To fail the command at which this one has noticed would let them differ.</summary>
     private GroupHaltedException FoundTooLate() => new(
         _at.Slot,
-        $"commands that were not checked have left a state of key '{_key}' that cannot be restored: {_undo.Failure!.Message} Neither its types nor the proofs of the build allow that: "
+        $"commands that were not checked have left a state of key '{PlainText.Escape(_key)}' that cannot be restored: {_undo.Failure!.Message} Neither its types nor the proofs of the build allow that: "
         + "look for an heir that a generator writes, for reflection, or for a query or reply delegate that changes the state. Before you restart, read 'When a proof was wrong' in docs/guides/large-state.md.",
         _undo.Failure);
 
@@ -315,7 +315,7 @@ internal sealed class CommandRunner
         {
             throw new GroupHaltedException(
                 _at.Slot,
-                $"the command failed and the state of key '{_key}' before it cannot be imported again: {failure.GetType()}: {failure.Message}",
+                $"the command failed and the state of key '{PlainText.Escape(_key)}' before it cannot be imported again: {failure.GetType()}: {failure.Message}",
                 failure);
         }
         finally

@@ -10,6 +10,8 @@ namespace Dike.Node.Hosting;
 /// </summary>
 internal sealed class ConfigurationReader(DikeNodeOptions options)
 {
+    private static readonly string[] SecretMarks = ["Dike:Access", "Dike:Tls:Certificate", "Secret\"", "Secret=", "Password"];
+
     private delegate bool Parser<T>(string text, out T value);
 
     /// <summary>Reads every setting it can. <see cref="OptionsCheck.Validate"/> reports the others.</summary>
@@ -29,6 +31,8 @@ internal sealed class ConfigurationReader(DikeNodeOptions options)
             ["Cluster"] = cluster => ReadCluster(cluster, options.Cluster),
             ["Client"] = client => ReadClient(client, options.Client),
             ["Limits"] = limits => ReadLimits(limits, options.Limits),
+            ["Tls"] = tls => ReadTls(tls, options.Tls),
+            ["Access"] = access => ReadSettings(access, new() { ["Tokens"] = ReadTokens }),
             ["StateMachines"] = machines => ReadMachines(machines, options.StateMachines),
             ["BufferedInterval"] = Time(value => options.BufferedInterval = value),
             ["CollectionPause"] = Time(value => options.CollectionPause = value),
@@ -70,7 +74,37 @@ internal sealed class ConfigurationReader(DikeNodeOptions options)
         ["MaxFrameBytes"] = Size(value => limits.MaxFrameBytes = value),
         ["MaxCommandBytes"] = Size(value => limits.MaxCommandBytes = value),
         ["MaxTimers"] = Number(value => limits.MaxTimers = value),
+        ["MaxConnections"] = Number(value => limits.MaxConnections = value),
+        ["MaxPendingHandshakes"] = Number(value => limits.MaxPendingHandshakes = value),
+        ["HandshakeTimeout"] = Time(value => limits.HandshakeTimeout = value),
     });
+
+    private void ReadTls(IConfigurationSection section, NodeTlsOptions tls) => ReadSettings(section, new()
+    {
+        ["TrustedCa"] = Text(value => tls.TrustedCa = value),
+        ["Certificate"] = certificate => ReadSettings(certificate, new()
+        {
+            ["Path"] = Text(value => tls.Certificate.Path = value),
+            ["KeyPath"] = Text(value => tls.Certificate.KeyPath = value),
+            ["Password"] = Text(value => tls.Certificate.Password = value),
+        }),
+        ["Mode"] = Choice<TlsMode>(value => tls.Mode = value),
+        ["RequireClientCertificate"] = Switch(value => tls.RequireClientCertificate = value),
+    });
+
+    private void ReadTokens(IConfigurationSection section)
+    {
+        RefuseValue(section, "NAME:Secret");
+        foreach (IConfigurationSection child in section.GetChildren())
+        {
+            TokenOptions token = options.Access.Tokens[child.Key] = new TokenOptions();
+            ReadSettings(child, new()
+            {
+                ["Secret"] = Text(value => token.Secret = value),
+                ["Role"] = Choice<DikeRole>(value => token.Role = value),
+            });
+        }
+    }
 
     private void ReadMachines(IConfigurationSection section, StateMachineCollection machines)
     {
@@ -182,15 +216,21 @@ internal sealed class ConfigurationReader(DikeNodeOptions options)
         }
         else
         {
-            Refuse(setting, $"is {SettingText.Quote(text)}: give {expected}");
+            Refuse(setting, $"is {Shown(setting)}: give {expected}");
         }
     };
+
+    // A secret may have been put one level too high, or inside JSON that was given as one value.
+    private static string Shown(IConfigurationSection setting) =>
+        SecretMarks.Any(mark => $"{setting.Path} {setting.Value}".Contains(mark, StringComparison.OrdinalIgnoreCase))
+            ? "set to a value that may be secret"
+            : SettingText.Quote(setting.Value);
 
     private void RefuseValue(IConfigurationSection section, string example)
     {
         if (!string.IsNullOrWhiteSpace(section.Value))
         {
-            Refuse(section, $"is {SettingText.Quote(section.Value)}, but a section takes no value: name a setting, as {section.Path}:{example}");
+            Refuse(section, $"is {Shown(section)}, but a section takes no value: name a setting, as {section.Path}:{example}");
         }
     }
 

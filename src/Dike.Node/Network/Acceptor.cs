@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
+using Dike.Node.Security;
 using Dike.Node.Shards;
 using Dike.Storage;
 using Dike.Transport;
@@ -19,8 +20,6 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     /// <summary>So many connections are read by a thread each, the others by the pool. The members are among the first that connect.</summary>
     private const int MostOwnThreads = 32;
 
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
-
     private readonly ConcurrentDictionary<IConnection, byte> _connections = new();
     private readonly OnceLog _refusals = new();
     private long _lastLink;
@@ -33,6 +32,8 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     public ShardQueue Queue => queue;
 
     public Router Router => router;
+
+    public required ConnectionGate Gate { get; init; }
 
     /// <summary>What the calls of one client may hold on this node, in bytes.</summary>
     public long MaxConnectionInFlightBytes { get; init; } = ConnectionBudget.DefaultMaxBytes;
@@ -48,6 +49,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     {
         var inbound = new InboundConnection(connection, this);
         _connections.TryAdd(connection, 0);
+        Gate.OnAccepted(connection);
         connection.Start(inbound, hasOwnThread: _connections.Count <= MostOwnThreads);
         _ = WatchAsync(connection, inbound);
         if (_isEnded)
@@ -106,6 +108,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     public void OnClosed(IConnection connection, string reason, bool hasSentFrame)
     {
         _connections.TryRemove(connection, out _);
+        Gate.OnClosed(connection);
         if (connection.IsHostile)
         {
             NodeMetrics.HostileConnections.Add(1);
@@ -141,9 +144,10 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     {
         try
         {
-            if (!await EndsWithinAsync(connection.Completion, HandshakeTimeout, local.Platform.Time).ConfigureAwait(false) && !inbound.IsHandshaken)
+            TimeSpan timeout = Gate.HandshakeTimeout;
+            if (!await EndsWithinAsync(connection.Completion, timeout, local.Platform.Time).ConfigureAwait(false) && !inbound.IsHandshaken)
             {
-                connection.Abort($"no Hello within {HandshakeTimeout.TotalSeconds} s");
+                connection.Abort($"no Hello within {timeout.TotalSeconds} s (Dike:Limits:HandshakeTimeout)");
             }
 
             await connection.Completion.ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
+using Dike.Node.Security;
 using Dike.Node.Shards;
 using Dike.Transport;
 using Dike.Wire;
@@ -17,6 +18,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
 
     private readonly long _connected = acceptor.Moment;
     private readonly LinkReader _reader = new();
+    private Principal? _caller;
     private ConnectionRole? _role;
     private int _member = -1;
     private string _asking = "";
@@ -31,6 +33,19 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
 
     /// <summary>Whether a Hello has been accepted or refused.</summary>
     public bool IsHandshaken => _isHandshaken;
+
+    /// <inheritdoc/>
+    public int? UnauthenticatedFrameBytes =>
+        _caller is null && connection.RemoteIdentity is { Role: not DikeRole.Node } ? Authenticator.MaxHelloBytes : null;
+
+    /// <inheritdoc/>
+    public void OnOpened()
+    {
+        if (acceptor.Gate.RefuseTransport(connection) is { } refusal)
+        {
+            Refuse(refusal);
+        }
+    }
 
     /// <inheritdoc/>
     public void Answer(Frame answer)
@@ -58,7 +73,11 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
                 OnHello((Hello)FrameCodec.Read(kind, body));
                 break;
             case ConnectionRole.Client:
-                acceptor.Router.OnFrame(this, FrameCodec.Read(kind, body));
+                if (acceptor.Gate.Authorizer.Admit(_caller!, connection, kind, body) is { } request)
+                {
+                    acceptor.Router.OnFrame(this, request);
+                }
+
                 break;
             case ConnectionRole.Peer when _link != 0:
                 acceptor.Queue.PostQuietly(ReadPeerFrame(kind, body));
@@ -108,15 +127,28 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
         acceptor.OnClosed(connection, reason, _hasSentFrame);
     }
 
+    private void Refuse(string reason)
+    {
+        connection.Send(new Refused(reason));
+        _ = connection.CloseAsync(reason);
+    }
+
     private void OnHello(Hello hello)
     {
         _isHandshaken = true;
-        string? refusal = acceptor.Refuse(hello, _connected, connection.Abort, out _admitted);
+
+        // Authentication comes first, because a peer's Hello can fence a member.
+        string? refusal = acceptor.Gate.Refuse(connection, hello, out _caller) ?? acceptor.Refuse(hello, _connected, connection.Abort, out _admitted);
         if (refusal is not null)
         {
-            connection.Send(new Refused(refusal));
-            _ = connection.CloseAsync(refusal);
+            Refuse(refusal);
             return;
+        }
+
+        // A bootstrap probe is short, and counts as a handshake until it ends.
+        if (hello.Role != ConnectionRole.Founding)
+        {
+            acceptor.Gate.OnWelcomed(connection);
         }
 
         _protocol = Protocols.Choose(hello)!.Value;

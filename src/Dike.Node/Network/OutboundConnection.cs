@@ -23,7 +23,7 @@ internal sealed class OutboundConnection(NodePlatform platform) : IFrameReceiver
     {
         bool isTaken = kind switch
         {
-            FrameKind.Welcome or FrameKind.Refused => _hello.TrySetResult(FrameCodec.Read(kind, body)),
+            FrameKind.Welcome or FrameKind.Refused => _hello.TrySetResult(Verify(FrameCodec.Read(kind, body), connection)),
             FrameKind.FoundingAnswer => _founding.TrySetResult(body.ToArray()),
             _ => false,
         };
@@ -39,6 +39,9 @@ internal sealed class OutboundConnection(NodePlatform platform) : IFrameReceiver
         Fail(_hello, reason);
         Fail(_founding, reason);
     }
+
+    private static Frame Verify(Frame answer, IConnection connection) =>
+        answer is Welcome welcome && connection.RemoteIdentity?.RefuseAsNode(welcome.NodeName) is { } problem ? new Refused(problem) : answer;
 
     private static void Fail<T>(TaskCompletionSource<T> waiting, string reason)
     {

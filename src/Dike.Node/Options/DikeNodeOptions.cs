@@ -1,5 +1,6 @@
 using Dike.Node.Persistence;
 using Dike.Paxos;
+using Dike.Security;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -22,6 +23,12 @@ public sealed class DikeNodeOptions
 
     /// <summary>Limits on work and sizes.</summary>
     public LimitOptions Limits { get; set; } = new();
+
+    /// <summary>The node's certificate and the cluster's CA. Default: none, so the node speaks plaintext and trusts every caller.</summary>
+    public NodeTlsOptions Tls { get; internal set; } = new();
+
+    /// <summary>Tokens and the host's own access rule.</summary>
+    public AccessOptions Access { get; internal set; } = new();
 
     /// <summary>The state-machine classes this node can run: <c>options.StateMachines.Add&lt;Arithmetic&gt;()</c>.</summary>
     public StateMachineCollection StateMachines { get; } = new();
@@ -82,6 +89,9 @@ public sealed class DikeNodeOptions
 
     /// <summary>Each setting as it was typed and as it was read, by path, so that errors can quote it.</summary>
     internal Dictionary<string, (string Text, object Value)> TypedValues { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>What <see cref="OptionsCheck.Validate"/> has loaded for <see cref="Tls"/>.</summary>
+    internal TlsContext? Certificates { get; set; }
 
     /// <summary>What the node runs on.</summary>
     internal NodePlatform Platform { get; set; } = NodePlatform.Default;

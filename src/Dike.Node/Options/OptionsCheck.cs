@@ -11,7 +11,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
 
     private readonly List<SettingProblem> _problems = [.. options.ReadProblems];
 
-    /// <summary>Checks the options and rewrites their addresses as <c>host:port</c>. A second call changes nothing.</summary>
+    /// <summary>Checks the options, rewrites their addresses as <c>host:port</c> and loads the certificates. May be repeated.</summary>
     /// <exception cref="DikeConfigurationException">Lists every setting that could not be read and every option that is wrong.</exception>
     public static void Validate(DikeNodeOptions options)
     {
@@ -31,6 +31,8 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
 
             AddressCheck.Normalize(options.Node, options.Cluster.Seeds);
         }
+
+        options.Certificates = options.Tls.IsEnabled ? SecurityCheck.LoadCertificates(options) : null;
     }
 
     /// <summary>Why the options cannot be used, one line for each problem, or null.</summary>
@@ -44,6 +46,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         check.Times();
         check.Machines(options.StateMachines);
         check.Limits(options.Limits);
+        check._problems.AddRange(SecurityCheck.Problems(options.Tls, options.Access));
         return check._problems.Count == 0 ? null : string.Join(Environment.NewLine, check._problems);
     }
 
@@ -113,6 +116,9 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         int frame = hasFrame ? limits.MaxFrameBytes : LargestFrame;
         Range("Dike:Limits:MaxCommandBytes", limits.MaxCommandBytes, 1 << 10, frame / 2, " (at most half of MaxFrameBytes)");
         Range("Dike:Limits:MaxTimers", limits.MaxTimers, 0, 1 << 20);
+        Range("Dike:Limits:MaxConnections", limits.MaxConnections, 1, 1 << 20);
+        Range("Dike:Limits:MaxPendingHandshakes", limits.MaxPendingHandshakes, 8, 1 << 16);
+        Range("Dike:Limits:HandshakeTimeout", limits.HandshakeTimeout, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1));
     }
 
     private bool Range<T>(string path, T value, T least, T most, string note = "")

@@ -17,7 +17,7 @@ internal static class NodeComposition
     public static ComposedMember MakeMember(DikeNodeOptions options, ShardTuning tuning, MemberEnvironment host)
     {
         string name = host.Identity.Name;
-        ILogger logger = host.Loggers.CreateLogger(NodeLog.Category);
+        ILogger logger = new Dike.Security.PlainTextLogger(host.Loggers.CreateLogger(NodeLog.Category));
         RunningHandler running = WatchHandlers(options, name, logger);
         var replies = new ReplyRunner(name, options.Services, host.Loggers, logger, host.Queue, host.Stopping)
         {

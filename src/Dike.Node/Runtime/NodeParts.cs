@@ -3,6 +3,7 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Network;
 using Dike.Node.Shards;
+using Dike.Security;
 using Dike.Storage;
 using Dike.Transport;
 using Dike.Wire;
@@ -26,9 +27,14 @@ internal sealed class NodeParts
         Options = options;
         Files = files;
         Loggers = options.LoggerFactory ?? NullLoggerFactory.Instance;
-        Logger = Loggers.CreateLogger(NodeLog.Category);
+        Logger = new PlainTextLogger(Loggers.CreateLogger(NodeLog.Category));
         // A queue that is half full still takes the largest frame.
-        Limits = new TransportLimits { MaxFrameBytes = options.Limits.MaxFrameBytes, MaxQueuedBytes = Math.Max(LeastQueuedBytes, 4L * options.Limits.MaxFrameBytes) };
+        Limits = new TransportLimits
+        {
+            MaxFrameBytes = options.Limits.MaxFrameBytes,
+            MaxQueuedBytes = Math.Max(LeastQueuedBytes, 4L * options.Limits.MaxFrameBytes),
+            Tls = options.Certificates,
+        };
         ImmutableArray<string> seeds = [.. options.Cluster.Seeds.Order(StringComparer.Ordinal)];
         Local = new LocalNode(files.Identity, options.Cluster.Name, seeds, options.Limits.MaxFrameBytes, () => files.Membership)
         {
@@ -47,6 +53,7 @@ internal sealed class NodeParts
         Router router = NodeComposition.MakeRouter(options, Local, Queue, routes);
         Acceptor = new Acceptor(Local, Boots, Queue, router, Logger, error => onFailed(error, true))
         {
+            Gate = new(options, Logger),
             MaxConnectionInFlightBytes = options.Limits.MaxConnectionInFlightBytes,
         };
     }

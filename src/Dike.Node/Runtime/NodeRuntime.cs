@@ -1,6 +1,7 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Founding;
 using Dike.Node.Identity;
+using Dike.Node.Security;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
@@ -43,6 +44,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         AdvertisedAddress = options.Node.Advertise ?? listener.Address;
         _parts = MakeParts();
         NodeLog.Started(_parts.Logger, files.Identity.Name, files.Identity.Incarnation, files.Identity.Boot, Address, files.Directory.Location);
+        SecurityLog.WarnIfExposed(_parts.Logger, options, Address);
         _listener = listener.Accept(
             _parts.Limits,
             connection => Volatile.Read(ref _parts).Acceptor.OnAccepted(connection),

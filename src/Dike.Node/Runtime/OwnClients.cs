@@ -24,6 +24,7 @@ internal static class OwnClients
         var settings = new ClientSettings([], options.Client.Timeout, maxInFlight, options.Limits.MaxFrameBytes, options.Cluster.Name)
         {
             ClusterId = clusterId,
+            Tls = () => options.Certificates,
             DeclaredRings = [.. RingDeclaration.AllOf(options.StateMachines).Select(ring => ring.Name)],
         };
         ILogger logger = (options.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger<DikeClient>();

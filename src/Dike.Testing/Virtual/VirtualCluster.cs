@@ -81,6 +81,9 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     {
         var options = new DikeNodeOptions { Client = { Timeout = TimeSpan.FromSeconds(30) }, Rehearse = true, Services = this };
         _options.Apply(options);
+
+        // The virtual network has no TLS, so a host's production settings must not ask for it.
+        (options.Tls, options.Access) = (new(), new());
         options.Node = new NodeOptions { Name = node.Name, Listen = node.Address, DataDirectory = "in-memory" };
         (options.LoggerFactory, options.DiskProbeInterval, options.CollectionPause) = (_problems, TimeSpan.Zero, TimeSpan.Zero);
         options.Cluster.Seeds.Clear();

@@ -97,7 +97,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
                 }
             }
         }
-        catch (DikeException error)
+        catch (DikeException error) when (error is not DikeAccessDeniedException)
         {
             return status with { Error = error.Message };
         }

@@ -67,7 +67,7 @@ internal sealed class CallFlow(
             return true;
         }
 
-        if (call.Link != link || answer.Kind != call.Request.AnswerKind)
+        if (call.Link != link || (answer.Kind != call.Request.AnswerKind && answer is not AccessDenied))
         {
             return false;
         }

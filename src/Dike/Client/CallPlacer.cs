@@ -37,7 +37,9 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
     {
         if (!BringUpAny(now))
         {
-            return new Placement(PlacementKind.Wait);
+            return links.AreAllUnauthenticated
+                ? new Placement(PlacementKind.Fail, Error: Fail.Unauthenticated(call, links))
+                : new Placement(PlacementKind.Wait);
         }
 
         return call.Request switch

@@ -101,6 +101,9 @@ internal sealed class ClientCore
             case CallResult result when link.State == LinkState.Ready:
                 OnAnswer(link, result.Correlation, result, now);
                 break;
+            case AccessDenied denied when link.State == LinkState.Ready:
+                OnAnswer(link, denied.Correlation, denied, now);
+                break;
             case Routes table when link.State == LinkState.Ready:
                 OnRoutes(link, table, now);
                 break;

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
+using Dike.Security;
 using Dike.Settings;
 using Dike.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Dike.Client;
 
@@ -16,6 +18,12 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
     /// <summary>Rings that the client's own node is about to create: a call waits for one that is missing.</summary>
     public ImmutableArray<string> DeclaredRings { get; init; } = [];
 
+    /// <summary>The certificates for the next connection, or null for plaintext. A node's own clients share the node's.</summary>
+    public Func<TlsContext?> Tls { get; init; } = static () => null;
+
+    /// <inheritdoc cref="HandshakeExtensions.Token"/>
+    internal string? Token { get; init; }
+
     /// <exception cref="DikeConfigurationException">An option or endpoint is out of its range; the message names it, its value and the fix.</exception>
     public static ClientSettings Check(IReadOnlyList<string> endpoints, DikeClientOptions options)
     {
@@ -27,7 +35,24 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
 
         ImmutableArray<string> addresses =
             [.. endpoints.SelectMany(AddressSetting.ValidItems).DistinctBy(address => address.Canonical).Select(address => address.Text)];
-        return new ClientSettings(addresses, options.Timeout, options.MaxInFlight, options.MaxFrameBytes, options.ClusterName ?? "");
+        TlsContext? tls = options.Tls.IsEnabled ? LoadTls(options) : null;
+        return new ClientSettings(addresses, options.Timeout, options.MaxInFlight, options.MaxFrameBytes, options.ClusterName ?? "")
+        {
+            Tls = () => tls,
+            Token = options.Token,
+        };
+    }
+
+    private static TlsContext LoadTls(DikeClientOptions options)
+    {
+        try
+        {
+            return new TlsContext(options.Tls, node: null, options.LoggerFactory.CreateLogger<DikeClient>());
+        }
+        catch (TlsException error)
+        {
+            throw Fail.BadOption("Tls", "not usable", error.Message);
+        }
     }
 
     private static IEnumerable<DikeConfigurationException> Problems(IReadOnlyList<string> endpoints, DikeClientOptions options)
@@ -63,6 +88,16 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         {
             yield return Fail.BadOption(
                 "ClusterName", $"'{clusterName}'", $"give at most {FrameLimits.MaxNameBytes} bytes of UTF-8 without control characters, or null");
+        }
+
+        if (options.Token is not null && !TokenFormat.IsValid(options.Token))
+        {
+            yield return Fail.BadOption("Token", "malformed", TokenFormat.Advice);
+        }
+
+        if (options.Token is not null && !options.Tls.IsEnabled)
+        {
+            yield return Fail.BadOption("Token", "set without TLS", "set Tls.TrustedCa, because a token is never sent in plaintext");
         }
 
         if (options.LoggerFactory is null || options.TimeProvider is null)

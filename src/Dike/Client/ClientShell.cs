@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Dike.Security;
 using Dike.Transport;
 using Dike.Wire;
 using Microsoft.Extensions.Logging;
@@ -33,7 +34,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         _platform = platform;
         _pending = new PendingCalls(platform.Resume);
         Settings = settings;
-        _logger = logger;
+        _logger = new PlainTextLogger(logger);
         _time = time;
         _startedAt = time.GetTimestamp();
         _limits = new TransportLimits { MaxFrameBytes = settings.MaxFrameBytes, ConnectTimeout = ConnectTimeout };
@@ -196,11 +197,11 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         string failure = "";
         try
         {
-            connection = await _platform.ConnectAsync(address, _limits, _stop.Token).ConfigureAwait(false);
+            connection = await _platform.ConnectAsync(address, _limits with { Tls = Settings.Tls() }, _stop.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is SocketException or DikeConfigurationException)
+        catch (Exception e) when (e is SocketException or IOException or DikeConfigurationException)
         {
-            failure = e.Message;
+            failure = e is TlsException ? LinkTable.TlsFailed + e.Message : e.Message;
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
@@ -278,7 +279,13 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         private readonly List<Frame> _frames = [];
         private readonly List<ICaller> _ended = [];
 
-        public void OnFrame(IConnection connection, FrameKind kind, ReadOnlySpan<byte> body) => _frames.Add(FrameCodec.Read(kind, body));
+        public void OnFrame(IConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
+        {
+            Frame frame = FrameCodec.Read(kind, body);
+            _frames.Add(frame is Welcome welcome && connection.RemoteIdentity?.RefuseAsNode(welcome.NodeName) is { } problem
+                ? new Refused(LinkTable.TlsFailed + problem)
+                : frame);
+        }
 
         public void OnRead()
         {

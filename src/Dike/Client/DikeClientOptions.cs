@@ -21,6 +21,12 @@ public sealed class DikeClientOptions
     /// </summary>
     public string? ClusterName { get; set; }
 
+    /// <summary>The cluster's CA and this client's certificate. Default: none, so the client speaks plaintext.</summary>
+    public DikeTlsOptions Tls { get; } = new();
+
+    /// <summary>A secret that the nodes list under <c>Dike:Access:Tokens</c>. Needs <see cref="Tls"/>. Default: none.</summary>
+    public string? Token { get; set; }
+
     /// <summary>Where diagnostics go. Default: nowhere.</summary>
     public ILoggerFactory LoggerFactory { get; set; } = NullLoggerFactory.Instance;
 

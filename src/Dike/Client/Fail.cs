@@ -56,6 +56,20 @@ internal static class Fail
         RetryAfter,
         call.OutcomeIfNotNow);
 
+    public static DikeAccessDeniedException Denied(PendingCall call, string reason, NodeLink link) => new(
+        $"{Name(call)} was denied by node '{link.NodeName}': {reason}. {Fate(call.CommandId, call.OutcomeIfNotNow)}",
+        call.CommandId,
+        call.OutcomeIfNotNow);
+
+    public static DikeException Unauthenticated(PendingCall call, LinkTable links)
+    {
+        string message = $"This client cannot connect: {Join(links.All.Select(link => $"{link.Address}: {link.Problem ?? link.Describe()}"))}. "
+            + Unsent(call.CommandId, call.OutcomeIfNotNow);
+        return links.All.Any(LinkTable.IsDenied)
+            ? new DikeAccessDeniedException(message, call.CommandId, call.OutcomeIfNotNow)
+            : new DikeConfigurationException(message, call.CommandId, call.OutcomeIfNotNow);
+    }
+
     public static CommandRejectedException Rejected(PendingCall call, string code, string message, ReadOnlyMemory<byte> culprit) =>
         new(code, message.Length == 0 ? null : message, call.CommandId, Subject(culprit) ?? (call.Request as ToolRequest)?.Name);
 
@@ -203,6 +217,11 @@ internal static class Fail
             return new DikeUnavailableException($"No answer within {Seconds(call)} from {DescribeMember(status.Node).TrimEnd('.')}. See whether that node runs.", call.CommandId);
         }
 
+        if (!links.HasReady && links.All.Any(link => LinkTable.IsDenied(link) || LinkTable.IsUntrusted(link)))
+        {
+            return Unauthenticated(call, links);
+        }
+
         NodeLink[] endpoints = [.. links.Endpoints.Select(links.At)];
         if (members.Count == 0 && links.AreAllRefused)
         {
@@ -260,14 +279,17 @@ internal static class Fail
     private static string Unsent(CommandId id, Outcome outcome) => outcome == Outcome.NotApplied ? "Nothing was sent." : Fate(id, outcome);
 
     /// <summary>The refusal of a transaction has as its value which command it was.</summary>
-    private static string? Subject(ReadOnlyMemory<byte> culprit) => culprit.IsEmpty ? null : $"Nothing of the transaction was applied. {Encoding.UTF8.GetString(culprit.Span)}";
+    private static string? Subject(ReadOnlyMemory<byte> culprit) =>
+        culprit.IsEmpty ? null : $"Nothing of the transaction was applied. {PlainText.Escape(Encoding.UTF8.GetString(culprit.Span))}";
+
+    private static string ShownKey(string key) => PlainText.Escape(ShortKey(key));
 
     private static string Name(PendingCall call) => call.Request switch
     {
-        KeyedRequest { Method.Tag: TransactionPart.Tag, Aim: null } keyed => $"The transaction with key '{ShortKey(keyed.Key)}' in ring '{keyed.Ring}'",
+        KeyedRequest { Method.Tag: TransactionPart.Tag, Aim: null } keyed => $"The transaction with key '{ShownKey(keyed.Key)}' in ring '{keyed.Ring}'",
         KeyedRequest { Aim.Partition: int partition } keyed => $"Query {keyed.Machine}.{keyed.Method.Name} of partition {partition} in ring '{keyed.Ring}'",
         KeyedRequest keyed =>
-            $"{(keyed.Method.IsQuery ? "Query" : "Command")} {keyed.Machine}.{keyed.Method.Name} of key '{ShortKey(keyed.Key)}' in ring '{keyed.Ring}'",
+            $"{(keyed.Method.IsQuery ? "Query" : "Command")} {keyed.Machine}.{keyed.Method.Name} of key '{ShownKey(keyed.Key)}' in ring '{keyed.Ring}'",
         CreateRingRequest ring => $"Creating ring '{ring.Name}'",
         ToolRequest tool => tool.Name,
         CompareRequest compare => $"Comparing the replicas of ring '{compare.Ring}', partition {compare.Partition},",
@@ -281,7 +303,7 @@ internal static class Fail
     private static string Notes(PendingCall call) =>
         call.Notes.Count == 0 ? "" : "; " + Join(call.Notes.Select(note => $"{note.Key}: {note.Value}"));
 
-    private static string Detail(string message) => message.Length == 0 ? "" : $" ({message.TrimEnd('.')})";
+    private static string Detail(string message) => message.Length == 0 ? "" : $" ({PlainText.Escape(message.TrimEnd('.'))})";
 
-    private static string Join(IEnumerable<string> parts) => string.Join("; ", parts);
+    private static string Join(IEnumerable<string> parts) => PlainText.Escape(string.Join("; ", parts));
 }

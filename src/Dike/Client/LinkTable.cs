@@ -9,6 +9,9 @@ namespace Dike.Client;
 /// </summary>
 internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Func<ulong> random)
 {
+    /// <summary>Begins the problem of a link whose node this client does not trust.</summary>
+    public const string TlsFailed = "TLS failed: ";
+
     /// <summary>How long a node with unanswered calls may say nothing before it is asked for a sign of life, and then again before its link is cut.</summary>
     public static readonly TimeSpan SilenceBound = TimeSpan.FromSeconds(1);
 
@@ -31,6 +34,10 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
     /// <summary>Whether every endpoint refuses this client for a reason that does not pass.</summary>
     public bool AreAllRefused => !HasReady && !Endpoints.IsEmpty && Endpoints.All(address => At(address).IsRefused);
 
+    /// <summary>Whether every known node has just failed over certificates or credentials, so that a call need not wait for its deadline.</summary>
+    public bool AreAllUnauthenticated =>
+        _byAddress.Count > 0 && _byAddress.Values.All(link => link.State == LinkState.Down && (IsDenied(link) || IsUntrusted(link)));
+
     public bool HasReady
     {
         get
@@ -48,6 +55,10 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
     }
 
     public IEnumerable<NodeLink> All => _byAddress.Values;
+
+    public static bool IsDenied(NodeLink link) => link.Problem?.StartsWith(Refused.Denied, StringComparison.Ordinal) == true;
+
+    public static bool IsUntrusted(NodeLink link) => link.Problem?.StartsWith(TlsFailed, StringComparison.Ordinal) == true;
 
     public NodeLink? Find(long linkId) => _byId.GetValueOrDefault(linkId);
 
@@ -111,7 +122,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
         link.Heard(now);
         var hello = new Hello(Protocols.Oldest, ConnectionRole.Client, settings.ClusterName, _clusterId, "", 0, 0, 0)
         {
-            Extensions = HandshakeExtensions.OfThisBuild,
+            Extensions = HandshakeExtensions.OfThisBuild with { Token = settings.Token },
         };
         if (shell.Send(link.Id, hello))
         {
@@ -155,7 +166,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
         _byId.Remove(link.Id);
         link.State = LinkState.Down;
         link.Problem = reason;
-        link.IsRefused = isRefused;
+        link.IsRefused = isRefused || IsUntrusted(link);
         link.ProbedAt = null;
         link.NotBefore = now + Pause(link.Failures++);
     }

@@ -23,6 +23,7 @@ internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<
 
     // Made when the first bulk comes: most connections never carry any.
     private BulkLane? _bulk;
+    private TlsChannel? _tls;
     private bool _isFlushTaskRunning;
     private bool _isStarted;
     private bool _isEnded;
@@ -97,10 +98,11 @@ internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<
     }
 
     /// <summary>Lets queued frames go; what was sent before <see cref="Start"/> waits until then.</summary>
-    public void Start()
+    public void Start(TlsChannel? tls)
     {
         lock (_lock)
         {
+            _tls = tls;
             _isStarted = true;
             WakeFlushTask();
         }
@@ -206,7 +208,7 @@ internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<
                 }
             }
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        catch (Exception e) when (TlsChannel.IsFailure(e))
         {
             EndFlushTask();
             onBroken($"sending failed: {e.Message}");
@@ -215,6 +217,12 @@ internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<
 
     private async ValueTask WriteAsync(ReadOnlyMemory<byte> rest)
     {
+        if (_tls is not null && !rest.IsEmpty)
+        {
+            await _tls.Stream.WriteAsync(rest).ConfigureAwait(false);
+            return;
+        }
+
         while (!rest.IsEmpty)
         {
             rest = rest[await socket.SendAsync(rest, SocketFlags.None).ConfigureAwait(false)..];

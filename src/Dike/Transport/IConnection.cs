@@ -1,3 +1,4 @@
+using Dike.Security;
 using Dike.Wire;
 
 namespace Dike.Transport;
@@ -6,6 +7,8 @@ namespace Dike.Transport;
 internal interface IConnection : IAsyncDisposable
 {
     string RemoteAddress { get; }
+
+    TlsIdentity? RemoteIdentity => null;
 
     Task Completion { get; }
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Dike.Security;
 using Dike.Wire;
 
 namespace Dike.Transport;
@@ -13,6 +14,9 @@ namespace Dike.Transport;
 /// </remarks>
 internal sealed class TcpConnection : IConnection
 {
+    /// <summary>About what one plaintext read brings at most.</summary>
+    private const int MaxGatheredBytes = 128 << 10;
+
     private readonly Socket _socket;
     private readonly TransportLimits _limits;
     private readonly FrameSender _sender;
@@ -20,6 +24,8 @@ internal sealed class TcpConnection : IConnection
     private FrameJoiner? _bulkJoiner;
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IFrameReceiver? _receiver;
+    private TlsChannel? _tls;
+    private bool _isAccepted;
     private string? _reason;
     private int _isStarted;
     private bool _hasOwnThread;
@@ -45,6 +51,9 @@ internal sealed class TcpConnection : IConnection
     /// <summary>Where the other end is, for messages.</summary>
     public string RemoteAddress { get; }
 
+    /// <summary>What the other end's certificate proves, or null in plaintext. Final before the first frame.</summary>
+    public TlsIdentity? RemoteIdentity => _tls?.Remote;
+
     /// <summary>Completes when the connection has ended and <see cref="IFrameReceiver.OnClosed"/> has returned. Fails only if the receiver itself failed.</summary>
     public Task Completion => _completion.Task;
 
@@ -60,6 +69,7 @@ internal sealed class TcpConnection : IConnection
     /// <summary>Connects to <paramref name="address"/> (<c>host:port</c>; the name is resolved anew each time).</summary>
     /// <exception cref="SocketException">Nobody listens there, the name is unknown, or each address took longer than <see cref="TransportLimits.ConnectTimeout"/>.</exception>
     /// <exception cref="DikeConfigurationException"><paramref name="address"/> is not an address.</exception>
+    /// <exception cref="IOException">The TLS handshake failed.</exception>
     public static async Task<TcpConnection> ConnectAsync(string address, TransportLimits limits, CancellationToken cancellationToken)
     {
         if (!HostAndPort.TryParse(address, out HostAndPort target))
@@ -70,7 +80,12 @@ internal sealed class TcpConnection : IConnection
         Socket socket = await TcpConnector.Default.ConnectAsync(target, limits.ConnectTimeout, cancellationToken).ConfigureAwait(false);
         try
         {
-            return new TcpConnection(socket, limits, address);
+            return new TcpConnection(socket, limits, address)
+            {
+                _tls = limits.Tls is { DialsTls: true } tls
+                    ? await TlsChannel.ConnectAsync(socket, target, tls, cancellationToken).ConfigureAwait(false)
+                    : null,
+            };
         }
         catch
         {
@@ -82,7 +97,7 @@ internal sealed class TcpConnection : IConnection
     /// <summary>Takes over an accepted socket.</summary>
     /// <exception cref="SocketException">The other end has gone already.</exception>
     public static TcpConnection FromAccepted(Socket socket, TransportLimits limits) =>
-        new(socket, limits, socket.RemoteEndPoint?.ToString() ?? "unknown address");
+        new(socket, limits, socket.RemoteEndPoint?.ToString() ?? "unknown address") { _isAccepted = true };
 
     /// <summary>Starts reading and writing. Call once.</summary>
     /// <param name="receiver">Takes what arrives.</param>
@@ -95,7 +110,11 @@ internal sealed class TcpConnection : IConnection
         WireFormat.Require(Interlocked.Exchange(ref _isStarted, 1) == 0);
         _receiver = receiver;
         _hasOwnThread = hasOwnThread;
-        _sender.Start();
+        if (!_isAccepted || _limits.Tls is null)
+        {
+            _sender.Start(_tls);
+        }
+
         if (hasOwnThread)
         {
             new Thread(() => _ = RunAsync()) { IsBackground = true, Name = "Dike reader" }.Start();
@@ -192,6 +211,7 @@ internal sealed class TcpConnection : IConnection
         _socket.Dispose();
         if (Volatile.Read(ref _isStarted) == 0)
         {
+            _tls?.Dispose();
             _completion.TrySetResult();
         }
     }
@@ -228,7 +248,7 @@ internal sealed class TcpConnection : IConnection
             IsHostile = true;
             ended = e.Message;
         }
-        catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException)
+        catch (Exception e) when (TlsChannel.IsFailure(e))
         {
             ended = $"receiving failed: {(e.InnerException ?? e).Message}";
         }
@@ -241,6 +261,12 @@ internal sealed class TcpConnection : IConnection
         }
 
         Cut(ended);
+        if (_tls is { } tls)
+        {
+            // A write may still be using it.
+            _ = _sender.Drained.ContinueWith(_ => tls.Dispose(), TaskScheduler.Default);
+        }
+
         try
         {
             _receiver!.OnClosed(this, _reason!);
@@ -261,21 +287,63 @@ internal sealed class TcpConnection : IConnection
     private async Task<string> ReadFramesAsync()
     {
         var input = new ReceiveBuffer();
+        bool isOpen = !_isAccepted;
+        int gathered = 0;
         while (await ReceiveAsync(input.Room()).ConfigureAwait(false) is > 0 and int count)
         {
             input.Received(count);
+            if (!isOpen && input.Waiting.Length >= TlsChannel.PrefixBytes)
+            {
+                isOpen = true;
+                await OpenAsync(input).ConfigureAwait(false);
+            }
+
             while (TryReadFrame(input))
             {
             }
 
-            _receiver!.OnRead();
+            // TLS hands over a record or two at a time. Calls that came together must still share one turn, and so one sync.
+            gathered += count;
+            if (_tls is null || gathered >= MaxGatheredBytes || _socket.Available == 0)
+            {
+                gathered = 0;
+                _receiver!.OnRead();
+            }
         }
 
         return input.Waiting.IsEmpty && !_joiner.IsOpen && _bulkJoiner is not { IsOpen: true } ? "the other end closed the connection" : "the other end closed the connection in the middle of a frame";
     }
 
+    /// <summary>Tells TLS from plaintext by the first bytes of an accepted connection, and runs the TLS handshake.</summary>
+    private async Task OpenAsync(ReceiveBuffer input)
+    {
+        if (TlsChannel.IsClientHello(input.Waiting))
+        {
+            if (_limits.Tls is null)
+            {
+                // Any plaintext answer lets the other end name the cause.
+                const string Reason = "the connection began with TLS, but this node speaks only plaintext; set Dike:Tls";
+                Send(new Refused(Reason));
+                await EndsInTimeAsync(_sender.EndAsync()).ConfigureAwait(false);
+                throw new InvalidFrameException(Reason);
+            }
+
+            _tls = new TlsChannel(_socket, input.Waiting.ToArray());
+            input.Take(input.Waiting.Length);
+            await _tls.AcceptAsync(_limits.Tls.Refresh(), isBlocking: _hasOwnThread).ConfigureAwait(false);
+        }
+
+        _sender.Start(_tls);
+        _receiver!.OnOpened();
+    }
+
     private ValueTask<int> ReceiveAsync(Memory<byte> room)
     {
+        if (_tls is not null)
+        {
+            return _hasOwnThread ? new ValueTask<int>(_tls.Stream.Read(room.Span)) : _tls.Stream.ReadAsync(room);
+        }
+
         if (!_hasOwnThread)
         {
             return _socket.ReceiveAsync(room, SocketFlags.None);
@@ -294,17 +362,24 @@ internal sealed class TcpConnection : IConnection
             return false;
         }
 
+        if (_isClosing)
+        {
+            input.Take(waiting.Length);
+            return false;
+        }
+
         FrameHeader header = FrameHeader.Read(waiting[..FrameHeader.Size], _limits.MaxFrameBytes);
+        if (_receiver!.UnauthenticatedFrameBytes is int most && (FrameHeader.Size + header.BodyBytes > most || header.Part != FramePart.Whole))
+        {
+            throw new InvalidFrameException($"only one whole frame of at most {most} bytes is allowed before authentication");
+        }
+
         if (waiting.Length - FrameHeader.Size < header.BodyBytes)
         {
             return false;
         }
 
-        if (!_isClosing)
-        {
-            Take(header, waiting.Slice(FrameHeader.Size, header.BodyBytes));
-        }
-
+        Take(header, waiting.Slice(FrameHeader.Size, header.BodyBytes));
         input.Take(FrameHeader.Size + header.BodyBytes);
         return true;
     }

@@ -1,3 +1,5 @@
+using Dike.Security;
+
 namespace Dike.Transport;
 
 /// <summary>Limits of a connection.</summary>
@@ -25,4 +27,7 @@ internal sealed record TransportLimits
 
     /// <summary>How long a closing connection may take to send what is queued and to hear that the other end closed too. Default: 1 s.</summary>
     public TimeSpan CloseTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The certificates for outgoing and accepted connections. Default: null, plaintext only.</summary>
+    public TlsContext? Tls { get; init; }
 }

@@ -35,6 +35,7 @@ internal static class FrameCodec
         FrameKind.Hello => Hello.Read(ref reader),
         FrameKind.Welcome => Welcome.Read(ref reader),
         FrameKind.Refused => Refused.Read(ref reader),
+        FrameKind.AccessDenied => AccessDenied.Read(ref reader),
         FrameKind.Call => Call.Read(ref reader),
         FrameKind.CallResult => CallResult.Read(ref reader),
         FrameKind.GetRoutes => GetRoutes.Read(ref reader),

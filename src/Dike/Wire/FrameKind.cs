@@ -20,6 +20,7 @@ internal enum FrameKind : ushort
     StatusPage = 15,
     BackupCall = 18,
     ListTransactions = 19,
+    AccessDenied = 24,
     PeerMessages = 64,
     Heartbeat = 65,
     FoundingProbe = 66,

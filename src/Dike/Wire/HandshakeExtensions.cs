@@ -17,6 +17,9 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
 
     public static HandshakeExtensions OfThisBuild => new(Protocols.Newest, FeatureLevels.Newest);
 
+    /// <summary>A client's secret, in a Hello over TLS. Not public, so that the record's <c>ToString</c> leaves it out.</summary>
+    internal string? Token { get; init; }
+
     /// <exception cref="InvalidFrameException">The line has no end, or a known extension has an illegal value.</exception>
     public static HandshakeExtensions Read(ref WireReader reader, out string contracts)
     {
@@ -39,6 +42,7 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
             {
                 ["protocol", string value] => extensions with { Protocol = Number("protocol", value) },
                 ["level", string value] => extensions with { FeatureLevel = Number("level", value) },
+                ["token", string value] => extensions with { Token = value },
                 _ => extensions,
             };
         }
@@ -47,8 +51,12 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
         return extensions;
     }
 
-    public void Write(WireWriter writer, string contracts) => writer.String(
-        this == None ? contracts : string.Create(CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}\n{contracts}"));
+    public void Write(WireWriter writer, string contracts)
+    {
+        string token = Token is null ? "" : $" token={Token}";
+        string line = string.Create(CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}\n");
+        writer.String(this == None ? contracts : line + contracts);
+    }
 
     private static ushort Number(string name, string value) =>
         ushort.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out ushort number) && number > 0

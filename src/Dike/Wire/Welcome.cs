@@ -60,6 +60,9 @@ internal sealed record Refused(string Reason) : Frame
     /// <summary>Ends a reason that passes by itself. The frame has no code, so these words are part of the protocol.</summary>
     public const string AskLater = "; ask again later";
 
+    /// <summary>Begins a reason that concerns the caller's credentials. Part of the protocol, too.</summary>
+    public const string Denied = "access denied: ";
+
     public override FrameKind Kind => FrameKind.Refused;
 
     public static bool IsTransient(string reason) => reason.EndsWith(AskLater, StringComparison.Ordinal);

@@ -22,15 +22,17 @@ internal sealed class ClientRole(int payload, int groups)
 
     public async Task<Answer> AnswerAsync(Order order) => order switch
     {
-        { Kind: OrderKind.Join } => new Answer { Leader = await JoinAsync(order.Addresses) },
+        { Kind: OrderKind.Join } => new Answer { Leader = await JoinAsync(order.Addresses, order.Certificates) },
         { Kind: OrderKind.Run, Load: { } load } => new Answer { Result = await RunAsync(load) },
         { Kind: OrderKind.Report } => new Answer(),
         _ => throw new InvalidOperationException($"A client does not know {order.Kind}."),
     };
 
-    private async Task<string> JoinAsync(ImmutableArray<string> nodes)
+    private async Task<string> JoinAsync(ImmutableArray<string> nodes, string? certificates)
     {
-        _client = await DikeClient.ConnectAsync(nodes, new DikeClientOptions { Timeout = CallTimeout });
+        var options = new DikeClientOptions { Timeout = CallTimeout };
+        CertificateFiles.Use(options.Tls, certificates, CertificateFiles.Client);
+        _client = await DikeClient.ConnectAsync(nodes, options);
         await _client.Admin.CreateRingAsync(nameof(Register), groups, replicas: nodes.Length);
         long start = Stopwatch.GetTimestamp();
         using var timer = new PeriodicTimer(Pause);

@@ -28,7 +28,7 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
                 _listener = DikeListener.Bind(order.Addresses is [string address] ? address : "127.0.0.1:0");
                 return new Answer { Address = _listener.Address };
             case OrderKind.Join:
-                await JoinAsync(order.Addresses, Enum.Parse<Durability>(order.Durability, ignoreCase: true));
+                await JoinAsync(order.Addresses, Enum.Parse<Durability>(order.Durability, ignoreCase: true), order.Certificates);
                 return new Answer();
             case OrderKind.Report when _node is { Completion.IsFaulted: true }:
                 await _node.Completion;
@@ -43,13 +43,14 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
         }
     }
 
-    private async Task JoinAsync(ImmutableArray<string> seeds, Durability durability)
+    private async Task JoinAsync(ImmutableArray<string> seeds, Durability durability, string? certificates)
     {
         var options = new DikeNodeOptions
         {
             Node = new NodeOptions { Name = name, Listener = _listener, DataDirectory = directory },
             Cluster = new ClusterOptions { Name = "benchmark" },
         };
+        CertificateFiles.Use(options.Tls, certificates, name);
         foreach (string seed in seeds)
         {
             options.Cluster.Seeds.Add(seed);

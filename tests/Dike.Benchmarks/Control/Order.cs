@@ -13,6 +13,9 @@ internal sealed record Order
     /// <summary>For <see cref="OrderKind.Join"/>: how a node keeps the entries of its groups.</summary>
     public string Durability { get; init; } = "synced";
 
+    /// <summary>For <see cref="OrderKind.Join"/>: the directory of the certificates, or null for plaintext.</summary>
+    public string? Certificates { get; init; }
+
     /// <summary>For <see cref="OrderKind.Run"/>: what to do.</summary>
     public Load? Load { get; init; }
 }

@@ -29,7 +29,10 @@ public sealed class AcceptorTests
         var self = new NodeIdentity("a", 1, 1);
         var local = new LocalNode(self, "c", [], 1 << 20, () => cluster) { Roster = new Roster(directory, cluster, self) };
         var boots = new PeerBoots(directory);
-        var acceptor = new Acceptor(local, boots, new ShardQueue(16), null!, NullLogger.Instance, error => Assert.Fail(error.Message));
+        var acceptor = new Acceptor(local, boots, new ShardQueue(16), null!, NullLogger.Instance, error => Assert.Fail(error.Message))
+        {
+            Gate = new(new DikeNodeOptions(), NullLogger.Instance),
+        };
         string? Refusal(ulong incarnation, ulong boot) =>
             acceptor.Open("b", incarnation, () => boots.Refuse("b", incarnation, boot, boot, boots.Moment, []), _ => { }, out RosterLink? link) is { } refusal ? refusal : Close(link!);
         string? Close(RosterLink link)

@@ -48,7 +48,7 @@ internal sealed class RecordedCommandLine : IDisposable
         ICliVerb[] verbs =
         [
             new SimulateCommand(terminal, _runner, Measure, Directory), new LogCommand(terminal), new SkipCommand(terminal), new RetryCommand(terminal), new GoOnCommand(terminal),
-            new StatusCommand(terminal), new RecoverCommand(terminal), new ContractCommand(terminal),
+            new StatusCommand(terminal), new RecoverCommand(terminal), new ContractCommand(terminal), new CertsCommand(terminal),
         ];
         return new CommandLine(terminal, verbs).RunAsync(arguments, interrupted);
     }

@@ -13,6 +13,7 @@ internal static class SampleFrames
         new Refused("this is cluster 'orders'"),
         new Call(5, 7, "Arithmetic", 0xA1B2C3D4, false, Consistency.Linearizable, new CommandId(638_000_000_000_000_001, 0xF0E0D0C0B0A09080, 12), 10, 2, 4500, "clé", new byte[] { 1, 2, 3 }),
         new CallResult(5, CallStatus.Rejected, Outcome.Refused, 99, "overflow", "too large", new byte[] { 4, 5 }),
+        new AccessDenied(5, "no"),
         new GetRoutes(6),
         new Routes(6, new RoutingTable(
             3,

@@ -51,7 +51,7 @@ internal static class SlotText
         entry is { Kind: LogEntryKind.Transaction } own && TransactionMessage.Decode(own.Arguments.Span) is ResumeWaiter resume ? new Slot(resume.Slot) : null;
 
     private static string NameOf(MachineContract machine, uint method, string key, ReadOnlyMemory<byte> arguments) => method != TransactionPart.Tag
-        ? $"{machine.Name}.{machine.Find(method)?.Name ?? method.ToString("x8", CultureInfo.InvariantCulture)} on key '{key}'"
+        ? $"{machine.Name}.{machine.Find(method)?.Name ?? method.ToString("x8", CultureInfo.InvariantCulture)} on key '{PlainText.Escape(key)}'"
         : TransactionMessage.Decode(arguments.Span).OwnSteps is { IsEmpty: false } steps
             ? $"a transaction with {string.Join(", ", steps.Select(step => NameOf(machine, step.Method, step.Key, default)))}"
             : "the decision of a transaction";

@@ -212,7 +212,7 @@ internal sealed class SnapshotWriter
     {
         if (!_states.TryCapture(key, out state, out Exception? failure))
         {
-            Failure = $"The state of key '{key}' cannot be exported: {failure.GetType()}: {failure.Message}. There is no snapshot of slot {_slot}, and the log is not cut.";
+            Failure = $"The state of key '{PlainText.Escape(key)}' cannot be exported: {failure.GetType()}: {failure.Message}. There is no snapshot of slot {_slot}, and the log is not cut.";
         }
 
         return failure is null;

@@ -51,12 +51,12 @@ internal sealed class StatesPart : ReplicatedPart
             reader.End();
             if (previous is not null && string.CompareOrdinal(key, previous) <= 0)
             {
-                throw new InvalidFrameException($"key '{key}' is out of order");
+                throw new InvalidFrameException($"key '{PlainText.Escape(key)}' is out of order");
             }
 
             if (!tables.States.TryImport(key, state, out Exception? failure))
             {
-                throw new InvalidFrameException($"the state of key '{key}' cannot be imported: {failure.GetType()}: {failure.Message}");
+                throw new InvalidFrameException($"the state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message}");
             }
 
             previous = key;

@@ -180,5 +180,5 @@ internal static class TransactionCodec
 
     private static object Import(MachineType type, string key, byte[] state) => type.TryImport(state, out object? machine, out Exception? failure)
         ? machine
-        : throw new InvalidFrameException($"the prepared state of key '{key}' cannot be imported: {failure.GetType()}: {failure.Message}");
+        : throw new InvalidFrameException($"the prepared state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message}");
 }

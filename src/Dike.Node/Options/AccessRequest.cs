@@ -1,0 +1,23 @@
+namespace Dike.Node;
+
+/// <summary>A call for <see cref="AccessOptions.Authorize"/> to decide on.</summary>
+public readonly record struct AccessRequest
+{
+    /// <summary>The name of the caller's token, or else the common name of its certificate.</summary>
+    public required string Caller { get; init; }
+
+    /// <summary>The caller's role.</summary>
+    public required DikeRole Role { get; init; }
+
+    /// <summary>The state machine's name.</summary>
+    public required string Machine { get; init; }
+
+    /// <summary>The handler's name, without <c>Async</c>. Null when the call lists or counts keys.</summary>
+    public string? Method { get; init; }
+
+    /// <summary>The key. Null when the call reads across keys.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>Whether the call only reads.</summary>
+    public bool IsQuery { get; init; }
+}

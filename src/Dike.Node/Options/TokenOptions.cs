@@ -1,0 +1,11 @@
+namespace Dike.Node;
+
+/// <summary>A token that a node accepts over TLS.</summary>
+public sealed class TokenOptions
+{
+    /// <summary>What the caller gives as <see cref="DikeClientOptions.Token"/>: 16 to 512 printable ASCII characters without spaces.</summary>
+    public string Secret { get; set; } = "";
+
+    /// <summary><see cref="DikeRole.Client"/>, which is the default, or <see cref="DikeRole.Admin"/>.</summary>
+    public DikeRole Role { get; set; } = DikeRole.Client;
+}

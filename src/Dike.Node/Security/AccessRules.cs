@@ -1,0 +1,38 @@
+using Dike.Node.Directory;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Security;
+
+/// <summary>The least role that may send each frame.</summary>
+internal static class AccessRules
+{
+    /// <summary>Null for a kind without a rule, which a test forbids.</summary>
+    public static DikeRole? RoleFor(FrameKind kind) => kind switch
+    {
+        FrameKind.Hello or FrameKind.Call or FrameKind.GetRoutes => DikeRole.Client,
+
+        FrameKind.CreateRing or FrameKind.CompareReplicas or FrameKind.OrderSlot or FrameKind.GetStatus => DikeRole.Admin,
+
+        // Answers.
+        FrameKind.Welcome or FrameKind.Refused or FrameKind.AccessDenied or FrameKind.CallResult or FrameKind.Routes => DikeRole.Node,
+        FrameKind.RingCreated or FrameKind.ReplicasCompared or FrameKind.SlotOrdered or FrameKind.StatusPage => DikeRole.Node,
+
+        // Between nodes.
+        >= FrameKind.PeerMessages => DikeRole.Node,
+        _ => null,
+    };
+
+    /// <summary>A client may begin a transaction. The rest of two-phase commit, and the directory, are for nodes.</summary>
+    public static DikeRole RoleFor(Call call) =>
+        call.Group == GroupId.Directory.Value
+        || call.Machine == DirectoryMachine.WireName
+        || (IsTransaction(call) && call.Arguments.Span is not [(byte)TransactionMessageKind.Begin, ..])
+            ? DikeRole.Node
+            : DikeRole.Client;
+
+    public static bool IsTransaction(Call call) => call is { Method: TransactionPart.Tag, Scan: null };
+
+    /// <summary>Admin requests that come in great numbers and change nothing. They are logged at Debug.</summary>
+    public static bool IsRoutine(FrameKind kind) => kind is FrameKind.GetStatus;
+}

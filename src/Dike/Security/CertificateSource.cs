@@ -1,0 +1,135 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace Dike.Security;
+
+/// <summary>Reads the files and selectors of <see cref="DikeTlsOptions"/>. Not thread-safe.</summary>
+internal sealed class CertificateSource(DikeTlsOptions options)
+{
+    private const int MaxFileBytes = 1 << 20;
+
+    private readonly string? _path = options.Certificate.Path;
+    private readonly string? _keyPath = options.Certificate.KeyPath;
+    private readonly string? _password = options.Certificate.Password;
+    private readonly string? _caPath = options.TrustedCa;
+    private readonly Func<X509Certificate2>? _selectOwn = options.CertificateSelector;
+    private readonly Func<X509Certificate2Collection>? _selectAuthorities = options.TrustedCaSelector;
+    private byte[] _digest = [];
+    private TlsCredentials? _last;
+
+    /// <summary>Returns the same instance until the content changes. File times would miss a swapped symbolic link.</summary>
+    /// <exception cref="TlsException">A setting is missing, or a file cannot be used.</exception>
+    public TlsCredentials Read()
+    {
+        RequireOneSourceEach();
+        byte[] certificate = ReadFile("Certificate:Path", _path);
+        byte[] key = ReadFile("Certificate:KeyPath", _keyPath);
+        byte[] bundle = ReadFile("TrustedCa", _caPath);
+        X509Certificate2? own = _selectOwn?.Invoke();
+        X509Certificate2Collection authorities = [.. _selectAuthorities?.Invoke() ?? []];
+        byte[] digest = SHA256.HashData([.. certificate, .. key, .. bundle, .. own?.RawData ?? [], .. authorities.SelectMany(ca => ca.RawData)]);
+        if (_last is not null && digest.AsSpan().SequenceEqual(_digest))
+        {
+            return _last;
+        }
+
+        AddAuthorities(bundle, authorities);
+        X509Certificate2Collection chain = [.. authorities];
+        own ??= _path is null ? null : ParseOwn(certificate, key, chain);
+        if (own is { HasPrivateKey: false })
+        {
+            throw new TlsException($"the certificate '{own.Subject}' has no private key");
+        }
+
+        _last = new TlsCredentials(own is null ? null : SslStreamCertificateContext.Create(own, chain, offline: true), authorities);
+        _digest = digest;
+        return _last;
+    }
+
+    private static byte[] ReadFile(string setting, string? path)
+    {
+        if (path is null)
+        {
+            return [];
+        }
+
+        // The message of a missing file would put the key into the log.
+        if (path.Contains("-----BEGIN", StringComparison.Ordinal))
+        {
+            throw new TlsException($"{setting} holds PEM text; give the path of a file");
+        }
+
+        try
+        {
+            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            byte[] bytes = file.Length <= MaxFileBytes ? new byte[file.Length] : throw new IOException("it is larger than 1 MiB");
+            file.ReadExactly(bytes);
+            return bytes;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        {
+            throw new TlsException($"{setting} '{path}' cannot be read: {error.Message.TrimEnd('.')}", error);
+        }
+    }
+
+    private void RequireOneSourceEach()
+    {
+        if ((_caPath is null) == (_selectAuthorities is null))
+        {
+            throw new TlsException("set either TrustedCa, the PEM file of the cluster's CA, or TrustedCaSelector");
+        }
+
+        if (_path is null ? (_keyPath ?? _password) is not null : _selectOwn is not null)
+        {
+            throw new TlsException("set either Certificate:Path, with its KeyPath or Password, or CertificateSelector");
+        }
+    }
+
+    private void AddAuthorities(byte[] bundle, X509Certificate2Collection authorities)
+    {
+        try
+        {
+            authorities.ImportFromPem(Encoding.UTF8.GetString(bundle).TrimStart('\ufeff'));
+        }
+        catch (CryptographicException error)
+        {
+            throw new TlsException($"TrustedCa '{_caPath}' holds a damaged certificate", error);
+        }
+
+        if (authorities.Count == 0)
+        {
+            throw new TlsException(_caPath is null ? "TrustedCaSelector returned no certificate" : $"TrustedCa '{_caPath}' holds no PEM certificate");
+        }
+    }
+
+    private X509Certificate2 ParseOwn(byte[] certificate, byte[] key, X509Certificate2Collection chain)
+    {
+        try
+        {
+            if (certificate.AsSpan().IndexOf("-----BEGIN"u8) < 0)
+            {
+                X509Certificate2Collection all = X509CertificateLoader.LoadPkcs12Collection(certificate, _password);
+                chain.AddRange(all);
+                return all.FirstOrDefault(one => one.HasPrivateKey) ?? throw new CryptographicException("it has no private key");
+            }
+
+            string pem = Encoding.UTF8.GetString(certificate).TrimStart('\ufeff');
+            string keyPem = _keyPath is null ? pem : Encoding.UTF8.GetString(key).TrimStart('\ufeff');
+            chain.ImportFromPem(pem);
+            X509Certificate2 own = string.IsNullOrEmpty(_password)
+                ? X509Certificate2.CreateFromPem(pem, keyPem)
+                : X509Certificate2.CreateFromEncryptedPem(pem, keyPem, _password);
+
+            // Schannel cannot use a key that exists only in memory.
+            return OperatingSystem.IsWindows() ? X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null) : own;
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            throw new TlsException(
+                $"Certificate:Path '{_path}' cannot be loaded as PEM or PFX ({error.Message.TrimEnd('.')}); check the file, KeyPath and Password",
+                error);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Dike.Security;
+
+namespace Dike.Transport;
+
+/// <summary>TLS on one socket. Sessions are never resumed, so each connection is checked against the current CAs.</summary>
+internal sealed class TlsChannel : IDisposable
+{
+    /// <summary>How many bytes <see cref="IsClientHello"/> needs.</summary>
+    public const int PrefixBytes = 6;
+
+#pragma warning disable CA5398 // Some operating systems still allow older versions by default.
+    private const SslProtocols Versions = SslProtocols.Tls12 | SslProtocols.Tls13;
+#pragma warning restore CA5398
+
+    // A call waits for this before it tries another node, so it must be well below the call's default deadline.
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly TlsSocketStream _ciphertext;
+
+    public TlsChannel(Socket socket, ReadOnlyMemory<byte> received)
+    {
+        _ciphertext = new TlsSocketStream(socket, received);
+        Stream = new SslStream(_ciphertext);
+    }
+
+    public SslStream Stream { get; }
+
+    public TlsIdentity Remote { get; private set; } = TlsIdentity.Anonymous;
+
+    /// <summary>A frame's length may look like a TLS record, but its sixth byte is the high byte of its kind, which is 0.</summary>
+    public static bool IsClientHello(ReadOnlySpan<byte> bytes) => bytes is [TlsSocketStream.HandshakeRecord, 3, _, _, _, 1, ..];
+
+    /// <summary>Completes only with a node of a trusted CA. The caller closes the socket after a failure.</summary>
+    /// <exception cref="IOException">The handshake failed; a <see cref="TlsException"/> if a retry cannot help.</exception>
+    public static async Task<TlsChannel> ConnectAsync(Socket socket, HostAndPort target, TlsContext context, CancellationToken cancellationToken)
+    {
+        var channel = new TlsChannel(socket, default);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(ConnectTimeout);
+        try
+        {
+            // Blocking, for the reason given at TcpConnector.Default.
+            using CancellationTokenRegistration abort = deadline.Token.Register(socket.Dispose);
+            await Task.Factory.StartNew(
+                () => channel.Connect(target.Host, context.Refresh()), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .ConfigureAwait(false);
+            context.NoteDial(target.ToString(), null);
+            return channel;
+        }
+        catch (Exception error) when (IsFailure(error))
+        {
+            channel.Dispose();
+            cancellationToken.ThrowIfCancellationRequested();
+            IOException failure = channel.Explain(error, deadline.IsCancellationRequested);
+            context.NoteDial(target.ToString(), failure.Message);
+            throw failure;
+        }
+    }
+
+    /// <summary>Whether reading, writing or a handshake may throw this because of the other end.</summary>
+    public static bool IsFailure(Exception error) =>
+        error is IOException or SocketException or ObjectDisposedException or AuthenticationException or CryptographicException;
+
+    /// <summary>
+    /// Completes with any certificate or none. An invalid one has no role in <see cref="Remote"/>, and the node then refuses the connection
+    /// with the reason, which a TLS alert could not carry.
+    /// </summary>
+    public async Task AcceptAsync(TlsCredentials credentials, bool isBlocking)
+    {
+        var options = new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = credentials.Own,
+            ClientCertificateRequired = true,
+            CertificateChainPolicy = credentials.Policy(TlsCredentials.ClientAuth),
+#pragma warning disable CA5359 // The verdict is kept in Remote, and enforced before the first frame.
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+            {
+                Identify(certificate, chain, errors);
+                return true;
+            },
+#pragma warning restore CA5359
+            EnabledSslProtocols = Versions,
+            AllowRenegotiation = false,
+            AllowTlsResume = false,
+        };
+        if (isBlocking)
+        {
+            Stream.AuthenticateAsServer(options);
+        }
+        else
+        {
+            await Stream.AuthenticateAsServerAsync(options).ConfigureAwait(false);
+        }
+
+        _ciphertext.IsHandshaking = false;
+    }
+
+    public void Dispose() => Stream.Dispose();
+
+    private void Connect(string host, TlsCredentials credentials)
+    {
+        Stream.AuthenticateAsClient(new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            ClientCertificateContext = credentials.Own,
+            CertificateChainPolicy = credentials.Policy(TlsCredentials.ServerAuth),
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Identify(certificate, chain, errors).RefuseAsNode(null) is null,
+            EnabledSslProtocols = Versions,
+            AllowRenegotiation = false,
+            AllowTlsResume = false,
+        });
+        _ciphertext.IsHandshaking = false;
+    }
+
+    // Nodes are known by name and may change their address, so the name is compared with the Welcome instead of the host.
+    private TlsIdentity Identify(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
+        Remote = certificate is X509Certificate2 presented && chain is not null
+            ? TlsIdentity.Of(presented, chain, (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None)
+            : TlsIdentity.Anonymous;
+
+    private IOException Explain(Exception error, bool isTimedOut) => error switch
+    {
+        TlsException known => known,
+        _ when Remote.Name is not null && Remote.RefuseAsNode(null) is { } problem => new TlsException(problem, error),
+        _ when isTimedOut => new IOException("the TLS handshake timed out; the node is overloaded, or speaks only plaintext", error),
+        AuthenticationException or CryptographicException => new TlsException(error.GetBaseException().Message, error),
+        _ => new IOException("the connection ended during the TLS handshake; the node is stopping or overloaded, or speaks only plaintext", error),
+    };
+}

@@ -1,0 +1,179 @@
+using System.Collections.Concurrent;
+using Dike.Node.Directory;
+using Dike.Node.Groups;
+using Dike.Node.Groups.Transactions;
+using Dike.Node.Security;
+using Dike.Node.Tests.Running;
+using Dike.Wire;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Node.Tests.Security;
+
+public sealed class AccessRulesTests : IDisposable
+{
+    private static readonly FrameKind[] ClientKinds = [FrameKind.Hello, FrameKind.Call, FrameKind.GetRoutes];
+
+    private static readonly FrameKind[] AdminKinds =
+    [
+        FrameKind.CreateRing, FrameKind.CompareReplicas, FrameKind.OrderSlot, FrameKind.GetStatus,
+    ];
+
+    private readonly TestAuthority _ca = new();
+
+    public void Dispose() => _ca.Dispose();
+
+    [Fact]
+    public void RoleFor_EveryKind_HasARule() => Assert.All(Enum.GetValues<FrameKind>(), kind => Assert.NotNull(AccessRules.RoleFor(kind)));
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(DikeRole.Client)]
+    [InlineData(DikeRole.Admin)]
+    [InlineData(DikeRole.Node)]
+    public async Task EveryKind_FromEveryRole_IsDeniedUnlessListed(DikeRole? role)
+    {
+        await using TestCluster cluster = await _ca.StartAsync(1);
+        DikeTlsOptions tls = _ca.Issue(new(), "caller", role);
+        foreach (FrameKind kind in Enum.GetValues<FrameKind>())
+        {
+            await using RawCaller caller = await RawCaller.ConnectAsync(cluster, tls);
+            Assert.Equal(role is not null, await caller.AskAsync(RawCaller.ClientHello()) is Welcome);
+
+            // Only a correlation: an allowed request then fails in its decoder, and changes nothing.
+            Frame? answer = await caller.AskAsync(kind, writer => writer.Int64(7));
+
+            bool isAllowed = role == DikeRole.Node || ClientKinds.Contains(kind) || (role == DikeRole.Admin && AdminKinds.Contains(kind));
+            Assert.True(role is null ? answer is null : isAllowed != answer is AccessDenied { Correlation: 7 }, $"{kind} from {role}: {answer}");
+        }
+    }
+
+    [Fact]
+    public async Task NodeHello_WithoutThatNodesCertificate_IsRefusedAndFencesNoMember()
+    {
+        await using TestCluster cluster = await _ca.StartAsync(3);
+        await cluster.Client.Tally("k").AddAsync(1);
+        await cluster.StopNodeAsync(1);
+        using var other = new TestAuthority();
+        (DikeTlsOptions Tls, string Cause)[] callers =
+        [
+            (new(), "requires TLS"),
+            (_ca.WithToken(null).Tls, "must present a certificate"),
+            (_ca.Issue(new(), "node-1", DikeRole.Client), "lacks the node role"),
+            (_ca.Issue(new(), "node-1", DikeRole.Admin), "lacks the node role"),
+            (_ca.Issue(new(), "node-2", DikeRole.Node), "is for the name 'node-2', but the node is named 'node-1'"),
+            (_ca.Issue(new(), "node-1", DikeRole.Node, issuer: other.Root), "trusted CA"),
+        ];
+
+        foreach ((DikeTlsOptions tls, string cause) in callers)
+        {
+            foreach (ConnectionRole role in new[] { ConnectionRole.Peer, ConnectionRole.Founding })
+            {
+                await using RawCaller caller = await RawCaller.ConnectAsync(cluster, tls);
+                var hello = new Hello(Protocols.Oldest, role, "dike", cluster.Nodes[0]!.ClusterId, "node-1", 77, 1, 1)
+                {
+                    Extensions = HandshakeExtensions.OfThisBuild with { Token = TestAuthority.AdminToken },
+                };
+                Assert.Contains(cause, Assert.IsType<Refused>(await caller.AskAsync(hello)).Reason, StringComparison.Ordinal);
+            }
+        }
+
+        await cluster.StartAllAsync();
+        await cluster.StopNodeAsync(2);
+        Assert.Equal(2, await cluster.Client.Tally("k").AddAsync(1));
+    }
+
+    [Theory]
+    [InlineData(TestAuthority.ClientToken)]
+    [InlineData(TestAuthority.AdminToken)]
+    public async Task InternalCalls_FromClientOrAdmin_AreDenied(string token)
+    {
+        await using TestCluster cluster = await _ca.StartAsync(1);
+        await using RawCaller caller = await RawCaller.ConnectAsync(cluster, _ca.WithToken(null).Tls);
+        await caller.AskAsync(RawCaller.ClientHello(token));
+        Call transaction = Transaction("Tally", DirectoryMachine.WireName);
+        Call[] calls =
+        [
+            transaction,
+            transaction with { Group = 0, Method = 1 },
+            transaction with { Machine = DirectoryMachine.WireName, Method = 1 },
+            .. Enum.GetValues<TransactionMessageKind>().Skip(1).Select(kind => transaction with { Arguments = new[] { (byte)kind } }),
+        ];
+
+        foreach (Call call in calls)
+        {
+            Assert.Contains("role Node", Assert.IsType<AccessDenied>(await caller.AskAsync(call)).Reason, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task AdminActions_NeedTheRoleAndAreLoggedWithTheCallerButNoSecret()
+    {
+        await using TestCluster cluster = await _ca.StartAsync(1);
+        await using DikeClient shop = await DikeClient.ConnectAsync(cluster.Addresses, _ca.WithToken(TestAuthority.ClientToken));
+        await using DikeClient ops = await DikeClient.ConnectAsync(cluster.Addresses, _ca.WithToken(TestAuthority.AdminToken));
+
+        var denied = await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.Admin.CreateRingAsync("Tally", 1, 1, "denied"));
+        await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.Admin.GetStatusAsync());
+        await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.Admin.SkipAsync(1, 1));
+        RoutingTable table = await ops.Admin.CreateRingAsync("Tally", 1, 1, "allowed");
+
+        Assert.Equal((Outcome.NotApplied, false), (denied.Outcome, denied.IsTransient));
+        Assert.Contains("needs the role Admin, and the caller is 'shop'", denied.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(table.Rings, ring => ring.Name == "denied");
+        Assert.Equal(1, await shop.Tally("k").AddAsync(1));
+        IReadOnlyList<LogLine> lines = cluster.Logs[0].Lines;
+        Assert.Matches("'ops'.*CreateRing.*allowed", lines.First(line => line is { EventId: 2713, Level: LogLevel.Information }).Text);
+        Assert.DoesNotContain("0123456789", string.Concat(lines) + RawCaller.ClientHello(TestAuthority.AdminToken), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task HostRule_JudgesCallsScansAndEveryTransactionStep()
+    {
+        var seen = new ConcurrentQueue<AccessRequest>();
+        await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = request =>
+        {
+            seen.Enqueue(request);
+            return request.Key == "bug" ? throw new FormatException() : request.Key?.StartsWith(request.Caller, StringComparison.Ordinal) == true;
+        });
+        await using DikeClient shop = await DikeClient.ConnectAsync(cluster.Addresses, _ca.WithCertificate("shop", DikeRole.Client));
+
+        await shop.Tally("shop/1").AddAsync(1);
+        await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.Tally("bug").AddAsync(1));
+        await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.TallyPartitions().CountAsync());
+        foreach (string foreign in Enumerable.Range(0, 16).Select(index => $"bank/{index}"))
+        {
+            await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.Tally(foreign).ReadAsync());
+            await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.TransactAsync(both =>
+            {
+                both.Tally("shop/1").Add(1);
+                both.Tally(foreign).Add(1);
+            }));
+            Assert.Equal(0, await cluster.Client.Tally(foreign).ReadAsync());
+        }
+
+        Assert.Equal(2, await shop.Tally("shop/1").AddAsync(1));
+        Assert.Equal(new AccessRequest { Caller = "shop", Role = DikeRole.Client, Machine = "Tally", Method = "Add", Key = "shop/1" }, seen.First());
+        Assert.Contains(seen, request => request is { Method: null, Key: null, IsQuery: true });
+        Assert.IsType<FormatException>(cluster.Logs[0].Single(2714).Exception);
+        Assert.Contains(cluster.Logs[0].Lines, line => line is { EventId: 2712, Level: LogLevel.Debug });
+    }
+
+    [Fact]
+    public async Task HostRule_FirstPartNamesAnotherMachine_SeesTheCalledOne()
+    {
+        await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = request => request.Machine != "Tally");
+        await using RawCaller caller = await RawCaller.ConnectAsync(cluster, _ca.WithToken(null).Tls);
+        await caller.AskAsync(RawCaller.ClientHello(TestAuthority.ClientToken));
+
+        var denied = Assert.IsType<AccessDenied>(await caller.AskAsync(Transaction("Other")));
+
+        Assert.Contains("forbids Tally.Add", denied.Reason, StringComparison.Ordinal);
+    }
+
+    private static Call Transaction(params string[] machines)
+    {
+        uint add = new MachineType<Tally>().Contract.Methods.Single(method => method.Name == "Add").Tag;
+        var begin = new BeginTransaction([.. machines.Select(name => new TransactionPart(new(name, name, "k"), [new(add, "k", new byte[8])]))]);
+        return new Call(1, 1, "Tally", TransactionPart.Tag, false, Consistency.Linearizable, new CommandId(1, 1, 1), 0, 1, 1000, "k", begin.Encode());
+    }
+}

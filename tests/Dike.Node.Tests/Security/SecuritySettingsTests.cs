@@ -1,0 +1,81 @@
+using Dike.Node.Hosting;
+using Dike.Node.Security;
+using Dike.Node.Tests.Running;
+using Microsoft.Extensions.Configuration;
+
+namespace Dike.Node.Tests.Security;
+
+public sealed class SecuritySettingsTests
+{
+    private const string Secret = "hunter2-hunter2-hunter2";
+
+    [Fact]
+    public void Read_EverySetting_Arrives()
+    {
+        DikeNodeOptions options = Read(
+            "Tls:Certificate:Path=a", "Tls:Certificate:KeyPath=b", "Tls:Certificate:Password=c", "Tls:TrustedCa=d", "Tls:Mode=preferred",
+            "Tls:RequireClientCertificate=true", $"Access:Tokens:ops:Secret={Secret}", "Access:Tokens:ops:Role=admin",
+            "Limits:MaxConnections=7", "Limits:MaxPendingHandshakes=9", "Limits:HandshakeTimeout=3s");
+
+        Assert.Null(OptionsCheck.Invalid(options));
+        Assert.True(options.Tls is { Certificate: { Path: "a", KeyPath: "b", Password: "c" }, TrustedCa: "d" });
+        Assert.True(options.Tls is { Mode: TlsMode.Preferred, RequireClientCertificate: true });
+        Assert.True(options.Access.Tokens["ops"] is { Secret: Secret, Role: DikeRole.Admin });
+        Assert.True(options.Limits is { MaxConnections: 7, MaxPendingHandshakes: 9, HandshakeTimeout.TotalSeconds: 3 });
+    }
+
+    [Theory]
+    [InlineData("Mode would protect nothing", "Tls:Mode=Required")]
+    [InlineData("RequireClientCertificate would protect nothing", "Tls:RequireClientCertificate=true")]
+    [InlineData("Access would protect nothing", $"Access:Tokens:a:Secret={Secret}")]
+    [InlineData("a section takes no value", $"Access:Tokens:a={Secret}")]
+    [InlineData("a section takes no value", $"Tls:Certificate={Secret}")]
+    [InlineData("give one of Client", $"Access:Tokens:a:Role={Secret}")]
+    [InlineData("missing or malformed", "Access:Tokens:a:Secret=hunter2")]
+    [InlineData("A node needs a certificate", $"Access:Tokens:a:Secret={Secret}", "Access:Tokens:a:Role=Node")]
+    [InlineData("another token", $"Access:Tokens:a:Secret={Secret}", $"Access:Tokens:b:Secret={Secret}")]
+    [InlineData("set either TrustedCa", "Tls:Certificate:Path=a")]
+    [InlineData("TrustedCa 'missing.crt' cannot be read", "Tls:TrustedCa=missing.crt")]
+    [InlineData("TrustedCa '' cannot be read", "Tls:TrustedCa=")]
+    [InlineData("holds PEM text", "Tls:TrustedCa=a", $"Tls:Certificate:Path=-----BEGIN {Secret}")]
+    public void Validate_WrongSetting_NamesItButNoSecret(string expected, params string[] settings)
+    {
+        var error = Assert.Throws<DikeConfigurationException>(() => OptionsCheck.Validate(Read(settings)));
+
+        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Client_TokenWithoutTls_IsRefusedBeforeConnecting()
+    {
+        var error = Assert.Throws<DikeConfigurationException>(() => DikeClient.Create([], new DikeClientOptions { Token = Secret }));
+
+        Assert.Contains("never sent in plaintext", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, "127.0.0.1:7400")]
+    [InlineData(0, "[::1]:7400")]
+    [InlineData(0, "localhost:7400")]
+    [InlineData(1, "0.0.0.0:7400")]
+    [InlineData(1, "dike-0:7400")]
+    [InlineData(0, "0.0.0.0:7400", "Tls:TrustedCa=a")]
+    [InlineData(1, "[::]:7400", "Tls:TrustedCa=a", "Tls:Mode=Preferred")]
+    public void WarnIfExposed_OnlyForPlaintextBeyondLoopback(int warnings, string address, params string[] settings)
+    {
+        using var log = new RecordingLoggers();
+
+        SecurityLog.WarnIfExposed(log.CreateLogger("node"), Read(settings), address);
+
+        Assert.Equal(warnings, log.Count(2710));
+    }
+
+    private static DikeNodeOptions Read(params string[] settings)
+    {
+        var options = new DikeNodeOptions { Node = { Name = "n", DataDirectory = "data" } };
+        var values = settings.Select(setting => setting.Split('=', 2)).ToDictionary(pair => $"Dike:{pair[0]}", string? (pair) => pair[1]);
+        ConfigurationReader.Read(new ConfigurationBuilder().AddInMemoryCollection(values).Build().GetSection("Dike"), options);
+        return options;
+    }
+}
