@@ -13,6 +13,7 @@ internal static class AccessRules
         FrameKind.Hello or FrameKind.Call or FrameKind.GetRoutes => DikeRole.Client,
 
         FrameKind.CreateRing or FrameKind.CompareReplicas or FrameKind.OrderSlot or FrameKind.GetStatus => DikeRole.Admin,
+        FrameKind.BackupCall or FrameKind.ListTransactions => DikeRole.Admin,
 
         // Answers.
         FrameKind.Welcome or FrameKind.Refused or FrameKind.AccessDenied or FrameKind.CallResult or FrameKind.Routes => DikeRole.Node,
@@ -33,6 +34,8 @@ internal static class AccessRules
 
     public static bool IsTransaction(Call call) => call is { Method: TransactionPart.Tag, Scan: null };
 
-    /// <summary>Admin requests that come in great numbers and change nothing. They are logged at Debug.</summary>
-    public static bool IsRoutine(FrameKind kind) => kind is FrameKind.GetStatus;
+    /// <summary>Status reads and the inner steps of a backup or restore, which come in great numbers. They are logged at Debug.</summary>
+    public static bool IsRoutine(Frame request) => request is GetStatus
+        or ListTransactions
+        or BackupCall { Action: not (BackupAction.Describe or BackupAction.Capture or BackupAction.Close) };
 }

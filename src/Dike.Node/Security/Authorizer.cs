@@ -42,7 +42,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
 
         if (needed == DikeRole.Admin)
         {
-            bool isRoutine = AccessRules.IsRoutine(kind) || (caller.Role == DikeRole.Node && request is CreateRing ring && IsDeclared(ring));
+            bool isRoutine = AccessRules.IsRoutine(request!) || (caller.Role == DikeRole.Node && request is CreateRing ring && IsDeclared(ring));
             SecurityLog.AdminAction(logger, isRoutine ? LogLevel.Debug : LogLevel.Information, _node, caller, connection.RemoteAddress, request!);
         }
 

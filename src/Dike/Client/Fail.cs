@@ -150,6 +150,10 @@ internal static class Fail
         call.CommandId,
         call.OutcomeIfNotNow);
 
+    /// <summary>A denial concerns the caller and not a partition, so it is thrown as it is.</summary>
+    public static DikeException ScanFailed(RingRoute ring, SortedDictionary<int, DikeException> errors) =>
+        errors.Values.FirstOrDefault(error => error is DikeAccessDeniedException) ?? PartitionsFailed(ring, errors);
+
     public static PartitionsFailedException PartitionsFailed(RingRoute ring, SortedDictionary<int, DikeException> errors) => new(
         $"{errors.Count} of the {ring.Partitions.Length} partitions of ring '{ring.Name}' could not be read; Errors has all reasons. Partition {errors.Keys.First()}: {errors.Values.First().Message}", errors);
 

@@ -93,7 +93,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
             count += HasValue(one, errors) ? one.Value : 0;
         }
 
-        return errors.Count == 0 ? count : throw Fail.PartitionsFailed(ring, errors);
+        return errors.Count == 0 ? count : throw Fail.ScanFailed(ring, errors);
     }
 
     private static bool HasValue<T>(PartitionResult<T> result, SortedDictionary<int, DikeException> errors)
@@ -151,7 +151,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
 
         if (errors.Count > 0)
         {
-            throw Fail.PartitionsFailed(ring, errors);
+            throw Fail.ScanFailed(ring, errors);
         }
 
         Page<T> ReadPage(ReadOnlyMemory<byte> bytes)

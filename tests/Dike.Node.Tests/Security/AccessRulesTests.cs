@@ -16,6 +16,7 @@ public sealed class AccessRulesTests : IDisposable
     private static readonly FrameKind[] AdminKinds =
     [
         FrameKind.CreateRing, FrameKind.CompareReplicas, FrameKind.OrderSlot, FrameKind.GetStatus,
+        FrameKind.BackupCall, FrameKind.ListTransactions,
     ];
 
     private readonly TestAuthority _ca = new();

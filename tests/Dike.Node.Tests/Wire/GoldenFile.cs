@@ -23,7 +23,7 @@ internal static class GoldenFile
     }
 
     public static byte[] Read(string name, [CallerFilePath] string caller = "") =>
-        Convert.FromHexString(File.ReadAllText(Path.Combine(Root(caller), name)).Replace("\n", "", StringComparison.Ordinal).Replace(" ", "", StringComparison.Ordinal));
+        Convert.FromHexString(string.Concat(File.ReadLines(Path.Combine(Root(caller), name)).SelectMany(line => line.Split('#')[0].Split(' '))));
 
     private static string Root(string caller) => Path.GetDirectoryName(Path.GetDirectoryName(caller)!)!;
 

@@ -13,7 +13,6 @@ internal static class SampleFrames
         new Refused("this is cluster 'orders'"),
         new Call(5, 7, "Arithmetic", 0xA1B2C3D4, false, Consistency.Linearizable, new CommandId(638_000_000_000_000_001, 0xF0E0D0C0B0A09080, 12), 10, 2, 4500, "clé", new byte[] { 1, 2, 3 }),
         new CallResult(5, CallStatus.Rejected, Outcome.Refused, 99, "overflow", "too large", new byte[] { 4, 5 }),
-        new AccessDenied(5, "no"),
         new GetRoutes(6),
         new Routes(6, new RoutingTable(
             3,
@@ -29,6 +28,7 @@ internal static class SampleFrames
         new StatusPage(11, 3, "full", [new GroupStatus(7, "r", 2, "Synced", GroupRole.Leader, "a", 42, 41, 32, null) { Version = 3, OldestVersion = 2 }, new GroupStatus(9, "r", 4, "Memory", GroupRole.Halted, null, 0, 0, 0, "bad")], true),
         new BackupCall(12, 7, BackupAction.Load, 0x0102030405060708, 256, 1000, new byte[] { 4, 5 }),
         new ListTransactions(13, 7),
+        new AccessDenied(5, "no"),
     ];
 
     public static Frame Of(FrameKind kind) => All.Single(frame => frame.Kind == kind);
