@@ -261,7 +261,7 @@ internal sealed class Leader
 
     /// <summary>Seals the configuration with a stop-sign that names <paramref name="next"/>, in the order of their ids.</summary>
     /// <returns>Why that is not possible, or null.</returns>
-    public string? ChangeMembers(ImmutableArray<Member> next)
+    public string? ChangeMembers(ImmutableArray<Member> next, bool mayRenew = false)
     {
         if (_acceptor.IsSealed)
         {
@@ -278,7 +278,7 @@ internal sealed class Leader
             return "This leader has decided nothing yet; ask again.";
         }
 
-        bool isRenewal = MustRenew && next.AsSpan().SequenceEqual(_acceptor.Members.AsSpan());
+        bool isRenewal = (MustRenew || mayRenew) && next.AsSpan().SequenceEqual(_acceptor.Members.AsSpan());
         if (!isRenewal && ConfigurationChange.FaultOf(_acceptor.Members, next) is { } fault)
         {
             return fault;

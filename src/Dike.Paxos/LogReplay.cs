@@ -52,7 +52,11 @@ internal sealed class LogReplay
     public void Add(LogWrite write)
     {
         _records++;
-        if (Conflict is null || _older is not null)
+        if (write is CheckpointWrite { IsReset: true } reset)
+        {
+            (_state, _older, Conflict) = (HardState.From(reset.State), null, null);
+        }
+        else if (Conflict is null || _older is not null)
         {
             Conflict = write is CheckpointWrite checkpoint ? StartFrom(checkpoint) : Conflict ?? Follow(write);
         }

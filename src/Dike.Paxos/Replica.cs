@@ -271,11 +271,11 @@ internal sealed class Replica
 
     /// <summary>Proposes the stop-sign of this configuration with the members of the next. Members that are new must be caught up as learners.</summary>
     /// <returns>Why that is not possible (yet), or null: it has a slot.</returns>
-    public string? ChangeMembers(ImmutableArray<Member> next, Effects effects)
+    public string? ChangeMembers(ImmutableArray<Member> next, Effects effects, bool mayRenew = false)
     {
         ImmutableArray<Member> sorted = next.IsDefault ? [] : [.. next.OrderBy(member => member.Id)];
         Begin(effects);
-        string? refused = Roles is null ? "This replica is no member." : Roles.ChangeMembers(sorted);
+        string? refused = Roles is null ? "This replica is no member." : Roles.ChangeMembers(sorted, mayRenew);
         End();
         return refused;
     }

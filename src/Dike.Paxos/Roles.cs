@@ -72,7 +72,8 @@ internal sealed class Roles(Membership members, Acceptor acceptor, Outbox outbox
     }
 
     /// <summary>See <see cref="Leader.ChangeMembers"/>.</summary>
-    public string? ChangeMembers(ImmutableArray<Member> next) => _leader is null ? "This replica does not lead." : _leader.ChangeMembers(next);
+    public string? ChangeMembers(ImmutableArray<Member> next, bool mayRenew) =>
+        _leader is null ? "This replica does not lead." : _leader.ChangeMembers(next, mayRenew);
 
     public bool IsCaughtUp(ReplicaId learner) => _leader?.IsCaughtUp(learner) ?? false;
 

@@ -109,6 +109,9 @@ public sealed class EntryIndex<TPlace>
             case SyncWrite sync:
                 CutFrom(runs, sync.Keep + 1);
                 break;
+            case CheckpointWrite { IsReset: true }:
+                runs.Clear();
+                break;
             case SnapshotWrite snapshot:
                 runs.RemoveRange(0, IndexBehind(runs, snapshot.Snapshot.Slot));
                 break;

@@ -91,4 +91,7 @@ public sealed record CheckpointWrite(long Number, RecoveredState State, Slot Las
 {
     /// <summary>Whether no older record is needed, of entries neither.</summary>
     public bool IsWhole => State.Last == Last;
+
+    /// <summary>Whether it starts an empty replica without a vote, whatever the records before it say. This is how a replica is deleted.</summary>
+    internal bool IsReset => Number == 0 && !State.IsVoter && Last == Slot.None;
 }

@@ -38,4 +38,11 @@ public sealed record RecoveredState(ConfigurationId Configuration, Ballot Promis
 
     /// <summary>The last slot of the log.</summary>
     public Slot Last => Log.IsEmpty ? Snapshot?.Slot ?? Slot.None : Log[^1].Last;
+
+    /// <summary>Whether the replica was deleted. A founder needs this mark, or it would start again with an empty log and a vote.</summary>
+    internal bool IsTombstone => HasLeft && Self == ReplicaId.None && Last == Slot.None;
+
+    /// <summary>What is left of a replica that voted only in configurations before this one.</summary>
+    internal static RecoveredState Tombstone(ConfigurationId configuration) =>
+        Empty with { Configuration = configuration, IsVoter = false, HasLeft = true };
 }

@@ -197,6 +197,18 @@ public sealed class DataDirectory : IDisposable
         }
     }
 
+    internal void DeleteDocument(string name)
+    {
+        lock (_documents)
+        {
+            if (Files.Exists(DocumentPath(name)))
+            {
+                Files.Delete(DocumentPath(name));
+                Files.SyncDirectory(Location);
+            }
+        }
+    }
+
     internal string DocumentPath(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);

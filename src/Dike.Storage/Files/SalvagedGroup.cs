@@ -21,6 +21,11 @@ internal sealed class SalvagedGroup(ConfigurationId indexed)
 
     public void Add(LogWrite write)
     {
+        if (write is CheckpointWrite { IsReset: true })
+        {
+            _snapshots.Clear();
+        }
+
         _replay.Add(write);
         _hasCheckpoint |= write is CheckpointWrite;
         _configuration = write.Configuration.CompareTo(_configuration) > 0 ? write.Configuration : _configuration;
