@@ -12,7 +12,7 @@ public sealed class LayersTests
     [InlineData(
         "src/Dike.Node",
         "Model Platform Diagnostics Groups Liveness Wire Persistence Options Identity Directory "
-        + "Shards Replies Security Network Founding Recovery Runtime Hosting")]
+        + "Planning Shards Replies Security Network Founding Recovery Runtime Hosting")]
     public void Folders_UseOnlyLowerOnes(string project, string order)
     {
         SourceFile[] files = [.. Repository.SourcesBelow(project)];

@@ -12,21 +12,20 @@ namespace Dike.Node.Directory;
 /// </summary>
 internal sealed class DirectoryAgent(ClusterMembership membership, NodeIdentity identity)
 {
-    private long _seenVersion;
-    private int _seenRings;
+    private int _seenGroup;
+    private int _firstRanked = int.MaxValue;
 
-    /// <summary>The rings that were created since the last call. Rings are only ever added in this version of the directory.</summary>
+    /// <summary>The rings that were created since the last call.</summary>
     public IReadOnlyList<DirectoryRing> TakeNewRings(DirectoryMachine directory)
     {
-        if (directory.Version == _seenVersion)
+        _firstRanked = directory.Layout?.FirstGroup ?? _firstRanked;
+        if (directory.LastGroup <= _seenGroup)
         {
             return [];
         }
 
-        Invariant.Require(directory.Version > _seenVersion);
-        Invariant.Require(directory.Rings.Count >= _seenRings);
-        DirectoryRing[] added = [.. directory.Rings.Skip(_seenRings)];
-        (_seenVersion, _seenRings) = (directory.Version, directory.Rings.Count);
+        DirectoryRing[] added = [.. directory.Rings.Where(ring => ring.Groups[0].Number > _seenGroup)];
+        _seenGroup = directory.LastGroup;
         return added;
     }
 
@@ -77,9 +76,10 @@ internal sealed class DirectoryAgent(ClusterMembership membership, NodeIdentity 
         for (int rank = 0; rank < group.Members.Count; rank++)
         {
             int place = membership.IndexOf(group.Members[rank]);
-            Invariant.Require(place >= 0, $"member {group.Members[rank]} of group {group.Number}");
+            Invariant.Require(place >= 0 || group.Number >= _firstRanked, $"member {group.Members[rank]} of group {group.Number}");
+            ReplicaId replica = group.Number >= _firstRanked ? new ReplicaId((uint)rank + 1) : membership.Members[place].Replica;
             // The first has the highest priority: it is preferred as leader.
-            var member = new GroupMember(membership.Members[place].Replica, (ushort)(group.Members.Count - rank), group.Members[rank], group.Incarnations[rank]);
+            var member = new GroupMember(replica, (ushort)(group.Members.Count - rank), group.Members[rank], group.Incarnations[rank]);
             members.Add(member);
             self = member.Node == identity.Name ? member.Replica : self;
         }

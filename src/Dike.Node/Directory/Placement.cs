@@ -7,19 +7,24 @@ namespace Dike.Node.Directory;
 /// </summary>
 internal static class Placement
 {
-    public static List<DirectoryGroup> Place(List<DirectoryRing> existing, List<string> nodes, List<ulong> incarnations, int partitions, int replicas, int firstGroup)
+    public static List<DirectoryGroup> Place(
+        List<DirectoryRing> existing, List<string> nodes, List<ulong> incarnations, int partitions, int replicas, int firstGroup,
+        ClusterLayout? layout = null)
     {
         int[] load = new int[nodes.Count];
         int[] leads = new int[nodes.Count];
-        foreach (DirectoryRing ring in existing)
+        string[] zones = [.. nodes.Select(node => layout?.FindNode(node)?.Zone ?? "")];
+        IEnumerable<List<string>> placed = layout?.Groups.Skip(1).Select(group => group.Desired.ToList())
+            ?? existing.SelectMany(ring => ring.Groups).Select(group => group.Members);
+        foreach (List<string> members in placed)
         {
-            ring.Groups.ForEach(group => Count(group.Members, nodes, load, leads));
+            Count(members, nodes, load, leads);
         }
 
         var groups = new List<DirectoryGroup>(partitions);
         for (int partition = 0; partition < partitions; partition++)
         {
-            List<string> members = Choose(nodes, load, leads, replicas, start: partition);
+            List<string> members = Choose(nodes, zones, load, leads, replicas, start: partition);
             Count(members, nodes, load, leads);
             groups.Add(new DirectoryGroup(firstGroup + partition, members, members.ConvertAll(member => incarnations[nodes.IndexOf(member)])));
         }
@@ -40,7 +45,7 @@ internal static class Placement
         }
     }
 
-    private static List<string> Choose(List<string> nodes, int[] load, int[] leads, int replicas, int start)
+    private static List<string> Choose(List<string> nodes, string[] zones, int[] load, int[] leads, int replicas, int start)
     {
         int[] all = [.. Enumerable.Range(0, nodes.Count)];
         // Ties go round with the partition, so that neighbouring groups do not share all their members.
@@ -48,6 +53,12 @@ internal static class Placement
         int leader = all.OrderBy(node => leads[node]).ThenBy(node => load[node]).ThenBy(Turn).First();
         // Among equally loaded nodes those that lead more come first: it keeps a node that leads less free to be the next leader.
         IEnumerable<int> others = all.Where(node => node != leader).OrderBy(node => load[node]).ThenByDescending(node => leads[node]).ThenBy(Turn);
-        return [nodes[leader], .. others.Take(replicas - 1).Select(node => nodes[node])];
+        List<int> chosen = [leader];
+        while (chosen.Count < replicas)
+        {
+            chosen.Add(others.Except(chosen).MinBy(node => chosen.Count(other => zones[node].Length > 0 && zones[other] == zones[node])));
+        }
+
+        return chosen.ConvertAll(node => nodes[node]);
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Node.Identity;
 
 namespace Dike.Node.Directory;
 
@@ -8,13 +7,15 @@ internal static class RoutingTables
 {
     /// <param name="directory">The applied directory, or null before anything is in it.</param>
     /// <param name="isComplete">Whether it holds all that was decided before this node started: until then what is missing in it proves nothing.</param>
-    /// <param name="membership">The cluster.</param>
+    /// <param name="names">The nodes.</param>
     /// <param name="addressOf">The address of a node, or an empty text.</param>
     /// <param name="leaderOf">The leader's node of a group, or null.</param>
     /// <param name="membersOf">The nodes that run a group by its own log, or null: then those of the directory.</param>
-    public static RoutingTable Make(DirectoryMachine? directory, bool isComplete, ClusterMembership membership, Func<string, string> addressOf, Func<int, string?> leaderOf, Func<int, ImmutableArray<string>?> membersOf)
+    public static RoutingTable Make(
+        DirectoryMachine? directory, bool isComplete, IEnumerable<string> names, Func<string, string> addressOf, Func<int, string?> leaderOf,
+        Func<int, ImmutableArray<string>?> membersOf)
     {
-        ImmutableArray<NodeRoute> nodes = [.. membership.Members.Select(member => new NodeRoute(member.Node, addressOf(member.Node)))];
+        ImmutableArray<NodeRoute> nodes = [.. names.Order(StringComparer.Ordinal).Select(name => new NodeRoute(name, addressOf(name)))];
         if (directory is null)
         {
             // A directory that nobody has written to yet: nodes are known, rings are not.

@@ -9,7 +9,7 @@ namespace Dike.Node.Founding;
 /// A member whose journal is damaged. What it has voted may be in the part that is lost, so it must not go on voting as who it was; but it may come back as a learner of the groups concerned, or with nothing as a new
 /// incarnation, once the others can do without what it gives up. Asks them until they can: were two of three damaged, each would otherwise give up the votes that the other needs.
 /// </summary>
-internal sealed class DamagedMember(NodeIdentity self, ClusterMembership membership, SeedPoll seeds, ILogger logger)
+internal sealed class DamagedMember(LocalNode local, ClusterMembership membership, SeedPoll seeds, ILogger logger)
 {
     private const int LongestPauseMs = 500;
 
@@ -27,7 +27,7 @@ internal sealed class DamagedMember(NodeIdentity self, ClusterMembership members
         {
             IReadOnlyDictionary<string, FoundingAnswer> answers = await seeds.AskAllAsync(cancellationToken).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            string? need = NeedOf(self.Name, membership, answers.Values);
+            string? need = NeedOf(local.Identity.Name, membership, answers.Values, local.NodeNames);
             if (need is null && seeds.Platform.Time.GetElapsedTime(since ??= seeds.Platform.Time.GetTimestamp()) >= patience)
             {
                 return;
@@ -38,7 +38,7 @@ internal sealed class DamagedMember(NodeIdentity self, ClusterMembership members
                 since = null;
                 if (need != said)
                 {
-                    NodeLog.DamagedWaiting(logger, self.Name, said = need);
+                    NodeLog.DamagedWaiting(logger, local.Identity.Name, said = need);
                 }
             }
 
@@ -50,27 +50,28 @@ internal sealed class DamagedMember(NodeIdentity self, ClusterMembership members
     /// <param name="self">The member.</param>
     /// <param name="membership">The cluster.</param>
     /// <param name="answers">What the seeds have answered.</param>
-    public static string? NeedOf(string self, ClusterMembership membership, IEnumerable<FoundingAnswer> answers)
+    /// <param name="nodes">The cluster's nodes. Default: its founders.</param>
+    public static string? NeedOf(string self, ClusterMembership membership, IEnumerable<FoundingAnswer> answers, IEnumerable<string>? nodes = null)
     {
         Dictionary<string, FoundingAnswer> others = answers
             .Where(answer => answer.Membership?.ClusterId == membership.ClusterId)
             .DistinctBy(answer => answer.Node)
             .ToDictionary(answer => answer.Node, StringComparer.Ordinal);
-        foreach (FoundingMember member in membership.Members)
+        foreach (string node in nodes ?? membership.Members.Select(one => one.Node))
         {
-            if (member.Node == self)
+            if (node == self)
             {
                 continue;
             }
 
-            if (!others.TryGetValue(member.Node, out FoundingAnswer? answer))
+            if (!others.TryGetValue(node, out FoundingAnswer? answer))
             {
-                return $"'{member.Node}' does not answer as a member";
+                return $"'{node}' does not answer as a member";
             }
 
             if (answer.Need is not null)
             {
-                return $"'{member.Node}' says: {answer.Need}";
+                return $"'{node}' says: {answer.Need}";
             }
         }
 

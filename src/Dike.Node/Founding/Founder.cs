@@ -28,7 +28,7 @@ internal sealed class Founder(LocalNode local, NodeFiles files, SeedPoll seeds, 
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            FoundingDecision decision = FoundingRule.Decide(local.Identity, local.ClusterName, local.Seeds, await seeds.AskAllAsync(cancellationToken).ConfigureAwait(false));
+            FoundingDecision decision = await DecideAsync(cancellationToken).ConfigureAwait(false);
             LogLevel level = seeds.Platform.Time.GetElapsedTime(start) < UsualWait ? LogLevel.Debug : LogLevel.Information;
             switch (decision)
             {
@@ -42,6 +42,14 @@ internal sealed class Founder(LocalNode local, NodeFiles files, SeedPoll seeds, 
                     files.Found(rejoin.Membership);
                     NodeLog.Rejoined(logger, local.Identity.Name, local.Identity.Incarnation, rejoin.Membership.ToString());
                     return rejoin.Membership;
+                case FoundingDecision.Join join:
+                    if (files.Membership is null)
+                    {
+                        files.Found(join.Membership);
+                    }
+
+                    ClusterLog.Joined(logger, local.Identity.Name, local.ClusterName, local.Exchanger!.Maps.Current!.Layout.Nodes.Length);
+                    return join.Membership;
                 case FoundingDecision.Found found:
                     // Version 4 GUIDs carry 122 bits of the system's random source: two clusters never share an id.
                     var membership = new ClusterMembership(local.Platform.NewGuid(), local.ClusterName, found.Members);
@@ -60,5 +68,18 @@ internal sealed class Founder(LocalNode local, NodeFiles files, SeedPoll seeds, 
 
             await backoff.WaitAsync(wasLinked: false, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private async Task<FoundingDecision> DecideAsync(CancellationToken cancellationToken)
+    {
+        // A member comes here only if it has lost its map.
+        FoundingDecision decision = files.Membership is { } known
+            ? new FoundingDecision.Join(known)
+            : FoundingRule.Decide(
+                local.Identity, local.ClusterName, [.. seeds.Addresses], await seeds.AskAllAsync(cancellationToken).ConfigureAwait(false));
+        ClusterMembership? cluster = (decision as FoundingDecision.Join)?.Membership ?? (decision as FoundingDecision.Rejoin)?.Membership;
+        return cluster is not null && await new Joiner(local, seeds).TryAsync(cluster, cancellationToken).ConfigureAwait(false) is { } reason
+            ? new FoundingDecision.Wait(reason)
+            : decision;
     }
 }

@@ -19,6 +19,9 @@ internal abstract record FoundingDecision
     /// <param name="Roster">Which incarnations count by now, as all that answered know together.</param>
     public sealed record Rejoin(ClusterMembership Membership, RosterState Roster) : FoundingDecision;
 
+    /// <summary>The cluster exists, and no founder had this node's name: ask the directory to admit it.</summary>
+    public sealed record Join(ClusterMembership Membership) : FoundingDecision;
+
     /// <summary>This node founds the cluster with these members; the id is still to be drawn.</summary>
     public sealed record Found(ImmutableArray<FoundingMember> Members) : FoundingDecision;
 
@@ -73,8 +76,7 @@ internal static class FoundingRule
 
         return membership.IndexOf(self.Name) >= 0
             ? new FoundingDecision.Rejoin(membership, KnownOf(membership, answers))
-            : new FoundingDecision.Refuse(
-                $"Node '{self.Name}' is no member of {membership}, seen at seed {seed}. Correct Dike:Node:Name or Dike:Cluster:Seeds; joining a running cluster under a new name comes with a later release.");
+            : new FoundingDecision.Join(membership);
     }
 
     /// <summary>A node that has lost its directory has forgotten who was superseded: without this it would let in an incarnation whose successor the others count.</summary>
@@ -103,8 +105,14 @@ internal static class FoundingRule
 
         if (answers.FirstOrDefault(answer => answer.Node == self.Name && answer.Incarnation == self.Incarnation) is null)
         {
+            return new FoundingDecision.Wait(
+                $"node '{self.Name}' is not reached at any of its own seeds ({string.Join(", ", seeds)}), so it joins once they have a cluster");
+        }
+
+        if (seeds.Length is not (1 or 3 or 5))
+        {
             return new FoundingDecision.Refuse(
-                $"Node '{self.Name}' is not reached at any of its own seeds ({string.Join(", ", seeds)}). Add the address where the others reach it to Dike:Cluster:Seeds.");
+                $"Dike:Cluster:Seeds lists {seeds.Length} empty nodes. Bootstrap with 1, 3 or 5, and give further nodes that same list: they join.");
         }
 
         if (answers.Select(answer => answer.Node).Distinct(StringComparer.Ordinal).Count() != answers.Length)

@@ -13,13 +13,18 @@ internal sealed class SeedPoll(LocalNode local, TransportLimits limits, Founding
 
     public NodePlatform Platform => local.Platform;
 
+    /// <summary>Addresses that the cluster has named. The seeds may all be gone.</summary>
+    public required Func<IEnumerable<string>> Learned { get; init; }
+
+    public IEnumerable<string> Addresses => local.Seeds.Union(Learned());
+
     /// <summary>Asks all at once.</summary>
     /// <returns>The answers, by seed; a seed that did not answer is absent.</returns>
     /// <exception cref="DikeConfigurationException">A seed refuses this node.</exception>
     public async Task<IReadOnlyDictionary<string, FoundingAnswer>> AskAllAsync(CancellationToken cancellationToken)
     {
         var answers = new ConcurrentDictionary<string, FoundingAnswer>(StringComparer.Ordinal);
-        await Task.WhenAll(local.Seeds.Select(async seed =>
+        await Task.WhenAll(Addresses.Select(async seed =>
         {
             if (await AskAsync(seed, cancellationToken).ConfigureAwait(false) is { } answer)
             {

@@ -66,6 +66,9 @@ internal sealed record GroupOptions
     /// <summary>How many blocks of a snapshot that is fetched may be under way at once. 1 or more. Default: 4.</summary>
     public int SnapshotWindowBlocks { get; init; } = 4;
 
+    /// <summary>How many bytes of snapshot a replica that moves here fetches in a tick. Default: no limit.</summary>
+    public long? MoveBytesPerTick { get; init; }
+
     /// <summary>
     /// How long, in log time, a session without commands is kept. Greater than zero. Default: 1 hour. The proposer writes it into each batch, so
     /// replicas that are configured differently still drop the same sessions at the same slot.

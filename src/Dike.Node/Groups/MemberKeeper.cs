@@ -25,6 +25,7 @@ internal sealed class MemberKeeper(Replica replica, Member self)
     private readonly SortedDictionary<(string Node, ulong Incarnation), Member> _newcomers = [];
     private ImmutableArray<MemberPlace> _wanted = [];
     private ConfigurationId _wantedIn;
+    private bool _renews;
     private ConfigurationId _configuration;
     private int _sinceInvited = InviteTicks;
 
@@ -35,10 +36,13 @@ internal sealed class MemberKeeper(Replica replica, Member self)
     public bool IsBusy { get; private set; }
 
     /// <summary>Asks for these members; empty takes the wish back.</summary>
-    public void Want(ImmutableArray<MemberPlace> wanted)
+    /// <param name="wanted">The members.</param>
+    /// <param name="renews">Whether the configuration must end even if these are its members.</param>
+    public void Want(ImmutableArray<MemberPlace> wanted, bool renews = false)
     {
         Invariant.Require(wanted.Distinct().Count() == wanted.Length, $"{wanted.Length} places, not all distinct");
         _wanted = wanted;
+        _renews = renews;
         _wantedIn = replica.Configuration;
         IsBusy = true;
         _sinceInvited = InviteTicks;
@@ -98,7 +102,7 @@ internal sealed class MemberKeeper(Replica replica, Member self)
         }
 
         ImmutableArray<Member> next = Next();
-        if (next.SequenceEqual(replica.Members))
+        if (next.SequenceEqual(replica.Members) && (_wanted.IsEmpty || !_renews))
         {
             _wanted = [];
             _newcomers.Clear();
@@ -127,7 +131,7 @@ internal sealed class MemberKeeper(Replica replica, Member self)
             isCaughtUp = !next.SequenceEqual(replica.Members);
         }
 
-        Obstacle = isCaughtUp ? replica.ChangeMembers(next, effects) ?? "" : "the newcomers have not caught up yet";
+        Obstacle = isCaughtUp ? replica.ChangeMembers(next, effects, _renews) ?? "" : "the newcomers have not caught up yet";
     }
 
     /// <summary>The members to be with those newcomers alone that are caught up: in the place of each other one the present member of its node stays.</summary>

@@ -51,6 +51,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options)
         ["Listen"] = Text(value => node.Listen = value),
         ["Advertise"] = Text(value => node.Advertise = value),
         ["DataDirectory"] = Text(value => node.DataDirectory = value),
+        ["Zone"] = Text(value => node.Zone = value),
     });
 
     private void ReadCluster(IConfigurationSection section, ClusterOptions cluster) => ReadSettings(section, new()
@@ -58,6 +59,9 @@ internal sealed class ConfigurationReader(DikeNodeOptions options)
         ["Name"] = Text(value => cluster.Name = value),
         ["MaxFeatureLevel"] = Number(value => cluster.MaxFeatureLevel = value),
         ["Seeds"] = seeds => ReadSeeds(seeds, cluster.Seeds),
+        ["MaxMoves"] = Number(value => cluster.MaxMoves = value),
+        ["MoveBytesPerSecond"] = Size(value => cluster.MoveBytesPerSecond = value),
+        ["ReplaceAfter"] = Time(value => cluster.ReplaceAfter = value),
     });
 
     private void ReadClient(IConfigurationSection section, NodeClientOptions client) => ReadSettings(section, new()

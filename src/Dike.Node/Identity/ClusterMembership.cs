@@ -7,16 +7,13 @@ namespace Dike.Node.Identity;
 
 /// <summary>
 /// The cluster a node belongs to: written when the cluster is founded, the same on all members, and anew only when one of them goes on alone after the loss of a
-/// majority. Names and incarnations say who is a member; addresses do not, they come from the configuration at each start.
+/// majority. It names the founders. From feature level 2 on, the directory says which nodes the cluster has.
 /// </summary>
 /// <param name="ClusterId">Drawn at random by the founder.</param>
 /// <param name="ClusterName">The configured name.</param>
 /// <param name="Members">1, 3 or 5, in the ordinal order of their names.</param>
 internal sealed record ClusterMembership(Guid ClusterId, string ClusterName, ImmutableArray<FoundingMember> Members)
 {
-    /// <summary>The most members a membership may name.</summary>
-    public const int MaxMembers = 5;
-
     /// <summary>The incarnation at a place that nobody has had since the others were given up.</summary>
     public const ulong Nobody = 0;
 

@@ -31,7 +31,6 @@ internal sealed class NodeFiles : IDisposable
 
     /// <summary>Opens and locks the directory, formats an empty one, and counts this start durably.</summary>
     /// <exception cref="DikeStorageException">The directory cannot be used, or belongs to another node or cluster.</exception>
-    /// <exception cref="DikeConfigurationException">The configured seeds contradict the membership.</exception>
     public static NodeFiles Open(DikeNodeOptions options)
     {
         try
@@ -83,7 +82,6 @@ internal sealed class NodeFiles : IDisposable
     public void Found(ClusterMembership membership)
     {
         Paxos.Invariant.Require(Membership is null);
-        Paxos.Invariant.Require(membership.IndexOf(Identity.Name) >= 0);
         if (membership.Members.Length > 1)
         {
             PeerBoots.Begin(Directory);
@@ -152,13 +150,6 @@ internal sealed class NodeFiles : IDisposable
         {
             throw Refusal.Storage(
                 $"The data directory '{location}' belongs to cluster '{membership.ClusterName}', this node is configured for '{options.Cluster.Name}' (Dike:Cluster:Name). Correct the name, or name a directory of its own.");
-        }
-
-        int seeds = Math.Max(1, options.Cluster.Seeds.Count);
-        if (seeds != membership.Members.Length)
-        {
-            throw Refusal.Configuration(
-                $"The data directory '{location}' belongs to {membership} with {membership.Members.Length} nodes, Dike:Cluster:Seeds lists {seeds}. List the same nodes; growing and shrinking come with a later release.");
         }
     }
 

@@ -23,6 +23,8 @@ internal sealed class Roster
     private readonly List<RosterLink> _links = [];
     private RosterState _state;
     private bool _isLate;
+    private volatile NodeTable? _table;
+    private readonly string _name;
 
     /// <param name="directory">Where the document is.</param>
     /// <param name="membership">The founding members: their places stay.</param>
@@ -33,6 +35,7 @@ internal sealed class Roster
     {
         _directory = directory;
         _membership = membership;
+        _name = self.Name;
         _self = membership.IndexOf(self.Name);
         RosterState known = Read(directory, membership);
         _state = _self < 0 ? known : known with { Current = known.Current.SetItem(_self, self.Incarnation) };
@@ -40,6 +43,9 @@ internal sealed class Roster
 
     /// <summary>The incarnation of each place that counts now.</summary>
     public ImmutableArray<ulong> Current => State.Current;
+
+    /// <summary>The incarnations that never count again.</summary>
+    public ImmutableSortedSet<ulong> Superseded => _table?.Retired ?? State.Superseded;
 
     /// <summary>All that is known, for a node that has lost its directory.</summary>
     public RosterState State
@@ -86,21 +92,21 @@ internal sealed class Roster
     public string? Open(string name, ulong incarnation, Func<string?> refuse, Action<string> cut, out RosterLink? link)
     {
         link = null;
-        int place = _membership.IndexOf(name);
-        if (place < 0)
-        {
-            return $"node '{name}' is no member of {_membership}";
-        }
-
-        if (place == _self)
+        if (name == _name)
         {
             return $"this node is '{name}' itself; another one with incarnation {incarnation:x16} uses its name or an older directory of it";
         }
 
         lock (_gate)
         {
-            ulong current = _state.Current[place];
-            if (current != incarnation && _state.Superseded.Contains(incarnation))
+            int place = _table is null ? _membership.IndexOf(name) : _table.Find(name)?.Place ?? -1;
+            if (place < 0)
+            {
+                return $"node '{name}' is no member of {_membership}";
+            }
+
+            ulong current = _table?.Find(name)!.Incarnation ?? _state.Current[place];
+            if (current != incarnation && Superseded.Contains(incarnation))
             {
                 return $"node '{name}' has incarnation {incarnation:x16}, which was superseded by {current:x16}: its votes are another's now. Stop it; it may come back with an empty directory";
             }
@@ -108,6 +114,11 @@ internal sealed class Roster
             if (current != incarnation && _links.Exists(open => open.Place == place))
             {
                 return $"node '{name}' is here with incarnation {current:x16}; another one with {incarnation:x16} is let in only when that is gone";
+            }
+
+            if (current != incarnation && _table is not null)
+            {
+                return $"the directory has not admitted the new data directory of node '{name}' yet{Refused.AskLater}";
             }
 
             if (refuse() is { } refusal)
@@ -124,6 +135,19 @@ internal sealed class Roster
             _links.Add(link);
             return null;
         }
+    }
+
+    /// <summary>From now on the directory's table says which incarnations count. Links to all others are cut.</summary>
+    public void Follow(NodeTable table)
+    {
+        List<RosterLink> cut;
+        lock (_gate)
+        {
+            _table = table;
+            cut = _links.FindAll(link => !table.Has(link.Place, link.Incarnation));
+        }
+
+        cut.ForEach(link => link.Cut("it was removed or superseded"));
     }
 
     /// <summary>A link has ended.</summary>
@@ -146,7 +170,7 @@ internal sealed class Roster
         RosterLink[] cut;
         lock (_gate)
         {
-            if (configuration.CompareTo(_state.Configuration) <= 0)
+            if (_table is not null || configuration.CompareTo(_state.Configuration) <= 0)
             {
                 return;
             }

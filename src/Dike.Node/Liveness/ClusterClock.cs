@@ -25,7 +25,6 @@ internal sealed class ClusterClock
 
     private readonly long _pauseMs;
     private readonly long _jumpMs;
-    private readonly int _quorum;
     private (long UtcTicks, long Ms)? _seen;
     private (long Ticks, long Ms)? _agreed;
     private (long Ticks, long Ms)? _logged;
@@ -40,8 +39,11 @@ internal sealed class ClusterClock
         Invariant.Require(quorum >= 1);
         _pauseMs = pauseMs;
         _jumpMs = jumpMs;
-        _quorum = quorum;
+        Quorum = quorum;
     }
+
+    /// <summary>Changes with the number of nodes.</summary>
+    public int Quorum { get; set; }
 
     /// <summary>Whether the own wall clock was off the median at the last tick.</summary>
     public bool IsOff { get; private set; }
@@ -85,7 +87,7 @@ internal sealed class ClusterClock
     public void Advance(in Moment now, Span<long> readings)
     {
         long? median = Median(readings);
-        IsOff = median is { } others && readings.Length >= Math.Max(_quorum, MinReadings) && Math.Abs(now.UtcTicks - others) > MaxOffTicks;
+        IsOff = median is { } others && readings.Length >= Math.Max(Quorum, MinReadings) && Math.Abs(now.UtcTicks - others) > MaxOffTicks;
         if ((median ?? Continued(now) ?? First(readings, now.MonotonicMs)) is { } agreed)
         {
             _agreed = (agreed, now.MonotonicMs);
@@ -150,7 +152,7 @@ internal sealed class ClusterClock
         long earliest = (After(_logged, monotonicMs) ?? 0) - MaxOffTicks;
         foreach (long reading in sorted)
         {
-            if (reading >= earliest && sorted.Length >= Math.Min(_quorum, 2))
+            if (reading >= earliest && sorted.Length >= Math.Min(Quorum, 2))
             {
                 return reading;
             }

@@ -8,6 +8,8 @@ namespace Dike.Node.Liveness;
 /// </summary>
 internal sealed class ListExchange(PeerState[] peers)
 {
+    public PeerState[] Peers { get; set; } = peers;
+
     /// <summary>What this node leads and has halted.</summary>
     public GroupReport Groups { get; private set; } = GroupReport.Empty;
 
@@ -70,7 +72,7 @@ internal sealed class ListExchange(PeerState[] peers)
 
     private void SendAnew()
     {
-        foreach (PeerState peer in peers)
+        foreach (PeerState peer in Peers)
         {
             peer.ListsSentAt = 0;
         }

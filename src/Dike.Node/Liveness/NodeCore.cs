@@ -17,14 +17,14 @@ internal sealed class NodeCore
     /// </summary>
     private const int UnconfirmedTimeouts = 4;
 
-    private readonly PeerState[] _peers;
-    private readonly PeerView[] _told;
     private readonly ClusterClock _clock;
     private readonly WorkWatch _work;
     private readonly ListExchange _lists;
     private readonly int _self;
     private readonly ulong _boot;
     private readonly long _electionTimeoutMs;
+    private PeerState[] _peers;
+    private PeerView[] _told;
     private ulong _counter;
     private long? _clockTrustedMs;
     private (uint Heard, uint Connected) _announced;
@@ -107,6 +107,23 @@ internal sealed class NodeCore
         GoDown(member, "it came back with another data directory", outputs);
         _peers[member].Boot = 0;
         _peers[member].Counter = 0;
+    }
+
+    /// <summary>The cluster has so many places now, and so many of them have a node.</summary>
+    public void Resize(int places, int nodes)
+    {
+        Invariant.Require(places >= _peers.Length && places <= 32, $"{places} places after {_peers.Length}");
+        _lists.Peers = _peers = [.. _peers, .. Enumerable.Range(0, places - _peers.Length).Select(_ => new PeerState())];
+        Array.Resize(ref _told, places);
+        _clock.Quorum = (nodes / 2) + 1;
+    }
+
+    /// <summary>The member has left the cluster. Its links count no more, and another node may take its place.</summary>
+    public void Vacate(int member, NodeOutputs outputs)
+    {
+        Invariant.Require(member != _self, $"place {member} is this node");
+        GoDown(member, "it was removed or superseded", outputs);
+        _peers[member] = new PeerState();
     }
 
     public void LinkOpened(int member, LinkDirection direction, long link, in Moment now, NodeOutputs outputs)

@@ -20,7 +20,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     /// <summary>So many connections are read by a thread each, the others by the pool. The members are among the first that connect.</summary>
     private const int MostOwnThreads = 32;
 
-    private readonly ConcurrentDictionary<IConnection, byte> _connections = new();
+    private readonly ConcurrentDictionary<IConnection, (long Number, InboundConnection Inbound)> _connections = new();
     private readonly OnceLog _refusals = new();
     private long _lastLink;
     private volatile bool _isEnded;
@@ -48,7 +48,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     public void OnAccepted(IConnection connection)
     {
         var inbound = new InboundConnection(connection, this);
-        _connections.TryAdd(connection, 0);
+        _connections.TryAdd(connection, (NextLink(), inbound));
         Gate.OnAccepted(connection);
         connection.Start(inbound, hasOwnThread: _connections.Count <= MostOwnThreads);
         _ = WatchAsync(connection, inbound);
@@ -120,6 +120,15 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         else
         {
             NodeLog.ConnectionEnded(logger, local.Identity.Name, connection.RemoteAddress, reason);
+        }
+    }
+
+    /// <summary>Sends a frame that answers no request to every client, in the order in which they connected.</summary>
+    public void TellClients(Frame frame)
+    {
+        foreach ((_, InboundConnection client) in _connections.Values.Where(one => one.Inbound.IsClient).OrderBy(one => one.Number))
+        {
+            client.Answer(frame);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Node.Directory;
 using Dike.Node.Identity;
 using Dike.Wire;
 
@@ -48,9 +49,9 @@ internal sealed record FoundingAnswer(string Node, ulong Incarnation, string Clu
         ulong incarnation = reader.UInt64();
         string clusterName = reader.String(FrameLimits.MaxNameBytes);
         int count = reader.Byte();
-        if (count > ClusterMembership.MaxMembers)
+        if (count > ClusterLayout.MaxNodes)
         {
-            throw new InvalidFrameException($"a founding answer lists {count} seeds, at most {ClusterMembership.MaxMembers} are possible");
+            throw new InvalidFrameException($"a founding answer lists {count} seeds, at most {ClusterLayout.MaxNodes} are possible");
         }
 
         ImmutableArray<string>.Builder seeds = ImmutableArray.CreateBuilder<string>(count);

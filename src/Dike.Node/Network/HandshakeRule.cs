@@ -5,8 +5,8 @@ using Dike.Wire;
 namespace Dike.Node.Network;
 
 /// <summary>
-/// Who may connect. Pure; each answer is the reason for a refusal, or null. Members are recognised by name, never by address; which incarnation of
-/// a name counts, <see cref="Roster"/> knows.
+/// Who may connect. Pure; each answer is the reason for a refusal, or null. Members are recognised by name, never by address; which names
+/// and incarnations count, <see cref="Roster"/> knows.
 /// </summary>
 internal static class HandshakeRule
 {
@@ -53,7 +53,7 @@ internal static class HandshakeRule
                 : $"node '{welcome.NodeName}' there belongs to cluster {welcome.ClusterId}, this one to {membership.ClusterId}";
         }
 
-        return RefuseMember(welcome.NodeName, membership);
+        return null;
     }
 
     private static string? RefuseByMembership(Hello hello, ClusterMembership? membership, string self)
@@ -71,7 +71,7 @@ internal static class HandshakeRule
                 : $"cluster {hello.ClusterId} has lost a majority of its nodes, and what they alone had; it goes on as {membership.ClusterId}. Make a new client, or restart this process";
         }
 
-        return hello.Role == ConnectionRole.Peer ? RefuseMember(hello.NodeName, membership) : null;
+        return null;
     }
 
     /// <summary>Two builds that read the same bytes differently would each apply the log in its own way.</summary>
@@ -99,8 +99,4 @@ internal static class HandshakeRule
     private static string GivenUp(string name, Guid clusterId, ClusterMembership membership) =>
         $"node '{name}' was given up: cluster {clusterId} had lost its majority, was recovered from another node ('dike recover'), and goes on as {membership.ClusterId}. "
         + $"Stop '{name}' and start it with an empty data directory: it comes back as a new member";
-
-    /// <summary>Which incarnation of a member counts is <see cref="Roster"/>'s business: it changes while the node runs.</summary>
-    private static string? RefuseMember(string name, ClusterMembership membership) =>
-        membership.IndexOf(name) >= 0 ? null : $"node '{name}' is no member of {membership}";
 }

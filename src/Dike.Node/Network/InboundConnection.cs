@@ -34,6 +34,8 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     /// <summary>Whether a Hello has been accepted or refused.</summary>
     public bool IsHandshaken => _isHandshaken;
 
+    public bool IsClient => _role == ConnectionRole.Client;
+
     /// <inheritdoc/>
     public int? UnauthenticatedFrameBytes =>
         _caller is null && connection.RemoteIdentity is { Role: not DikeRole.Node } ? Authenticator.MaxHelloBytes : null;
@@ -81,6 +83,9 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
                 break;
             case ConnectionRole.Peer when _link != 0:
                 acceptor.Queue.PostQuietly(ReadPeerFrame(kind, body));
+                break;
+            case ConnectionRole.Founding when kind == FrameKind.MapExchange:
+                connection.Send(kind, acceptor.Local.Exchanger!.Answer(_asking, MapExchange.Read(body)).Write);
                 break;
             case ConnectionRole.Founding when kind == FrameKind.FoundingProbe:
                 connection.Send(FrameKind.FoundingAnswer, acceptor.Local.MakeFoundingAnswer(_asking, FoundingProbe.Read(body)).Write);
@@ -167,7 +172,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
         _asking = hello.NodeName;
         if (hello.Role == ConnectionRole.Peer)
         {
-            _member = acceptor.Local.Membership!.IndexOf(hello.NodeName);
+            _member = _admitted!.Place;
             _link = acceptor.NextLink();
             BuildContracts? contracts = hello.Contracts == acceptor.Local.Contracts ? null : new BuildContracts(hello.NodeName, hello.Contracts);
             acceptor.Queue.Post(new LinkOpened(_member, hello.Incarnation, LinkDirection.Incoming, _link, null) { Reader = _reader, Contracts = contracts });

@@ -23,6 +23,16 @@ internal sealed class LocalNode(
 
     public FeatureGate Features { get; init; } = new();
 
+    /// <summary>Null in a host that has no handshakes.</summary>
+    public MapExchanger? Exchanger { get; set; }
+
+    public Guid DurableClusterId => durableMembership()?.ClusterId ?? Guid.Empty;
+
+    /// <summary>The cluster's nodes as far as this one knows: those of its map, or else the founders.</summary>
+    public IEnumerable<string> NodeNames => Exchanger?.Maps.Current?.Layout.Nodes.Select(node => node.Name)
+        ?? (Membership ?? durableMembership())?.Members.Select(member => member.Node)
+        ?? [];
+
     public NodeIdentity Identity => identity;
 
     public string ClusterName => clusterName;

@@ -1,17 +1,50 @@
+using Dike.Node.Directory;
+using Dike.Settings;
+
 namespace Dike.Node.Network;
 
-/// <summary>Where the members listen: learned from who answers at which seed, never stored, since addresses may change between starts. Safe from any thread.</summary>
-internal sealed class MemberAddresses
+/// <summary>
+/// Where the members listen. The best source wins: where a node has answered, what it has announced, what the directory says. So addresses can
+/// change without a quorum. Safe from any thread.
+/// </summary>
+internal sealed class MemberAddresses(MapStore maps)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, string> _seedOf = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _answered = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _announced = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _dialed = new(StringComparer.Ordinal);
+
+    /// <summary>Told when a node announces itself, which it does when it has lost its link or restarted.</summary>
+    public Action? OnAnnounced { get; set; }
+
+    /// <summary>Whether another host could connect to this address.</summary>
+    public static bool IsUsable(string address) => AddressSetting.ParseRemote(address) is { Canonical.Host: not ("0.0.0.0" or "::") };
 
     /// <summary>The address of a node, or an empty text while unknown.</summary>
     public string Find(string node)
     {
         lock (_gate)
         {
-            return _seedOf.GetValueOrDefault(node, "");
+            return _answered.GetValueOrDefault(node) ?? _announced.GetValueOrDefault(node) ?? maps.Current?.Layout.FindNode(node)?.Address ?? "";
+        }
+    }
+
+    /// <summary>Every address at which another node of the map may be.</summary>
+    public string[] Candidates(string self)
+    {
+        lock (_gate)
+        {
+            IEnumerable<LayoutNode> others = (maps.Current?.Layout.Nodes ?? []).Where(node => node.Name != self);
+            return [.. others.SelectMany(node => (string[])[node.Address, _announced.GetValueOrDefault(node.Name, "")]).Distinct().Where(IsUsable)];
+        }
+    }
+
+    /// <summary>Whether some dialer holds each other node of the map, so that the others have nothing to find.</summary>
+    public bool AreAllDialed(string self)
+    {
+        lock (_gate)
+        {
+            return maps.Current?.Layout.Nodes.All(node => node.Name == self || _dialed.ContainsKey(node.Name)) == true;
         }
     }
 
@@ -19,24 +52,35 @@ internal sealed class MemberAddresses
     {
         lock (_gate)
         {
-            _seedOf[node] = address;
+            _answered[node] = address;
         }
     }
 
-    /// <summary>Notes that a node answers at a seed. False with the reason if it answers at another one already: two links to one node would replace each other for ever.</summary>
-    public bool TryClaim(string node, string seed, out string? reason)
+    public void Announce(string node, string address)
     {
         lock (_gate)
         {
-            if (_seedOf.TryGetValue(node, out string? other) && other != seed)
-            {
-                reason = $"node '{node}' answers there and at {other}; list every node once in Dike:Cluster:Seeds";
-                return false;
-            }
+            _announced[node] = address;
+        }
 
-            _seedOf[node] = seed;
-            reason = null;
-            return true;
+        OnAnnounced?.Invoke();
+    }
+
+    /// <summary>Reserves a node for one address's dialer: two links to one node would replace each other for ever.</summary>
+    /// <returns>The address that holds it already, or null.</returns>
+    public string? Claim(string node, string address)
+    {
+        lock (_gate)
+        {
+            return _dialed.TryAdd(node, address) || _dialed[node] == address ? null : _dialed[node];
+        }
+    }
+
+    public void Release(string address)
+    {
+        lock (_gate)
+        {
+            _dialed.Where(pair => pair.Value == address).ToList().ForEach(pair => _dialed.Remove(pair.Key));
         }
     }
 }

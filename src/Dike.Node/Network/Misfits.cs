@@ -10,13 +10,15 @@ internal sealed class Misfits(LocalNode local)
 
     /// <summary>Why this node can be part of no majority, or null. One misfit among three does not count: that one is the node to blame.</summary>
     public string? Isolation =>
-        _reasons.ToArray() is [var first, ..] all && 2 * all.Length > local.Membership!.Members.Length ? first.Value : null;
+        _reasons.Where(pair => local.NodeNames.Contains(pair.Key)).ToArray() is [var first, ..] all
+        && 2 * all.Length > local.NodeNames.Count() ? first.Value : null;
 
     /// <param name="hello">What anybody has said.</param>
     /// <param name="isRefused">Whether that was refused, for whatever reason.</param>
     public void Note(Hello hello, bool isRefused)
     {
-        if (hello.Role != ConnectionRole.Peer || local.Membership is not { } membership || hello.ClusterId != membership.ClusterId || membership.IndexOf(hello.NodeName) < 0)
+        if (hello.Role != ConnectionRole.Peer || local.Membership is not { } membership || hello.ClusterId != membership.ClusterId
+            || !local.NodeNames.Contains(hello.NodeName))
         {
             return;
         }

@@ -24,7 +24,7 @@ internal sealed class OutboundConnection(NodePlatform platform) : IFrameReceiver
         bool isTaken = kind switch
         {
             FrameKind.Welcome or FrameKind.Refused => _hello.TrySetResult(Verify(FrameCodec.Read(kind, body), connection)),
-            FrameKind.FoundingAnswer => _founding.TrySetResult(body.ToArray()),
+            FrameKind.FoundingAnswer or FrameKind.MapExchange => _founding.TrySetResult(body.ToArray()),
             _ => false,
         };
         if (!isTaken)

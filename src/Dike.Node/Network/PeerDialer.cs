@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
+using Dike.Node.Planning;
 using Dike.Node.Shards;
 using Dike.Transport;
 using Dike.Wire;
@@ -10,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Dike.Node.Network;
 
 /// <summary>
-/// Keeps the connection to one configured seed on which this node sends: connects, says Hello, checks who answers, reports the link and its end to the
+/// Keeps the connection to one address on which this node sends: connects, says Hello, checks who answers, reports the link and its end to the
 /// shard, and begins anew. Ends for good when the seed turns out to be this node itself.
 /// </summary>
 internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses addresses, TransportLimits limits, PeerBoots boots, ILogger logger)
@@ -31,13 +32,15 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
     private int _repeats;
     private IConnection? _current;
 
-    /// <summary>Runs until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Runs until it is cancelled, or has no link and is no longer wanted.</summary>
+    public async Task RunAsync(Func<bool> isWanted, CancellationToken cancellationToken)
     {
         var backoff = new Backoff(LongestPauseMs, _platform);
-        while (!cancellationToken.IsCancellationRequested)
+        for (bool isFirst = true; !cancellationToken.IsCancellationRequested && isWanted(); isFirst = false)
         {
-            DialEnd end = await DialAsync(cancellationToken).ConfigureAwait(false);
+            bool isSpare = !isFirst && addresses.AreAllDialed(acceptor.Local.Identity.Name);
+            DialEnd end = isSpare ? DialEnd.Failed : await DialAsync(cancellationToken).ConfigureAwait(false);
+            addresses.Release(seed);
             if (end == DialEnd.IsSelf)
             {
                 return;
@@ -55,6 +58,11 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         long connected = boots.Moment;
         try
         {
+            if (!await IdentifyAsync(cancellationToken).ConfigureAwait(false))
+            {
+                return DialEnd.Failed;
+            }
+
             IConnection connection = await _platform.ConnectAsync(seed, _limits, cancellationToken).ConfigureAwait(false);
             Volatile.Write(ref _current, connection);
             await using (connection.ConfigureAwait(false))
@@ -78,6 +86,39 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         {
             return DialEnd.Failed;
         }
+    }
+
+    /// <summary>
+    /// Exchanges maps, and finds out which node has the address: a Hello to a node that is linked at another address would cut that link.
+    /// A node without a map does so only after a refusal, which may mean that the others have one.
+    /// </summary>
+    /// <returns>Whether to link.</returns>
+    private async Task<bool> IdentifyAsync(CancellationToken cancellationToken)
+    {
+        LocalNode local = acceptor.Local;
+        if (local.Exchanger!.Maps.Current is null && _lastTrouble.Length == 0)
+        {
+            return true;
+        }
+
+        MapExchange? answer = await local.Exchanger.AskAsync(seed, local.DurableClusterId, isJoining: false, cancellationToken).ConfigureAwait(false);
+        if (answer?.ClusterId != local.DurableClusterId || local.Exchanger.Maps.Current is not { } map || answer.Claim.Name == local.Identity.Name)
+        {
+            return answer is not null;
+        }
+
+        if (map.Nodes.Find(local.Identity.Name) is not { } self || map.Nodes.Retired.Contains(local.Identity.Incarnation))
+        {
+            return false;
+        }
+
+        if (self.Incarnation != local.Identity.Incarnation && NodeRules.Obstacle(map.Layout, self.Name) is { } obstacle)
+        {
+            Complain(obstacle);
+            return false;
+        }
+
+        return map.Nodes.Find(answer.Claim.Name)?.Incarnation == answer.Claim.Incarnation && addresses.Claim(answer.Claim.Name, seed) is null;
     }
 
     private async Task<DialEnd> LinkAsync(IConnection connection, long connected)
@@ -110,7 +151,8 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
             return DialEnd.Failed;
         }
 
-        int member = membership.IndexOf(welcome.NodeName);
+        int member = admitted!.Place;
+        addresses.Set(welcome.NodeName, seed);
         var sender = new PeerLink(connection, welcome.Extensions.FeatureLevel, acceptor.Local.Features);
         long link = acceptor.NextLink();
         acceptor.Queue.Post(new LinkOpened(member, welcome.Incarnation, LinkDirection.Outgoing, link, sender));
@@ -121,7 +163,7 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         finally
         {
             acceptor.Queue.Post(new LinkClosed(member, LinkDirection.Outgoing, link, "the connection to it broke"));
-            acceptor.Local.Roster!.Close(admitted!);
+            acceptor.Local.Roster!.Close(admitted);
         }
 
         return DialEnd.WasLinked;
@@ -129,7 +171,9 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
 
     private string? Refuse(Welcome welcome, long connected) =>
         boots.Refuse(welcome.NodeName, welcome.Incarnation, welcome.Boot, welcome.StartId, connected, welcome.EarlierStarts)
-        ?? (addresses.TryClaim(welcome.NodeName, seed, out string? reason) ? null : reason);
+        ?? (addresses.Claim(welcome.NodeName, seed) is { } other
+            ? $"node '{welcome.NodeName}' answers there and at {other}; list every node once in Dike:Cluster:Seeds"
+            : null);
 
     private void Complain(string reason)
     {

@@ -25,6 +25,12 @@ internal sealed class RingRequests(ShardQueue queue, StateMachineCollection mach
             return;
         }
 
+        if (local.Exchanger?.Maps.Current is { } map && map.Layout.ClusterId != local.DurableClusterId)
+        {
+            sink.Answer(new RingCreated(request.Correlation, CallStatus.NoQuorum, Outcome.NotApplied, "", "The recovered cluster is starting."));
+            return;
+        }
+
         // This node's clock may be wrong: then the directory says from when on a session may start, and the second one starts there.
         Post(sink, request, local.Platform.UtcTicks, start => Post(sink, request, start, null));
     }

@@ -2,6 +2,7 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Shards;
 using Dike.Node.Shards.Backup;
+using Dike.Node.Shards.Scaling;
 using Dike.Wire;
 
 namespace Dike.Node.Network;
@@ -28,6 +29,9 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
                 break;
             case OrderSlot order:
                 queue.Post(new SlotOrderAsked(sink, order));
+                break;
+            case ClusterOrder order:
+                queue.Post(new ClusterOrderReceived(sink, order));
                 break;
             case GetStatus status:
                 queue.Post(new StatusAsked(sink, status));

@@ -80,9 +80,9 @@ internal static class AddressCheck
             }
         }
 
-        if (problems.Count == 0 && seen.Count is not (0 or 1 or 3 or 5))
+        if (problems.Count == 0 && seen.Count > 32)
         {
-            problems.Add(new(SeedsPath, $"lists {seen.Count} nodes ({SettingText.Quote(string.Join(", ", seeds))}): give 1, 3 or 5, with this node"));
+            problems.Add(new(SeedsPath, $"lists {seen.Count} nodes: a cluster has at most 32"));
         }
 
         return problems;

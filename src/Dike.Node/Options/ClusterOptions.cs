@@ -7,7 +7,8 @@ public sealed class ClusterOptions
     public string Name { get; set; } = "dike";
 
     /// <summary>
-    /// Where the nodes of the cluster listen, as <c>host:port</c>, this node included: 1, 3 or 5. Names are resolved at every connection.
+    /// Where nodes listen, as <c>host:port</c>. To bootstrap a cluster, give its 1, 3 or 5 nodes the same list of all of them. To join a running
+    /// cluster, list some of its members. Names are resolved at every connection.
     /// An entry may list several, separated by commas or spaces. <c>tcp://</c> is allowed, and the default port is 7400.
     /// The order does not matter. Default: none, a cluster of this node alone.
     /// </summary>
@@ -18,4 +19,16 @@ public sealed class ClusterOptions
     /// to keep a downgrade possible. It never lowers the level. Default: no limit.
     /// </summary>
     public int? MaxFeatureLevel { get; set; }
+
+    /// <summary>In how many replica moves one node takes part at once, 1 to 64. Default: 2.</summary>
+    public int MaxMoves { get; set; } = 2;
+
+    /// <summary>How fast each move copies a snapshot to this node, 1 MiB to 1 GiB. Default: 32 MiB.</summary>
+    public int MoveBytesPerSecond { get; set; } = 32 << 20;
+
+    /// <summary>
+    /// After how long a node that is down is removed for good, if other nodes can take its replicas. 10 election timeouts to 30 days.
+    /// Default: never.
+    /// </summary>
+    public TimeSpan? ReplaceAfter { get; set; }
 }

@@ -13,10 +13,13 @@ public sealed class NodeOptions
     public DikeListener? Listener { get; set; }
 
     /// <summary>
-    /// Where the others reach this node, as <c>host:port</c>: its entry in every node's <see cref="ClusterOptions.Seeds"/>.
+    /// Where the others reach this node, as <c>host:port</c>. It may change at a restart.
     /// Default: the address it listens on.
     /// </summary>
     public string? Advertise { get; set; }
+
+    /// <summary>The node's failure domain, such as a rack. The replicas of a partition go to distinct zones where possible. Default: none.</summary>
+    public string Zone { get; set; } = "";
 
     /// <summary>The directory of the node's journal and identity. Made if absent. Required.</summary>
     public string DataDirectory { get; set; } = "";

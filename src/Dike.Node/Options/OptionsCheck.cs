@@ -44,6 +44,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         check.DataDirectory("Dike:Node:DataDirectory", options.Node.DataDirectory);
         check._problems.AddRange(AddressCheck.Problems(options.Node, options.Cluster.Seeds));
         check.Times();
+        check.Rebalancing(options.Cluster);
         check.Machines(options.StateMachines);
         check.Limits(options.Limits);
         check._problems.AddRange(SecurityCheck.Problems(options.Tls, options.Access));
@@ -84,6 +85,21 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         Range("Dike:DiskProbeInterval", options.DiskProbeInterval ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromHours(1));
         Range("Dike:CollectionPause", options.CollectionPause, TimeSpan.Zero, TimeSpan.FromSeconds(1));
         Range("Dike:Client:Timeout", options.Client.Timeout, TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1));
+    }
+
+    private void Rebalancing(ClusterOptions cluster)
+    {
+        if (options.Node.Zone is not "")
+        {
+            Name("Dike:Node:Zone", options.Node.Zone);
+        }
+
+        Range("Dike:Cluster:MaxMoves", cluster.MaxMoves, 1, 64);
+        Range("Dike:Cluster:MoveBytesPerSecond", cluster.MoveBytesPerSecond, 1 << 20, 1 << 30);
+        if (cluster.ReplaceAfter is { } time && options.ElectionTimeout.Duration() <= TimeSpan.FromMinutes(1))
+        {
+            Range("Dike:Cluster:ReplaceAfter", time, 10 * options.ElectionTimeout, TimeSpan.FromDays(30), " (at least 10 times ElectionTimeout)");
+        }
     }
 
     private void Machines(StateMachineCollection machines)

@@ -27,6 +27,9 @@ internal class NodePlatform(TimeProvider time) : ClientPlatform(time)
 
     public virtual Guid NewGuid() => Guid.NewGuid();
 
+    /// <summary>Stops a node that the cluster has refused. A virtual process just ends, because a planned stop needs threads.</summary>
+    public virtual void OnRefused(Action stop) => stop();
+
     public virtual IFileSystem OpenFiles() => new SystemFileSystem();
 
     /// <exception cref="DikeConfigurationException">The address is wrong or in use.</exception>

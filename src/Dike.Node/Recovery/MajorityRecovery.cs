@@ -159,7 +159,7 @@ internal static class MajorityRecovery
                 $"The log in '{directory.Location}' is kept by the store '{store}', and only one that the journal keeps can be recovered. Nothing was changed. Bring back a majority of the nodes.");
         }
 
-        return membership.Members.Length > 1
+        return (new MapStore(directory).Load(static _ => { })?.Layout.Nodes.Length ?? membership.Members.Length) > 1
             ? (self, membership)
             : throw Refusal.Configuration($"'{directory.Location}' belongs to a cluster of one node, which has no majority to lose: start it. If it refuses to start, its message says what to do.");
     }

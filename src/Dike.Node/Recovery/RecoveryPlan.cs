@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
+using Dike.Node.Identity;
 using Dike.Paxos;
 using Dike.Storage;
 
@@ -39,10 +40,12 @@ internal sealed class RecoveryPlan
         GroupDescription founded = agent.DescribeDirectory();
         (Member Self, RecoveredState After) directory = plan.Survive(founded)
             ?? throw Refusal.Configuration(
-                $"Node '{node.Identity.Name}' was never admitted to {node.Membership}: it had just come back with an empty directory, or lost the directory's log to damage, and has nothing that could go on. Use the directory of another node.");
+                $"Node '{node.Identity.Name}' has no replica of the directory of {node.Membership}: it was never admitted as a voter, "
+                + "has handed its replica over, or lost it to damage. Use the data directory of another node.");
         plan.DirectoryConfiguration = directory.After.Configuration;
         var alone = new GroupDescription(GroupId.Directory, founded.Ring, 0, [GroupMember.Of(directory.Self)], directory.Self.Id);
-        foreach (DirectoryRing ring in node.ReadDirectory(alone, directory.After)?.Rings ?? [])
+        DirectoryMachine machine = node.ReadDirectory(alone, directory.After) ?? new();
+        foreach (DirectoryRing ring in agent.TakeNewRings(machine))
         {
             Dictionary<GroupId, GroupDescription> foundedHere = agent.FoundedHere(ring).ToDictionary(description => description.Group);
             for (int partition = 0; partition < ring.Groups.Count; partition++)
@@ -51,7 +54,8 @@ internal sealed class RecoveryPlan
                 var id = new GroupId(group.Number);
                 if (plan.Survive(foundedHere.GetValueOrDefault(id) ?? new GroupDescription(id, ring.Name, partition, [], ReplicaId.None)) is null)
                 {
-                    plan.Lose(id, ring.Name, partition, group, beginsLostAnew);
+                    GroupPlacement? placed = machine.Layout?.Groups.First(one => one.Group == group.Number);
+                    plan.Lose(id, ring.Name, partition, placed is null ? group : group with { Members = [.. placed.Nodes()] }, beginsLostAnew);
                 }
             }
         }
@@ -90,7 +94,8 @@ internal sealed class RecoveryPlan
         if (beginsAnew)
         {
             RecoveredState log = _node.Logs.GetValueOrDefault(id) ?? RecoveredState.Empty;
-            ReplicaId replica = log.Self == ReplicaId.None ? _node.Membership.Members[_node.Membership.IndexOf(_node.Identity.Name)].Replica : log.Self;
+            FoundingMember? founder = _node.Membership.Members.FirstOrDefault(member => member.Node == _node.Identity.Name);
+            ReplicaId replica = log.Self == ReplicaId.None ? founder?.Replica ?? new ReplicaId(1) : log.Self;
             Write(id, log, new StopSign(log.Configuration, []), new Member(replica, 1, _node.Identity.Name, _node.Identity.Incarnation));
         }
     }

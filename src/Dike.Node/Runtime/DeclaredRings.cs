@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Client;
 using Dike.Node.Diagnostics;
+using Dike.Node.Directory;
 using Dike.Node.Identity;
 
 namespace Dike.Node.Runtime;
@@ -13,12 +14,16 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ImmutableArray<RingDeclaration> _rings = RingDeclaration.AllOf(machines);
+    private volatile bool _wereAllSeen;
 
     /// <summary>The table for clients. It is marked incomplete while a declared ring is missing, which makes their calls wait.</summary>
     public RoutingTable Routes()
     {
         RoutingTable table = routes();
-        return _rings.All(ring => ring.FindIn(table) is not null) ? table : table with { Version = RoutingTable.Empty.Version };
+
+        // A ring that goes missing later was deleted.
+        _wereAllSeen = _wereAllSeen || _rings.All(ring => ring.FindIn(table) is not null);
+        return _wereAllSeen ? table : table with { Version = RoutingTable.Empty.Version };
     }
 
     /// <summary>Runs until every declared ring exists.</summary>
@@ -26,28 +31,39 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
     public async Task CreateAsync(NodeParts parts, ClusterMembership cluster, CancellationToken cancellationToken)
     {
         string node = parts.Files.Identity.Name;
-        bool isAlone = cluster.Members.Length == 1;
         DikeClient client = OwnClients.Create(parts.Options, parts.Addresses.Find(node), () => cluster.ClusterId, maxInFlight: 1);
         await using (client.ConfigureAwait(false))
         {
             foreach (RingDeclaration ring in _rings)
             {
-                if (isAlone && ring.Replicas > 1)
+                if (parts.IsAlone && ring.Replicas > 1)
                 {
                     NodeLog.RingNotReplicated(parts.Logger, node, ring.Name, ring.Replicas.Value);
                 }
 
-                await CreateAsync(isAlone ? ring with { Replicas = 1 } : ring, client, parts, cancellationToken).ConfigureAwait(false);
+                await CreateAsync(ring, client, parts, cancellationToken).ConfigureAwait(false);
             }
         }
     }
 
-    private async Task CreateAsync(RingDeclaration ring, DikeClient client, NodeParts parts, CancellationToken cancellationToken)
+    /// <summary>The declared count is not binding in a cluster that grows from one node, nor after an operator has set another.</summary>
+    private static RingDeclaration Adapt(RingDeclaration ring, NodeParts parts)
+    {
+        ClusterLayout? layout = parts.Maps.Current?.Layout;
+        LayoutRing? known = layout?.FindRing(ring.Name);
+        int possible = Math.Min(ring.Replicas ?? RingDeclaration.DefaultReplicas, layout?.ReplicasOf(0) ?? 1);
+        return known?.IsResized == true || parts.Files.Membership!.Members.Length == 1 || parts.IsAlone
+            ? ring with { Replicas = known is null ? possible : null }
+            : ring;
+    }
+
+    private async Task CreateAsync(RingDeclaration declared, DikeClient client, NodeParts parts, CancellationToken cancellationToken)
     {
         string? reported = null;
         while (true)
         {
             RoutingTable table = routes();
+            RingDeclaration ring = Adapt(declared, parts);
             RingRoute? existing = ring.FindIn(table);
             if (existing is not null && ring.IsMetBy(existing))
             {
@@ -68,7 +84,8 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
                 await client.CallAsync(request, cancellationToken).ConfigureAwait(false);
                 return;
             }
-            catch (CommandRejectedException error) when ((error.RejectionCode, existing) is ("bad-ring", _) or ("ring-exists", not null))
+            catch (CommandRejectedException error)
+                when ((error.RejectionCode, existing) is ("bad-ring", _) or ("ring-exists", not null) && ring == Adapt(declared, parts))
             {
                 throw Refusal.Configuration(
                     $"Dike:StateMachines:{ring.Name} does not fit the cluster. {error.RejectionMessage} Correct or remove Partitions and Replicas.");

@@ -49,7 +49,8 @@ internal sealed class JournalRepair(NodeParts parts, ClusterMembership membershi
 
     /// <summary>Ends when the others can do without what the probe names.</summary>
     public Task WaitUntilSparedAsync(FoundingProbe probe, CancellationToken cancellationToken) =>
-        new DamagedMember(Self, membership, new SeedPoll(parts.Local, parts.Limits, probe), parts.Logger).WaitUntilSparedAsync(SparedTimeouts * parts.Options.ElectionTimeout, cancellationToken);
+        new DamagedMember(parts.Local, membership, parts.PollSeeds(probe), parts.Logger)
+            .WaitUntilSparedAsync(SparedTimeouts * parts.Options.ElectionTimeout, cancellationToken);
 
     private JournalSalvage? Examine(LogDamagedException damage)
     {

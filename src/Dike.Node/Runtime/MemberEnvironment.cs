@@ -1,6 +1,7 @@
 using Dike.Node.Directory;
 using Dike.Node.Identity;
 using Dike.Node.Shards;
+using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;
@@ -15,6 +16,9 @@ internal sealed class MemberEnvironment
     public required ClusterMembership Membership { get; init; }
 
     public required Roster Roster { get; init; }
+
+    /// <inheritdoc cref="ShardSetup.Scaling"/>
+    public required ScalingSetup? Scaling { get; init; }
 
     public required FeatureGate Features { get; init; }
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Network;
@@ -23,8 +22,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
     private readonly NodeStore _store;
     private readonly ShardLoop _loop;
-    private readonly ImmutableArray<PeerDialer> _dialers;
-    private readonly CancellationTokenSource _dialing = new();
+    private readonly PeerDialers _dialers;
     private readonly CancellationTokenSource _replies;
     private readonly ApplyMarks _marks;
     private readonly ReplayChecks _checks;
@@ -34,9 +32,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private readonly ShardQueue _queue;
     private readonly HandlerPatrol _patrol;
     private readonly GroupClient _caller;
-    private Task _links = Task.CompletedTask;
 
-    private MemberRuntime(NodeStore store, ApplyMarks marks, ReplayChecks checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupClient caller, ImmutableArray<PeerDialer> dialers, CancellationTokenSource replies)
+    private MemberRuntime(NodeStore store, ApplyMarks marks, ReplayChecks checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupClient caller, PeerDialers dialers, CancellationTokenSource replies)
     {
         _patrol = patrol;
         _caller = caller;
@@ -70,7 +67,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             store = parts.Options.OpenStore(parts.Files.Directory, identity, parts.Logger);
             (Dictionary<GroupId, RecoveredState> recovered, long records) = JournalReplay.Run(store.Log, (group, damage) =>
             {
-                if (membership.Members.Length == 1)
+                if (parts.IsAlone)
                 {
                     throw damage;
                 }
@@ -80,7 +77,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             LogLevel level = records > 0 ? LogLevel.Information : LogLevel.Debug;
             NodeLog.Recovered(parts.Logger, level, identity.NodeName, records, recovered.Count);
             var snapshots = SnapshotFiles.Open(parts.Files.Directory);
-            if (membership.Members.Length > 1)
+            if (!parts.IsAlone)
             {
                 // Alone, a node had nobody to bring a group back, and its other groups can go on.
                 SnapshotCheck.Run(snapshots, recovered);
@@ -106,7 +103,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     }
 
     /// <summary>Starts the shard and the links.</summary>
-    public void Start()
+    public void Start(NodeParts parts)
     {
         _loop.Start();
         if (_loop.Platform.HasThreads)
@@ -114,7 +111,9 @@ internal sealed class MemberRuntime : IAsyncDisposable
             _patrol.Start();
         }
 
-        _links = Task.WhenAll(_dialers.Select(dialer => dialer.RunAsync(_dialing.Token)));
+        parts.Addresses.OnAnnounced = _dialers.Refresh;
+        parts.Maps.Watch(_ => _dialers.Refresh());
+        _dialers.Refresh();
     }
 
     /// <summary>Hands over what this node leads; gives up after <paramref name="patience"/>: then the others elect.</summary>
@@ -143,11 +142,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     /// <summary>Ends as a crash would: links are cut first, what is not synced is dropped.</summary>
     public async Task AbortAsync(string reason)
     {
-        foreach (PeerDialer dialer in _dialers)
-        {
-            dialer.Abort(reason);
-        }
-
+        _dialers.Abort(reason);
         await _replies.CancelAsync().ConfigureAwait(false);
         // The turn that runs may still append, but nothing of it leaves: the sockets are cut. What the journal has not begun to write is dropped.
         await _loop.EndAsync().ConfigureAwait(false);
@@ -196,9 +191,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         Shard.Close();
         await _patrol.DisposeAsync().ConfigureAwait(false);
         await _caller.DisposeAsync().ConfigureAwait(false);
-        await _dialing.CancelAsync().ConfigureAwait(false);
-        await _links.ConfigureAwait(false);
-        _dialing.Dispose();
+        await _dialers.DisposeAsync().ConfigureAwait(false);
         _replies.Dispose();
     }
 
@@ -222,6 +215,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Identity = parts.Files.Identity,
             Membership = membership,
             Roster = parts.Local.Roster!,
+            Scaling = parts.MakeScaling(),
             Queue = parts.Queue,
             Store = store.Log,
             Recovered = recovered,
@@ -242,8 +236,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
         {
             Platform = options.Platform,
         };
-        ImmutableArray<PeerDialer> dialers =
-            [.. parts.Local.Seeds.Select(seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger))];
+        var dialers = new PeerDialers(
+            parts.Local, parts.Addresses, seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger));
         var patrol = new HandlerPatrol(name, running, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);
         return new MemberRuntime(store, marks, checks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies)
         {

@@ -27,6 +27,7 @@ internal static class NodeComposition
         {
             Identity = host.Identity,
             Membership = host.Membership,
+            Scaling = host.Scaling,
             Features = host.Features,
             Store = host.Store,
             Recovered = host.Recovered,
@@ -39,9 +40,7 @@ internal static class NodeComposition
             RecentLogBytes = tuning.RecentLogBytes,
             RunAside = host.RunAside,
             BufferedInterval = options.BufferedInterval,
-
-            // A single node has no peer to report a hanging disk to.
-            DiskProbeInterval = host.Membership.Members.Length == 1 ? TimeSpan.Zero : options.DiskProbeInterval ?? options.ElectionTimeout / 2,
+            DiskProbeInterval = options.DiskProbeInterval ?? options.ElectionTimeout / 2,
             ProbeDisk = host.ProbeDisk,
             Marks = host.Marks,
             Running = running,
@@ -51,7 +50,7 @@ internal static class NodeComposition
             AddressOf = host.AddressOf,
             OnMembersDecided = host.Roster.Decided,
             OnStalled = host.OnStalled,
-            Superseded = () => host.Roster.State.Superseded,
+            Superseded = () => host.Roster.Superseded,
             WriteLate = host.RetryMarks + host.Roster.WriteLate,
             Logger = logger,
         });

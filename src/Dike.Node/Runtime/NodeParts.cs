@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
+using Dike.Node.Directory;
+using Dike.Node.Founding;
 using Dike.Node.Identity;
 using Dike.Node.Network;
 using Dike.Node.Shards;
+using Dike.Node.Shards.Scaling;
 using Dike.Security;
 using Dike.Storage;
 using Dike.Transport;
@@ -44,6 +47,12 @@ internal sealed class NodeParts
         };
         Local.Roster = files.Membership is { } known ? Read(Roster.DocumentName, () => new Roster(files.Directory, known, files.Identity)) : null;
         Queue = new ShardQueue(options.Limits.MaxInFlight);
+        Routes = routes;
+        Maps = new MapStore(files.Directory);
+        Read(MapStore.DocumentName, () => Maps.Load(path => NodeLog.DocumentIgnored(Logger, files.Identity.Name, path)));
+        Maps.Watch(_ => Local.Features.Applied(FeatureLevels.Layout));
+        Addresses = new MemberAddresses(Maps);
+        Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits);
         Boots = Read(PeerBoots.DocumentName, () => new PeerBoots(files.Directory)) ?? new PeerBoots(files.Directory, document: null);
         if (NodeFiles.MissingOf(files.Directory, files.Membership) is { } missing)
         {
@@ -79,7 +88,38 @@ internal sealed class NodeParts
 
     public Acceptor Acceptor { get; }
 
-    public MemberAddresses Addresses { get; } = new();
+    public MemberAddresses Addresses { get; }
+
+    public MapStore Maps { get; }
+
+    /// <summary>The map by which the node has taken its place. Newer ones may arrive while it reads its journal.</summary>
+    public ClusterMap? FirstMap { get; set; }
+
+    public Func<RoutingTable> Routes { get; }
+
+    /// <summary>The addresses that an earlier incarnation in this process knew.</summary>
+    public string[] Inherited { get; init; } = [];
+
+    /// <summary>Whether no other node could give back what this one has lost.</summary>
+    public bool IsAlone => Local.NodeNames.Count() == 1;
+
+    public SeedPoll PollSeeds(FoundingProbe probe = default) =>
+        new(Local, Limits, probe) { Learned = () => Inherited.Union(Addresses.Candidates(Files.Identity.Name)) };
+
+    public ScalingSetup MakeScaling() => new()
+    {
+        Maps = Maps,
+        FirstNodes = FirstMap?.Nodes,
+        Claim = Local.Exchanger!.Claim,
+        MaxMoves = Options.Cluster.MaxMoves,
+        MaxFrameBytes = Options.Limits.MaxFrameBytes,
+        ReplaceAfterTicks = (long?)(Options.Cluster.ReplaceAfter / Options.HeartbeatInterval),
+        DeclaredReplicas = RingDeclaration.AllOf(Options.StateMachines)
+            .ToDictionary(ring => ring.Name, ring => ring.Replicas ?? RingDeclaration.DefaultReplicas),
+
+        // An idle client must know the new nodes before those that it knows are gone.
+        OnNodesChanged = () => Acceptor.TellClients(new Routes(0, Routes())),
+    };
 
     /// <summary>What this node knew of the others is there. Without it the node would let in whoever must not be, so it may not take part as who it was.</summary>
     /// <exception cref="DikeStorageException">A document is damaged, missing, or of another release.</exception>
@@ -91,7 +131,7 @@ internal sealed class NodeParts
         }
     }
 
-    private T? Read<T>(string document, Func<T> read)
+    private T? Read<T>(string document, Func<T?> read)
         where T : class
     {
         try

@@ -1,4 +1,5 @@
 using Dike.Node.Diagnostics;
+using Dike.Node.Directory;
 using Dike.Node.Founding;
 using Dike.Node.Identity;
 using Dike.Node.Security;
@@ -133,14 +134,18 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     private void Begin(CancellationToken cancellationToken)
     {
-        if (_files.Membership is { } known)
+        if (_files.Membership?.IndexOf(_files.Identity.Name) < 0 && _parts.Maps.Current is null)
+        {
+            _joining = JoinLaterAsync(JoinFoundedAsync);
+        }
+        else if (_files.Membership is { } known)
         {
             if (TryJoin(known, cancellationToken) is { } damage)
             {
                 _joining = JoinLaterAsync(() => RepairAsync(known, damage));
             }
         }
-        else if (_options.Cluster.Seeds.Count == 0)
+        else if (_options.Cluster.Seeds.Count == 0 && _parts.Maps.Current is null)
         {
             NodeIdentity self = _files.Identity;
             Guid id = _options.Platform.NewGuid();
@@ -157,7 +162,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     private async Task JoinFoundedAsync()
     {
-        var founder = new Founder(_parts.Local, _files, new SeedPoll(_parts.Local, _parts.Limits), _parts.Logger);
+        var founder = new Founder(_parts.Local, _files, _parts.PollSeeds(), _parts.Logger);
         Join(await founder.RunAsync(_founding.Token).ConfigureAwait(false), _founding.Token);
     }
 
@@ -169,7 +174,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             Join(known, cancellationToken);
             return null;
         }
-        catch (DikeStorageException refusal) when (known.Members.Length > 1 && refusal.InnerException is LogDamagedException { IsLoss: true } damage)
+        catch (DikeStorageException refusal) when (!_parts.IsAlone && refusal.InnerException is LogDamagedException { IsLoss: true } damage)
         {
             NodeLog.JournalDamaged(_parts.Logger, _files.Identity.Name, refusal.Message);
             return damage;
@@ -214,25 +219,58 @@ internal sealed class NodeRuntime : IAsyncDisposable
         }
     }
 
+    private void Follow(ClusterMap map, int place)
+    {
+        _parts.Local.Roster!.Follow(map.Nodes);
+        if (map.Dismissal(_files.Identity, place) is { } reason && NoteFailure(Refusal.Configuration(reason)))
+        {
+            ClusterLog.Dismissed(_parts.Logger, _files.Identity.Name, reason);
+            _options.Platform.OnRefused(() => _ = EndAsync("it is no member any more", isPlanned: true));
+        }
+    }
+
     private NodeParts MakeParts()
     {
-        var parts = new NodeParts(_options, _files, _rings.Routes, Fail) { OnStalled = reason => StalledReason = reason };
+        var parts = new NodeParts(_options, _files, _rings.Routes, Fail)
+        {
+            OnStalled = reason => StalledReason = reason,
+            Inherited = _parts?.Addresses.Candidates(_files.Identity.Name) ?? [],
+        };
         parts.Addresses.Set(_files.Identity.Name, AdvertisedAddress);
         return parts;
     }
 
     private void Join(ClusterMembership membership, CancellationToken cancellationToken)
     {
+        string name = _files.Identity.Name;
+        _parts.FirstMap = _parts.Maps.Current;
+        int place = _parts.FirstMap?.Nodes.Find(name)?.Place ?? membership.IndexOf(name);
+        if (_parts.FirstMap?.Dismissal(_files.Identity, place) is { } dismissal)
+        {
+            throw Refusal.Configuration(dismissal);
+        }
+
         _parts.RequireWhole();
         _parts.Local.Roster ??= new Roster(_files.Directory, membership, _files.Identity);
         MemberRuntime member = MemberRuntime.Open(_parts, membership, Fail, cancellationToken);
         Volatile.Write(ref _member, member);
+        _parts.Maps.Watch(map => Follow(map, place));
         // From here on members and clients are let in; what they send waits for the shard. Before the links are dialled, because their greetings name the cluster.
         _parts.Local.Membership = membership;
         _parts.Local.NeedOf = member.Shard.NeedOf;
-        member.Start();
+        member.Start(_parts);
         _creatingRings = JoinLaterAsync(() => _rings.CreateAsync(_parts, membership, _founding.Token));
-        _ready.TrySetResult();
+        _parts.Maps.Watch(NoteReady);
+        NoteReady(_parts.Maps.Current);
+    }
+
+    /// <summary>A new node is ready once the others have reached it.</summary>
+    private void NoteReady(ClusterMap? map)
+    {
+        if (map?.Layout.FindNode(_files.Identity.Name)?.State != NodeState.Joining)
+        {
+            _ready.TrySetResult();
+        }
     }
 
     /// <summary>Something failed that nobody can repair while the node runs: it says so and ends as a crash would. Called on any thread.</summary>

@@ -19,6 +19,7 @@ internal sealed record ShardTuning(GroupOptions Groups, int TargetFrameBytes, lo
         MaxCommandBytes = options.Limits.MaxCommandBytes,
         MaxTimers = options.Limits.MaxTimers,
         MaxBatchBytes = ChunkBytes(options),
+        MoveBytesPerTick = (long)(options.Cluster.MoveBytesPerSecond * options.HeartbeatInterval.TotalSeconds),
         SnapshotEverySlots = options.SnapshotEverySlots,
     };
 

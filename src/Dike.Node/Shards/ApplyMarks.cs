@@ -91,6 +91,15 @@ internal sealed class ApplyMarks : IMarkStore
         Write(RefutationOf(group), output.WrittenSpan.ToArray(), static () => { });
     }
 
+    public void Clear(GroupId group)
+    {
+        foreach (string name in (string[])[NameOf(group), RefutationOf(group)])
+        {
+            _late.Remove(name);
+            _directory.DeleteDocument(name);
+        }
+    }
+
     /// <summary>Tries again to write what found no space.</summary>
     /// <exception cref="IOException">It could not be written, for another reason.</exception>
     public void WriteLate()
@@ -160,7 +169,7 @@ internal sealed class ApplyMarks : IMarkStore
         Documents.RequireFormat(reader.Byte(), Format, "note of a difference");
         string evidence = reader.String(MaxEvidenceBytes);
         reader.End();
-        return $"{evidence} Start the node with an empty directory, so that it comes back as a new member from the others' state. If the cause is gone and the log alone can make "
+        return $"{evidence} Run 'dike reseed', or start the node with an empty directory, so that it comes back as a new member from the others' state. If the cause is gone and the log alone can make "
             + $"the state right again, remove '{name}.dike' from its directory instead: it is compared with the others as soon as it meets them.";
     }
 

@@ -6,7 +6,7 @@ using Dike.Wire;
 namespace Dike.Node.Shards;
 
 /// <summary>The comparisons of replicas that this node leads at the moment, and its answers to those of others. Owned by the shard.</summary>
-internal sealed class Comparisons(ClusterMembership membership, int self, PeerOutbox[] outboxes)
+internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> outboxes)
 {
     /// <summary>More at once are refused: each waits for its slowest member.</summary>
     private const int MaxOpen = 256;
@@ -18,7 +18,7 @@ internal sealed class Comparisons(ClusterMembership membership, int self, PeerOu
     {
         if (host is null || host.IsHalted)
         {
-            sink.Answer(new ReplicasCompared(request.Correlation, CallStatus.UnknownGroup, $"Node '{membership.Members[self].Node}' runs no replica of group {request.Group}.", []));
+            sink.Answer(new ReplicasCompared(request.Correlation, CallStatus.UnknownGroup, $"Node '{places[self]}' runs no replica of group {request.Group}.", []));
             return;
         }
 
@@ -34,7 +34,11 @@ internal sealed class Comparisons(ClusterMembership membership, int self, PeerOu
         host.Step((core, id, _, _) => isLeader = core.RequestStateCheck(id), checkId, now);
         if (isLeader)
         {
-            _open.Add(new ReplicaComparison(checkId, host.Description with { Members = [.. host.Core.Members.Current.Select(GroupMember.Of)] }, sink, request, now.MonotonicMs));
+            (ConfigurationId, Ballot?) epoch = (host.Core.Members.Configuration, host.Core.LeadsIn);
+            _open.Add(new ReplicaComparison(checkId, host.Description with { Members = [.. host.Core.Members.Current.Select(GroupMember.Of)] }, sink, request, now.MonotonicMs)
+            {
+                IsOvertaken = () => host.IsHalted || (host.Core.Members.Configuration, host.Core.LeadsIn) != epoch,
+            });
         }
         else
         {
@@ -49,7 +53,7 @@ internal sealed class Comparisons(ClusterMembership membership, int self, PeerOu
         ReplicaComparison? comparison = _open.Find(open => open.CheckId == checkId && open.Group.Group == host.Description.Group);
         if (comparison is not null)
         {
-            comparison.Add(membership.Members[self].Node, result.Slot, result.StateHash);
+            comparison.Add(places[self], result.Slot, result.StateHash);
             Ask(comparison);
             Close(comparison, comparison.IsComplete);
         }
@@ -58,7 +62,7 @@ internal sealed class Comparisons(ClusterMembership membership, int self, PeerOu
     public void Answered(int member, StateCheckAnswer answer)
     {
         ReplicaComparison? comparison = _open.Find(open => open.CheckId == answer.CheckId && open.Group.Group.Value == answer.Group);
-        string node = membership.Members[member].Node;
+        string node = places[member];
         if (comparison is not null && comparison.Group.Members.Any(candidate => candidate.Node == node))
         {
             comparison.Add(node, answer.Slot, answer.StateHash);
@@ -83,7 +87,7 @@ internal sealed class Comparisons(ClusterMembership membership, int self, PeerOu
         {
             ReplicaComparison comparison = _open[index];
             Ask(comparison);
-            Close(comparison, nowMs >= comparison.DeadlineMs);
+            Close(comparison, nowMs >= comparison.DeadlineMs || comparison.IsOvertaken());
         }
     }
 
@@ -94,9 +98,8 @@ internal sealed class Comparisons(ClusterMembership membership, int self, PeerOu
         var question = new StateCheckQuestion(comparison.Group.Group.Value, comparison.CheckId);
         foreach (GroupMember member in comparison.Group.Members)
         {
-            int place = membership.IndexOf(member.Node);
-            Invariant.Require(place >= 0);
-            if (place != self && !comparison.Has(member.Node))
+            int place = places.IndexOf(member.Node);
+            if (place >= 0 && place != self && !comparison.Has(member.Node))
             {
                 outboxes[place].Send(FrameKind.ReadStateCheck, question.Write);
             }

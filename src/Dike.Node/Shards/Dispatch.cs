@@ -5,7 +5,7 @@ using Dike.Wire;
 namespace Dike.Node.Shards;
 
 /// <summary>Brings what the steps of the groups came to on its way: messages to the members, answers to the callers, errands. Owned by the shard.</summary>
-internal sealed class Dispatch(PeerOutbox[] outboxes, RecentEntries recent, Errands errands, Comparisons comparisons)
+internal sealed class Dispatch(List<PeerOutbox> outboxes, RecentEntries recent, Errands errands, Comparisons comparisons)
 {
     public static void Answer(CallTicket ticket, CallResult result)
     {

@@ -26,6 +26,7 @@ internal sealed class Errands(ShardSetup setup)
         GroupOutputs outputs = host.Outputs;
         foreach (ReplyWork work in outputs.Replies)
         {
+            host.RunningReplies += work.Computation is null ? 0 : 1;
             setup.Replies.Run(host.Description.Group, work);
         }
 

@@ -64,6 +64,21 @@ internal sealed class GroupHost
         }
     }
 
+    /// <summary>The replica is deleted: callers are sent elsewhere, and it takes no more input.</summary>
+    public void Close()
+    {
+        Touch();
+        if (!IsHalted)
+        {
+            HaltedBy = new ObjectDisposedException(nameof(GroupHost));
+            Core.Halt(Outputs);
+            _waitingSends.Clear();
+        }
+    }
+
+    /// <summary>Reply delegates that have yet to return their values to this replica.</summary>
+    public int RunningReplies { get; set; }
+
     /// <summary>Whether the journal waits for a checkpoint of this group.</summary>
     public bool OwesCheckpoint { get; set; }
 
@@ -157,7 +172,7 @@ internal sealed class GroupHost
     /// The barrier of the whole node: a Promise or Accepted leaves here, and only once the write it speaks of is synced. A message that left
     /// earlier would let others count a vote that a crash can take back. Where the group does not wait for its entries, its next start says that it may have forgotten some.
     /// </summary>
-    public void ReleaseSends(PeerOutbox[] outboxes, RecentEntries recent)
+    public void ReleaseSends(List<PeerOutbox> outboxes, RecentEntries recent)
     {
         foreach (SendAfterSync send in Outputs.Paxos.SendsAfterSync)
         {
@@ -172,7 +187,7 @@ internal sealed class GroupHost
     }
 
     /// <summary>Sends what depends on nothing unsynced.</summary>
-    public void SendNow(PeerOutbox[] outboxes, RecentEntries recent)
+    public void SendNow(List<PeerOutbox> outboxes, RecentEntries recent)
     {
         foreach (Send send in Outputs.Paxos.SendsNow)
         {
@@ -192,13 +207,13 @@ internal sealed class GroupHost
         _answersForOthers.Clear();
     }
 
-    private void Send(PeerOutbox[] outboxes, RecentEntries recent, ReplicaId to, PeerMessage? message, GroupMessage? own = null)
+    private void Send(List<PeerOutbox> outboxes, RecentEntries recent, ReplicaId to, PeerMessage? message, GroupMessage? own = null)
     {
         Invariant.Require(to != Core.Members.Here.Id, $"{message?.Kind}{own?.Kind} to this replica itself");
         Send(outboxes, recent, new PeerEnvelope(Description.Group, Core.Members.Here.Id, to, message, own));
     }
 
-    private void Send(PeerOutbox[] outboxes, RecentEntries recent, in PeerEnvelope envelope)
+    private void Send(List<PeerOutbox> outboxes, RecentEntries recent, in PeerEnvelope envelope)
     {
         if (PlaceOf(envelope.To) is >= 0 and int place)
         {

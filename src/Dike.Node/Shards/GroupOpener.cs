@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
+using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Identity;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
@@ -20,11 +22,12 @@ internal sealed class GroupOpener
     private readonly Action<GroupHost, Exception> _onHalted;
     private readonly DirectoryAgent _agent;
     private readonly SortedSet<int> _notOpened = [];
-    private Slot _seen;
+    private readonly NodePlaces _places;
 
-    public GroupOpener(ShardSetup setup, Action<GroupHost, Exception> onHalted)
+    public GroupOpener(ShardSetup setup, NodePlaces places, Action<GroupHost, Exception> onHalted)
     {
         _setup = setup;
+        _places = places;
         _holder = new Holder(setup.Identity.Incarnation, setup.Identity.Boot);
         InFlight = new InFlightBudget(setup.MaxInFlightBytes);
         _onHalted = onHalted;
@@ -36,7 +39,7 @@ internal sealed class GroupOpener
 
     /// <summary>
     /// The groups that this process should run and cannot. They stay closed until its next start; the other members must hear of them as of halted ones, or
-    /// they would count a replica that never answers. Only ever grows.
+    /// they would count a replica that never answers.
     /// </summary>
     public IReadOnlyCollection<int> NotOpened => _notOpened;
 
@@ -47,50 +50,58 @@ internal sealed class GroupOpener
         return TryDescribe(GroupId.Directory, founded.Ring, 0, founded) is { } description ? Make(description, new MachineType<DirectoryMachine>()) : null;
     }
 
+    /// <summary>The replica was deleted, so a new one may be opened.</summary>
+    public void Forget(int group) => _notOpened.Remove(group);
+
     /// <summary>A group that this node is invited to as a learner; null if the directory here does not know it (yet) or it cannot be opened.</summary>
-    public GroupHost? OpenInvited(GroupId group, Member here, ImmutableArray<Member> members, GroupHost? directory)
+    /// <param name="group">The group.</param>
+    /// <param name="invite">The invitation.</param>
+    /// <param name="directory">The directory as this node knows it.</param>
+    /// <param name="journal">Takes the learner's first record; null at feature level 1, where no replica is ever deleted.</param>
+    public GroupHost? OpenInvited(GroupId group, Invite invite, DirectoryMachine? directory, List<LogRecord>? journal)
     {
-        if (_notOpened.Contains(group.Value))
+        (DirectoryRing Ring, int Partition)? place = directory is null ? null : DirectoryAgent.Find(directory, group);
+        RecoveredState? recovered = _setup.Recovered.GetValueOrDefault(group);
+        if (_notOpened.Contains(group.Value) || (place is null && group != GroupId.Directory) || (journal is null && recovered?.IsTombstone == true))
         {
             return null;
         }
 
-        ImmutableArray<GroupMember> known = [.. members.Select(GroupMember.Of)];
-        if (group == GroupId.Directory)
+        if ((place is null ? new MachineType<DirectoryMachine>() : _setup.Machines.Find(place.Value.Ring.Machine)) is not { } type)
         {
-            return Make(new GroupDescription(group, DirectoryMachine.WireName, 0, known, here.Id) { Here = here }, new MachineType<DirectoryMachine>());
-        }
-
-        if (directory?.Core.Peek("") is not DirectoryMachine machine || DirectoryAgent.Find(machine, group) is not { } place)
-        {
+            NoteUnknownMachine(place!.Value.Ring, [group]);
             return null;
         }
 
-        if (_setup.Machines.Find(place.Ring.Machine) is not { } type)
+        if (journal is not null && recovered is null or { IsTombstone: true })
         {
-            NoteUnknownMachine(place.Ring, [group]);
-            return null;
+            // It starts in the inviting configuration. Learning through earlier ones, it would vote where a deleted replica of this node has.
+            recovered = RecoveredState.Empty with
+            {
+                Configuration = invite.Configuration,
+                Self = invite.Here.Id,
+                Members = invite.Members,
+                IsVoter = false,
+            };
+            _setup.Recovered[group] = recovered;
+            journal.Add(new LogRecord(group, new CheckpointWrite(0, recovered, Slot.None)));
         }
 
-        return Make(new GroupDescription(group, place.Ring.Name, place.Partition, known, here.Id) { Here = here }, type);
+        ImmutableArray<GroupMember> known = [.. invite.Members.Select(GroupMember.Of)];
+        string ring = place?.Ring.Name ?? DirectoryMachine.WireName;
+        return Make(new GroupDescription(group, ring, place?.Partition ?? 0, known, invite.Here.Id) { Here = invite.Here }, type);
     }
 
     /// <summary>The groups of this node in rings that the directory has learned of since the last call.</summary>
-    public IReadOnlyList<GroupHost> OpenNew(GroupHost directory, GroupTable open)
+    public IReadOnlyList<GroupHost> OpenNew(DirectoryMachine? machine, GroupTable open)
     {
-        if (directory.IsHalted || directory.Core.Applied == _seen)
-        {
-            return [];
-        }
-
-        _seen = directory.Core.Applied;
-        if (directory.Core.Peek("") is not DirectoryMachine machine)
+        if (machine is null || _agent.TakeNewRings(machine) is not { Count: > 0 } rings)
         {
             return [];
         }
 
         var opened = new List<GroupHost>();
-        foreach (DirectoryRing ring in _agent.TakeNewRings(machine))
+        foreach (DirectoryRing ring in rings)
         {
             GroupDescription[] here = [.. DescribeHere(ring).Where(description => open.Find(description.Group.Value) is null)];
             MachineType? type = _setup.Machines.Find(ring.Machine);
@@ -133,7 +144,7 @@ internal sealed class GroupOpener
             return new GroupDescription(group, ring, partition, members, recovered.Self) { Here = here };
         }
 
-        return founded is not null && founded.Self != ReplicaId.None ? founded : null;
+        return founded is not null && founded.Self != ReplicaId.None && recovered is not { IsTombstone: true } ? founded : null;
     }
 
     private void NoteUnknownMachine(DirectoryRing ring, GroupId[] groups)
@@ -147,19 +158,24 @@ internal sealed class GroupOpener
     {
         GroupDescription description = _setup.AddressOf(_setup.Identity.Name) is { Length: > 0 } address ? known with { Address = address } : known;
         RecoveredState recovered = _setup.Recovered.GetValueOrDefault(description.Group) ?? RecoveredState.Empty;
+
+        // The limit on commands is the application's. Updates of the layout are cut to fit a batch.
+        GroupOptions options = description.Group == GroupId.Directory
+            ? _setup.GroupOptions with { MaxCommandBytes = 2 * _setup.TargetFrameBytes }
+            : _setup.GroupOptions;
         try
         {
             RestoredState? state = _setup.Snapshots.Load(description.Group, recovered.Snapshot, machine);
             var core = new GroupCore(
-                description, machine, _holder, recovered, _setup.GroupOptions, _setup.Marks.Read(description.Group), state, _setup.Running, InFlight, (first, last) => _setup.Store.Read(description.Group, first, last));
+                description, machine, _holder, recovered, options, _setup.Marks.Read(description.Group), state, _setup.Running, InFlight, (first, last) => _setup.Store.Read(description.Group, first, last));
 
             // Or the log that it started with would stay in memory for as long as the process lives.
             _setup.Recovered.Remove(description.Group);
             Durability durability = description.Group == GroupId.Directory ? Durability.Synced : _setup.Machines.DurabilityOf(machine.Contract.Name);
-            return new GroupHost(core, new GroupRecords(core, durability, recovered), _setup.Membership.IndexOf, _onHalted)
+            return new GroupHost(core, new GroupRecords(core, durability, recovered), _places.IndexOf, _onHalted)
             {
                 // Its journal must say that there is nobody else, before there is anything to lose: a start that finds entries damaged goes on only if others can give them back.
-                OwesCheckpoint = description.Members.Length == 1 && recovered.Members.IsEmpty && _setup.Membership.Members.Length > 1,
+                OwesCheckpoint = description.Members.Length == 1 && recovered.Members.IsEmpty && _places.Count > 1,
             };
         }
         catch (Exception error) when (error is GroupHaltedException or LogDamagedException or InvalidFrameException)

@@ -17,7 +17,7 @@ internal sealed class GroupTable
     /// <summary>All of them, in the order in which they were opened.</summary>
     public IReadOnlyList<GroupHost> All => _ordered;
 
-    /// <summary>The directory's group, or null: this node came back empty and was not admitted to it yet.</summary>
+    /// <summary>The directory's group, or null if this node has no replica of it.</summary>
     public GroupHost? Directory => Find(GroupId.Directory.Value);
 
     /// <summary>Those that got an input in this turn, in the order in which they got it: a turn must not cost more where thousands are at rest.</summary>
@@ -34,6 +34,13 @@ internal sealed class GroupTable
         Invariant.Require(isNew, $"group {host.Description.Group.Value} is open");
         _ordered.Add(host);
         host.Join(this);
+    }
+
+    /// <summary>It stays among the touched groups until the turn ends, so that its last answers leave.</summary>
+    public void Remove(GroupHost host)
+    {
+        _byNumber.Remove(host.Description.Group.Value);
+        _ordered.Remove(host);
     }
 
     /// <summary>The turn is about to apply what is decided.</summary>

@@ -17,4 +17,7 @@ internal interface IMarkStore
 
     /// <summary>Notes durably that this node's replica of a group was found to differ from the majority: <see cref="GroupStart.Refutation"/> of every later start.</summary>
     void SaveRefutation(GroupId group, string evidence);
+
+    /// <summary>Forgets what is noted of a replica that was deleted.</summary>
+    void Clear(GroupId group) => Save(group, ApplyMark.None);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Node.Directory;
+using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Paxos;
 using Dike.Storage;
@@ -10,7 +11,7 @@ namespace Dike.Node.Shards;
 /// Who leads which group, as far as this node knows: from its own replicas, and for groups that it has no replica of from what the other nodes report
 /// with their heartbeats. Makes the report of this node and the routing table. Owned by <see cref="NodeControl"/>.
 /// </summary>
-internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node)
+internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self, NodeCore node)
 {
     private readonly Dictionary<int, string> _leaders = [];
     private bool _isChanged = true;
@@ -23,9 +24,9 @@ internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node)
     public void MarkChanged() => _isChanged = true;
 
     /// <summary>Looks at the groups of the turn, and at whether the directory has caught up. True if report and routing table are to be made anew.</summary>
-    public bool Update(List<GroupHost> touched, GroupHost? directory, int notOpened)
+    public bool Update(List<GroupHost> touched, GroupHost? directory, int notOpened, bool isMapCurrent)
     {
-        bool isComplete = directory is { IsHalted: false, Core.HasCaughtUp: true };
+        bool isComplete = isMapCurrent || directory is { IsHalted: false, Core.HasCaughtUp: true };
         _isChanged |= isComplete != _isComplete;
         _isComplete = isComplete;
         _isChanged |= notOpened != _notOpened;
@@ -33,7 +34,7 @@ internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node)
         foreach (GroupHost host in touched)
         {
             int group = Number(host);
-            string? leader = host.IsHalted ? null : host.Core.LeaderNode;
+            string? leader = host.IsHalted || host.Core.Members.Role != ReplicaRole.Voter ? null : host.Core.LeaderNode;
             if (leader != _leaders.GetValueOrDefault(group))
             {
                 _isChanged = true;
@@ -60,11 +61,14 @@ internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node)
         node.SetReport(new GroupReport(led, halted) { IsFull = isFull });
     }
 
-    public RoutingTable MakeRoutes(GroupTable groups)
+    public RoutingTable MakeRoutes(GroupTable groups, ClusterMap? map)
     {
         DirectoryLeader = LeaderOf(GroupId.Directory.Value);
-        var machine = groups.Directory?.Core.Peek("") as DirectoryMachine;
-        return RoutingTables.Make(machine, _isComplete, setup.Membership, setup.AddressOf, LeaderOf, group => MembersOf(groups, group));
+        DirectoryMachine? machine = map?.Directory ?? groups.Directory?.Core.Peek("") as DirectoryMachine;
+        return RoutingTables.Make(machine, _isComplete, places.Names, setup.AddressOf, LeaderOf, group =>
+            map?.Find(group) is { } placed && placed.Configuration >= (groups.Find(group)?.Core.Members.Configuration.Value ?? 0)
+                ? placed.Nodes()
+                : MembersOf(groups, group) ?? map?.Find(group)?.Nodes());
     }
 
     /// <summary>Who runs a group by its own log, if this node has a replica of it that has not left; otherwise null: the directory's word counts.</summary>
@@ -87,18 +91,18 @@ internal sealed class LeaderBoard(ShardSetup setup, int self, NodeCore node)
         }
     }
 
-    private string? LeaderOf(int group)
+    public string? LeaderOf(int group)
     {
         if (_leaders.TryGetValue(group, out string? leader))
         {
             return leader;
         }
 
-        for (int member = 0; member < setup.Membership.Members.Length; member++)
+        for (int member = 0; member < places.Count; member++)
         {
             if (member != self && node.ReportOf(member).FindLed(group) is not null)
             {
-                return setup.Membership.Members[member].Node;
+                return places[member];
             }
         }
 

@@ -1,5 +1,6 @@
 using Dike.Node.Directory;
 using Dike.Node.Groups;
+using Dike.Node.Identity;
 using Dike.Paxos;
 
 namespace Dike.Node.Shards;
@@ -12,25 +13,48 @@ internal sealed class NodeControl
 
     public NodeControl(ShardSetup setup, GroupTable groups)
     {
-        int self = setup.Membership.IndexOf(setup.Identity.Name);
+        Places = new NodePlaces(setup.Membership);
+        if (setup.Scaling?.FirstNodes is { } table)
+        {
+            Places.Follow(table);
+        }
+
+        int self = Places.IndexOf(setup.Identity.Name);
         Invariant.Require(self >= 0, $"node {setup.Identity.Name}");
         _groups = groups;
-        Outboxes = [.. setup.Membership.Members.Select(_ => new PeerOutbox(setup.TargetFrameBytes))];
-        Liveness = new NodeSide(setup, self, groups, Outboxes);
-        _leaders = new LeaderBoard(setup, self, Liveness.Core);
-        Routes = _leaders.MakeRoutes(groups);
+        Outboxes = [.. Enumerable.Range(0, Places.Count).Select(_ => new PeerOutbox(setup.TargetFrameBytes))];
+        Liveness = new NodeSide(setup, Places, self, groups, Outboxes);
+        _leaders = new LeaderBoard(setup, Places, self, Liveness.Core);
+        Routes = _leaders.MakeRoutes(groups, null);
     }
 
-    /// <summary>One for each member, by its index in the membership.</summary>
-    public PeerOutbox[] Outboxes { get; }
+    /// <summary>One for each member, by its place.</summary>
+    public List<PeerOutbox> Outboxes { get; }
 
     public NodeSide Liveness { get; }
+
+    public NodePlaces Places { get; }
+
+    /// <summary>The map that the shard acts on; null at feature level 1.</summary>
+    public ClusterMap? Map { get; private set; }
+
+    /// <summary>Whether it has all that was decided before this node started.</summary>
+    public bool IsMapCurrent { get; set; }
 
     /// <summary>The routing table after the last turn. Before the first, it names only the nodes. Safe to read from any thread.</summary>
     public RoutingTable Routes { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Why the cluster needs a node's data, of some groups or of all, or null. Safe to call from any thread.</summary>
     public string? NeedOf(string node, IReadOnlySet<int>? groups) => NodeNeed.Of(node, Routes, _leaders.DirectoryLeader, groups);
+
+    public string? LeaderOf(int group) => _leaders.LeaderOf(group);
+
+    public void Follow(ClusterMap map, in Moment now)
+    {
+        Map = map;
+        Liveness.Follow(map.Nodes, now);
+        MarkChanged();
+    }
 
     /// <summary>Takes an input about links, heartbeats or the disk probe.</summary>
     public void Handle(ShardInput input, in Moment now)
@@ -43,6 +67,9 @@ internal sealed class NodeControl
             case HeartbeatReceived heartbeat:
                 Liveness.Heard(heartbeat, now);
                 break;
+            case LinkOpened opened when opened.Member >= Places.Count || Map?.Nodes.Has(opened.Member, opened.Incarnation) == false:
+            case LinkClosed closed when closed.Member >= Places.Count:
+                break; // One of the two nodes was removed meanwhile, and the link is being cut.
             case LinkOpened opened:
                 Liveness.Opened(opened, now);
                 break;
@@ -62,10 +89,10 @@ internal sealed class NodeControl
     /// <param name="isFull">Whether its disk is full.</param>
     public void Publish(IReadOnlyCollection<int> notOpened, bool isFull)
     {
-        if (_leaders.Update(_groups.Touched, _groups.Directory, notOpened.Count) | Liveness.TakeChange())
+        if (_leaders.Update(_groups.Touched, _groups.Directory, notOpened.Count, IsMapCurrent) | Liveness.TakeChange())
         {
             _leaders.Report(_groups.All, notOpened, isFull);
-            Routes = _leaders.MakeRoutes(_groups);
+            Routes = _leaders.MakeRoutes(_groups, Map);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
+using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Paxos;
 using Dike.Storage;
@@ -17,8 +18,9 @@ namespace Dike.Node.Shards;
 internal sealed class NodeSide
 {
     private readonly ShardSetup _setup;
+    private readonly NodePlaces _places;
     private readonly GroupTable _groups;
-    private readonly PeerOutbox[] _outboxes;
+    private readonly List<PeerOutbox> _outboxes;
     private readonly NodeOutputs _outputs = new();
     private readonly PeerBriefing _briefing;
     private readonly (LinkReader? Reader, long AwayMs)[] _readers;
@@ -28,21 +30,24 @@ internal sealed class NodeSide
     private bool _isStopping;
     private bool _isClockOff;
 
-    public NodeSide(ShardSetup setup, int self, GroupTable groups, PeerOutbox[] outboxes)
+    public NodeSide(ShardSetup setup, NodePlaces places, int self, GroupTable groups, List<PeerOutbox> outboxes)
     {
         _setup = setup;
         _groups = groups;
         _outboxes = outboxes;
-        int members = setup.Membership.Members.Length;
-        _readers = new (LinkReader?, long)[members];
+        _places = places;
+        int members = places.Count;
+        _readers = new (LinkReader?, long)[ClusterLayout.MaxNodes];
         Core = new NodeCore(self, members, setup.Identity.Boot, (long)setup.ElectionTimeout.TotalMilliseconds, JumpMs(setup.GroupOptions.Paxos));
         IEnumerable<MachineContract> contracts = setup.Machines.Names.Select(name => setup.Machines.Find(name)!.Contract);
         Core.SetBuild(setup.Features.Limit(BuildReport.Of(contracts.Append(new MachineType<DirectoryMachine>().Contract))));
-        _briefing = new PeerBriefing(setup.Membership, self, Core, setup.Features);
+        _briefing = new PeerBriefing(places, self, Core, setup.Features);
         Disk = new DiskWatch((long)setup.DiskProbeInterval.TotalMilliseconds);
     }
 
     public NodeCore Core { get; }
+
+    public bool MayLead => _mayLead;
 
     /// <summary>Whether the disk works, also where nothing is written.</summary>
     public DiskWatch Disk { get; }
@@ -74,6 +79,26 @@ internal sealed class NodeSide
 
         CarryOut(now);
         return shared;
+    }
+
+    /// <summary>Takes the directory's nodes. The groups hear that a node is gone while its place still has its name.</summary>
+    public void Follow(NodeTable table, in Moment now)
+    {
+        for (int place = 0; place < _places.Count; place++)
+        {
+            if (_briefing.LastLinked(place) is not 0 and ulong linked && !table.Has(place, linked))
+            {
+                Core.Vacate(place, _outputs);
+                CarryOut(now);
+                _briefing.Vacate(place);
+                (_outboxes[place].Link, _readers[place]) = (null, default);
+            }
+        }
+
+        _places.Follow(table);
+        _outboxes.AddRange(Enumerable.Range(0, _places.Count - _outboxes.Count).Select(_ => new PeerOutbox(_setup.TargetFrameBytes)));
+        Core.Resize(_places.Count, table.Entries.Length);
+        _mayBeSuperseded = true;
     }
 
     public void Opened(LinkOpened input, in Moment now)
@@ -120,12 +145,13 @@ internal sealed class NodeSide
 
     public void Tick(in Moment now, long? oldestAppendMs)
     {
-        if (Disk.Tick(now.MonotonicMs, oldestAppendMs))
+        // A single node has no peer to report a hanging disk to.
+        if (_places.Count > 1 && Disk.Tick(now.MonotonicMs, oldestAppendMs))
         {
             _setup.ProbeDisk();
         }
 
-        Span<long> unread = stackalloc long[_readers.Length];
+        Span<long> unread = stackalloc long[_places.Count];
         for (int member = 0; member < unread.Length; member++)
         {
             (LinkReader? reader, long before) = _readers[member];
@@ -209,7 +235,7 @@ internal sealed class NodeSide
         {
             // Meeting a member for the first time is part of every start.
             LogLevel level = _met.Add(change.Member) ? LogLevel.Debug : LogLevel.Information;
-            string peer = _setup.Membership.Members[change.Member].Node;
+            string peer = _places[change.Member];
             NodeLog.PeerChanged(_setup.Logger, level, _setup.Identity.Name, peer, change.IsUp ? "up" : "down", change.Reason);
             foreach (GroupHost host in _groups.All)
             {

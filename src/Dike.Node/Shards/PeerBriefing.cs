@@ -13,13 +13,18 @@ namespace Dike.Node.Shards;
 /// Tells the groups what this node sees of the others: liveness is between nodes, once, and each group hears of it as of its own members. Which incarnation of a
 /// node is linked decides for whom it speaks: a member of another incarnation is not there, whoever answers under its node's name. Owned by the shard.
 /// </summary>
-internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeCore node, FeatureGate features)
+internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, FeatureGate features)
 {
-    private readonly ulong[] _linked = new ulong[membership.Members.Length];
+    private readonly ulong[] _linked = new ulong[ClusterLayout.MaxNodes];
 
     // Kept while a member is away: it most likely comes back with the same build.
-    private readonly BuildContracts?[] _contracts = new BuildContracts?[membership.Members.Length];
-    private readonly BuildReport?[] _builds = new BuildReport?[membership.Members.Length];
+    private readonly BuildContracts?[] _contracts = new BuildContracts?[ClusterLayout.MaxNodes];
+    private readonly BuildReport?[] _builds = new BuildReport?[ClusterLayout.MaxNodes];
+
+    /// <summary>The incarnation that was last linked at a place, or 0.</summary>
+    public ulong LastLinked(int place) => _linked[place];
+
+    public void Vacate(int place) => (_linked[place], _contracts[place], _builds[place]) = (0, null, null);
 
     /// <summary>A member has named its contracts; null if they are those of this node.</summary>
     public void HasContracts(int place, BuildContracts? contracts) => _contracts[place] = contracts;
@@ -43,7 +48,7 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
     /// <summary>Tells one group that a node came or went. One that went and came back within a turn is told as both: what was under way is lost.</summary>
     public void Tell(GroupHost host, int place, bool isNodeUp, in Moment now)
     {
-        string name = membership.Members[place].Node;
+        string name = places[place];
         ulong linked = _linked[place];
         bool isUp = isNodeUp && !node.ReportOf(place).Halted.Contains(host.Description.Group.Value);
         if (linked != 0)
@@ -73,7 +78,7 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
     /// <summary>Tells one group about all nodes: it is new, or its members have changed.</summary>
     public void TellAll(GroupHost host, in Moment now)
     {
-        for (int place = 0; place < membership.Members.Length; place++)
+        for (int place = 0; place < places.Count; place++)
         {
             if (place != self)
             {
@@ -127,7 +132,7 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
         bool isKnown = true;
         foreach (Member member in host.Core.Members.Current)
         {
-            int place = membership.IndexOf(member.Node);
+            int place = places.IndexOf(member.Node);
             isKnown &= place >= 0 && node.BuildOf(place)?.Find(host.Core.Machine) is not null;
             if (place >= 0 && (_builds[place] = node.BuildOf(place) ?? _builds[place])?.Find(host.Core.Machine) is { } build)
             {
@@ -139,11 +144,11 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
         var support = new MemberVersions(highestMin, lowest, isKnown);
         if (host.Description.Group == GroupId.Directory)
         {
-            features.SetBuilds(membership.Members.Select((member, place) => (member.Node, node.BuildOf(place))));
+            features.SetBuilds(places.Names.Select(name => (name, node.BuildOf(places.IndexOf(name)))));
             support = features.Support;
         }
 
-        BuildContracts[] others = [.. host.Core.Members.Current.Select(member => _contracts.ElementAtOrDefault(membership.IndexOf(member.Node))).OfType<BuildContracts>()];
+        BuildContracts[] others = [.. host.Core.Members.Current.Select(member => _contracts.ElementAtOrDefault(places.IndexOf(member.Node))).OfType<BuildContracts>()];
         host.Step(static (core, builds, _, _) => core.MembersSupport(builds.support, builds.others), (support, others), now);
     }
 
@@ -153,7 +158,7 @@ internal sealed class PeerBriefing(ClusterMembership membership, int self, NodeC
         uint mask = 0;
         foreach (Member member in host.Core.Members.Current)
         {
-            int at = membership.IndexOf(member.Node);
+            int at = places.IndexOf(member.Node);
             mask |= at >= 0 ? 1u << at : 0;
         }
 

@@ -1,4 +1,6 @@
+using Dike.Node.Directory;
 using Dike.Node.Liveness;
+using Dike.Node.Shards.Scaling;
 using Dike.Wire;
 
 namespace Dike.Node.Shards;
@@ -17,6 +19,16 @@ internal static class PeerFrames
         FrameKind.Heartbeat => new HeartbeatReceived(member, link, Heartbeat.Read(body)),
         FrameKind.ReadStateCheck => new StateCheckAsked(member, link, StateCheckQuestion.Read(body)),
         FrameKind.StateCheck => new StateCheckAnswered(member, link, StateCheckAnswer.Read(body)),
+        FrameKind.NodeNote => new NoteReceived(member, link, NodeNote.Read(body)),
+        FrameKind.ClusterMap => new MapReceived(member, link, ReadMap(body)),
         _ => throw new InvalidFrameException($"a {kind} frame does not belong on the link of a member"),
     };
+
+    private static ClusterMap? ReadMap(ReadOnlySpan<byte> body)
+    {
+        var reader = new WireReader(body);
+        byte[] bytes = reader.Bytes(int.MaxValue);
+        reader.End();
+        return bytes.Length == 0 ? null : new ClusterMap(bytes);
+    }
 }

@@ -30,6 +30,9 @@ internal sealed class ReplicaComparison
 
     public long DeadlineMs { get; }
 
+    /// <summary>Whether the leader or the members have changed, which may drop the comparison's entry.</summary>
+    public required Func<bool> IsOvertaken { get; init; }
+
     public bool IsComplete => _rows.Count == Group.Members.Length;
 
     public bool IsAskedBy(object owner) => ReferenceEquals(_sink, owner);
@@ -45,6 +48,12 @@ internal sealed class ReplicaComparison
     /// <summary>Answers with one row per member, in the order of their names.</summary>
     public void Finish()
     {
+        if (!IsComplete && IsOvertaken())
+        {
+            _sink.Answer(new ReplicasCompared(_correlation, CallStatus.NotLeader, "", []));
+            return;
+        }
+
         IEnumerable<ReplicaCheck> rows = Group.Members
             .Select(member => member.Node)
             .Order(StringComparer.Ordinal)

@@ -1,8 +1,10 @@
 using Dike.Node.Diagnostics;
+using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Shards.Backup;
+using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -30,6 +32,7 @@ internal sealed class Shard
     private readonly SpaceWatch _space;
     private readonly BackupServer _backups;
     private readonly GroupOpener _opener;
+    private readonly ClusterSide? _cluster;
     private Action? _onHandedOver;
     private bool _isWhole;
 
@@ -41,14 +44,17 @@ internal sealed class Shard
         _node = control.Liveness;
         _journal = new TurnJournal(setup.Store, (long)setup.BufferedInterval.TotalMilliseconds);
         _recent = new RecentEntries(setup, _groups, _journal);
-        _comparisons = new Comparisons(setup.Membership, _node.Core.Self, control.Outboxes);
+        _comparisons = new Comparisons(control.Places, _node.Core.Self, control.Outboxes);
         _orders = new SlotOrders(setup.Identity.Name, _groups);
         _regrowth = new Regrowth(setup.Membership, _node);
-        _opener = new GroupOpener(setup, OnHalted);
+        _opener = new GroupOpener(setup, control.Places, OnHalted);
         _errands = new Errands(setup);
         _dispatch = new Dispatch(control.Outboxes, _recent, _errands, _comparisons);
         _checkpoints = new Checkpoints(setup, _groups);
-        _space = new SpaceWatch(setup, _node.Core, _groups);
+        _space = new SpaceWatch(setup, control.Places, _node.Core, _groups);
+        _cluster = setup.Scaling is null
+            ? null
+            : new ClusterSide(setup, groups, control, new ReplicaReaper(setup, groups, _opener, _journal), (call, now) => OnCall(call, now));
         _backups = new BackupServer(setup, _groups, _space, (call, now) => OnCall(call, now));
     }
 
@@ -70,6 +76,9 @@ internal sealed class Shard
     /// <summary>What their commands hold, likewise.</summary>
     public InFlightBudget InFlight => _opener.InFlight;
 
+    private DirectoryMachine? KnownDirectory =>
+        _control.Map?.Directory ?? (_groups.Directory is { IsHalted: false } host ? host.Core.Peek("") as DirectoryMachine : null);
+
     /// <summary>Opens the directory, and with it every group that it gave this node before. Call once, first.</summary>
     public void Start(in Moment now)
     {
@@ -90,7 +99,18 @@ internal sealed class Shard
     public void Turn(IReadOnlyList<ShardInput> inputs, bool isTick, in Moment now)
     {
         _isWhole = false;
+        if (isTick && _cluster?.Reaper.Sweep() == true)
+        {
+            _control.MarkChanged();
+        }
+
         Moment shared = _node.Begin(now);
+        if (_cluster?.Follow(shared) == true)
+        {
+            // Before the inputs: links and invitations among them may rest on the new map.
+            OpenNew(shared);
+        }
+
         foreach (ShardInput input in inputs)
         {
             Handle(input, now, shared);
@@ -146,7 +166,10 @@ internal sealed class Shard
                 _control.Handle(input, now);
                 break;
             case GroupInput about:
-                _groups.Find(about.Group.Value)?.Step(static (core, what, moment, outputs) => what.GiveTo(core, moment, outputs), about, shared);
+                OnGroupInput(about is GroupCallEnded ended ? DeletedRings.Settle(_control.Map, ended) : about, shared);
+                break;
+            case ScalingInput scaling:
+                _cluster?.Handle(scaling, shared);
                 break;
             case OwnerGone gone:
                 Abandon(gone.Owner, shared);
@@ -181,6 +204,19 @@ internal sealed class Shard
         }
     }
 
+    private void OnGroupInput(GroupInput input, in Moment now)
+    {
+        if (input is SnapshotAnswered { Answer: SnapshotsPurged purged })
+        {
+            _cluster!.Reaper.Purged(input.Group, purged);
+        }
+        else if (_groups.Find(input.Group.Value) is { } host)
+        {
+            host.RunningReplies -= input is ReplyEnded ? 1 : 0;
+            host.Step(static (core, what, moment, outputs) => what.GiveTo(core, moment, outputs), input, now);
+        }
+    }
+
     private void Abandon(object owner, in Moment now)
     {
         _groups.StepAll(static (core, gone, _, _) => core.Abandon(gone), owner, now);
@@ -191,7 +227,11 @@ internal sealed class Shard
     private void OnCall(CallReceived input, in Moment now)
     {
         Call call = input.Call;
-        if (_groups.Find(call.Group) is not { Core.Members.Role: not ReplicaRole.Retired } host)
+        if (call.Group == 0 && _groups.Directory is null && _control.LeaderOf(0) is { } leader)
+        {
+            Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, leader));
+        }
+        else if (_groups.Find(call.Group) is not { Core.Members.Role: not ReplicaRole.Retired } host || DeletedRings.Refuses(_control.Map, call))
         {
             Dispatch.Answer(input.Ticket, new CallResult(call.Correlation, CallStatus.UnknownGroup, Outcome.NotApplied, 0, "", $"Node '{_setup.Identity.Name}' runs no replica of group {call.Group}.", default));
         }
@@ -239,7 +279,8 @@ internal sealed class Shard
     /// <summary>An invitation is for this very incarnation: an old one, meant for a directory that is lost, opens nothing.</summary>
     private void OnInvited(in PeerEnvelope envelope, Invite invite, int place, GroupHost? host, in Moment now)
     {
-        if (invite.Here.Node != _setup.Identity.Name || invite.Here.Incarnation != _setup.Identity.Incarnation)
+        if (invite.Here.Node != _setup.Identity.Name || invite.Here.Incarnation != _setup.Identity.Incarnation
+            || _cluster?.Admits(envelope.Group.Value, invite) == false)
         {
             return;
         }
@@ -257,7 +298,7 @@ internal sealed class Shard
                 _node.BriefAbout(host, place, now);
             }
         }
-        else if (_opener.OpenInvited(envelope.Group, invite.Here, invite.Members, _groups.Directory) is { } opened)
+        else if (_opener.OpenInvited(envelope.Group, invite, KnownDirectory, _control.Map is null ? null : _journal.Records) is { } opened)
         {
             Open(opened, now);
         }
@@ -276,7 +317,12 @@ internal sealed class Shard
 
         _comparisons.Tick(shared.MonotonicMs);
         _orders.Tick(shared.MonotonicMs);
-        _regrowth.Tick(_groups, shared);
+        _cluster?.Tick(shared);
+        if (_setup.Scaling?.Maps.Current is null)
+        {
+            _regrowth.Tick(_groups, shared);
+        }
+
         _checkpoints.Tick(_journal.Records, shared);
         if (_space.Tick(shared))
         {
@@ -298,6 +344,7 @@ internal sealed class Shard
         Conclude(now);
         _groups.AppliesLater = true;
         _control.Publish(_opener.NotOpened, _space.Reason is not null);
+        _cluster?.EndTurn();
         _recent.EndTurn(isTick);
         _backups.EndTurn(Routes, now.MonotonicMs);
         _groups.Release();
@@ -315,6 +362,7 @@ internal sealed class Shard
 
         if (!_groups.AppliesLater)
         {
+            _cluster?.Follow(now);
             OpenNew(now);
         }
 
@@ -327,12 +375,7 @@ internal sealed class Shard
     /// <summary>Opens the groups that the directory has given this node since the last turn.</summary>
     private void OpenNew(in Moment now)
     {
-        if (_groups.Directory is not { } directory)
-        {
-            return;
-        }
-
-        foreach (GroupHost opened in _opener.OpenNew(directory, _groups))
+        foreach (GroupHost opened in _opener.OpenNew(KnownDirectory, _groups))
         {
             Open(opened, now);
             opened.Step(static (core, _, moment, outputs) => core.EndTurn(moment, outputs, runsTimers: false), 0, now);

@@ -3,6 +3,7 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Identity;
+using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;
@@ -23,6 +24,9 @@ internal sealed record ShardSetup
     public required Dictionary<GroupId, RecoveredState> Recovered { get; init; }
 
     public required StateMachineCollection Machines { get; init; }
+
+    /// <summary>Null where the host places replicas itself, as the fault simulator does.</summary>
+    public required ScalingSetup? Scaling { get; init; }
 
     public required FeatureGate Features { get; init; }
 

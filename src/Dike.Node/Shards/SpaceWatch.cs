@@ -1,5 +1,6 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
+using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Paxos;
 
@@ -10,7 +11,7 @@ namespace Dike.Node.Shards;
 /// leader nor as a follower; it goes on voting and answering queries, and hands leadership to members that have space. The others know from its report, so that a leader takes no command
 /// that no quorum could store. Owned by the shard.
 /// </summary>
-internal sealed class SpaceWatch(ShardSetup setup, NodeCore node, GroupTable groups)
+internal sealed class SpaceWatch(ShardSetup setup, NodePlaces places, NodeCore node, GroupTable groups)
 {
     /// <summary>How often a group is told to hand over, in ticks, because the first member that is asked may be gone; and how often a document is tried again that found no space.</summary>
     private const int RetryTicks = 20;
@@ -103,7 +104,7 @@ internal sealed class SpaceWatch(ShardSetup setup, NodeCore node, GroupTable gro
 
     private bool IsAnyOtherFull()
     {
-        for (int member = 0; member < setup.Membership.Members.Length; member++)
+        for (int member = 0; member < places.Count; member++)
         {
             if (node.ReportOf(member).IsFull)
             {
@@ -114,10 +115,10 @@ internal sealed class SpaceWatch(ShardSetup setup, NodeCore node, GroupTable gro
         return false;
     }
 
-    private bool IsUp(in Member member) => setup.Membership.IndexOf(member.Node) is >= 0 and int place && node.IsUp(place);
+    private bool IsUp(in Member member) => places.IndexOf(member.Node) is >= 0 and int place && node.IsUp(place);
 
     private bool IsFull(in Member member) =>
-        member.Node == setup.Identity.Name ? Reason is not null : setup.Membership.IndexOf(member.Node) is >= 0 and int place && node.ReportOf(place).IsFull;
+        member.Node == setup.Identity.Name ? Reason is not null : places.IndexOf(member.Node) is >= 0 and int place && node.ReportOf(place).IsFull;
 
     private void Note(string? reason)
     {

@@ -66,7 +66,10 @@ internal static class StatusPages
     /// <summary>Of a group that is not open only the directory knows anything.</summary>
     private static GroupStatus OfClosed(int number, ShardSetup setup, GroupTable groups)
     {
-        (DirectoryRing Ring, int Partition)? place = groups.Directory?.Core.Peek("") is DirectoryMachine directory ? DirectoryAgent.Find(directory, new GroupId(number)) : null;
+        (DirectoryRing Ring, int Partition)? place =
+            (setup.Scaling?.Maps.Current?.Directory ?? groups.Directory?.Core.Peek("")) is DirectoryMachine directory
+                ? DirectoryAgent.Find(directory, new GroupId(number))
+                : null;
         string ring = place?.Ring.Name ?? (number == GroupId.Directory.Value ? DirectoryMachine.WireName : "unknown");
         Durability durability = place is { Ring.Machine: var machine } ? setup.Machines.DurabilityOf(machine) : Durability.Synced;
         return new GroupStatus(

@@ -34,6 +34,10 @@ internal sealed class TurnJournal(ILogStore store, long holdMs)
     /// <summary>Since when the oldest append waits for its sync, in milliseconds of the monotonic clock; null if none waits.</summary>
     public long? OldestMs => _barrier.OldestMs;
 
+    public LogPosition Appended => _appended;
+
+    public bool IsSynced(LogPosition position) => position.CompareTo(_synced) <= 0;
+
     /// <summary>Lets each group that waits for none of its writes go on as if they were durable: what comes of that belongs to the same turn.</summary>
     public static void Count(IReadOnlyList<GroupHost> groups, in Moment now)
     {

@@ -39,6 +39,7 @@ internal sealed class SimulatedProcess : IServiceProvider
             Membership = world.Membership,
             Features = features,
             Roster = node.Peers.Roster,
+            Scaling = null,
             Queue = Queue,
             Store = new CrashingStore(node.Store, node, world.Trace),
             Recovered = recovered,

@@ -9,6 +9,8 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
 
     public ToolChannel Tools => new(shell, time);
 
+    public IDikeClusterAdmin Cluster => LazyInitializer.EnsureInitialized(ref field, () => new ClusterAdminClient(shell, time, this));
+
     public async Task<RoutingTable> CreateRingAsync(
         string machine, int partitions, int replicas, string? name = null, CancellationToken cancellationToken = default)
     {
@@ -111,7 +113,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
         return ((SlotOrdered)await shell.CallAsync(request, cancellationToken).ConfigureAwait(false)).Message;
     }
 
-    private static void CheckName(string name, string parameter)
+    internal static void CheckName(string name, string parameter)
     {
         if (System.Text.Encoding.UTF8.GetByteCount(name) > FrameLimits.MaxNameBytes || FrameLimits.InvalidName(name, "name") is not null)
         {

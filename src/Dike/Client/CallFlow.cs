@@ -299,6 +299,12 @@ internal sealed class CallFlow(
             return true;
         }
 
+        if (call.Request is ClusterRequest && link.Protocol < Protocols.Layout)
+        {
+            End(call, null, ClusterRequest.TooOld(call, link));
+            return true;
+        }
+
         if (_placer.Unconfirmed(call.Request, link) is { } ring)
         {
             return TryAwaitTable(call, link, ring, now);
@@ -353,6 +359,7 @@ internal sealed class CallFlow(
         },
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),
         ToolRequest tool => tool.Make(correlation, Math.Max(group, 0), timeoutMs),
+        ClusterRequest cluster => cluster.FrameOf(call, correlation, timeoutMs),
         CompareRequest => new CompareReplicas(correlation, group, timeoutMs),
         SlotRequest slot => new OrderSlot(correlation, slot.Group, slot.Slot, slot.Action, timeoutMs),
         StatusRequest status => new GetStatus(correlation, status.FirstGroup),

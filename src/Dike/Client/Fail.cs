@@ -294,6 +294,7 @@ internal static class Fail
         KeyedRequest { Aim.Partition: int partition } keyed => $"Query {keyed.Machine}.{keyed.Method.Name} of partition {partition} in ring '{keyed.Ring}'",
         KeyedRequest keyed =>
             $"{(keyed.Method.IsQuery ? "Query" : "Command")} {keyed.Machine}.{keyed.Method.Name} of key '{ShownKey(keyed.Key)}' in ring '{keyed.Ring}'",
+        ClusterRequest cluster => $"The order '{cluster.Order}'",
         CreateRingRequest ring => $"Creating ring '{ring.Name}'",
         ToolRequest tool => tool.Name,
         CompareRequest compare => $"Comparing the replicas of ring '{compare.Ring}', partition {compare.Partition},",

@@ -3,6 +3,9 @@ namespace Dike;
 /// <summary>Administration of a cluster, from any node or client.</summary>
 public interface IDikeAdmin
 {
+    /// <summary>Grows, shrinks and repairs the cluster.</summary>
+    IDikeClusterAdmin Cluster => throw new NotSupportedException($"{GetType()} does not implement IDikeAdmin.Cluster.");
+
     /// <summary>Creates a ring of a machine: a fixed number of partitions, each a group of replicas. Idempotent by name.</summary>
     /// <param name="machine">The wire name of a machine registered on the nodes.</param>
     /// <param name="partitions">The number of partitions, 1 to 4096; fixed for good.</param>

@@ -26,7 +26,8 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     public bool IsCommand => Request is KeyedRequest { Method.IsQuery: false };
 
     /// <summary>Whether it changes anything: only then does it matter that an attempt was lost sight of.</summary>
-    public bool ChangesState => IsCommand || Request is CreateRingRequest or SlotRequest { Action: not (SlotAction.Describe or SlotAction.Assess) }
+    public bool ChangesState => IsCommand || Request is ClusterRequest { ChangesState: true }
+        || Request is CreateRingRequest or SlotRequest { Action: not (SlotAction.Describe or SlotAction.Assess) }
         || Request is ToolRequest { Writes: true };
 
     /// <summary>Its command id; none for queries and until the first attempt of a command.</summary>

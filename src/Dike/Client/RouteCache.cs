@@ -28,7 +28,8 @@ internal sealed class RouteCache
         Received++;
         Complete += table.Version > RoutingTable.Empty.Version ? 1 : 0;
 
-        // Rings are only added, so an older table with an unknown ring is of another history: the cluster was restored from a backup.
+        // An older table with an unknown ring may be of a cluster that was restored from a backup. If the ring was deleted instead, no node
+        // holds its groups, and a call to it fetches a newer table.
         if (table.Version < Table.Version && table.Rings.All(Holds))
         {
             return;

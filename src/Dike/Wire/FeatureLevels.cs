@@ -14,5 +14,8 @@ internal static class FeatureLevels
     /// <summary>Logs and snapshots may hold the restore of a backup.</summary>
     public const int Restore = 2;
 
+    /// <summary>The directory holds nodes and placement, and nodes delete replicas.</summary>
+    public const int Layout = 2;
+
     public const int Newest = Negotiation;
 }

@@ -50,10 +50,12 @@ internal static class FrameCodec
         FrameKind.StatusPage => StatusPage.Read(ref reader),
         FrameKind.BackupCall => BackupCall.Read(ref reader),
         FrameKind.ListTransactions => ListTransactions.Read(ref reader),
+        FrameKind.ClusterOrder => ClusterOrder.Read(ref reader),
+        FrameKind.MapExchange or FrameKind.NodeNote or FrameKind.ClusterMap or
         FrameKind.PeerMessages or FrameKind.Heartbeat or FrameKind.FoundingProbe or FrameKind.FoundingAnswer
             or FrameKind.ReadStateCheck or FrameKind.StateCheck or FrameKind.BulkMessages =>
             throw new InvalidFrameException("this kind travels between nodes only"),
-        (FrameKind)0 or > FrameKind.BulkMessages or (> FrameKind.StatusPage and < FrameKind.PeerMessages) =>
+        (FrameKind)0 or > FrameKind.ClusterMap or (> FrameKind.ClusterOrder and < FrameKind.PeerMessages) =>
             throw new InvalidFrameException("this kind is unknown"),
     };
 }

@@ -18,6 +18,7 @@ internal enum FrameKind : ushort
     SlotOrdered = 13,
     GetStatus = 14,
     StatusPage = 15,
+    ClusterOrder = 16,
     BackupCall = 18,
     ListTransactions = 19,
     AccessDenied = 24,
@@ -30,4 +31,7 @@ internal enum FrameKind : ushort
 
     /// <summary>Peer messages that can wait for everything else.</summary>
     BulkMessages = 70,
+    MapExchange = 71,
+    NodeNote = 72,
+    ClusterMap = 73,
 }

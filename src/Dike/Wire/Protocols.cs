@@ -11,6 +11,9 @@ internal static class Protocols
     /// <summary>Nodes take <see cref="BackupCall"/> and <see cref="ListTransactions"/>.</summary>
     public const ushort Backup = 2;
 
+    /// <summary>Nodes take a <see cref="ClusterOrder"/>, and exchange cluster maps.</summary>
+    public const ushort Layout = 2;
+
     public const ushort Newest = LevelsInStatus;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

@@ -104,11 +104,25 @@ public sealed class FoundingRuleTests
     }
 
     [Fact]
-    public void Decide_TheMembershipDoesNotKnowThisNode_Refuses()
+    public void Decide_TheMembershipDoesNotKnowThisNode_Joins()
     {
         FoundingAnswer member = Empty("a", 1) with { Membership = Known };
 
-        Assert.Contains("no member", Assert.IsType<FoundingDecision.Refuse>(Decide(new NodeIdentity("e", 9, 1), member, null, null)).Reason, StringComparison.Ordinal);
+        Assert.Equal(new FoundingDecision.Join(Known), Decide(new NodeIdentity("e", 9, 1), member, null, null));
+    }
+
+    [Fact]
+    public void Decide_TwoEmptySeeds_Refuses()
+    {
+        Dictionary<string, FoundingAnswer> answers = new()
+        {
+            ["x:1"] = Empty("a", 1) with { Seeds = ["x:1", "x:2"] },
+            ["x:2"] = Empty("b", 2) with { Seeds = ["x:1", "x:2"] },
+        };
+
+        var refuse = Assert.IsType<FoundingDecision.Refuse>(FoundingRule.Decide(Self, "c", ["x:1", "x:2"], answers));
+
+        Assert.Contains("1, 3 or 5", refuse.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -123,8 +137,8 @@ public sealed class FoundingRuleTests
     }
 
     [Fact]
-    public void Decide_ThisNodeIsAtNoSeed_Refuses() =>
-        Assert.Contains("not reached", Assert.IsType<FoundingDecision.Refuse>(Decide(Self, Empty("a", 1), Empty("d", 3), Empty("e", 4))).Reason, StringComparison.Ordinal);
+    public void Decide_ThisNodeIsAtNoSeed_WaitsToJoin() =>
+        Assert.Contains("not reached", Assert.IsType<FoundingDecision.Wait>(Decide(Self, Empty("a", 1), Empty("d", 3), Empty("e", 4))).Reason, StringComparison.Ordinal);
 
     [Fact]
     public void Decide_TwoSeedsHaveOneName_Refuses() =>

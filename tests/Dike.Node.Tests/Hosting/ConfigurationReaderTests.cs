@@ -126,7 +126,7 @@ public sealed class ConfigurationReaderTests
     [Fact]
     public void Validate_SeveralWrongSettings_ReportsAll() => Assert.Equal(
         ["Dike:Lease", "Dike:Node:Nmae", "Dike:Cluster:Seeds", "Dike:Client:Timeout"],
-        Problems("Lease=5", "Node:Nmae=a", "Cluster:Seeds=a,b", "Client:Timeout=2h").Select(line => line.Split(' ')[0]));
+        Problems("Lease=5", "Node:Nmae=a", "Cluster:Seeds=a,a", "Client:Timeout=2h").Select(line => line.Split(' ')[0]));
 
     [Fact]
     public void Validate_CodeReplacedASetting_NamesTheValueFromCode()

@@ -30,9 +30,6 @@ public sealed class HandshakeRuleTests
     }
 
     [Fact]
-    public void Refuse_UnknownNode_Refused() => Assert.Contains("no member", HandshakeRule.Refuse(Peer("x", 2), _local), StringComparison.Ordinal);
-
-    [Fact]
     public void Refuse_PeerOfAnotherCluster_RefusedNamingBoth()
     {
         var other = Guid.NewGuid();
@@ -103,8 +100,8 @@ public sealed class HandshakeRuleTests
     [Theory]
     [InlineData("b", 2UL, true)]
     [InlineData("b", 9UL, true)]
-    [InlineData("x", 2UL, false)]
-    public void RefuseWelcome_OnlyMembersWhoseIncarnationIsTheRostersBusiness(string name, ulong incarnation, bool isAccepted)
+    [InlineData("x", 2UL, true)]
+    public void RefuseWelcome_ChecksTheCluster_AndLeavesNamesToTheRoster(string name, ulong incarnation, bool isAccepted)
     {
         var welcome = new Welcome(Cluster.ClusterId, name, incarnation, 1, 1, 0, 1 << 20);
 

@@ -13,10 +13,8 @@ public sealed class OptionsCheckTests
     public void Invalid_AllGiven_Null() => Assert.Null(OptionsCheck.Invalid(Good()));
 
     [Theory]
-    [InlineData(2)]
-    [InlineData(4)]
-    [InlineData(6)]
-    public void Invalid_NumberOfSeedsIsNot135_NamesItAndTheSeeds(int count)
+    [InlineData(33)]
+    public void Invalid_MoreSeedsThanAClusterHasNodes_NamesTheLimit(int count)
     {
         DikeNodeOptions options = Good();
         for (int index = 0; index < count; index++)
@@ -27,7 +25,7 @@ public sealed class OptionsCheckTests
         string? reason = OptionsCheck.Invalid(options);
 
         Assert.Contains($"{count} nodes", reason, StringComparison.Ordinal);
-        Assert.Contains("host-1:7400", reason, StringComparison.Ordinal);
+        Assert.Contains("at most 32", reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -48,7 +46,6 @@ public sealed class OptionsCheckTests
     [InlineData("host:70000")]
     [InlineData(":7400")]
     [InlineData("::1:7400")]
-    [InlineData("a b:7400")]
     [InlineData("[dike-0]:7400")]
     public void Invalid_SeedIsNoAddress_NamesIt(string seed)
     {

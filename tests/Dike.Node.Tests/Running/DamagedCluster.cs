@@ -24,10 +24,11 @@ internal static class DamagedCluster
     private const int Groups = 2 + SnapshotEverySlots;
     private const int HasNewMembers = 2408;
 
-    public static async Task<TestCluster> StartAsync()
+    public static async Task<TestCluster> StartAsync(int? featureLevel = null)
     {
         TestCluster cluster = await TestCluster.StartAsync(3, (_, options) =>
         {
+            options.Cluster.MaxFeatureLevel = featureLevel;
             options.OpenStore = OpenSmall;
             options.SnapshotEverySlots = SnapshotEverySlots;
         });
@@ -45,7 +46,7 @@ internal static class DamagedCluster
     /// <param name="leastRepairs">How many of the damages the others must make good, at least.</param>
     public static async Task TryAllAsync(string file, int leastRepairs)
     {
-        await using TestCluster cluster = await StartAsync();
+        await using TestCluster cluster = await StartAsync(featureLevel: file == "roster.dike" ? 1 : null);
         await AddAsync(cluster, after: 0);
         long expected = Adds;
         int node = 0;

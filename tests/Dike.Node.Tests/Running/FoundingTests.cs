@@ -101,7 +101,7 @@ public sealed class FoundingTests
     [Fact]
     public async Task StartAsync_LostDirectoryTurnsUpAgain_SupersededForGood()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.Cluster.MaxFeatureLevel = 1);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.AbortNodeAsync(2);
         using var lost = new TemporaryDirectory();
@@ -125,7 +125,7 @@ public sealed class FoundingTests
     [Fact]
     public async Task StartAsync_WipedNodeMeetsADirectoryThatTheOthersSuperseded_RefusesIt()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.Cluster.MaxFeatureLevel = 1);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.AbortNodeAsync(2);
         using var lost = new TemporaryDirectory();

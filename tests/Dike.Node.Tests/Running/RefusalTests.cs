@@ -68,22 +68,6 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public async Task StartAsync_OtherNumberOfSeedsThanMembers_NamesBoth()
-    {
-        using var directory = new TemporaryDirectory();
-        await RunOnceAsync(Options(directory.Path));
-        DikeNodeOptions options = Options(directory.Path);
-        options.Cluster.Seeds.Add("127.0.0.1:1");
-        options.Cluster.Seeds.Add("127.0.0.1:2");
-        options.Cluster.Seeds.Add("127.0.0.1:3");
-
-        var error = await Assert.ThrowsAsync<DikeConfigurationException>(() => DikeNode.StartAsync(options));
-
-        Assert.Contains("1 nodes", error.Message, StringComparison.Ordinal);
-        Assert.Contains("lists 3", error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task StartAsync_DirectoryInUse_Refused()
     {
         using var directory = new TemporaryDirectory();

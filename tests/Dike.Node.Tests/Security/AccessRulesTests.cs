@@ -16,7 +16,7 @@ public sealed class AccessRulesTests : IDisposable
     private static readonly FrameKind[] AdminKinds =
     [
         FrameKind.CreateRing, FrameKind.CompareReplicas, FrameKind.OrderSlot, FrameKind.GetStatus,
-        FrameKind.BackupCall, FrameKind.ListTransactions,
+        FrameKind.BackupCall, FrameKind.ListTransactions, FrameKind.ClusterOrder,
     ];
 
     private readonly TestAuthority _ca = new();

@@ -36,6 +36,7 @@ public sealed class DecoderPropertyTests
             < FrameKind.PeerMessages => FrameCodec.Read(kind, body),
             FrameKind.FoundingProbe => FoundingProbe.Read(body),
             FrameKind.FoundingAnswer => FoundingAnswer.Read(body),
+            FrameKind.MapExchange => MapExchange.Read(body),
             _ => PeerFrames.Read(0, 1, kind, body),
         });
     }

@@ -27,7 +27,7 @@ public sealed class PeerBriefingTests
 
     public PeerBriefingTests()
     {
-        _briefing = new PeerBriefing(Cluster, 0, _node, new());
+        _briefing = new PeerBriefing(new(Cluster), 0, _node, new());
         _host = Host(IncarnationOfB);
     }
 

@@ -26,6 +26,7 @@ internal static class SampleFrames
         new SlotOrdered(10, CallStatus.Rejected, "cannot-skip", "no command"),
         new GetStatus(11, 7),
         new StatusPage(11, 3, "full", [new GroupStatus(7, "r", 2, "Synced", GroupRole.Leader, "a", 42, 41, 32, null) { Version = 3, OldestVersion = 2 }, new GroupStatus(9, "r", 4, "Memory", GroupRole.Halted, null, 0, 0, 0, "bad")], true),
+        new ClusterOrder(ClusterAction.Move) { Correlation = 14, TimeoutMs = 1000, Ring = "r", Number = 2, Node = "a", To = "b", IsRepeat = true },
         new BackupCall(12, 7, BackupAction.Load, 0x0102030405060708, 256, 1000, new byte[] { 4, 5 }),
         new ListTransactions(13, 7),
         new AccessDenied(5, "no"),

@@ -347,7 +347,11 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         // A newer one is not better while the older one still comes: a donor that takes snapshots faster than they are sent would starve this replica.
         if (_fetch is null || (_fetch.IsAbandoned && _fetch.Info != wanted.Snapshot))
         {
-            _fetch = new SnapshotFetch(wanted.Snapshot, options.SnapshotBlockBytes, options.SnapshotWindowBlocks, options.Paxos.ElectionTimeoutTicks);
+            _fetch = new SnapshotFetch(wanted.Snapshot, options.SnapshotBlockBytes, options.SnapshotWindowBlocks, options.Paxos.ElectionTimeoutTicks)
+            {
+                // A move can wait. A member that lags leaves its group one failure from an outage.
+                BytesPerTick = replica.Members.Any(member => member.Node == replica.Self.Node) ? null : options.MoveBytesPerTick,
+            };
 
             // Who has not got it says so, and is asked no more.
             Array.ForEach([.. _peers], _fetch.AddDonor);

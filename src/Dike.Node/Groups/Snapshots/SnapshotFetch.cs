@@ -20,6 +20,10 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
     private readonly DraftFeed _feed = new(new DraftHandle(blockBytes, info));
     private int _turn;
     private int _kept;
+    private long _owedBytes;
+
+    /// <summary>Limits the bandwidth; null for no limit.</summary>
+    public long? BytesPerTick { get; init; }
 
     public SnapshotInfo Info => info;
 
@@ -63,6 +67,7 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
     /// </summary>
     public void Tick()
     {
+        _owedBytes = Math.Max(0, _owedBytes - BytesPerTick ?? 0);
         foreach ((ReplicaId donor, int ticks) in _silent.ToArray())
         {
             _silent[donor] = ticks + 1;
@@ -88,8 +93,9 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
         _feed.Send(outputs);
         for (int block = 0; block < _isThere.Length && _asked.Count + _feed.InMemory < window && _donors.Count > 0; block++)
         {
-            if (!_isThere[block] && !_asked.ContainsKey(block))
+            if (!_isThere[block] && !_asked.ContainsKey(block) && !(_owedBytes >= BytesPerTick))
             {
+                _owedBytes += LengthOf(block);
                 ReplicaId donor = _donors[_turn++ % _donors.Count];
                 _asked.Add(block, (donor, 0));
                 _silent.TryAdd(donor, 0);

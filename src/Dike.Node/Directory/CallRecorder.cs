@@ -2,7 +2,7 @@ using System.Buffers;
 using Dike.Paxos;
 using MemoryPack;
 
-namespace Dike.Node.Network;
+namespace Dike.Node.Directory;
 
 /// <summary>
 /// A client that writes down one call instead of sending it: the node speaks to its own directory through the generated client and so with the

@@ -1,0 +1,75 @@
+using System.Buffers;
+using Dike.Node.Groups;
+using Dike.Node.Identity;
+using Dike.Wire;
+
+namespace Dike.Node.Directory;
+
+/// <summary>
+/// An immutable copy of the directory at one version. Only five nodes vote in the directory; every node follows such copies. A copy holds
+/// decided state, so it is true whichever node passes it on.
+/// </summary>
+internal sealed class ClusterMap
+{
+    private static readonly MachineType<DirectoryMachine> Type = new();
+
+    private readonly Dictionary<int, GroupPlacement> _groups;
+
+    /// <exception cref="InvalidFrameException">The bytes are no directory with a layout.</exception>
+    public ClusterMap(byte[] bytes)
+    {
+        if (!Type.TryImport(bytes, out object? machine, out _) || machine is not DirectoryMachine { Layout: { } layout } copy || !IsSound(copy))
+        {
+            throw new InvalidFrameException($"{bytes.Length} bytes are no cluster map that this build can read");
+        }
+
+        (Bytes, Directory, Layout) = (bytes, copy, layout);
+        _groups = layout.Groups.ToDictionary(group => group.Group);
+        Nodes = new NodeTable([.. layout.Nodes.Select(node => new NodeEntry(node.Name, node.Incarnation, node.Place))], [.. layout.Retired]);
+        HasDeletingRings = layout.Rings.Any(ring => ring.IsDeleting);
+    }
+
+    public byte[] Bytes { get; }
+
+    public DirectoryMachine Directory { get; }
+
+    public ClusterLayout Layout { get; }
+
+    public NodeTable Nodes { get; }
+
+    public bool HasDeletingRings { get; }
+
+    public long Version => Directory.Version;
+
+    public static ClusterMap Of(DirectoryMachine directory)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        Type.Export(directory, ref output);
+        return new ClusterMap(output.WrittenSpan.ToArray());
+    }
+
+    public GroupPlacement? Find(int group) => _groups.GetValueOrDefault(group);
+
+    public bool IsDeleting(int group) => HasDeletingRings && Layout.RingOf(group) is { IsDeleting: true };
+
+    public bool IsDeleted(int group) => group <= Directory.LastGroup && Find(group) is null;
+
+    /// <summary>Why a node that runs at this place does not belong to the cluster any more, or null.</summary>
+    public string? Dismissal(NodeIdentity self, int place) => (Layout.FindNode(self.Name), Layout.Retired.Contains(self.Incarnation)) switch
+    {
+        (null, _) => $"Node '{self.Name}' was removed from the cluster. To join again, start it with an empty data directory.",
+        (_, true) => $"Node '{self.Name}' was superseded by another node of that name. To join again, give it an empty data directory.",
+        ({ } node, _) when node.Place != place => $"Node '{self.Name}' started from an outdated list of nodes. Start it again.",
+        _ => null,
+    };
+
+    private static bool IsSound(DirectoryMachine directory) =>
+        directory is { Rings: not null, Layout: { Nodes.IsDefault: false, Retired.IsDefault: false, Deleted.IsDefault: false } layout }
+        && layout is { Rings.IsDefault: false, Groups.IsDefault: false }
+        && layout.Nodes.All(node => node is { Place: >= 0 and < ClusterLayout.MaxNodes, Name.Length: > 0, Address: not null, Zone: not null })
+        && layout.Nodes.DistinctBy(node => node.Place).DistinctBy(node => node.Name).Count() == layout.Nodes.Length
+        && layout.Rings.All(ring => ring is { Name: not null, Partitions: > 0 })
+        && layout.Groups.All(group => group is { Members.IsDefaultOrEmpty: false, Desired.IsDefaultOrEmpty: false })
+        && layout.Groups.DistinctBy(group => group.Group).Count() == layout.Groups.Length
+        && layout.Groups is [{ Group: 0 }, ..];
+}

@@ -1,0 +1,107 @@
+using System.Net.Sockets;
+using Dike.Node.Directory;
+using Dike.Node.Planning;
+using Dike.Node.Shards;
+using Dike.Node.Shards.Scaling;
+using Dike.Transport;
+using Dike.Wire;
+
+namespace Dike.Node.Network;
+
+/// <summary>Both ends of a <see cref="MapExchange"/>. Safe from any thread.</summary>
+internal sealed class MapExchanger(
+    LocalNode local, NodeOptions options, MapStore maps, MemberAddresses addresses, ShardQueue queue, TransportLimits limits)
+{
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
+
+    public MapStore Maps => maps;
+
+    public NodeClaim Claim()
+    {
+        string address = options.Advertise ?? addresses.Find(local.Identity.Name);
+        return new(local.Identity.Name, local.Identity.Incarnation, MemberAddresses.IsUsable(address) ? address : "", options.Zone, IsJoining: false);
+    }
+
+    /// <summary>Afterwards both nodes have the newer of their maps.</summary>
+    /// <returns>The answer, or null if there is none.</returns>
+    public async Task<MapExchange?> AskAsync(string address, Guid clusterId, bool isJoining, CancellationToken cancellationToken)
+    {
+        ClusterMap? own = maps.Of(clusterId);
+        var question = new MapExchange(clusterId, Claim() with { IsJoining = isJoining }, own?.Version ?? 0) { Dialed = address };
+        MapExchange? answer = await SendAsync(question, cancellationToken).ConfigureAwait(false);
+        maps.Offer(answer?.Map, clusterId);
+        return answer?.ClusterId == clusterId && answer.Version < question.Version
+            ? await SendAsync(question with { Map = IfItFits(own) }, cancellationToken).ConfigureAwait(false)
+            : answer;
+    }
+
+    /// <param name="asking">The node that the connection's Hello named.</param>
+    /// <param name="question">What it asks.</param>
+    /// <exception cref="InvalidFrameException">It speaks for another node.</exception>
+    public MapExchange Answer(string asking, MapExchange question)
+    {
+        NodeClaim claim = question.Claim;
+        if (claim.Name != asking || claim.Incarnation == 0)
+        {
+            throw new InvalidFrameException($"node '{asking}' makes a claim for another node, or without a data directory");
+        }
+
+        Guid cluster = local.DurableClusterId;
+        if (question.ClusterId != cluster || cluster == Guid.Empty)
+        {
+            return new MapExchange(cluster, Claim(), 0);
+        }
+
+        maps.Offer(question.Map, cluster);
+        if (Claim().Address.Length == 0)
+        {
+            addresses.Set(local.Identity.Name, question.Dialed);
+        }
+
+        ClusterMap? map = maps.Of(cluster);
+        if (map?.Nodes.Find(claim.Name)?.Incarnation == claim.Incarnation)
+        {
+            addresses.Announce(claim.Name, claim.Address);
+        }
+        else if (local.Membership is not null)
+        {
+            queue.Post(new ClaimReceived(claim));
+        }
+
+        return new MapExchange(cluster, Claim(), map?.Version ?? 0)
+        {
+            Map = map?.Version > question.Version ? IfItFits(map) : null,
+            Obstacle = local.Features.Refuse(FeatureLevels.Layout) ?? "",
+        };
+    }
+
+    private ClusterMap? IfItFits(ClusterMap? map) => map?.Bytes.Length <= limits.MaxFrameBytes - FrameLimits.MaxMessageBytes ? map : null;
+
+    private async Task<MapExchange?> SendAsync(MapExchange question, CancellationToken cancellationToken)
+    {
+        try
+        {
+            IConnection connection = await local.Platform.ConnectAsync(question.Dialed, limits, cancellationToken).ConfigureAwait(false);
+            await using (connection.ConfigureAwait(false))
+            {
+                var receiver = new OutboundConnection(local.Platform);
+                connection.Start(receiver);
+                connection.Send(local.MakeHello(ConnectionRole.Founding));
+                Frame hello = await receiver.HelloAnswer.WaitAsync(AskTimeout, local.Platform.Time, cancellationToken).ConfigureAwait(false);
+                if (hello is not Welcome { Extensions.Protocol: >= Protocols.Layout })
+                {
+                    string obstacle = (hello as Refused)?.Reason ?? $"the node at {question.Dialed} runs an older release of Dike; upgrade all nodes";
+                    return new MapExchange(Guid.Empty, new NodeClaim("", 0, "", "", IsJoining: false), 0) { Obstacle = obstacle };
+                }
+
+                connection.Send(FrameKind.MapExchange, question.Write);
+                byte[] body = await receiver.FoundingAnswer.WaitAsync(AskTimeout, local.Platform.Time, cancellationToken).ConfigureAwait(false);
+                return MapExchange.Read(body);
+            }
+        }
+        catch (Exception error) when (error is SocketException or IOException or TimeoutException or InvalidFrameException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using Dike.Node.Directory;
+using Dike.Node.Liveness;
+
+namespace Dike.Node.Planning;
+
+/// <summary>What the directory's leader sees of the nodes at one moment. Not replicated.</summary>
+/// <param name="Nodes">By name.</param>
+/// <param name="LeaderOf">The node that leads a group, or null.</param>
+internal sealed record ClusterFacts(IReadOnlyDictionary<string, NodeFacts> Nodes, Func<int, string?> LeaderOf)
+{
+    private static readonly NodeFacts Absent = new(IsUp: false, IsAway: true);
+
+    public NodeFacts this[string node] => Nodes.GetValueOrDefault(node, Absent);
+
+    public bool Works(ClusterLayout layout, int group, PlacedReplica replica) =>
+        layout.IsCurrent(replica) && this[replica.Node] is { IsUp: true } node && !node.Report.Halted.Contains(group);
+
+    public bool HasMajority(IReadOnlyCollection<string> nodes) => 2 * nodes.Count(node => !this[node].IsAway) > nodes.Count;
+}
+
+/// <param name="IsUp">Whether it is connected and follows the cluster map.</param>
+/// <param name="IsAway">Whether it has been down for longer than a restart takes.</param>
+internal sealed record NodeFacts(bool IsUp, bool IsAway)
+{
+    public GroupReport Report { get; init; } = GroupReport.Empty;
+
+    /// <summary>As last seen; null if never.</summary>
+    public BuildReport? Build { get; init; }
+
+    public bool CanReceive => !IsAway && !Report.IsFull;
+}

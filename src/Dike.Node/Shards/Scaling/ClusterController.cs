@@ -1,0 +1,195 @@
+using Dike.Node.Diagnostics;
+using Dike.Node.Directory;
+using Dike.Node.Groups;
+using Dike.Node.Planning;
+using Dike.Wire;
+
+namespace Dike.Node.Shards.Scaling;
+
+/// <summary>
+/// Runs at the directory's leader. Each round folds notes, claims and one order into the layout, plans, and commits the difference. All that
+/// must outlive this leader is in the layout. Owned by the shard.
+/// </summary>
+internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, NodeControl control, MapGossip gossip, DirectoryWriter writer)
+{
+    /// <summary>A generous size of one placement, which keeps an update within a batch.</summary>
+    private const int PlacementBytes = 1024;
+
+    private const int IdleTicks = 10;
+
+    private readonly SortedDictionary<string, NodeClaim> _claims = new(StringComparer.Ordinal);
+    private readonly Queue<(ClusterOrderReceived Input, long DeadlineMs)> _orders = new();
+    private readonly HashSet<(int Node, string Result)> _reported = [];
+    private (long Version, long Notes) _seen;
+    private (long Version, string Nodes) _planned = (0, "");
+    private long _ticks;
+
+    public void Add(NodeClaim claim) => _claims[claim.Name] = claim;
+
+    public void Add(ClusterOrderReceived order, long nowMs) => _orders.Enqueue((order, nowMs + order.Order.TimeoutMs));
+
+    public void Tick(GroupHost? directory, in Moment now)
+    {
+        if (directory is not { IsHalted: false, Core: { IsLeader: true, HasCaughtUp: true, Version.Number: >= FeatureLevels.Layout } core })
+        {
+            (_ticks, _planned) = (0, (0, ""));
+            _claims.Clear();
+            while (NextOrder(now.MonotonicMs) is { } order)
+            {
+                order.Sink.Answer(Answer.NotLeader(order.Ticket, control.LeaderOf(0)));
+            }
+
+            return;
+        }
+
+        _ticks++;
+        if (writer.IsBusy)
+        {
+            return;
+        }
+
+        if (control.Map is not { } map)
+        {
+            DirectoryMachine machine = core.Peek("") as DirectoryMachine ?? new();
+            writer.Update(machine.Version, NodeRules.Begin(machine, setup.Membership, MoveDriver.MembersOf(core), setup.Superseded()), _ => { }, now);
+        }
+        else if (_orders.Count + _claims.Count > 0 || _seen != (map.Version, gossip.Changes) || _ticks % IdleTicks == 0)
+        {
+            _seen = (map.Version, gossip.Changes);
+            Round(map, now);
+        }
+    }
+
+    private void Round(ClusterMap map, in Moment now)
+    {
+        ClusterFacts facts = gossip.Facts(map.Layout);
+        ClusterLayout layout = GrowDeclared(ReplaceOverdue(AdmitClaims(NodeRules.Advance(TakeNotes(map, now.UtcTicks), facts), facts), facts));
+        ClusterOrderReceived? order = NextOrder(now.MonotonicMs);
+        if (order is not null)
+        {
+            Ruling ruling = Judge(order.Order, layout, facts, now.UtcTicks);
+            layout = ruling.Layout ?? layout;
+            if (ruling.Layout is null)
+            {
+                order.Sink.Answer(order.Refused(ruling.Code, ruling.Reason));
+                order = null;
+            }
+        }
+
+        string nodes = string.Join(',', layout.Nodes.Select(node => Signature(node, facts[node.Name])));
+        if (!ReferenceEquals(layout, map.Layout) || _planned != (map.Version, nodes))
+        {
+            layout = Planner.Plan(layout, facts, startsOver: nodes != _planned.Nodes);
+            _planned = (map.Version, nodes);
+        }
+
+        layout = MoveScheduler.Schedule(layout, facts, scaling.MaxMoves);
+        if (order is not null || !ReferenceEquals(layout, map.Layout))
+        {
+            // What does not fit is planned or reported again. An order's placement is pinned, so it is never left out.
+            IEnumerable<GroupPlacement> changed = layout.Groups.Where(group => group != map.Find(group.Group))
+                .OrderByDescending(group => (group.IsPinned, !group.Next.IsEmpty))
+                .Take(setup.TargetFrameBytes / PlacementBytes);
+            writer.Update(map.Version, layout with { Groups = [.. changed] }, result => Committed(result, order, map.Version + 1), now);
+        }
+    }
+
+    private static string Signature(LayoutNode node, NodeFacts facts) =>
+        $"{node.Name} {node.State} {node.Zone} {facts.CanReceive} {facts.Build?.Machines.Sum(machine => (long)machine.Version)}";
+
+    private void Committed(CallResult result, ClusterOrderReceived? order, long version)
+    {
+        _planned = result.Status == CallStatus.Done ? _planned : (0, "");
+        order?.Sink.Answer(result.Status switch
+        {
+            CallStatus.Done => order.Done(version),
+            CallStatus.Rejected or CallStatus.SessionExpired => Answer.NoQuorum(order.Ticket, "The directory has changed meanwhile."),
+            _ => result with { Correlation = order.Order.Correlation },
+        });
+    }
+
+    private ClusterOrderReceived? NextOrder(long nowMs)
+    {
+        while (_orders.TryDequeue(out (ClusterOrderReceived Input, long DeadlineMs) next))
+        {
+            if (nowMs < next.DeadlineMs)
+            {
+                return next.Input;
+            }
+
+            next.Input.Sink.Answer(Answer.Expired(next.Input.Ticket));
+        }
+
+        return null;
+    }
+
+    private Ruling Judge(ClusterOrder order, ClusterLayout layout, ClusterFacts facts, long utcTicks) =>
+        order.Action == ClusterAction.DeleteRing && scaling.DeclaredReplicas.ContainsKey(order.Ring) && !order.IsForced
+            ? new Ruling(
+                null,
+                "ring-declared",
+                $"Node '{setup.Identity.Name}' declares this ring, and would create it again at its next start. "
+                + $"Remove Partitions and Replicas from Dike:StateMachines:{order.Ring} on all nodes first.")
+            : new OrderRules(layout, facts, utcTicks).Judge(order);
+
+    private ClusterLayout TakeNotes(ClusterMap map, long utcTicks)
+    {
+        NodeNote[] notes = [.. gossip.Notes];
+        ClusterLayout layout = notes.Aggregate(map.Layout, (now, note) => NodeRules.Admit(now, note.Claim, isNameUp: true));
+        ILookup<int, Observation> observed = notes.SelectMany(note => note.Groups.Observed).ToLookup(seen => seen.Group);
+        if (observed.Count > 0)
+        {
+            layout = layout.WithGroups(group => observed[group.Group].Aggregate(group, (now, seen) => now.Observe(seen.Configuration, seen.Members)));
+        }
+
+        // Only a node that has the map refuses new transactions, should it become a leader.
+        foreach (LayoutRing ring in layout.Rings.Where(ring => ring.IsDeleting && notes.All(note => note.MapVersion == map.Version)))
+        {
+            bool isQuiet = notes.SelectMany(note => note.Groups.Quiesced).Distinct().Count(ring.Contains) == ring.Partitions;
+            layout = isQuiet ? OrderRules.Delete(layout, ring, utcTicks) : layout;
+        }
+
+        return layout;
+    }
+
+    private ClusterLayout AdmitClaims(ClusterLayout layout, ClusterFacts facts)
+    {
+        foreach (NodeClaim claim in _claims.Values)
+        {
+            bool isUp = facts[claim.Name].IsUp || (layout.FindNode(claim.Name) is { } known && gossip.DownTicks(known) == 0);
+            layout = NodeRules.Admit(layout, claim, isUp);
+        }
+
+        _claims.Clear();
+        return layout;
+    }
+
+    private ClusterLayout ReplaceOverdue(ClusterLayout layout, ClusterFacts facts)
+    {
+        // Time before this node led does not count: it may have been the one that was cut off.
+        foreach (LayoutNode node in layout.ActiveNodes().Where(node => Math.Min(_ticks, gossip.DownTicks(node)) > scaling.ReplaceAfterTicks))
+        {
+            Ruling ruling = layout.IsPaused ? new(null, "", "Rebalancing is paused.") : new OrderRules(layout, facts, 0).Empty(node, NodeState.Removing);
+            layout = ruling.Layout ?? layout;
+            string result = ruling.Layout is null ? $"It stays: {ruling.Reason}" : "It is being removed.";
+            if (_reported.Add((node.Id, result)))
+            {
+                ClusterLog.Overdue(setup.Logger, setup.Identity.Name, node.Name, result);
+            }
+        }
+
+        return layout;
+    }
+
+    /// <summary>A cluster that began as one node gave its declared rings one replica. They get the declared count as nodes join.</summary>
+    private ClusterLayout GrowDeclared(ClusterLayout layout)
+    {
+        foreach (LayoutRing ring in layout.Rings.Where(ring => setup.Membership.Members.Length == 1 && !ring.IsResized))
+        {
+            int replicas = Math.Min(scaling.DeclaredReplicas.GetValueOrDefault(ring.Name), layout.ReplicasOf(0));
+            layout = replicas > ring.Replicas ? layout with { Rings = layout.Rings.Replace(ring, ring with { Replicas = replicas }) } : layout;
+        }
+
+        return layout;
+    }
+}

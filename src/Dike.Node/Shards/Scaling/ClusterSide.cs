@@ -1,0 +1,181 @@
+using System.Text.Json;
+using Dike.Node.Diagnostics;
+using Dike.Node.Directory;
+using Dike.Node.Groups;
+using Dike.Node.Groups.Messages;
+using Dike.Node.Planning;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Shards.Scaling;
+
+/// <summary>The part of a turn that follows the cluster map, and passes inputs and ticks to the parts that act on it. Owned by the shard.</summary>
+internal sealed class ClusterSide
+{
+    private const int LookTicks = 5;
+
+    private readonly ShardSetup _setup;
+    private readonly ScalingSetup _scaling;
+    private readonly GroupTable _groups;
+    private readonly NodeControl _control;
+    private readonly MapGossip _gossip;
+    private readonly MoveDriver _driver;
+    private readonly ClusterController _controller;
+    private ClusterMap? _seen;
+    private ClusterMap? _reaped;
+    private int _untilLook;
+    private bool _haveNodesChanged;
+
+    public ClusterSide(ShardSetup setup, GroupTable groups, NodeControl control, ReplicaReaper reaper, Action<CallReceived, Moment> submit)
+    {
+        (_setup, _scaling, _groups, _control, Reaper) = (setup, setup.Scaling!, groups, control, reaper);
+        _gossip = new MapGossip(setup, _scaling, control);
+        _driver = new MoveDriver(setup, groups, control, _gossip);
+        _controller = new ClusterController(setup, _scaling, control, _gossip, new DirectoryWriter(submit));
+    }
+
+    public ReplicaReaper Reaper { get; }
+
+    /// <summary>Takes the newest map, from this node's replica of the directory or from a peer.</summary>
+    /// <returns>Whether it is new.</returns>
+    public bool Follow(in Moment now)
+    {
+        Guid cluster = _setup.Membership.ClusterId;
+        if (_groups.Directory is { IsTouched: true, IsHalted: false } host && host.Core.Peek("") is DirectoryMachine own
+            && own.Layout?.ClusterId == cluster && own.Version > (_scaling.Maps.Of(cluster)?.Version ?? 0))
+        {
+            _scaling.Maps.Offer(ClusterMap.Of(own), cluster);
+        }
+
+        // A node that the map dismisses is about to be stopped, and keeps its data.
+        if (_scaling.Maps.Of(cluster) is not { } map || map == _seen || (_seen = map).Dismissal(_setup.Identity, _control.Liveness.Core.Self) != null)
+        {
+            return false;
+        }
+
+        if (_control.Map is { } before)
+        {
+            NoteNodes(before.Layout, map.Layout);
+        }
+
+        _control.Follow(map, now);
+        _untilLook = 0;
+        return true;
+    }
+
+    public void Handle(ScalingInput input, in Moment now)
+    {
+        switch (input)
+        {
+            case NoteReceived note:
+                _gossip.Receive(note);
+                break;
+            case MapReceived map:
+                _gossip.Receive(map);
+                break;
+            case ClaimReceived claim:
+                _controller.Add(claim.Claim);
+                break;
+            case ClusterOrderReceived order when TryAnswer(order, now) is { } answer:
+                order.Sink.Answer(answer);
+                break;
+            case ClusterOrderReceived order:
+                _controller.Add(order, now.MonotonicMs);
+                break;
+        }
+    }
+
+    /// <summary>Without a durable map, a restart could bring back an older one, by which the new replica would be deleted.</summary>
+    public bool Admits(int group, Invite invite) => _control.Map is not { } map || (_scaling.Maps.IsDurable && Reaper.Admits(map, group, invite));
+
+    public void Tick(in Moment now)
+    {
+        if (_control.Map is { } map && (--_untilLook <= 0 || _driver.IsBusy || !_control.IsMapCurrent))
+        {
+            _untilLook = LookTicks;
+            _control.IsMapCurrent = _control.IsMapCurrent || _groups.Directory is { IsHalted: false, Core.HasCaughtUp: true }
+                || _gossip.Notes.Any(note => note.IsCurrent && note.MapVersion <= map.Version);
+            _gossip.Say(new NodeNote(_scaling.Claim(), map.Version, _control.IsMapCurrent, _control.Liveness.MayLead, _driver.Look(map, now)));
+            _scaling.Maps.WriteLate();
+        }
+
+        _gossip.Tick();
+        _controller.Tick(_groups.Directory, now);
+    }
+
+    /// <summary>Call after the map's new groups are open and the routes are published.</summary>
+    public void EndTurn()
+    {
+        if (_control.Map is { } map && map != _reaped)
+        {
+            Reaper.Follow(_reaped = map);
+        }
+
+        if (_haveNodesChanged)
+        {
+            _haveNodesChanged = false;
+            _scaling.OnNodesChanged();
+        }
+    }
+
+    private void NoteNodes(ClusterLayout before, ClusterLayout after)
+    {
+        foreach (LayoutNode gone in before.Nodes.ExceptBy(after.Nodes.Select(node => node.Id), node => node.Id))
+        {
+            _gossip.Forget(gone.Place);
+            ClusterLog.NodeChanged(_setup.Logger, _setup.Identity.Name, gone.Name, gone.Id, "Removed");
+        }
+
+        foreach (LayoutNode node in after.Nodes)
+        {
+            LayoutNode? known = before.Nodes.FirstOrDefault(other => other.Id == node.Id);
+            _haveNodesChanged |= known?.Address != node.Address && known?.Address != "";
+            if (known?.State != node.State)
+            {
+                string state = node.State.ToString();
+                ClusterLog.NodeChanged(_setup.Logger, _setup.Identity.Name, node.Name, node.Id, state);
+            }
+        }
+    }
+
+    /// <summary>Answers what this node can answer or refer by itself; null for an order that the controller takes.</summary>
+    private CallResult? TryAnswer(ClusterOrderReceived input, in Moment now)
+    {
+        string? leader = _control.LeaderOf(0);
+        bool isLeader = leader == _setup.Identity.Name;
+        return (input.Order, _control.Map) switch
+        {
+            ({ Action: ClusterAction.Snapshot }, _) => Snapshot(input, now),
+            (_, null) => Answer.NoQuorum(input.Ticket, _setup.Features.Refuse(FeatureLevels.Layout) ?? "This node has no cluster map yet."),
+            ({ Action: ClusterAction.Status } order, { } map) when isLeader || leader is null || order.IsRepeat => input.Done(
+                map.Version,
+                JsonSerializer.SerializeToUtf8Bytes(
+                    new LayoutStatus(map.Layout, _gossip.Facts(map.Layout)).Make(map.Version), ClusterJson.Default.ClusterStatus)),
+            _ when !isLeader => Answer.NotLeader(input.Ticket, leader),
+            _ when !_gossip.HasAllNotes => Answer.NoQuorum(input.Ticket, "A node that is connected has not fetched the cluster map yet."),
+            _ => null,
+        };
+    }
+
+    private CallResult Snapshot(ClusterOrderReceived input, in Moment now)
+    {
+        if (_groups.Find(input.Order.Number) is not { IsHalted: false } host)
+        {
+            // It has moved away or halted since the client listed it.
+            return input.Done(input.Order.Slot);
+        }
+
+        long saved = (host.Core.Snapshot?.Slot ?? Slot.None).Value;
+        if (saved < input.Order.Slot && (_setup.Store.Shortage ?? host.Core.StalledReason ?? host.Core.QuarantineReason) is { } reason)
+        {
+            return input.Refused("no-snapshot", reason);
+        }
+
+        if (saved < input.Order.Slot)
+        {
+            host.Step(static (core, _, moment, outputs) => core.TakeSnapshot(isForced: true, moment, outputs), 0, now);
+        }
+
+        return input.Done(saved);
+    }
+}

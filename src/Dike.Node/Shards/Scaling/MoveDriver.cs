@@ -1,0 +1,121 @@
+using System.Collections.Immutable;
+using Dike.Node.Directory;
+using Dike.Node.Groups;
+using Dike.Paxos;
+
+namespace Dike.Node.Shards.Scaling;
+
+/// <summary>
+/// Carries out the map for the groups that this node leads: changes members and hands leadership over. It keeps nothing that the next
+/// leader would need. Owned by the shard.
+/// </summary>
+internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeControl control, MapGossip gossip)
+{
+    private const int MostTransfersInLook = 16;
+
+    /// <summary>Keeps a note within the smallest frame. The rest follows once the map has these.</summary>
+    private const int MostObservations = 100;
+
+    private const int MostDoublings = 6;
+
+    private readonly Dictionary<int, (long NotBeforeMs, int Attempts)> _transfers = [];
+    private int _transfersLeft;
+
+    /// <summary>Whether the last look found a move to drive.</summary>
+    public bool IsBusy { get; private set; }
+
+    public static ImmutableArray<PlacedReplica> MembersOf(GroupCore core) =>
+        [.. core.Members.Current.OrderByDescending(member => member.Priority).Select(member => new PlacedReplica(member.Node, member.Incarnation))];
+
+    public GroupNews Look(ClusterMap map, in Moment now)
+    {
+        (List<int> unready, List<int> quiesced, List<Observation> observed) = ([], [], []);
+        (_transfersLeft, IsBusy) = (MostTransfersInLook, false);
+        foreach (GroupHost host in groups.All)
+        {
+            (GroupCore core, int group) = (host.Core, host.Description.Group.Value);
+            if (host.IsHalted || !core.HasCaughtUp)
+            {
+                unready.Add(group);
+            }
+
+            if (host.IsHalted || !core.IsLeader || map.Find(group) is not { } placement)
+            {
+                continue;
+            }
+
+            // A quorum of this configuration has elected it, and that quorum holds the whole earlier log: replicas that left may be deleted.
+            if (core.Members.Configuration.Value > placement.Configuration && observed.Count < MostObservations)
+            {
+                observed.Add(new Observation(group, core.Members.Configuration.Value, MembersOf(core)));
+            }
+            else if (core.Members.Configuration.Value == placement.Configuration)
+            {
+                Drive(host, placement, map, now);
+            }
+
+            if (map.IsDeleting(group) && !core.HasOpenTransactions && core.View.Commands == 0 && core.Applied == core.Last)
+            {
+                quiesced.Add(group);
+            }
+        }
+
+        return new GroupNews([.. unready], [.. quiesced], [.. observed]);
+    }
+
+    private void Drive(GroupHost host, GroupPlacement placement, ClusterMap map, in Moment now)
+    {
+        string self = setup.Identity.Name;
+        if (placement.Next.IsEmpty)
+        {
+            if (placement.Group != 0 && placement.Desired[0] != self && (placement.IsPinned || !map.Layout.IsPaused))
+            {
+                TryTransfer(host, [placement.Desired[0]], now);
+            }
+
+            return;
+        }
+
+        // A leader that stays is elected again at once. One that leaves would cost the group an election.
+        IsBusy = true;
+        if (placement.Next.Contains(self) || !TryTransfer(host, placement.Next, now))
+        {
+            ImmutableArray<MemberPlace> wanted = [.. placement.Next.Select(node => new MemberPlace(node, IncarnationOf(node, host, map)))];
+            host.Step(static (core, places, _, _) => core.Members.Keeper.Want(places, renews: true), wanted, now);
+        }
+    }
+
+    /// <summary>A member whose node is down stays as it is, even if the node has a new data directory: the move must not wait for it.</summary>
+    private ulong IncarnationOf(string node, GroupHost host, ClusterMap map)
+    {
+        Member member = host.Core.Members.Current.FirstOrDefault(one => one.Node == node);
+        bool isUp = control.Liveness.IncarnationOf(control.Places.IndexOf(node)) != 0;
+        return member.Id != ReplicaId.None && !isUp ? member.Incarnation : map.Layout.FindNode(node)?.Incarnation ?? 0;
+    }
+
+    private bool TryTransfer(GroupHost host, ImmutableArray<string> candidates, in Moment now)
+    {
+        int group = host.Description.Group.Value;
+        (long notBeforeMs, int attempts) = _transfers.GetValueOrDefault(group, (now.MonotonicMs, 0));
+        if (_transfersLeft == 0 || now.MonotonicMs < notBeforeMs || host.Core.IsTransferring || host.Core.Members.IsChanging)
+        {
+            return host.Core.IsTransferring;
+        }
+
+        foreach (string node in candidates.Where(node => gossip.CanLead(node, group)))
+        {
+            host.Step(static (core, to, moment, outputs) => core.Transfer(to, moment, outputs), node, now);
+            if (host.Core.IsTransferring)
+            {
+                // A transfer that fails holds commands up for an election timeout, so attempts that follow each other back off.
+                long pauseMs = 4 * (long)setup.ElectionTimeout.TotalMilliseconds;
+                attempts = now.MonotonicMs - notBeforeMs > pauseMs ? 0 : attempts;
+                _transfers[group] = (now.MonotonicMs + (pauseMs << attempts), Math.Min(attempts + 1, MostDoublings));
+                _transfersLeft--;
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

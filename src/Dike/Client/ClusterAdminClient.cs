@@ -1,0 +1,176 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Dike.Wire;
+
+namespace Dike.Client;
+
+/// <summary>Sends <see cref="ClusterOrder"/> frames over the client's connections.</summary>
+internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, IDikeAdmin admin) : IDikeClusterAdmin
+{
+    private static readonly TimeSpan StatusPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan SnapshotPause = TimeSpan.FromMilliseconds(10);
+
+    private readonly Lock _gate = new();
+    private long _ordered;
+
+    public async Task<ClusterStatus> GetStatusAsync(CancellationToken cancellationToken = default)
+    {
+        CallResult answer = await SendAsync(new(ClusterAction.Status), cancellationToken).ConfigureAwait(false);
+        return JsonSerializer.Deserialize(answer.Value.Span, ClusterJson.Default.ClusterStatus)!;
+    }
+
+    public async Task<ClusterStatus> WaitAsync(
+        Func<ClusterStatus, bool>? until = null, IProgress<ClusterStatus>? progress = null, CancellationToken cancellationToken = default)
+    {
+        while (true)
+        {
+            ClusterStatus status = await GetStatusAsync(cancellationToken).ConfigureAwait(false);
+            if (status.Version >= Volatile.Read(ref _ordered))
+            {
+                progress?.Report(status);
+                if (until?.Invoke(status) ?? status.IsBalanced)
+                {
+                    return status;
+                }
+            }
+
+            await Task.Delay(StatusPause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public Task DrainNodeAsync(string node, CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.Drain) { Node = Name(node) }, cancellationToken);
+
+    public Task ActivateNodeAsync(string node, CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.Activate) { Node = Name(node) }, cancellationToken);
+
+    public Task RemoveNodeAsync(string node, bool force = false, CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.Remove) { Node = Name(node), IsForced = force }, cancellationToken);
+
+    public Task SetReplicasAsync(string ring, int replicas, CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.SetReplicas) { Ring = Name(ring), Number = replicas }, cancellationToken);
+
+    public Task DeleteRingAsync(string ring, bool force = false, CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.DeleteRing) { Ring = Name(ring), IsForced = force }, cancellationToken);
+
+    public Task MoveReplicaAsync(string ring, int partition, string source, string target, CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.Move) { Ring = Name(ring), Number = partition, Node = Name(source), To = Name(target) }, cancellationToken);
+
+    public Task TransferLeadershipAsync(string ring, int partition, string node, CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.Transfer) { Ring = Name(ring), Number = partition, Node = Name(node) }, cancellationToken);
+
+    public Task ReseedAsync(string ring, int partition, string node, CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.Reseed) { Ring = Name(ring), Number = partition, Node = Name(node) }, cancellationToken);
+
+    public Task PauseRebalancingAsync(CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.Pause), cancellationToken);
+
+    public Task ResumeRebalancingAsync(CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.Resume), cancellationToken);
+
+    public async Task<int> SnapshotAsync(string? ring = null, IProgress<int>? progress = null, CancellationToken cancellationToken = default)
+    {
+        await RingsAsync(ring, cancellationToken).ConfigureAwait(false);
+        int done = 0;
+        foreach (NodeStatus node in await admin.GetStatusAsync(cancellationToken).ConfigureAwait(false))
+        {
+            foreach (GroupStatus group in node.Groups.Where(one => one is { Group: > 0, Role: <= GroupRole.Leader, Problem: null }))
+            {
+                if (group.Ring == (ring ?? group.Ring))
+                {
+                    var order = new ClusterOrder(ClusterAction.Snapshot) { Node = node.Name, Number = group.Group, Slot = group.Applied };
+                    while ((await SendAsync(order, cancellationToken).ConfigureAwait(false)).Slot < group.Applied)
+                    {
+                        await Task.Delay(SnapshotPause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    }
+
+                    done++;
+                    progress?.Report(done);
+                }
+            }
+        }
+
+        return done;
+    }
+
+    public async Task<IReadOnlyList<PartitionCheck>> CheckAsync(
+        string? ring = null, IProgress<int>? progress = null, CancellationToken cancellationToken = default)
+    {
+        List<PartitionCheck> checks = [];
+        foreach (RingRoute route in await RingsAsync(ring, cancellationToken).ConfigureAwait(false))
+        {
+            // Several at once, because each waits for its deadline if a member is down.
+            foreach (int[] batch in Enumerable.Range(0, route.Partitions.Length).Chunk(8))
+            {
+                checks.AddRange(await Task.WhenAll(batch.Select(one => CheckAsync(route, one, cancellationToken))).ConfigureAwait(false));
+                progress?.Report(checks.Count);
+            }
+        }
+
+        return checks;
+    }
+
+    private static string Name(string name, [CallerArgumentExpression(nameof(name))] string parameter = "")
+    {
+        ArgumentNullException.ThrowIfNull(name, parameter);
+        AdminClient.CheckName(name, parameter);
+        return name;
+    }
+
+    private async Task<PartitionCheck> CheckAsync(RingRoute ring, int partition, CancellationToken cancellationToken)
+    {
+        IEnumerable<ReplicaCheck> rows;
+        try
+        {
+            rows = await admin.CompareReplicasAsync(ring.Name, partition, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DikeException error) when (error is DikeUnavailableException or DikeTimeoutException)
+        {
+            rows = ring.Partitions[partition].Members.Select(member => new ReplicaCheck(member, null, null));
+        }
+
+        return new PartitionCheck { Ring = ring.Name, Partition = partition, Replicas = [.. rows] };
+    }
+
+    private async Task<RingRoute[]> RingsAsync(string? name, CancellationToken cancellationToken)
+    {
+        if (name is null)
+        {
+            return [.. (await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false)).Rings];
+        }
+
+        await shell.CallAsync(new RingRequest(name, name) { Timeout = shell.Settings.Timeout }, cancellationToken).ConfigureAwait(false);
+        return [shell.Ring(name) ?? throw Fail.NoRing(name, name, shell.Settings.ClusterName, CommandId.None, Outcome.NotApplied)];
+    }
+
+    private async Task OrderAsync(ClusterOrder order, CancellationToken cancellationToken)
+    {
+        CallResult answer = await SendAsync(order, cancellationToken).ConfigureAwait(false);
+        lock (_gate)
+        {
+            _ordered = Math.Max(_ordered, answer.Slot);
+        }
+    }
+
+    private async Task<CallResult> SendAsync(ClusterOrder order, CancellationToken cancellationToken) => order.Invalid() is { } reason
+        ? throw new ArgumentException($"The order '{order}' is invalid: {reason}.")
+        : (CallResult)await shell.CallAsync(new ClusterRequest(order) { Timeout = shell.Settings.Timeout }, cancellationToken).ConfigureAwait(false);
+}
+
+/// <summary>An order for the directory's leader; or, for a snapshot, for the node that it names.</summary>
+internal sealed record ClusterRequest(ClusterOrder Order) : CallRequest
+{
+    public override FrameKind AnswerKind => FrameKind.CallResult;
+
+    public bool ChangesState => Order.Action is not (ClusterAction.Status or ClusterAction.Snapshot);
+
+    public static DikeConfigurationException TooOld(PendingCall call, NodeLink link) =>
+        new($"Node '{link.NodeName}' runs a release of Dike without this feature. Upgrade all nodes first.", CommandId.None, call.OutcomeIfNotNow);
+
+    public ClusterOrder FrameOf(PendingCall call, long correlation, int timeoutMs) => Order with
+    {
+        Correlation = correlation,
+        TimeoutMs = timeoutMs,
+        IsRepeat = Order.Action == ClusterAction.Status ? call.Attempts > 0 : call.MayBeApplied,
+    };
+}

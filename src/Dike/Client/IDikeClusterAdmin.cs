@@ -1,0 +1,104 @@
+namespace Dike;
+
+/// <summary>
+/// Grows, shrinks and repairs a cluster. The cluster carries out a committed order by itself; follow it with <see cref="WaitAsync"/>.
+/// An order that is unsafe or names something unknown throws <see cref="CommandRejectedException"/> and changes nothing.
+/// </summary>
+public interface IDikeClusterAdmin
+{
+    /// <summary>Reads nodes and placement. Needs no quorum.</summary>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>The status.</returns>
+    Task<ClusterStatus> GetStatusAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Polls the status, without a deadline, until it includes this client's orders and meets a condition.</summary>
+    /// <param name="until">The condition. Default: <see cref="ClusterStatus.IsBalanced"/>.</param>
+    /// <param name="progress">Gets each status that is read.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>The status that met it.</returns>
+    Task<ClusterStatus> WaitAsync(
+        Func<ClusterStatus, bool>? until = null, IProgress<ClusterStatus>? progress = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Moves all replicas off a node. It stays in the cluster.</summary>
+    /// <param name="node">The node's name.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task DrainNodeAsync(string node, CancellationToken cancellationToken = default);
+
+    /// <summary>Lets a draining or drained node take replicas again.</summary>
+    /// <param name="node">The node's name.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task ActivateNodeAsync(string node, CancellationToken cancellationToken = default);
+
+    /// <summary>Drains a node, running or not, and then removes it for good. A running node stops.</summary>
+    /// <param name="node">The node's name.</param>
+    /// <param name="force">Removes a stopped node at once. <b>Partitions that need it for a quorum are lost.</b></param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task RemoveNodeAsync(string node, bool force = false, CancellationToken cancellationToken = default);
+
+    /// <summary>Changes a ring's replica count. From then on, the nodes' <c>Replicas</c> setting is ignored for this ring.</summary>
+    /// <param name="ring">The ring's name.</param>
+    /// <param name="replicas">1, 3 or 5.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task SetReplicasAsync(string ring, int replicas, CancellationToken cancellationToken = default);
+
+    /// <summary><b>Deletes a ring and all its data</b>, once its open transactions have ended.</summary>
+    /// <param name="ring">The ring's name.</param>
+    /// <param name="force">Does not wait for transactions or leaders. An open transaction may then take effect only in part.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task DeleteRingAsync(string ring, bool force = false, CancellationToken cancellationToken = default);
+
+    /// <summary>Moves one replica. It stays there until a node joins, is drained or is activated.</summary>
+    /// <param name="ring">The ring's name.</param>
+    /// <param name="partition">The partition, from 0.</param>
+    /// <param name="source">The node that has the replica.</param>
+    /// <param name="target">The node that gets it.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task MoveReplicaAsync(string ring, int partition, string source, string target, CancellationToken cancellationToken = default);
+
+    /// <summary>Makes a member the preferred leader of a partition, until a node joins, is drained or is activated.</summary>
+    /// <param name="ring">The ring's name.</param>
+    /// <param name="partition">The partition, from 0.</param>
+    /// <param name="node">The node's name.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task TransferLeadershipAsync(string ring, int partition, string node, CancellationToken cancellationToken = default);
+
+    /// <summary>Deletes one replica and copies it again from the others. The node's other replicas keep running.</summary>
+    /// <param name="ring">The ring's name.</param>
+    /// <param name="partition">The partition, from 0.</param>
+    /// <param name="node">The node's name.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task ReseedAsync(string ring, int partition, string node, CancellationToken cancellationToken = default);
+
+    /// <summary>Starts no more moves or leader transfers, except manual ones. Moves under way finish.</summary>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task PauseRebalancingAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Ends a pause.</summary>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task ResumeRebalancingAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Makes each working replica save a snapshot and compact its log, one after the other.</summary>
+    /// <param name="ring">The ring, or null for all.</param>
+    /// <param name="progress">Gets the number of replicas that are done.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>The number of replicas.</returns>
+    Task<int> SnapshotAsync(string? ring = null, IProgress<int>? progress = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Compares the replicas of each partition.</summary>
+    /// <param name="ring">The ring, or null for all.</param>
+    /// <param name="progress">Gets the number of partitions that are done.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>One row for each partition.</returns>
+    Task<IReadOnlyList<PartitionCheck>> CheckAsync(
+        string? ring = null, IProgress<int>? progress = null, CancellationToken cancellationToken = default);
+}

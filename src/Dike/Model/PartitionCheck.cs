@@ -1,0 +1,22 @@
+using System.Collections.Immutable;
+
+namespace Dike;
+
+/// <summary>The comparison of one partition's replicas.</summary>
+public sealed record PartitionCheck
+{
+    /// <summary>The ring's name.</summary>
+    public required string Ring { get; init; }
+
+    /// <summary>The partition, from 0.</summary>
+    public int Partition { get; init; }
+
+    /// <summary>One row for each member. A member that did not answer has no hash.</summary>
+    public required ImmutableArray<ReplicaCheck> Replicas { get; init; }
+
+    /// <summary>Whether two replicas hold different states.</summary>
+    public bool Differs => Replicas.Where(replica => replica.IsCompared).DistinctBy(replica => replica.StateHash).Count() > 1;
+
+    /// <summary>Whether every member answered, and all hold the same state.</summary>
+    public bool Agrees => !Differs && Replicas.All(replica => replica.IsCompared);
+}

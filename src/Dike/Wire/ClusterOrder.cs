@@ -1,0 +1,95 @@
+using System.Text.Json.Serialization;
+
+namespace Dike.Wire;
+
+internal enum ClusterAction : byte
+{
+    Status = 1,
+    Pause = 2,
+    Resume = 3,
+    Drain = 4,
+    Activate = 5,
+    Remove = 6,
+    SetReplicas = 7,
+    DeleteRing = 8,
+    Move = 9,
+    Transfer = 10,
+    Reseed = 11,
+    Snapshot = 12,
+}
+
+/// <summary>
+/// An operator's order about nodes, rings or replicas, from protocol 2. A <see cref="CallResult"/> answers it. Its slot is the directory's version
+/// after the order, or the slot of the replica's snapshot. For a status, its value is the <see cref="ClusterStatus"/> as JSON.
+/// </summary>
+internal sealed record ClusterOrder(ClusterAction Action) : Frame
+{
+    public override FrameKind Kind => FrameKind.ClusterOrder;
+
+    public long Correlation { get; init; }
+
+    public int TimeoutMs { get; init; } = 1;
+
+    public string Node { get; init; } = "";
+
+    public string To { get; init; } = "";
+
+    public string Ring { get; init; } = "";
+
+    /// <summary>A partition, a replica count, or for a snapshot the group.</summary>
+    public int Number { get; init; }
+
+    /// <summary>The slot that a snapshot must reach.</summary>
+    public long Slot { get; init; }
+
+    public bool IsForced { get; init; }
+
+    /// <summary>An earlier attempt may have done it. For a status: the client has already been referred, so any node answers.</summary>
+    public bool IsRepeat { get; init; }
+
+    public static ClusterOrder Read(ref WireReader reader) => new(ClusterAction.Status)
+    {
+        Correlation = reader.Int64(),
+        Action = (ClusterAction)reader.Byte(),
+        TimeoutMs = reader.Int32(),
+        Node = reader.String(FrameLimits.MaxNameBytes),
+        To = reader.String(FrameLimits.MaxNameBytes),
+        Ring = reader.String(FrameLimits.MaxNameBytes),
+        Number = reader.Int32(),
+        Slot = reader.Int64(),
+        IsForced = reader.Bool(),
+        IsRepeat = reader.Bool(),
+    };
+
+    public override void Write(WireWriter writer)
+    {
+        writer.Int64(Correlation);
+        writer.Byte((byte)Action);
+        writer.Int32(TimeoutMs);
+        writer.String(Node);
+        writer.String(To);
+        writer.String(Ring);
+        writer.Int32(Number);
+        writer.Int64(Slot);
+        writer.Bool(IsForced);
+        writer.Bool(IsRepeat);
+    }
+
+    public override string? Invalid() =>
+        !Enum.IsDefined(Action) ? $"the action {(byte)Action} is unknown"
+        : Number < 0 || TimeoutMs < 1 ? $"the number {Number} is negative, or the timeout {TimeoutMs} ms is below 1"
+        : Action == ClusterAction.SetReplicas && Number is not (1 or 3 or 5) ? $"{Number} replicas, expected 1, 3 or 5"
+        : FrameLimits.InvalidName(Node + To + Ring, "name", mayBeEmpty: true);
+
+    public override string ToString()
+    {
+        string number = Action is ClusterAction.SetReplicas or >= ClusterAction.Move ? $"{Number}" : "";
+        string[] words = [$"{Action}", Ring, number, Node, To, IsForced ? "by force" : ""];
+        return string.Join(' ', words.Where(word => word.Length > 0));
+    }
+}
+
+/// <summary>Readers skip unknown properties, so the status can grow without a new protocol.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(ClusterStatus))]
+internal sealed partial class ClusterJson : JsonSerializerContext;
