@@ -23,7 +23,7 @@ public sealed class DikeTestCluster : IAsyncDisposable
     public IDikeClient Client => _pump.Client;
 
     /// <summary>The nodes, named <c>node-1</c> and so on.</summary>
-    public IReadOnlyList<DikeTestNode> Nodes { get; }
+    public IReadOnlyList<DikeTestNode> Nodes { get; private set; }
 
     /// <summary>The seed of this cluster.</summary>
     public int Seed => Cluster.Seed;
@@ -79,6 +79,23 @@ public sealed class DikeTestCluster : IAsyncDisposable
 
         bool IsElected() => Cluster.Rings.FirstOrDefault(route => route.Name == ring) is { } found
             && (leader = Cluster.LeaderOf(found.Partitions[found.PartitionOf(key)].Group)) is not null;
+    }
+
+    /// <summary>Starts one more node. To drain or remove nodes, use <see cref="IDikeAdmin.Cluster"/>.</summary>
+    /// <param name="zone">Its failure domain, or empty.</param>
+    /// <returns>The node, once it has joined and, if all nodes run, has its share of the replicas.</returns>
+    public async Task<DikeTestNode> AddNodeAsync(string zone = "")
+    {
+        DikeTestNode? added = null;
+        await _pump.RunAsync(async () =>
+        {
+            added = new DikeTestNode(Cluster.AddNode(zone), Cluster, _pump);
+            Nodes = [.. Nodes, added];
+            await added.Node.StartAsync().ConfigureAwait(false);
+            await Cluster.WaitAsync($"{added.Name} to join", status => (status.IsBalanced || status.IsPaused || !Cluster.IsWhole)
+                && status.Nodes.Any(node => node.Name == added.Name && node.State == NodeState.Active)).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        return added!;
     }
 
     /// <summary>Cuts some nodes off from all others. They still reach each other. Partitions add up until <see cref="HealAsync"/>.</summary>

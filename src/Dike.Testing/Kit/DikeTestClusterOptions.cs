@@ -14,6 +14,12 @@ public sealed class DikeTestClusterOptions
     /// <summary>Decides delays, faults and what handlers draw from their context. A simulation begins with this seed. Default: 1.</summary>
     public int Seed { get; set; } = 1;
 
+    /// <summary>
+    /// Whether a simulation also joins, drains, removes and replaces nodes and changes replica counts, two at a time. All machines must be
+    /// <see cref="Durability.Synced"/>. Default: false.
+    /// </summary>
+    public bool ChangesMembership { get; set; }
+
     /// <summary>Where the virtual clock starts. Default: 2025-01-01, midnight UTC.</summary>
     public DateTimeOffset StartTime { get; set; } = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
 

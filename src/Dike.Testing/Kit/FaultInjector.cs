@@ -4,22 +4,14 @@ using Dike.Testing.Virtual;
 namespace Dike.Testing;
 
 /// <summary>Causes one fault after another, and repairs each. It draws none that may lose what the cluster has acknowledged.</summary>
-internal sealed class FaultInjector(VirtualCluster cluster)
+internal sealed class FaultInjector(VirtualCluster cluster) : FaultSource(cluster.Loop, cluster.Seed)
 {
     private static readonly TimeSpan LongestCalm = TimeSpan.FromMilliseconds(800);
     private static readonly TimeSpan LongestFault = TimeSpan.FromMilliseconds(1500);
 
-    private readonly DeterministicRandom _random = new(unchecked((ulong)cluster.Seed), 3);
-    private bool _isStopped;
-
-    public List<string> History { get; } = [];
-
-    public void Stop() => _isStopped = true;
-
-    /// <summary>Runs until it is stopped, and leaves the cluster whole.</summary>
-    public async Task RunAsync()
+    public override async Task RunAsync()
     {
-        while (!_isStopped)
+        while (!IsStopped)
         {
             await WaitAsync(LongestCalm).ConfigureAwait(false);
             await InjectAsync().ConfigureAwait(false);
@@ -29,11 +21,11 @@ internal sealed class FaultInjector(VirtualCluster cluster)
     private async Task InjectAsync()
     {
         VirtualNode[] nodes = [.. cluster.Nodes];
-        _random.Shuffle(nodes.AsSpan());
-        VirtualNode[] minority = nodes[..(1 + _random.Next(Math.Max(1, nodes.Length / 2)))];
+        Random.Shuffle(nodes.AsSpan());
+        VirtualNode[] minority = nodes[..(1 + Random.Next(Math.Max(1, nodes.Length / 2)))];
         bool isSynced = cluster.Settings.StateMachines.Options.Values.All(machine => machine.Durability == Durability.Synced);
         bool isReplicated = nodes.Length > 1 && cluster.Rings.All(ring => ring.Partitions[0].Members.Length > 1);
-        switch (_random.Next(8))
+        switch (Random.Next(8))
         {
             case 0 when isSynced:
                 await CrashAsync(nodes).ConfigureAwait(false);
@@ -69,9 +61,4 @@ internal sealed class FaultInjector(VirtualCluster cluster)
         Note("restart", nodes);
         await cluster.StartAsync(nodes).ConfigureAwait(false);
     }
-
-    private Task WaitAsync(TimeSpan most) => cluster.Loop.DelayAsync(most * _random.NextDouble());
-
-    private void Note(string what, params VirtualNode[] nodes) => History.Add(
-        FormattableString.Invariant($"  {cluster.Loop.Elapsed.TotalSeconds:0.000} s: {what} {string.Join(", ", nodes.Select(node => node.Name))}"));
 }

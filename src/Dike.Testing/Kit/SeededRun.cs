@@ -3,22 +3,25 @@ using Dike.Testing.Virtual;
 namespace Dike.Testing;
 
 /// <summary>One seed of a user's simulation. It is also the synchronization context that keeps the user's awaits on the loop.</summary>
-internal sealed class SeededRun(VirtualCluster cluster) : SynchronizationContext
+internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) : SynchronizationContext
 {
     // Slow, so that even a short workload spans several faults and meets them with commands under way.
     private static readonly TimeSpan NodeLatency = TimeSpan.FromMilliseconds(15);
     private static readonly TimeSpan ClientLatency = TimeSpan.FromMilliseconds(80);
     private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
 
-    private readonly FaultInjector _faults = new(cluster);
+    private readonly FaultSource _faults = changesMembership ? new MembershipFaults(cluster) : new FaultInjector(cluster);
     private string _phase = "the start";
     private volatile bool _hasEscaped;
 
-    public static async Task RunAsync(
+    /// <returns>The kind of each fault.</returns>
+    public static async Task<IReadOnlyList<string>> RunAsync(
         DikeTestClusterOptions options, int seed, Func<SimulationContext, Task> workload, Func<SimulationContext, Task> invariant)
     {
         using var cluster = new VirtualCluster(options, seed, NodeLatency);
-        await cluster.Loop.RunAsync(() => new SeededRun(cluster).Run(workload, invariant)).ConfigureAwait(false);
+        var run = new SeededRun(cluster, options.ChangesMembership);
+        await cluster.Loop.RunAsync(() => run.Run(workload, invariant)).ConfigureAwait(false);
+        return run._faults.History.ConvertAll(fault => fault.Kind);
     }
 
     public override SynchronizationContext CreateCopy() => this;
@@ -46,7 +49,8 @@ internal sealed class SeededRun(VirtualCluster cluster) : SynchronizationContext
         catch (Exception error)
         {
             string reason = (error as DikeTestException)?.Reason ?? error.Message;
-            string[] lines = [$"Seed {cluster.Seed} failed in {_phase}: {reason}", "Last faults:", .. _faults.History.TakeLast(20)];
+            IEnumerable<string> faults = _faults.History.TakeLast(20).Select(fault => fault.Line);
+            string[] lines = [$"Seed {cluster.Seed} failed in {_phase}: {reason}", "Last faults:", .. faults];
             throw new DikeTestException(cluster.Seed, string.Join(Environment.NewLine, lines), error);
         }
 

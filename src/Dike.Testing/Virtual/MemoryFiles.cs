@@ -7,6 +7,8 @@ internal sealed class MemoryFiles : IFileSystem
 {
     private readonly SortedDictionary<string, MemoryStream> _files = new(StringComparer.Ordinal);
 
+    public IEnumerable<string> Paths => _files.Keys;
+
     public void CreateDirectory(string path)
     {
     }

@@ -19,6 +19,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     private readonly DikeTestClusterOptions _options;
     private readonly ProblemLog _problems;
     private readonly DikeClient _admin;
+    private readonly string[] _founders;
+    private readonly List<VirtualNode> _everyNode;
 
     public VirtualCluster(DikeTestClusterOptions options, int seed, TimeSpan latency)
     {
@@ -31,6 +33,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         _problems = new ProblemLog(options.LoggerFactory ?? NullLoggerFactory.Instance);
         Loop = new EventLoop(options.StartTime, seed);
         Nodes = [.. Enumerable.Range(1, options.Nodes).Select(number => new VirtualNode($"node-{number}", this))];
+        (_founders, _everyNode) = ([.. Nodes.Select(node => node.Address)], [.. Nodes]);
         Settings = CreateOptions(Nodes[0]);
         OptionsCheck.Validate(Settings);
         var admin = new VirtualProcess("admin", Loop, Network);
@@ -46,7 +49,10 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
     public VirtualNetwork Network { get; } = new();
 
-    public ImmutableArray<VirtualNode> Nodes { get; }
+    /// <summary>The nodes that should run. One that is given up is taken out.</summary>
+    public ImmutableArray<VirtualNode> Nodes { get; set; }
+
+    public IDikeClusterAdmin Admin => _admin.Admin.Cluster;
 
     /// <summary>The options that all nodes share.</summary>
     public DikeNodeOptions Settings { get; }
@@ -60,7 +66,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
     public IEnumerable<GroupCore> Replicas => Nodes.SelectMany(node => node.Replicas);
 
-    public ImmutableArray<RingRoute> Rings => Nodes.Select(node => node.Shard?.Routes.Rings ?? []).MaxBy(rings => rings.Length);
+    public ImmutableArray<RingRoute> Rings =>
+        Nodes.Select(node => node.Shard?.Routes ?? RoutingTable.Empty).MaxBy(routes => (routes.Version, routes.Rings.Length))!.Rings;
 
     /// <summary>Enough for an election.</summary>
     private TimeSpan Failover => 4 * Settings.ElectionTimeout;
@@ -69,7 +76,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
     public void Dispose()
     {
-        foreach (VirtualNode node in Nodes)
+        foreach (VirtualNode node in _everyNode)
         {
             node.Kill();
         }
@@ -84,18 +91,18 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
         // The virtual network has no TLS, so a host's production settings must not ask for it.
         (options.Tls, options.Access) = (new(), new());
-        options.Node = new NodeOptions { Name = node.Name, Listen = node.Address, DataDirectory = "in-memory" };
+        options.Node = new NodeOptions { Name = node.Name, Listen = node.Address, DataDirectory = "in-memory", Zone = node.Zone };
         (options.LoggerFactory, options.DiskProbeInterval, options.CollectionPause) = (_problems, TimeSpan.Zero, TimeSpan.Zero);
         options.Cluster.Seeds.Clear();
-        foreach (VirtualNode seed in Nodes)
+        foreach (string seed in node.Seeds ?? _founders)
         {
-            options.Cluster.Seeds.Add(seed.Address);
+            options.Cluster.Seeds.Add(seed);
         }
 
         foreach (StateMachineOptions machine in options.StateMachines.Names.Select(options.StateMachines.OptionsOf))
         {
             machine.Partitions ??= DefaultPartitions;
-            machine.Replicas ??= Nodes.Length;
+            machine.Replicas ??= _founders.Length;
         }
 
         return options;
@@ -118,6 +125,32 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
         await SettleAsync().ConfigureAwait(false);
     }
+
+    /// <summary>An empty node that joins when it is started.</summary>
+    public VirtualNode AddNode(string zone = "")
+    {
+        var node = new VirtualNode($"node-{_everyNode.Count + 1}", this) { Zone = zone, Seeds = [.. Nodes.Select(seed => seed.Address)] };
+        _everyNode.Add(node);
+        Nodes = Nodes.Add(node);
+        return node;
+    }
+
+    /// <summary>Waits for a status. It fails once the directory has not changed for a long time.</summary>
+    public async Task<ClusterStatus> WaitAsync(string what, Func<ClusterStatus, bool> condition)
+    {
+        (long version, TimeSpan since) = (0, Loop.Elapsed);
+        return await Admin.WaitAsync(status =>
+        {
+            ThrowIfBroken();
+            (version, since) = status.Version > version ? (status.Version, Loop.Elapsed) : (version, since);
+            return Loop.Elapsed - since < 60 * Failover
+                ? condition(status)
+                : throw new DikeTestException(Seed, $"Waited in vain for {what}: {status.WaitsFor}.{string.Concat(Nodes.Select(Describe))}");
+        }).ConfigureAwait(false);
+    }
+
+    public Task<ClusterStatus> BalanceAsync() =>
+        WaitAsync("a balanced cluster", status => status.IsBalanced && Nodes.All(node => status.Nodes.Any(one => one.Name == node.Name)));
 
     public void Partition(IReadOnlyList<VirtualNode> side)
     {
@@ -240,5 +273,10 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         }
     }
 
-    private VirtualNode NodeOf(Member member) => Nodes.First(node => node.Name == member.Node);
+    private static string Describe(VirtualNode node) => string.Concat(node.Replicas.Select(replica =>
+        $"\n  group {replica.Description.Group} on {node.Name}: {replica.Members.Role} in configuration {replica.Members.Configuration} "
+        + $"({string.Join(", ", replica.Members.Current.Select(member => member.Node))}), applied {replica.Applied} of {replica.Last}, "
+        + $"leader {replica.LeaderNode ?? "none"}. {replica.Members.Keeper.Obstacle}"));
+
+    private VirtualNode NodeOf(Member member) => _everyNode.First(node => node.Name == member.Node);
 }

@@ -16,7 +16,19 @@ internal sealed class VirtualNode(string name, VirtualCluster cluster)
 
     public string Name => name;
 
-    public string Address => $"{name}:7400";
+    public string Address => $"{name}:{Port}";
+
+    public int Port { get; set; } = 7400;
+
+    public string Zone { get; set; } = "";
+
+    /// <summary>Null for a founder that still has the founders' list.</summary>
+    public string[]? Seeds { get; set; }
+
+    /// <summary>Whether it has stopped because the cluster refused it.</summary>
+    public bool WasRefused { get; private set; }
+
+    public MemoryFiles Files => _files;
 
     /// <summary>The node, or null while it is down.</summary>
     public NodeRuntime? Runtime { get; private set; }
@@ -31,7 +43,7 @@ internal sealed class VirtualNode(string name, VirtualCluster cluster)
     public async Task StartAsync()
     {
         Kill();
-        var process = new VirtualProcess(name, cluster.Loop, cluster.Network) { Files = _files, Latency = cluster.Latency };
+        var process = new VirtualProcess(name, cluster.Loop, cluster.Network) { Files = _files, Latency = cluster.Latency, Exit = Exit };
         DikeNodeOptions options = cluster.CreateOptions(this);
         options.Platform = _process = process;
         options.OpenStore = (_, _, _) => new NodeStore(new VirtualLog(process, _log), static () => { });
@@ -68,6 +80,13 @@ internal sealed class VirtualNode(string name, VirtualCluster cluster)
 
         // The log names the snapshots with its next sync.
         await cluster.Loop.DelayAsync(2 * cluster.Latency).ConfigureAwait(false);
+    }
+
+    public void Exit()
+    {
+        WasRefused = true;
+        cluster.Nodes = cluster.Nodes.Remove(this);
+        Kill();
     }
 
     private static void TakeSnapshot(GroupCore core, Moment now, GroupOutputs outputs) =>

@@ -21,6 +21,9 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
     /// <summary>Takes callers that must not continue on the loop, or null.</summary>
     public Action<IThreadPoolWorkItem>? OnResume { get; init; }
 
+    /// <summary>Ends the process of a node that the cluster has refused.</summary>
+    public Action? Exit { get; init; }
+
     public override bool HasThreads => false;
 
     public override long MonotonicMs => (long)loop.Elapsed.TotalMilliseconds;
@@ -32,6 +35,8 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
     public override ulong NextRandom() => loop.NextRandom();
 
     public override Guid NewGuid() => new([.. BitConverter.GetBytes(NextId()), .. BitConverter.GetBytes(NextId())]);
+
+    public override void OnRefused(Action stop) => Post(TimeSpan.Zero, Exit ?? Kill);
 
     public override IFileSystem OpenFiles() => Files;
 

@@ -1,0 +1,241 @@
+using Dike.Node;
+using Dike.Node.Groups;
+using Dike.Paxos;
+using Dike.Testing.Virtual;
+
+namespace Dike.Testing;
+
+/// <summary>
+/// Two operators change the cluster at once, while nodes crash and are cut off. Only the first destroys data, and only while every group has
+/// three replicas, so nothing that was acknowledged may be lost.
+/// </summary>
+internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(cluster.Loop, cluster.Seed)
+{
+    private const int MostNodes = 7;
+
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1500);
+
+    private readonly HashSet<VirtualNode> _taken = [];
+    private readonly Dictionary<(int Group, Slot Slot), UInt128> _chains = [];
+    private bool _hasMovedAddress;
+
+    private VirtualNode[] Free => [.. cluster.Nodes.Except(_taken)];
+
+    public override async Task RunAsync()
+    {
+        if (cluster.Settings.StateMachines.Options.Values.Any(machine => machine.Durability != Durability.Synced))
+        {
+            throw new InvalidOperationException("ChangesMembership crashes whole groups, so every machine needs Durability.Synced.");
+        }
+
+        await Task.WhenAll(RepeatAsync(DestroyAsync), RepeatAsync(ChangeAsync), RepeatAsync(DisturbAsync)).ConfigureAwait(false);
+        await cluster.BalanceAsync().ConfigureAwait(false);
+        await cluster.UntilAsync("moved replicas to be deleted", () => cluster.Replicas.All(one => one.Members.Role == ReplicaRole.Voter))
+            .ConfigureAwait(false);
+    }
+
+    private static async Task<bool> TryAsync(Task order)
+    {
+        try
+        {
+            await order.ConfigureAwait(false);
+            return true;
+        }
+        catch (CommandRejectedException)
+        {
+            return false;
+        }
+    }
+
+    private static bool Has(ClusterStatus status, VirtualNode node, NodeState? state = null) =>
+        status.Nodes.Any(one => one.Name == node.Name && one.State == (state ?? one.State));
+
+    private async Task RepeatAsync(Func<Task> fault)
+    {
+        while (!IsStopped)
+        {
+            await WaitAsync(Moment).ConfigureAwait(false);
+            await fault().ConfigureAwait(false);
+            CheckAgreement();
+        }
+    }
+
+    private async Task DestroyAsync()
+    {
+        ClusterStatus status = await cluster.Admin.WaitAsync(_ => true).ConfigureAwait(false);
+        bool isReplicated = status.Partitions.Append(status.Directory).All(one => one.Members.Length >= 3 && one.Desired.Length >= 3);
+        PartitionPlacement partition = Pick(status.Partitions);
+        VirtualNode? node = PickActive(status);
+        switch (Random.Next(7))
+        {
+            case 0 or 1 when isReplicated && node is not null:
+                await HoldAsync(node, ReplaceAsync).ConfigureAwait(false);
+                break;
+            case 2 when isReplicated && node is not null:
+                await HoldAsync(node, WipeAsync).ConfigureAwait(false);
+                break;
+            case 3 when await TryAsync(cluster.Admin.ReseedAsync(partition.Ring, partition.Partition, Pick(partition.Members))).ConfigureAwait(false):
+                Note($"reseed group {partition.Group}");
+                break;
+            case 4 when Pick([1, 3, 3, 5]) is int count
+                && await TryAsync(cluster.Admin.SetReplicasAsync(partition.Ring, count)).ConfigureAwait(false):
+                Note($"resize {partition.Ring} to {count}");
+                break;
+            default:
+                await ChangeAsync().ConfigureAwait(false);
+                return;
+        }
+
+        await cluster.WaitAsync("the groups to heal", now => now.MovesLeft == 0).ConfigureAwait(false);
+    }
+
+    private async Task ChangeAsync()
+    {
+        ClusterStatus status = await cluster.Admin.GetStatusAsync().ConfigureAwait(false);
+        PartitionPlacement partition = Pick(status.Partitions);
+        VirtualNode? node = PickActive(status);
+        bool hasSpare = node is not null && Free.Count(one => Has(status, one, NodeState.Active)) > 3;
+        switch (Random.Next(8))
+        {
+            case 0 or 1 or 2 when hasSpare:
+                await HoldAsync(node!, RemoveAsync).ConfigureAwait(false);
+                break;
+            case 3 or 4 when hasSpare:
+                await HoldAsync(node!, DrainAsync).ConfigureAwait(false);
+                break;
+            case 5 when node is not null && await TryAsync(
+                cluster.Admin.MoveReplicaAsync(partition.Ring, partition.Partition, Pick(partition.Members), node.Name)).ConfigureAwait(false):
+                Note($"move group {partition.Group} to", node);
+                break;
+            case 6 when hasSpare && !_hasMovedAddress:
+                Note("readdress", node!);
+                (_hasMovedAddress, node!.Port) = (true, node.Port + 1);
+                await node.StartAsync().ConfigureAwait(false);
+                break;
+            case var _ when cluster.Nodes.Length < MostNodes:
+                await JoinAsync().ConfigureAwait(false);
+                break;
+        }
+    }
+
+    private async Task DisturbAsync()
+    {
+        await WaitAsync(Moment).ConfigureAwait(false);
+        VirtualNode[] nodes = [.. cluster.Nodes];
+        Random.Shuffle(nodes.AsSpan());
+        nodes = [.. nodes.Take(Pick([1, 1, 1, 2, 2, MostNodes]))];
+
+        // Some outages last long enough for moves to be cancelled.
+        TimeSpan length = nodes.Length == 1 && Random.Next(4) == 0 ? 6 * Moment : Moment;
+        if (Random.Next(3) == 0)
+        {
+            Note("cut off", nodes);
+            cluster.Partition(nodes);
+            await WaitAsync(length).ConfigureAwait(false);
+            cluster.Network.Heal();
+            return;
+        }
+
+        Note("crash", nodes);
+        Array.ForEach(nodes, node => node.Kill());
+        await WaitAsync(length).ConfigureAwait(false);
+        foreach (VirtualNode node in nodes.Where(node => node.Runtime is null && cluster.Nodes.Contains(node)))
+        {
+            await RestartAsync(node).ConfigureAwait(false);
+        }
+    }
+
+    private async Task JoinAsync()
+    {
+        VirtualNode node = cluster.AddNode(Pick(["", "a", "b"]));
+        Note("join", node);
+        await node.StartAsync().ConfigureAwait(false);
+        await cluster.WaitAsync($"{node.Name} to join", status => Has(status, node) && !Has(status, node, NodeState.Joining) || node.WasRefused)
+            .ConfigureAwait(false);
+    }
+
+    private async Task DrainAsync(VirtualNode node)
+    {
+        if (await TryAsync(cluster.Admin.DrainNodeAsync(node.Name)).ConfigureAwait(false))
+        {
+            Note("drain", node);
+            await (Random.Next(2) == 0 ? WaitAsync(Moment) : cluster.WaitAsync("the drain", status => Has(status, node, NodeState.Drained)))
+                .ConfigureAwait(false);
+            await cluster.Admin.ActivateNodeAsync(node.Name).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RemoveAsync(VirtualNode node)
+    {
+        if (await TryAsync(cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false))
+        {
+            Note("remove", node);
+            await cluster.WaitAsync($"{node.Name} to leave and stop", status => !Has(status, node) && node.WasRefused).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReplaceAsync(VirtualNode node)
+    {
+        Note("replace", node);
+        node.Kill();
+        cluster.Nodes = cluster.Nodes.Remove(node);
+        await JoinAsync().ConfigureAwait(false);
+        for (int attempt = 0; !await TryAsync(cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false); attempt++)
+        {
+            await (attempt < 100 ? WaitAsync(Moment) : cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false);
+        }
+
+        await cluster.WaitAsync($"{node.Name} to be removed", status => !Has(status, node)).ConfigureAwait(false);
+        await RestartAsync(node).ConfigureAwait(false);
+        await cluster.UntilAsync($"{node.Name} to learn that it was removed", () => node.WasRefused).ConfigureAwait(false);
+    }
+
+    private async Task WipeAsync(VirtualNode node)
+    {
+        int id = (await cluster.Admin.GetStatusAsync().ConfigureAwait(false)).Nodes.Max(one => one.Id);
+        Note("wipe", node);
+        node.Wipe();
+        node.Seeds = [.. cluster.Nodes.Select(one => one.Address)];
+        await node.StartAsync().ConfigureAwait(false);
+        await cluster.WaitAsync($"{node.Name} to heal", now => now.MovesLeft == 0 && now.Nodes.Any(one => one.Name == node.Name && one.Id > id))
+            .ConfigureAwait(false);
+    }
+
+    private static async Task RestartAsync(VirtualNode node)
+    {
+        try
+        {
+            await node.StartAsync().ConfigureAwait(false);
+        }
+        catch (DikeConfigurationException error) when (error.Message.Contains("was removed", StringComparison.Ordinal))
+        {
+            node.Exit();
+        }
+    }
+
+    /// <summary>Keeps the other operator off a node.</summary>
+    private async Task HoldAsync(VirtualNode node, Func<VirtualNode, Task> change)
+    {
+        _taken.Add(node);
+        await change(node).ConfigureAwait(false);
+        _taken.Remove(node);
+    }
+
+    /// <summary>Replicas that were deleted take part in no final comparison, so their outcomes are compared on the way.</summary>
+    private void CheckAgreement()
+    {
+        foreach (GroupCore replica in cluster.Replicas)
+        {
+            (int Group, Slot Slot) at = (replica.Description.Group.Value, replica.Applied);
+            if (!_chains.TryAdd(at, replica.View.Chain) && _chains[at] != replica.View.Chain)
+            {
+                throw new DikeTestException(cluster.Seed, $"Two replicas of group {at.Group} differ at slot {at.Slot}.");
+            }
+        }
+    }
+
+    private VirtualNode? PickActive(ClusterStatus status) =>
+        Array.FindAll(Free, node => Has(status, node, NodeState.Active)) is { Length: > 0 } nodes ? Pick(nodes) : null;
+
+    private T Pick<T>(IReadOnlyList<T> items) => items[Random.Next(items.Count)];
+}
