@@ -21,6 +21,7 @@ internal static class CommandLine
     public static RootCommand Make()
     {
         var root = new RootCommand("Measures Dike on this machine, or kills it.") { Cluster(), JournalVerb.Make(), SpaceVerb.Make(), RestartVerb.Make(), PauseVerb.Make(), KillVerb.Make(), GeneratedVerbs.Generator(), GeneratedVerbs.Codec(), GeneratedVerbs.Analyzers() };
+        root.Add(Backup.BackupVerb.Make());
         foreach (Command verb in ChildVerbs.Make())
         {
             root.Subcommands.Add(verb);

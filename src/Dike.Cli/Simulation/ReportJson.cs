@@ -16,6 +16,8 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(DirectorySurvey))]
 [JsonSerializable(typeof(SlotDocument))]
 [JsonSerializable(typeof(StatusDocument))]
+[JsonSerializable(typeof(BackupInfo))]
+[JsonSerializable(typeof(TransactionReport))]
 [JsonSerializable(typeof(RecoveryReport))]
 [JsonSerializable(typeof(ContractDocument[]))]
 [JsonSerializable(typeof(ChangeDocument[]))]

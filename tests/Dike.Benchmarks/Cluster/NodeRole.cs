@@ -59,6 +59,7 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
         options.StateMachines.Add<Register>(register => register.Durability = durability);
         options.StateMachines.Add<Ledger>();
         options.StateMachines.Add<Warehouse>();
+        options.StateMachines.Add<Backup.BankAccount>();
         if (watch is not null)
         {
             options.UseLogStore((data, identity, logger) => _journal = watch(WriteAheadLog.Open(data, identity, new WriteAheadLogOptions(), logger)));

@@ -1,0 +1,86 @@
+using System.CommandLine;
+using Dike.Cli.Backup;
+using Dike.Settings;
+
+namespace Dike.Cli.Commands;
+
+/// <summary><c>backup create</c>, <c>verify</c> and <c>restore</c>: their options and help. The work is <see cref="BackupJob"/>.</summary>
+internal sealed class BackupCommand(Terminal terminal) : ICliVerb
+{
+    // Well below the minute for which the other nodes keep a backup while one of them is silent.
+    private const int TimeoutSeconds = 30;
+
+    public Command Command { get; } = new("backup", "Backs up a running cluster, and restores into a new one.")
+    {
+        Create(terminal), Verify(terminal), Restore(terminal),
+    };
+
+    private static Option<bool> NewJson() => new("--json") { Description = "Writes what the backup holds as a JSON document." };
+
+    private static Argument<string> NewFile(string description, Func<string, string?> findFault)
+    {
+        var file = new Argument<string>("FILE") { Description = description };
+        file.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: string path }] && findFault(path) is { } fault)
+            {
+                result.AddError($"{SettingText.Quote(path)} {fault}.");
+            }
+        });
+        return file;
+    }
+
+    private static Argument<string> ExistingFile() => NewFile("The backup.", path => File.Exists(path) ? null : "is not a file");
+
+    private static Command Create(Terminal terminal)
+    {
+        Argument<string> file = NewFile(
+            "The new backup. It gets this name only when it is complete.",
+            path => path is "" or "-" ? "is not a file name"
+                : Path.Exists(path) ? "exists, and a backup never replaces a file. Choose another name"
+                : Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))) ? null
+                : "is in a directory that does not exist");
+        var memory = new Option<long?>("--max-node-memory")
+        {
+            HelpName = "SIZE",
+            Description = "How much a node may set aside for keys that change before they are copied. [default: 256MiB]",
+            CustomParser = result =>
+            {
+                if (!SettingText.TryParseSize(result.Tokens[0].Value, out long bytes) || bytes < BackupOptions.MinNodeMemoryBytes)
+                {
+                    result.AddError($"--max-node-memory {SettingText.Quote(result.Tokens[0].Value)}: expected a size of 4MiB or more.");
+                }
+
+                return bytes;
+            },
+        };
+        Option<bool> json = NewJson();
+        var command = new Command("create", "Writes the states and timers of all rings to a file, while the cluster serves.") { file, memory, json };
+        return command.Connected(terminal, TimeoutSeconds, (parsed, client, token) =>
+            new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).CreateAsync(client, parsed.GetValue(memory), token));
+    }
+
+    private static Command Verify(Terminal terminal)
+    {
+        Argument<string> file = ExistingFile();
+        Option<bool> json = NewJson();
+        var command = new Command("verify", "Checks that a backup is complete and undamaged, and lists its rings. Needs no cluster.") { file, json };
+        command.SetAction((parsed, token) =>
+            ClusterVerb.ReportAsync(terminal, () => new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).VerifyAsync(token)));
+        return command;
+    }
+
+    private static Command Restore(Terminal terminal)
+    {
+        Argument<string> file = ExistingFile();
+        var replicas = new Option<int?>("--replicas")
+        {
+            Description = "Replicas of the rings that the restore creates. By default as in the backup, or fewer if the cluster is too small.",
+        };
+        replicas.AcceptOnlyFromAmong("1", "3", "5");
+        Option<bool> json = NewJson();
+        var command = new Command("restore", "Loads a backup into a new, empty cluster, or continues an interrupted restore.") { file, replicas, json };
+        return command.Connected(terminal, TimeoutSeconds, (parsed, client, token) =>
+            new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).RestoreAsync(client, parsed.GetValue(replicas), token));
+    }
+}

@@ -1,0 +1,41 @@
+using System.CommandLine;
+
+namespace Dike.Cli.Commands;
+
+/// <summary>Gives a verb its connection options and a connected client, and turns what can go wrong into a message and an exit code.</summary>
+internal static class ClusterVerb
+{
+    public static Command Connected(
+        this Command command, Terminal terminal, int timeoutSeconds, Func<ParseResult, IDikeClient, CancellationToken, Task<int>> run)
+    {
+        Option<string[]> nodes = ConnectionOptions.Nodes();
+        Option<TimeSpan> timeout = ConnectionOptions.Timeout(timeoutSeconds);
+        command.Add(nodes);
+        command.Add(timeout);
+        command.SetAction((parsed, cancellationToken) => ReportAsync(terminal, async () =>
+        {
+            var options = new DikeClientOptions { Timeout = parsed.GetValue(timeout) };
+            await using DikeClient client = await DikeClient.ConnectAsync(parsed.GetRequiredValue(nodes), options, cancellationToken);
+            return await run(parsed, client, cancellationToken);
+        }));
+        return command;
+    }
+
+    public static async Task<int> ReportAsync(Terminal terminal, Func<Task<int>> run)
+    {
+        try
+        {
+            return await run();
+        }
+        catch (OperationCanceledException)
+        {
+            await terminal.Error.WriteLineAsync("Interrupted. It is safe to run the same command again.");
+        }
+        catch (Exception error) when (error is DikeException or InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            await terminal.Error.WriteLineAsync(error.Message);
+        }
+
+        return ExitCode.Failed;
+    }
+}

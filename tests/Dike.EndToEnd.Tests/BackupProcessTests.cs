@@ -1,0 +1,84 @@
+using System.Diagnostics;
+using Dike.Benchmarks.Backup;
+using Dike.Node;
+
+namespace Dike.EndToEnd.Tests;
+
+/// <summary>The <c>dike</c> tool as a process.</summary>
+public sealed class BackupProcessTests
+{
+    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(3);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task ThreeNodes_BackedUpDuringTransfersAndDestroyed_KeepTheTotalOnOneAndOnFive()
+    {
+        Tier.FullOnly();
+        using var directory = new TemporaryDirectory();
+
+        string output = await EndAsync(0, BenchmarkProcess.Start(directory, "backup", "--state-mb", "1", "--warm-up", "500", "--onto", "1,5"));
+
+        Assert.Matches(@"(?s)restore1\.transfers (\d{3,})\b.*restore5\.transfers \1\b", output);
+    }
+
+    [Fact]
+    public async Task Tool_CreatesVerifiesAndRestores_AndRefusesWhatWouldLoseData()
+    {
+        using var directory = new TemporaryDirectory();
+        using DikeListener from = DikeListener.Bind("127.0.0.1:0"), to = DikeListener.Bind("127.0.0.1:0");
+        await using DikeNode source = await StartAsync(directory, "source", from), target = await StartAsync(directory, "target", to);
+        await source.Client.Admin.CreateRingAsync(nameof(BankAccount), 2, 1, cancellationToken: Token);
+        await source.Client.BankAccount("a").OpenAsync(7, 3, Token);
+        string file = Path.Combine(directory.Path, "backup");
+
+        Assert.Matches("(?s)is written.*Writing: 1 of 1", await RunAsync(0, "backup", "create", file, "--node", from.Address));
+        Assert.Matches("never replaces a file", await RunAsync(2, "backup", "create", file, "--node", from.Address));
+        Assert.Matches("\"keys\": 1", await RunAsync(0, "backup", "verify", file, "--json"));
+        Assert.Matches("never overwrites data", await RunAsync(1, "backup", "restore", file, "--node", from.Address));
+        Assert.Matches("is restored", await RunAsync(0, "backup", "restore", file, "--node", to.Address));
+        Assert.Matches("hold locks: 0", await RunAsync(0, "transactions", "--node", to.Address));
+        Assert.Equal((7, 0, 3), await target.Client.BankAccount("a").AuditAsync(Token));
+        Assert.Equal([file], Directory.GetFiles(directory.Path));
+        Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(file) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
+        Assert.Matches("not a Dike backup", await RunAsync(1, "backup", "verify", directory.Write("other", "some other file")));
+    }
+
+    private static Task<DikeNode> StartAsync(TemporaryDirectory directory, string name, DikeListener listener)
+    {
+        var options = new DikeNodeOptions
+        {
+            Node = { Name = name, Listener = listener, DataDirectory = Path.Combine(directory.Path, name) },
+            Client = { Timeout = Bound },
+        };
+        options.StateMachines.Add<BankAccount>();
+        return DikeNode.StartAsync(options, Token);
+    }
+
+    private static Task<string> RunAsync(int exitCode, params string[] arguments)
+    {
+        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "Dike.Cli.dll"), .. arguments])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        return EndAsync(exitCode, Process.Start(start)!);
+    }
+
+    private static async Task<string> EndAsync(int exitCode, Process started)
+    {
+        using Process process = started;
+        try
+        {
+            Task<string[]> streams = Task.WhenAll(process.StandardOutput.ReadToEndAsync(Token), process.StandardError.ReadToEndAsync(Token));
+            await process.WaitForExitAsync(Token).WaitAsync(Bound, Token);
+            string output = string.Concat(await streams);
+            Assert.True(process.ExitCode == exitCode, output);
+            return output;
+        }
+        finally
+        {
+            process.Kill(entireProcessTree: true);
+        }
+    }
+}

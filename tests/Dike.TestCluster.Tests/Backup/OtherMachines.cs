@@ -1,0 +1,50 @@
+namespace Dike.TestCluster.Tests.Backup;
+
+[StateMachine(Scope = StateScope.Partition)]
+internal sealed partial class Board
+{
+    private string _text = "";
+
+    [Command]
+    public string Append(string text) => _text += text;
+}
+
+// Other builds of Note. Tests rename the machine in a backup to one of these names, which have the same length.
+[StateMachine("Type", Version = 2)]
+internal sealed partial class NoteOfAnotherType
+{
+    private long _text;
+
+    [Command]
+    public void Append(string text) => _text += text.Length;
+}
+
+[StateMachine("Past")]
+internal sealed partial class NoteOfVersionOne
+{
+    private string _text = "";
+
+    [Command]
+    public void Append(string text) => _text += text;
+}
+
+[StateMachine("Less", Version = 2)]
+internal sealed partial class NoteWithoutAppend
+{
+    private string _text = "";
+
+    [Command]
+    public void Add(string text) => _text += text;
+}
+
+[StateMachine("Next", Version = 3)]
+internal sealed partial class NextNote
+{
+    private string _text = "";
+
+    [Command]
+    public void Append(string text) => _text += text;
+
+    [Query]
+    public int Length() => _text.Length;
+}
