@@ -1,10 +1,13 @@
 using System.Diagnostics;
+using Dike.Backup;
 using Dike.Benchmarks.Backup;
+using Dike.Client;
 using Dike.Node;
+using Dike.Wire;
 
 namespace Dike.EndToEnd.Tests;
 
-/// <summary>The <c>dike</c> tool as a process.</summary>
+/// <summary>Backups of real nodes, with the <c>dike</c> tool as a process.</summary>
 public sealed class BackupProcessTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(3);
@@ -42,6 +45,23 @@ public sealed class BackupProcessTests
         Assert.Equal([file], Directory.GetFiles(directory.Path));
         Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(file) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
         Assert.Matches("not a Dike backup", await RunAsync(1, "backup", "verify", directory.Write("other", "some other file")));
+    }
+
+    [Fact]
+    public async Task ClientStallsAfterItsFence_TransactionsContinue_AndItsCaptureIsRefused()
+    {
+        using var directory = new TemporaryDirectory();
+        using DikeListener listener = DikeListener.Bind("127.0.0.1:0");
+        await using DikeNode node = await StartAsync(directory, "node", listener);
+        await node.Client.Admin.CreateRingAsync(nameof(BankAccount), 2, 1, cancellationToken: Token);
+        var calls = new BackupCalls(ToolChannel.Of(node.Client.Admin), "The backup", 1, Token);
+        var coordinator = new RingPartition(nameof(BankAccount), 0);
+        long drained = (await calls.ToLeaderAsync(coordinator, BackupAction.Fence, 300)).Slot;
+
+        await node.Client.TransactAsync(all => Array.ForEach([.. "abcdefgh"], key => all.BankAccount($"{key}").Book(1)), cancellationToken: Token);
+
+        var error = await Assert.ThrowsAsync<CommandRejectedException>(() => calls.ToLeaderAsync(coordinator, BackupAction.Unfence, drained));
+        Assert.Equal(BackupCall.InterruptedCode, error.RejectionCode);
     }
 
     private static Task<DikeNode> StartAsync(TemporaryDirectory directory, string name, DikeListener listener)

@@ -7,7 +7,6 @@ namespace Dike.Cli.Commands;
 /// <summary><c>backup create</c>, <c>verify</c> and <c>restore</c>: their options and help. The work is <see cref="BackupJob"/>.</summary>
 internal sealed class BackupCommand(Terminal terminal) : ICliVerb
 {
-    // Well below the minute for which the other nodes keep a backup while one of them is silent.
     private const int TimeoutSeconds = 30;
 
     public Command Command { get; } = new("backup", "Backs up a running cluster, and restores into a new one.")

@@ -12,10 +12,11 @@ internal static class ClusterVerb
         Option<TimeSpan> timeout = ConnectionOptions.Timeout(timeoutSeconds);
         command.Add(nodes);
         command.Add(timeout);
+        ConnectionOptions.AddTls(command);
         command.SetAction((parsed, cancellationToken) => ReportAsync(terminal, async () =>
         {
-            var options = new DikeClientOptions { Timeout = parsed.GetValue(timeout) };
-            await using DikeClient client = await DikeClient.ConnectAsync(parsed.GetRequiredValue(nodes), options, cancellationToken);
+            DikeClientOptions options = ConnectionOptions.ClientOptions(parsed, parsed.GetValue(timeout));
+            await using DikeClient client = await ConnectAsync(parsed.GetRequiredValue(nodes), options, cancellationToken);
             return await run(parsed, client, cancellationToken);
         }));
         return command;
@@ -33,9 +34,21 @@ internal static class ClusterVerb
         }
         catch (Exception error) when (error is DikeException or InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            await terminal.Error.WriteLineAsync(error.Message);
+            await terminal.Error.WriteLineAsync(PlainText.Escape(error.Message));
         }
 
         return ExitCode.Failed;
+    }
+
+    private static async Task<DikeClient> ConnectAsync(string[] nodes, DikeClientOptions options, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await DikeClient.ConnectAsync(nodes, options, cancellationToken);
+        }
+        catch (DikeConfigurationException error)
+        {
+            throw new UsageException(error.Message, error);
+        }
     }
 }

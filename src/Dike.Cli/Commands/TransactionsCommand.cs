@@ -13,7 +13,7 @@ internal sealed class TransactionsCommand(Terminal terminal) : ICliVerb
 
     public Command Command { get; } = Make(terminal);
 
-    internal static IEnumerable<string> LinesOf(TransactionReport report, int rows)
+    private static IEnumerable<string> LinesOf(TransactionReport report, int rows)
     {
         foreach (OpenTransaction transaction in report.Transactions.Take(rows))
         {
@@ -53,7 +53,7 @@ internal sealed class TransactionsCommand(Terminal terminal) : ICliVerb
             TransactionReport report = await client.Admin.GetTransactionsAsync(token);
             await terminal.Output.WriteLineAsync(parsed.GetValue(json)
                 ? JsonSerializer.Serialize(report, ReportJson.Readable.TransactionReport)
-                : string.Join(terminal.Output.NewLine, LinesOf(report, parsed.GetValue(rows))));
+                : string.Join(terminal.Output.NewLine, LinesOf(report, parsed.GetValue(rows)).Select(line => PlainText.Escape(line))));
             return report.Problems.IsEmpty ? ExitCode.Done : ExitCode.Failed;
         });
     }
