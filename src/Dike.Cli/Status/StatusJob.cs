@@ -29,7 +29,8 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
         return status.IsHealthy ? ExitCode.Done : ExitCode.Failed;
     }
 
-    private static async Task<StatusDocument> AskAsync(IReadOnlyList<string> addresses, DikeClientOptions options, CancellationToken cancellationToken)
+    private static async Task<StatusDocument> AskAsync(
+        IReadOnlyList<string> addresses, DikeClientOptions options, CancellationToken cancellationToken)
     {
         try
         {

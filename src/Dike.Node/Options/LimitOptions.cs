@@ -35,8 +35,8 @@ public sealed class LimitOptions
     /// <summary>The most client connections. Peers and authenticated admins do not count. 1 to 1,048,576. Default: 16,384.</summary>
     public int MaxConnections { get; set; } = 16_384;
 
-    /// <summary>The most connections that are still in their handshake; one more closes the oldest. 8 to 65,536. Default: 512.</summary>
-    public int MaxPendingHandshakes { get; set; } = 512;
+    /// <summary>The most connections that are still in their handshake; one more closes the oldest. 8 to 65,536. Default: 256.</summary>
+    public int MaxPendingHandshakes { get; set; } = 256;
 
     /// <summary>How long an accepted connection may take for TLS and authentication. 100 ms to 1 min. Default: 10 s.</summary>
     public TimeSpan HandshakeTimeout { get; set; } = TimeSpan.FromSeconds(10);

@@ -29,7 +29,8 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
         };
         if (refusal is not null)
         {
-            SecurityLog.Denied(logger, _denials.Level(LogLevel.Warning), _node, caller, connection.RemoteAddress, refusal);
+            LogLevel level = _denials.Level(LogLevel.Warning);
+            SecurityLog.Denied(logger, level, _node, caller, connection.RemoteAddress, refusal);
 
             // Every request begins with its correlation.
             if (!connection.Send(new AccessDenied(new WireReader(body).Int64(), PlainText.Escape($"{refusal}, and the caller is {caller}"))))
@@ -125,7 +126,8 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
         catch (Exception error)
 #pragma warning restore CA1031
         {
-            SecurityLog.RuleFailed(logger, _ruleFailures.Level(LogLevel.Error), _node, error);
+            LogLevel level = _ruleFailures.Level(LogLevel.Error);
+            SecurityLog.RuleFailed(logger, level, _node, error);
             return "the host's rule threw an exception, which the node's log shows";
         }
     }

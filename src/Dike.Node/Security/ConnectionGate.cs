@@ -94,13 +94,15 @@ internal sealed class ConnectionGate(DikeNodeOptions options, ILogger logger)
             return null;
         }
 
-        SecurityLog.Unauthenticated(logger, _refusals.Level(LogLevel.Warning), _node, connection.RemoteAddress, reason);
+        LogLevel level = _refusals.Level(LogLevel.Warning);
+        SecurityLog.Unauthenticated(logger, level, _node, connection.RemoteAddress, reason);
         return Refused.Denied + reason;
     }
 
     private string LimitReached(IConnection connection, string limit)
     {
-        SecurityLog.LimitReached(logger, _limits.Level(LogLevel.Warning), _node, connection.RemoteAddress, limit);
+        LogLevel level = _limits.Level(LogLevel.Warning);
+        SecurityLog.LimitReached(logger, level, _node, connection.RemoteAddress, limit);
         return limit;
     }
 }
