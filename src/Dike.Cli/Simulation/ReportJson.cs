@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Dike.Cli.Contracts;
+using Dike.Cli.Scaling;
 using Dike.Cli.Slots;
 using Dike.Cli.Status;
 using Dike.Node.Recovery;
@@ -21,13 +22,20 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(RecoveryReport))]
 [JsonSerializable(typeof(ContractDocument[]))]
 [JsonSerializable(typeof(ChangeDocument[]))]
+[JsonSerializable(typeof(ClusterStatus))]
+[JsonSerializable(typeof(ClusterNode[]))]
+[JsonSerializable(typeof(RoutingTable))]
+[JsonSerializable(typeof(PartitionCheck[]))]
+[JsonSerializable(typeof(OrderDocument))]
+[JsonSerializable(typeof(RingDocument[]))]
+[JsonSerializable(typeof(SnapshotDocument))]
 internal sealed partial class ReportJson : JsonSerializerContext
 {
     /// <summary>The writer to use. The document is no part of a web page: a plan's line stands in it as it is typed, plus signs and quotes of messages included.</summary>
     public static ReportJson Readable { get; } = new(new JsonSerializerOptions
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-        Converters = { new JsonStringEnumConverter<GroupRole>() },
+        Converters = { new JsonStringEnumConverter<GroupRole>(), new JsonStringEnumConverter<NodeState>() },
         WriteIndented = true,
         NewLine = "\n",
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,

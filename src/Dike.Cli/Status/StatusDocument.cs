@@ -14,9 +14,37 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     public FeatureLevelStatus? FeatureLevel =>
         Nodes.Select(node => node.FeatureLevel).OfType<FeatureLevelStatus>().MaxBy(level => (level.Active, level.Supported));
 
+    /// <summary>The number of groups whose members have yet to change. A move is no finding.</summary>
+    public int MovesLeft { get; init; }
+
+    /// <summary>Judges a cluster whose directory holds the placement. Replicas on their way in or out, and drained nodes, serve no calls.</summary>
+    public static StatusDocument Of(RoutingTable table, IReadOnlyList<NodeStatus> nodes, ClusterStatus cluster)
+    {
+        Dictionary<int, PartitionPlacement> groups = cluster.Partitions.Prepend(cluster.Directory).ToDictionary(one => one.Group);
+        NodeStatus[] serving =
+        [
+            .. nodes.ExceptBy(cluster.Nodes.Where(node => node.State == NodeState.Drained).Select(node => node.Name), node => node.Name)
+                .Select(node => node with { Groups = [.. node.Groups.Where(replica => Counts(node, replica))] }),
+        ];
+        HashSet<string> silent = [.. nodes.Where(node => node.Error is not null).Select(node => node.Name)];
+        ILookup<int, string> holders =
+            nodes.SelectMany(node => node.Groups, (node, replica) => (replica.Group, node.Name)).ToLookup(one => one.Group, one => one.Name);
+        IEnumerable<string> missing =
+            from one in groups.Values
+            from member in one.Members.Except(silent).Except(holders[one.Group])
+            select $"{Name(one)} has no replica on node '{member}', which is a member.";
+        IEnumerable<string> undersized = groups.Values.Where(one => one.Members.Length < one.Desired.Length)
+            .Select(one => $"{Name(one)} has {one.Members.Length} of {one.Desired.Length} members.");
+        return new StatusDocument([.. Of(table, serving, isFixed: false).Findings, .. missing, .. undersized], nodes) { MovesLeft = cluster.MovesLeft };
+
+        bool Counts(NodeStatus node, GroupStatus replica) => replica is { Role: GroupRole.Leader } or { Problem: not null }
+            || groups.GetValueOrDefault(replica.Group)?.Members.Contains(node.Name) == true;
+    }
+
     /// <param name="table">Which replicas there should be; asked for before the nodes were.</param>
     /// <param name="nodes">What the nodes have said.</param>
-    public static StatusDocument Of(RoutingTable table, IReadOnlyList<NodeStatus> nodes)
+    /// <param name="isFixed">Whether membership is fixed, so that the table and the node list say where replicas should be.</param>
+    public static StatusDocument Of(RoutingTable table, IReadOnlyList<NodeStatus> nodes, bool isFixed = true)
     {
         string[] ofTable = table.Version == RoutingTable.Empty.Version ? ["The node that was asked has not caught up with the directory, so it is not known which groups there should be."] : [];
         IEnumerable<string> ofNodes = nodes.Where(node => (node.Error ?? node.Shortage) is not null)
@@ -38,7 +66,8 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
             .Where(group => !led.Contains(group.Key))
             .Select(group => $"{Name(group.First())} has no leader among the nodes that answered.");
         ILookup<int, GroupStatus> replicas = nodes.SelectMany(node => node.Groups).Where(replica => replica.Role != GroupRole.Retired).ToLookup(replica => replica.Group);
-        return new StatusDocument([.. ofTable, .. ofNodes, .. ofReplicas, .. nodes.Where(node => node.Error is null).SelectMany(node => MissingOn(node, table, replicas)), .. ofGroups], nodes);
+        IEnumerable<string> missing = nodes.Where(node => isFixed && node.Error is null).SelectMany(node => MissingOn(node, table, replicas));
+        return new StatusDocument([.. ofTable, .. ofNodes, .. ofReplicas, .. missing, .. ofGroups], nodes);
     }
 
     /// <summary>A node that has lost its data says nothing of its groups until it is invited to them again, and never of one that had no other replica.</summary>
@@ -57,6 +86,8 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     /// A group that a recovery has begun anew is not on all of its founders, whom a node without a replica still names, and its leader besides. Groups have an odd size, so one more is not counted.
     /// </summary>
     private static bool IsShort(PartitionRoute partition, int replicas) => replicas < partition.Members.Length - (int.IsEvenInteger(partition.Members.Length) ? 1 : 0);
+
+    private static string Name(PartitionPlacement one) => one.Group == 0 ? "The directory" : Name(one.Group, one.Ring, one.Partition);
 
     private static string Name(GroupStatus replica) => Name(replica.Group, replica.Ring, replica.Partition);
 

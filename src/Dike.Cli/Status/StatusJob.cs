@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Dike.Cli.Log;
 using Dike.Cli.Simulation;
+using Dike.Wire;
 
 namespace Dike.Cli.Status;
 
@@ -11,6 +12,10 @@ namespace Dike.Cli.Status;
 /// <param name="json">Whether all is written as JSON instead.</param>
 internal sealed class StatusJob(Terminal terminal, int rows, bool json)
 {
+    private const int Rereads = 3;
+
+    private static readonly TimeSpan RereadPause = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Asks and reports.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     /// <exception cref="UsageException">An address is none.</exception>
@@ -37,7 +42,7 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             DikeClient client = await DikeClient.ConnectAsync(addresses, options, cancellationToken);
             await using (client)
             {
-                return StatusDocument.Of(await client.Admin.GetRoutingTableAsync(cancellationToken), await client.Admin.GetStatusAsync(cancellationToken));
+                return await ReadAsync(client.Admin, Rereads, cancellationToken);
             }
         }
         catch (DikeConfigurationException error)
@@ -48,10 +53,40 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
         {
             return new StatusDocument([error is DikeAccessDeniedException ? error.Message : $"No node answered: {error.Message}"], []);
         }
-        catch (DikeCanceledException)
+        catch (OperationCanceledException)
         {
             return new StatusDocument(["Interrupted: not all nodes were heard."], []);
         }
+    }
+
+    private static async Task<StatusDocument> ReadAsync(IDikeAdmin admin, int rereads, CancellationToken cancellationToken)
+    {
+        RoutingTable table = await admin.GetRoutingTableAsync(cancellationToken);
+        IReadOnlyList<NodeStatus> nodes = await admin.GetStatusAsync(cancellationToken);
+        if (!nodes.Any(node => node.FeatureLevel?.Active >= FeatureLevels.Layout))
+        {
+            return StatusDocument.Of(table, nodes);
+        }
+
+        StatusDocument status;
+        try
+        {
+            status = StatusDocument.Of(table, nodes, await admin.Cluster.GetStatusAsync(cancellationToken));
+        }
+        catch (DikeException error)
+        {
+            string unknown = $"It is not known where the replicas should be: {error.Message}";
+            return new StatusDocument([.. StatusDocument.Of(table, nodes, isFixed: false).Findings, unknown], nodes);
+        }
+
+        if (status.IsHealthy || rereads == 0 || nodes.Any(node => node.Error is not null))
+        {
+            return status;
+        }
+
+        // The nodes answer at different moments. A move or a leader transfer in between looks like a fault.
+        await Task.Delay(RereadPause, cancellationToken);
+        return await ReadAsync(admin, rereads - 1, cancellationToken);
     }
 
     private static string? Number(decimal? value) => value?.ToString(CultureInfo.InvariantCulture);
@@ -83,11 +118,19 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             terminal.Output.WriteLine($"The cluster is at feature level {Number(level.Active)}. {level.PendingReason}".TrimEnd());
         }
 
+        if (status.MovesLeft > 0)
+        {
+            terminal.Output.WriteLine($"Moves left: {Number(status.MovesLeft)}. 'dike rebalance status' lists them.");
+        }
+
         foreach (string finding in status.Findings.Take(rows))
         {
             terminal.Output.WriteLine(PlainText.Escape(finding));
         }
 
-        terminal.Output.WriteLine(status.IsHealthy ? "All nodes answer and have space, every group has a leader and all its replicas, and none of them has a problem." : $"Findings: {Number(status.Findings.Count)}.");
+        string nodes = status.Nodes.All(node => (node.Error ?? node.Shortage) is null) ? "All nodes" : "All nodes that are not drained";
+        terminal.Output.WriteLine(status.IsHealthy
+            ? $"{nodes} answer and have space, every group has a leader and all its replicas, and none of them has a problem."
+            : $"Findings: {Number(status.Findings.Count)}.");
     }
 }

@@ -139,6 +139,34 @@ public sealed class StatusCommandTests
     public void Findings_TableOfANodeThatHasJustStarted_SayThatGroupsMayBeMissing() =>
         Assert.Contains("has not caught up", Assert.Single(StatusDocument.Of(RoutingTable.Empty, [new NodeStatus("a", "a:1") { Groups = [Directory] }]).Findings), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("a", "b", GroupRole.Learner, null)]
+    [InlineData("a", "a", GroupRole.Follower, null)]
+    [InlineData("a b", "a b", GroupRole.Learner, "has no vote yet")]
+    [InlineData("a", "a b c", GroupRole.Learner, "has 1 of 3 members")]
+    [InlineData("a removed", "a b", GroupRole.Learner, "has no replica on node 'removed'")]
+    public void Findings_DuringAMove_ConcernOnlyMembers(string members, string desired, GroupRole roleOnB, string? finding)
+    {
+        var led = new GroupStatus(1, "r", 0, "Synced", GroupRole.Leader, "a", 5, 5, 0, null);
+        var cluster = new ClusterStatus
+        {
+            Nodes = [new() { Name = "drained", Address = "d:1", Zone = "", State = NodeState.Drained }],
+            Directory = new() { Ring = Directory.Ring, Members = ["a"], Desired = ["a"] },
+            Partitions = [new() { Ring = "r", Group = 1, Members = [.. members.Split(' ')], Desired = [.. desired.Split(' ')] }],
+        };
+        NodeStatus[] nodes =
+        [
+            new("a", "a:1") { Groups = [Directory, led] },
+            new("b", "b:1") { Groups = [led with { Role = roleOnB, Leader = null }] },
+            new("drained", "d:1") { Error = "refused" },
+        ];
+
+        IReadOnlyList<string> findings = StatusDocument.Of(TableOf(), nodes, cluster).Findings;
+
+        Assert.Equal(finding is null ? 0 : 1, findings.Count);
+        Assert.All(findings, text => Assert.Contains(finding!, text, StringComparison.Ordinal));
+    }
+
     private static RoutingTable TableOf(params ImmutableArray<string>[] members) =>
         new(2, [], [new RingRoute("r", "m", [.. members.Select((names, partition) => new PartitionRoute(partition + 1, names, null))])]);
 }

@@ -1,0 +1,152 @@
+using System.CommandLine;
+using System.Text;
+using Dike.Cli.Scaling;
+using Dike.Node.Directory;
+using Dike.Settings;
+using Dike.Wire;
+
+namespace Dike.Cli.Commands;
+
+/// <summary>The verbs on nodes, rings and replicas: their arguments and help. The work is <see cref="ClusterJob"/>.</summary>
+internal sealed class ClusterCommands(Terminal terminal)
+{
+    private const int TimeoutSeconds = 30;
+
+    private readonly Argument<string> _node = Name("NODE", "A node's name, as 'nodes list' shows it.");
+    private readonly Argument<string> _ring = Name("RING", "A ring's name, as 'rings list' shows it.");
+
+    public IEnumerable<ICliVerb> Verbs => ((Command[])[Nodes(), Rings(), .. Replicas(), Rebalance()]).Select(command => new Verb(command));
+
+    private static bool IsName(string text) =>
+        FrameLimits.InvalidName(text, "name") is null && Encoding.UTF8.GetByteCount(text) <= FrameLimits.MaxNameBytes;
+
+    private static Argument<string> Name(string name, string description) =>
+        Checked<string>(name, description, IsName, $"a name of 1 to {FrameLimits.MaxNameBytes} bytes without control characters");
+
+    private static Argument<T> Checked<T>(string name, string description, Func<string, bool> isValid, string expected)
+    {
+        var argument = new Argument<T>(name) { Description = description };
+        argument.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: string text }] && !isValid(text))
+            {
+                result.AddError($"{name} {SettingText.Quote(text)}: expected {expected}.");
+            }
+        });
+        return argument;
+    }
+
+    private static Command Destructive(Command command)
+    {
+        var yes = new Option<bool>("--yes") { Description = "Confirms it. Required." };
+        command.Add(yes);
+        command.Validators.Add(result =>
+        {
+            if (!result.GetValue(yes))
+            {
+                result.AddError($"{command.Description} Add --yes to confirm.");
+            }
+        });
+        return command;
+    }
+
+    private Command Nodes()
+    {
+        var force = new Option<bool>("--force") { Description = "Removes a stopped node at once. Partitions that need it for a quorum are lost." };
+        return new("nodes", "Lists, drains and removes nodes. To add one, start it with running members as its seeds.")
+        {
+            Runs(new("list", "Lists the nodes with their states and loads."), (job, _) => job.ListNodesAsync()),
+            Orders(new("drain", "Moves all replicas off a node.") { _node }, parsed => Order.Drain(parsed.GetRequiredValue(_node))),
+            Orders(new("activate", "Lets a drained node take replicas again.") { _node }, parsed => Order.Activate(parsed.GetRequiredValue(_node))),
+            Orders(
+                Destructive(new("remove", "Drains a node and removes it for good.") { _node, force }),
+                parsed => Order.Remove(parsed.GetRequiredValue(_node), parsed.GetValue(force))),
+        };
+    }
+
+    private Command Rings()
+    {
+        Argument<string> machine = Name("MACHINE", "The wire name of a machine that the nodes have registered.");
+        Argument<string> name = Name("RING", "The ring's name. By default the machine's.");
+        name.Arity = ArgumentArity.ZeroOrOne;
+        Argument<int> count = Checked<int>("COUNT", "1, 3 or 5.", text => text is "1" or "3" or "5", "1, 3 or 5");
+        var partitions = new Option<int>("--partitions") { HelpName = "COUNT", Description = "Cannot be changed later.", Required = true };
+        var replicas = new Option<int>("--replicas") { Description = "Replicas of each partition.", DefaultValueFactory = _ => 3 };
+        var force = new Option<bool>("--force") { Description = "Does not wait for open transactions, which may then take effect only in part." };
+        OptionNumbers.Require(partitions, 1, FrameLimits.MaxPartitions);
+        replicas.AcceptOnlyFromAmong("1", "3", "5");
+        return new("rings", "Lists, creates, resizes and deletes rings.")
+        {
+            Runs(new("list", "Lists the rings."), (job, _) => job.ListRingsAsync()),
+            Runs(
+                new("create", "Creates a ring, unless the same ring exists.") { machine, name, partitions, replicas },
+                (job, parsed) => job.CreateRingAsync(
+                    parsed.GetRequiredValue(machine),
+                    parsed.GetValue(partitions),
+                    parsed.GetValue(replicas),
+                    parsed.GetValue(name) ?? parsed.GetRequiredValue(machine))),
+            Orders(
+                Destructive(new("delete", "Deletes a ring and all its data.") { _ring, force }),
+                parsed => Order.Delete(parsed.GetRequiredValue(_ring), parsed.GetValue(force))),
+            Orders(
+                new("set-replicas", "Changes a ring's replica count.") { _ring, count },
+                parsed => Order.SetReplicas(parsed.GetRequiredValue(_ring), parsed.GetValue(count))),
+        };
+    }
+
+    private Command[] Replicas()
+    {
+        Argument<int> partition = Checked<int>(
+            "PARTITION",
+            "From 0, as 'routes' shows it.",
+            text => OptionNumbers.TryRead(text, out long number) && number is >= 0 and < FrameLimits.MaxPartitions,
+            $"a whole number from 0 to {FrameLimits.MaxPartitions - 1}");
+        Argument<string> from = Name("FROM", "The node that has the replica.");
+        Argument<string> to = Name("TO", "The node that gets it.");
+        Argument<string> anyRing = Name("RING", "By default all rings.");
+        anyRing.Arity = ArgumentArity.ZeroOrOne;
+        return
+        [
+            Runs(new("routes", "Lists the members and leader of each partition."), (job, _) => job.ListRoutesAsync()),
+            Orders(
+                new("move", "Moves one replica to another node.") { _ring, partition, from, to },
+                parsed => Order.Move(
+                    parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetRequiredValue(from), parsed.GetRequiredValue(to))),
+            Orders(
+                new("transfer", "Makes a member the leader of a partition.") { _ring, partition, _node },
+                parsed => Order.Transfer(parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetRequiredValue(_node))),
+            Orders(
+                Destructive(new("reseed", "Deletes one replica and copies it again from the others.") { _ring, partition, _node }),
+                parsed => parsed.GetValue(_ring) == DirectoryMachine.WireName && parsed.GetValue(partition) != 0
+                    ? throw new UsageException($"{DirectoryMachine.WireName} has only partition 0.")
+                    : Order.Reseed(parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetRequiredValue(_node))),
+            Runs(new("snapshot", "Makes each replica save a snapshot.") { anyRing }, (job, parsed) => job.SnapshotAsync(parsed.GetValue(anyRing))),
+            Runs(new("check", "Compares the replicas of each partition.") { anyRing }, (job, parsed) => job.CheckAsync(parsed.GetValue(anyRing))),
+        ];
+    }
+
+    private Command Rebalance() => new("rebalance", "Follows and pauses the automatic moves of replicas and leaders.")
+    {
+        Runs(new("status", "Lists the moves that are left."), (job, _) => job.ListMovesAsync()),
+        Runs(new("wait", "Waits until the cluster is balanced."), (job, _) => job.OrderAsync(Order.Balance, waits: true)),
+        Runs(new("pause", "Starts no more moves, except manual ones."), (job, _) => job.OrderAsync(Order.Pause, waits: true)),
+        Runs(new("resume", "Ends a pause."), (job, _) => job.OrderAsync(Order.Resume, waits: true)),
+    };
+
+    private Command Orders(Command command, Func<ParseResult, Order> order)
+    {
+        var noWait = new Option<bool>("--no-wait") { Description = "Returns when the order is committed. The cluster carries it out by itself." };
+        command.Add(noWait);
+        return Runs(command, (job, parsed) => job.OrderAsync(order(parsed), !parsed.GetValue(noWait)));
+    }
+
+    private Command Runs(Command command, Func<ClusterJob, ParseResult, Task<int>> run)
+    {
+        var json = new Option<bool>("--json") { Description = "Writes the result as a JSON document." };
+        command.Add(json);
+        return command.Connected(
+            terminal, TimeoutSeconds, (parsed, client, token) => run(new ClusterJob(terminal, client.Admin, parsed.GetValue(json), token), parsed));
+    }
+
+    private sealed record Verb(Command Command) : ICliVerb;
+}
