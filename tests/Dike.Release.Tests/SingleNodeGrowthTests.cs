@@ -1,0 +1,69 @@
+using System.Collections.Concurrent;
+using System.IO.Compression;
+using Dike.Node;
+
+namespace Dike.Release.Tests;
+
+/// <summary>Grows what <see cref="SingleNodeData"/> wrote when a release ran it.</summary>
+public sealed class SingleNodeGrowthTests : IAsyncDisposable
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("dike-test-").FullName;
+    private readonly List<DikeNode> _nodes = [];
+    private int _deposits = SingleNodeData.Deposits;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("46062e8-single.zip")]
+    public async Task Grow_ToThreeAndFiveNodes_KeepsTheDataWithoutTheFirstNode(string archive)
+    {
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);
+        ConcurrentQueue<string> problems = [];
+        using var log = new ProblemLog(problems.Enqueue);
+        await AddNodeAsync(log);
+        await using DikeClient client = await DikeClient.ConnectAsync([_nodes[0].Address], new() { Timeout = Expect.Timeout }, Token);
+        IDikeClusterAdmin admin = client.Admin.Cluster;
+
+        foreach (int size in (int[])[3, 5])
+        {
+            await AddNodeAsync(log);
+            await AddNodeAsync(log);
+            await admin.SetReplicasAsync("Account", size, Token);
+            await DepositAsync(client);
+            ClusterStatus status = await admin.WaitAsync(cancellationToken: Token).WaitAsync(Expect.Timeout, Token);
+
+            Assert.Equal(Enumerable.Repeat(SingleNodeData.Partitions, size), status.Nodes.Select(node => node.Replicas));
+            Assert.Equal(size, status.Directory.Members.Length);
+            IReadOnlyList<PartitionCheck> checks = await admin.CheckAsync(cancellationToken: Token);
+            Assert.Equal(SingleNodeData.Partitions, checks.Count(check => check.Agrees && check.Replicas.Length == size));
+        }
+
+        Assert.True(problems.IsEmpty, string.Join('\n', problems));
+        await _nodes[0].AbortAsync();
+        await DepositAsync(client);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    private async Task DepositAsync(DikeClient client)
+    {
+        _deposits++;
+        foreach (IAccount account in SingleNodeData.Keys.Select(key => client.Account(key)))
+        {
+            await Expect.EventuallyAsync(async () => await account.DepositedByAsync("timer", Token) > 0, "the pending timer");
+            Assert.Equal(SingleNodeData.TimerAmount + _deposits, await account.DepositAsync(1, "caller", Token));
+        }
+    }
+
+    private async Task AddNodeAsync(ProblemLog log)
+    {
+        string directory = Path.Combine(_directory, ProcessCluster.NameOf(_nodes.Count));
+        IEnumerable<string> seeds = _nodes.Take(1).Select(node => node.Address);
+        _nodes.Add(await DikeNode.StartAsync(NodeHost.Options(directory, DikeListener.Bind("127.0.0.1:0"), seeds, log), Token));
+        await _nodes[^1].Ready.WaitAsync(Expect.Timeout, Token);
+    }
+}
