@@ -8,6 +8,7 @@ using Dike.Benchmarks.Journal;
 using Dike.Benchmarks.Killing;
 using Dike.Benchmarks.Pause;
 using Dike.Benchmarks.Restart;
+using Dike.Benchmarks.Scaling;
 using Dike.Benchmarks.Space;
 
 namespace Dike.Benchmarks;
@@ -22,6 +23,7 @@ internal static class CommandLine
     {
         var root = new RootCommand("Measures Dike on this machine, or kills it.") { Cluster(), JournalVerb.Make(), SpaceVerb.Make(), RestartVerb.Make(), PauseVerb.Make(), KillVerb.Make(), GeneratedVerbs.Generator(), GeneratedVerbs.Codec(), GeneratedVerbs.Analyzers() };
         root.Add(Backup.BackupVerb.Make());
+        root.Add(ScaleVerb.Make());
         foreach (Command verb in ChildVerbs.Make())
         {
             root.Subcommands.Add(verb);

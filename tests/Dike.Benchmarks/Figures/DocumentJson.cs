@@ -3,6 +3,7 @@ using Dike.Benchmarks.Generated;
 using Dike.Benchmarks.Journal;
 using Dike.Benchmarks.Pause;
 using Dike.Benchmarks.Restart;
+using Dike.Benchmarks.Scaling;
 using Dike.Benchmarks.Space;
 
 namespace Dike.Benchmarks.Figures;
@@ -17,4 +18,5 @@ namespace Dike.Benchmarks.Figures;
 [JsonSerializable(typeof(RestartOptions))]
 [JsonSerializable(typeof(PauseOptions))]
 [JsonSerializable(typeof(GeneratedOptions))]
+[JsonSerializable(typeof(ScaleOptions))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

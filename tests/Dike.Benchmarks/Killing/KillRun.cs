@@ -110,7 +110,7 @@ internal sealed class KillRun(KillOptions options)
         }
     }
 
-    private static async Task<Dictionary<string, IReadOnlyList<long>>> ReadAsync(DikeClient client)
+    internal static async Task<Dictionary<string, IReadOnlyList<long>>> ReadAsync(DikeClient client)
     {
         var ledgers = new Dictionary<string, IReadOnlyList<long>>(StringComparer.Ordinal);
         foreach (string key in LedgerCallers.AllKeys)

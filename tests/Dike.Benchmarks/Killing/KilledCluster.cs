@@ -69,7 +69,7 @@ internal sealed class KilledCluster(ProcessSet processes, string directory, Rand
     }
 
     /// <summary>Real time passes, as long as was drawn: nothing in this process could be waited for instead.</summary>
-    private static async Task PassAsync(int milliseconds, CancellationToken cancellationToken)
+    internal static async Task PassAsync(int milliseconds, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(1 + milliseconds));
         await timer.WaitForNextTickAsync(cancellationToken);
@@ -84,7 +84,7 @@ internal sealed class KilledCluster(ProcessSet processes, string directory, Rand
         await process.AskAsync(new Order { Kind = OrderKind.Join, Addresses = Addresses }, cancellationToken);
     }
 
-    private static string FreeAddress()
+    internal static string FreeAddress()
     {
         while (true)
         {

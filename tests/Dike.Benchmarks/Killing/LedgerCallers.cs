@@ -33,6 +33,18 @@ internal sealed class LedgerCallers(DikeClient client, int callers, int seed)
     /// <summary>Commands answered up to now.</summary>
     public int Acknowledged => Volatile.Read(ref _acknowledged);
 
+    /// <summary>Whether every call gets the client's whole timeout, so that none should fail.</summary>
+    public bool IsPatient { get; init; }
+
+    /// <summary>How many calls each caller makes at most.</summary>
+    public int Requests { get; init; } = int.MaxValue;
+
+    /// <summary>What a caller waits for before a call, given how many it has made.</summary>
+    public Func<int, Task> Pace { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>Ends with the last caller.</summary>
+    public Task Completion => _calls;
+
     public static IEnumerable<string> AllKeys => Enumerable.Range(0, Keys).Select(KeyOf);
 
     public void Start() => _calls = Task.WhenAll(Enumerable.Range(0, callers).Select(caller => Task.Run(() => CallAsync(caller))));
@@ -59,15 +71,16 @@ internal sealed class LedgerCallers(DikeClient client, int callers, int seed)
     private async Task CallAsync(int caller)
     {
         var random = new Random(HashCode(caller));
-        while (!_isStopping && _failure is null)
+        for (int made = 0; made < Requests && !_isStopping && _failure is null; made++)
         {
+            await Pace(made);
             int key = random.Next(Keys);
             bool isQuery = random.Next(OneInQueries) == 0;
             DikeCallOptions? options = random.Next(OneInHasty) == 0 ? new DikeCallOptions { Timeout = TimeSpan.FromMilliseconds(1 + random.Next(LongestHasteMs)) } : null;
             long number = Interlocked.Increment(ref _number);
             long told = Volatile.Read(ref _told[key]);
             long calledAt = Now();
-            (OperationEnd end, long value) = await AskAsync(client.Ledger(KeyOf(key), options), isQuery, number);
+            (OperationEnd end, long value) = await AskAsync(client.Ledger(KeyOf(key), IsPatient ? null : options), isQuery, number);
             Record(key, told, new Operation(
                 number,
                 caller,
@@ -85,7 +98,7 @@ internal sealed class LedgerCallers(DikeClient client, int callers, int seed)
         }
     }
 
-    private static async Task<(OperationEnd End, long Value)> AskAsync(ILedger ledger, bool isQuery, long number)
+    private async Task<(OperationEnd End, long Value)> AskAsync(ILedger ledger, bool isQuery, long number)
     {
         try
         {
@@ -93,6 +106,11 @@ internal sealed class LedgerCallers(DikeClient client, int callers, int seed)
         }
         catch (DikeException error)
         {
+            if (IsPatient)
+            {
+                await Console.Error.WriteLineAsync($"A call failed: {error.Message}");
+            }
+
             return (isQuery ? OperationEnd.Unknown : EndOf(error.Outcome), 0);
         }
     }
