@@ -75,6 +75,34 @@ internal sealed class ArithmeticRing(IDikeClient dike)
         return sum;
     }
 
+    /// <summary>Waits until a new node has its share of the replicas and leaders.</summary>
+    /// <exception cref="RunRefusedException">The rebalancing makes no progress for too long.</exception>
+    public async Task<ClusterStatus> WaitForBalanceAsync(string joiner, TextWriter progress, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource deadline = Deadline(cancellationToken);
+        ClusterStatus? last = null;
+        try
+        {
+            return await dike.Admin.Cluster.WaitAsync(IsDone, cancellationToken: deadline.Token);
+        }
+        catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new RunRefusedException($"The rebalancing has made no progress for {Patience.TotalSeconds:F0} s: {last?.WaitsFor}.", error);
+        }
+
+        bool IsDone(ClusterStatus status)
+        {
+            if (status.MovesLeft != last?.MovesLeft)
+            {
+                deadline.CancelAfter(Patience);
+                progress.WriteLine($"moves left: {status.MovesLeft}");
+            }
+
+            last = status;
+            return status.IsBalanced && status.Nodes.Any(node => node.Name == joiner);
+        }
+    }
+
     private static CancellationTokenSource Deadline(CancellationToken cancellationToken)
     {
         var source = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -17,12 +17,15 @@ internal sealed class ClusterHost : IAsyncDisposable
     // Twice the default: five nodes share this process, and a busy machine is no reason to call a quorum missing.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ImmutableArray<Member> _members;
+    private readonly ImmutableArray<Member> _seeds;
+    private readonly string _joinerDirectory;
     private readonly ILoggerFactory _loggerFactory;
+    private ImmutableArray<Member> _members;
 
-    private ClusterHost(ImmutableArray<Member> members, ILoggerFactory loggerFactory)
+    private ClusterHost(ImmutableArray<Member> members, string directory, ILoggerFactory loggerFactory)
     {
-        _members = members;
+        _members = _seeds = members;
+        _joinerDirectory = Path.Combine(directory, Joiner);
         _loggerFactory = loggerFactory;
     }
 
@@ -33,6 +36,9 @@ internal sealed class ClusterHost : IAsyncDisposable
 
     /// <summary>The names of all nodes, running or not.</summary>
     public IEnumerable<string> Nodes => _members.Select(member => member.Name);
+
+    /// <summary>The name of the node that <see cref="JoinAsync"/> adds.</summary>
+    public string Joiner => NameOf(_seeds.Length);
 
     /// <summary>Starts <paramref name="nodes"/> nodes with data below <paramref name="directory"/> and waits until they are a cluster.</summary>
     /// <exception cref="DikeException">A node refused its options or its data.</exception>
@@ -45,12 +51,18 @@ internal sealed class ClusterHost : IAsyncDisposable
         [
             .. listeners.Select((listener, index) => new Member(NameOf(index), listener.Address, Path.Combine(directory, NameOf(index)))),
         ];
-        var host = new ClusterHost(members, loggerFactory);
+        var host = new ClusterHost(members, directory, loggerFactory);
         try
         {
             for (int index = 0; index < nodes; index++)
             {
                 await host.StartMemberAsync(members[index], listeners[index], cancellationToken);
+            }
+
+            // The node that an earlier run added holds some of the replicas.
+            if (Directory.Exists(host._joinerDirectory))
+            {
+                await host.JoinAsync(cancellationToken);
             }
 
             await WaitUntilReadyAsync(members, cancellationToken);
@@ -63,6 +75,15 @@ internal sealed class ClusterHost : IAsyncDisposable
             Array.ForEach(listeners, listener => listener.Dispose());
             throw;
         }
+    }
+
+    /// <summary>Starts one more node. Its seeds name the others but not itself, which makes it join them.</summary>
+    public async Task JoinAsync(CancellationToken cancellationToken)
+    {
+        DikeListener listener = DikeListener.Bind("127.0.0.1:0");
+        _members = _members.Add(new Member(Joiner, listener.Address, _joinerDirectory));
+        await StartMemberAsync(_members[^1], listener, cancellationToken);
+        await WaitUntilReadyAsync([_members[^1]], cancellationToken);
     }
 
     /// <summary>Stops a node as a crash would: its sockets are cut and what its process knew is dropped, without a flush or a hand-over.</summary>
@@ -106,7 +127,7 @@ internal sealed class ClusterHost : IAsyncDisposable
             Client = new NodeClientOptions { Timeout = CallTimeout },
             LoggerFactory = _loggerFactory,
         };
-        foreach (Member other in _members)
+        foreach (Member other in _seeds)
         {
             options.Cluster.Seeds.Add(other.Address);
         }

@@ -4,8 +4,8 @@ using Dike;
 namespace ArithmeticSample;
 
 /// <summary>
-/// The main job: an empty routing table, a ring, commands that survive the death of the node that leads their group, replicas that agree, a load, and replicas
-/// that still agree. What it prints is the transcript of the README.
+/// The main job: an empty routing table, a ring, commands that survive the death of the node that leads their group, replicas that agree,
+/// a node that joins, a load, and replicas that still agree. What it prints is the transcript of the README.
 /// </summary>
 internal sealed class Demo(Terminal terminal, ClusterHost host, RunSettings settings, int seed)
 {
@@ -24,13 +24,14 @@ internal sealed class Demo(Terminal terminal, ClusterHost host, RunSettings sett
         await RunOnKeyAsync(OperationKind.Add, 1, cancellationToken);
         await RunOnKeyAsync(OperationKind.Div, 2, cancellationToken);
         await LoseLeaderAsync(cancellationToken);
+        await AddNodeAsync(cancellationToken);
         await RunLoadAsync(cancellationToken);
     }
 
     private async Task ShowRingAsync(CancellationToken cancellationToken)
     {
         RoutingTable before = await host.Client.Admin.GetRoutingTableAsync(cancellationToken);
-        await SayAsync($"{Count(settings.Nodes, "node")}. The routing table{(before.Rings.IsEmpty ? ", empty" : " as the last run left it")}:");
+        await SayAsync($"{Count(host.Nodes.Count(), "node")}. The routing table{(before.Rings.IsEmpty ? ", empty" : " as the last run left it")}:");
         terminal.Results.Write(Rendering.Routes(before));
         RoutingTable after = await Ring.CreateAsync(settings, cancellationToken);
         await SayAsync($"The ring of {Count(settings.Partitions, "partition")}, {Count(ArithmeticRing.ReplicasOn(settings.Nodes), "replica")} each:");
@@ -60,6 +61,20 @@ internal sealed class Demo(Terminal terminal, ClusterHost host, RunSettings sett
         Agreement agreement = Agreement.Of(checks);
         Require(agreement.IsComplete, $"The replicas of partition {partition} were not shown to agree", agreement);
         await SayAsync("They agree.");
+    }
+
+    private async Task AddNodeAsync(CancellationToken cancellationToken)
+    {
+        if (host.Nodes.Contains(host.Joiner))
+        {
+            await SayAsync($"{host.Joiner} joined in an earlier run.");
+            return;
+        }
+
+        ClusterStatus before = await host.Client.Admin.Cluster.GetStatusAsync(cancellationToken);
+        await host.JoinAsync(cancellationToken);
+        await SayAsync($"{host.Joiner} has joined. The ring rebalances by itself:");
+        terminal.Results.Write(Rendering.Rebalance(before, await Ring.WaitForBalanceAsync(host.Joiner, terminal.Error, cancellationToken)));
     }
 
     private async Task RunLoadAsync(CancellationToken cancellationToken)

@@ -35,6 +35,19 @@ internal static class Rendering
         return table;
     }
 
+    /// <summary>What each node held before a join, and what it holds now.</summary>
+    public static Table Rebalance(ClusterStatus before, ClusterStatus after)
+    {
+        Table table = NewTable("node", "replicas before", "replicas now", "leads");
+        foreach (ClusterNode node in after.Nodes)
+        {
+            int earlier = before.Nodes.FirstOrDefault(other => other.Name == node.Name)?.Replicas ?? 0;
+            AddRow(table, node.Name, Number(earlier), Number(node.Replicas), Number(node.Leaders));
+        }
+
+        return table;
+    }
+
     /// <summary>What the load showed.</summary>
     public static Table Closing(LoadResult load, Agreement agreement)
     {

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace ArithmeticSample;
 
 /// <summary>
-/// What a kept data directory was made with. Written before the first node starts and never changed: nodes and partitions of a cluster are fixed for good,
+/// What a kept data directory was made with. Written before the first node starts and never changed: the seeds and partitions are fixed for good,
 /// so a later start that asks for others is refused before it touches anything.
 /// </summary>
 /// <param name="Format">The format of this document.</param>

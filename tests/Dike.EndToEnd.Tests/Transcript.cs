@@ -16,6 +16,7 @@ internal static partial class Transcript
             text = Leader().Replace(text, "${row}NODE │");
             text = Lost().Replace(text, "NODE ${rest}");
             text = Replica().Replace(text, "│ NODE │ SLOT │ HASH │");
+            text = Leads().Replace(text, "${row}2 OR 3 │");
             text = Measured().Replace(text, "│ ${what} │ MEASURED │");
             return Seed().Replace(text, "--seed SEED");
         });
@@ -51,6 +52,9 @@ internal static partial class Transcript
 
     [GeneratedRegex(@"^│ (?<what>of these rejected|operations per second|latency p50|latency p99) │ [\d,.]+(?: ms)? │$")]
     private static partial Regex Measured();
+
+    [GeneratedRegex(@"^(?<row>│ node-\d │ \d+ │ \d+ │ )[23] │$")]
+    private static partial Regex Leads();
 
     [GeneratedRegex(@"--seed \d+")]
     private static partial Regex Seed();

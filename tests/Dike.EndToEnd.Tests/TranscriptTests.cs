@@ -39,6 +39,23 @@ public sealed partial class TranscriptTests
         Assert.Matches(@"│ differences +│ +0 │", terminal.Output);
     }
 
+    [SampledTheory]
+    [InlineData("3", "node-4")]
+    [InlineData("1", "node-2")]
+    public async Task Run_TwiceOnKeptData_StartsTheAddedNodeAgain(string nodes, string joiner)
+    {
+        using var directory = new TemporaryDirectory();
+        var terminal = new RecordedTerminal();
+
+        int first = await terminal.RunAsync("--nodes", nodes, "--partitions", "4", "--data", directory.Path);
+        int second = await terminal.RunAsync("--data", directory.Path);
+
+        Assert.True((first, second) == (ExitCode.Done, ExitCode.Done), terminal.Error + terminal.Output);
+        Assert.Matches($"│ {joiner} +│ 0 +│ [23] ", terminal.Output);
+        Assert.Contains("somekey add 15 = 24", terminal.Output, StringComparison.Ordinal);
+        Assert.Contains($"{joiner} joined in an earlier run.", terminal.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Normalize_WhatVaries_IsNamedAndTheRestIsKept()
     {
