@@ -104,7 +104,20 @@ public sealed class SnapshotFiles : ISnapshotStore
     public void DropBehind(GroupId group, Slot slot)
     {
         // What comes back, after a crash or out of a pack, is dropped again when the group is opened next, which is before it saves anything.
+        bool losesAll = slot == Slot.None && List(group).Count > 0;
         Keep(group, slot).ForEach(_files.Delete);
+        if (losesAll)
+        {
+            // A drained node saves no more snapshots, so nothing else would free its packs.
+            List<SnapshotPack> empty;
+            lock (_gate)
+            {
+                empty = _index.TakeEmpty();
+            }
+
+            _files.SyncDirectory(_path);
+            empty.ForEach(pack => _files.Delete(pack.Path));
+        }
     }
 
     /// <inheritdoc/>

@@ -36,6 +36,9 @@ public sealed class SnapshotPackTests
             Assert.Equal(store.List(new GroupId(group)), reopened.List(new GroupId(group)));
             Assert.True(IsWhole(reopened, group, slots[group]), $"group {group}");
         }
+
+        Array.ForEach([.. Enumerable.Range(0, Groups)], group => store.DropBehind(new GroupId(group), Slot.None));
+        Assert.Empty(disk.FileNames(Place));
     }
 
     [Theory]
