@@ -81,6 +81,10 @@ simulate() {
     dotnet run --project src/Dike.Cli --no-build -- simulate --seeds "$1" --from 1 --shrink-runs 100 --trace "$scratch/simulation.trace"
 }
 
+simulate_membership() {
+    dotnet run --project src/Dike.Cli --no-build -- simulate membership --seeds "$1"
+}
+
 finish() {
     # Repeated here with their messages, because the logs of failed tests can fill any window that shows only the end.
     sed -E 's/\x1b\[[0-9;]*m//g' "$scratch/tests.txt" | grep -A2 -E '^ *failed [A-Za-z]' | cut -c1-1000 || true

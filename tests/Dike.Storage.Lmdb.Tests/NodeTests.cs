@@ -146,6 +146,24 @@ public sealed class NodeTests : IDisposable
     private static Task StopAsync(DikeNode[] running) => Task.WhenAll(running.Select(node => node.DisposeAsync().AsTask())).WaitAsync(Bound);
 
     /// <summary>Starts the nodes of a new cluster, with a ring that has a replica on each.</summary>
+    [Fact]
+    public async Task Replicas_AreDeletedAndComeBack_AcrossCrashes()
+    {
+        (string[] seeds, DikeNode[] running) = await FoundAsync(3, partitions: 3);
+        foreach ((int index, int replicas) in ((int[])[1, 3]).Index())
+        {
+            await running[0].Client.Sum("key").AddAsync(1).WaitAsync(Bound);
+            await running[0].Client.Admin.Cluster.SetReplicasAsync("Sum", replicas);
+            await running[0].Client.Admin.Cluster.WaitAsync().WaitAsync(Bound);
+            await Task.WhenAll(running.Select(node => node.AbortAsync())).WaitAsync(Bound);
+            running = await StartAsync(seeds);
+            Assert.Equal(index + 1, await running[0].Client.Sum("key").ReadAsync().WaitAsync(Bound));
+        }
+
+        Assert.All(await running[0].Client.Admin.Cluster.CheckAsync(), check => Assert.True(check is { Agrees: true, Replicas.Length: 3 }));
+        await StopAsync(running);
+    }
+
     private async Task<(string[] Seeds, DikeNode[] Running)> FoundAsync(int nodes, int partitions)
     {
         LmdbLibrary.Require();

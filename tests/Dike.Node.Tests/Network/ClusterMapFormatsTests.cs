@@ -51,8 +51,8 @@ public sealed class ClusterMapFormatsTests
         var output = new ArrayBufferWriter<byte>();
         new MachineType<DirectoryMachine>().Export(new DirectoryMachine(), ref output);
 
-        // The last group, the number of rings and the version.
-        Assert.Equal(new byte[4 + 4 + 8], output.WrittenSpan.ToArray());
+        // The mark of an object, the last group, the number of rings and the version.
+        Assert.Equal([1, .. new byte[4 + 4 + 8]], output.WrittenSpan.ToArray());
     }
 
     private static byte[] BytesOf(Action<WireWriter> write)

@@ -9,12 +9,13 @@ public sealed class MajorityLossTests
 {
     private const int Keys = 8;
     private const int Partitions = 2;
-    private const int HasNewMembers = 2408;
 
-    [Fact]
-    public async Task ApplyAsync_TwoOfThreeAreLost_OneGoesOnAndEmptyNodesMakeItThreeAgain()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task ApplyAsync_TwoOfThreeAreLost_OneGoesOnAndEmptyNodesMakeItThreeAgain(int level)
     {
-        await using TestCluster cluster = await StartAsync();
+        await using TestCluster cluster = await StartAsync(level);
         await AddAsync(cluster.Client, expected: 1);
         using var former = new TemporaryDirectory();
         await LoseAsync(cluster, former.Path);
@@ -36,10 +37,10 @@ public sealed class MajorityLossTests
 
         await cluster.StartAllAsync();
         await RequireThreeAsync(cluster);
-        foreach (int node in new[] { 1, 2 })
-        {
-            await Eventually.TrueAsync(() => cluster.Logs[node].Lines.Any(line => line.EventId == HasNewMembers && VotesForTheDirectory(line.Text)), $"the vote of node {node} in the directory's group");
-        }
+        await Eventually.GetAsync(
+            () => cluster.Client.Admin.GetStatusAsync(),
+            nodes => nodes.All(node => node.Groups is [{ Group: 0, Role: <= GroupRole.Leader }, ..]),
+            "three votes in the directory's group");
 
         await AddAsync(cluster.Client, expected: 3);
 
@@ -83,9 +84,9 @@ public sealed class MajorityLossTests
         Assert.Contains("cluster of one", Assert.Throws<DikeConfigurationException>(() => MajorityRecovery.Look(cluster.DirectoryOf(0), false)).Message, StringComparison.Ordinal);
     }
 
-    private static async Task<TestCluster> StartAsync()
+    private static async Task<TestCluster> StartAsync(int? level = null)
     {
-        TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.SnapshotEverySlots = 4);
+        TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => (options.SnapshotEverySlots, options.Cluster.MaxFeatureLevel) = (4, level));
         await cluster.Client.Admin.CreateRingAsync("Tally", Partitions, 3);
         return cluster;
     }
@@ -117,9 +118,6 @@ public sealed class MajorityLossTests
         await cluster.AbortNodeAsync(1);
         System.IO.Directory.Delete(cluster.DirectoryOf(1), recursive: true);
     }
-
-    /// <summary>It was founded in configuration 1, and recovered in 2.</summary>
-    private static bool VotesForTheDirectory(string line) => line.Contains("group 0 is in configuration 3 ", StringComparison.Ordinal) && line.EndsWith("Voter", StringComparison.Ordinal);
 
     private static async Task RequireThreeAsync(TestCluster cluster)
     {

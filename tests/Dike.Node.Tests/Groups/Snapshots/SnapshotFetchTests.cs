@@ -22,6 +22,19 @@ public sealed class SnapshotFetchTests
     private readonly SnapshotFetch _fetch = new(Info, BlockBytes, Window, 4);
 
     [Fact]
+    public void Ask_HalfABlockPerTick_AsksEveryOtherTick()
+    {
+        var fetch = new SnapshotFetch(Info, BlockBytes, window: 10, resendTicks: 100) { BytesPerTick = BlockBytes / 2 };
+        fetch.AddDonor(A);
+        for (int tick = 0; tick < 8; tick++)
+        {
+            fetch.Ask(_outputs);
+            Assert.Equal(1 + (tick / 2), _outputs.GroupSends.Count);
+            fetch.Tick();
+        }
+    }
+
+    [Fact]
     public void Ask_ManyBlocks_KeepsTheWindow()
     {
         _fetch.AddDonor(A);
