@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Dike.Node.Directory;
+using Dike.Node.Identity;
 using Dike.Settings;
 
 namespace Dike.Node.Network;
@@ -7,9 +9,10 @@ namespace Dike.Node.Network;
 /// Where the members listen. The best source wins: where a node has answered, what it has announced, what the directory says. So addresses can
 /// change without a quorum. Safe from any thread.
 /// </summary>
-internal sealed class MemberAddresses(MapStore maps)
+internal sealed class MemberAddresses(MapStore maps, ImmutableArray<string> seeds, ClusterMembership? founders)
 {
     private readonly Lock _gate = new();
+    private readonly string[] _foreign = Foreign(maps.Current?.Layout.Nodes ?? [], seeds, founders);
     private readonly Dictionary<string, string> _answered = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _announced = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _dialed = new(StringComparer.Ordinal);
@@ -25,7 +28,8 @@ internal sealed class MemberAddresses(MapStore maps)
     {
         lock (_gate)
         {
-            return _answered.GetValueOrDefault(node) ?? _announced.GetValueOrDefault(node) ?? maps.Current?.Layout.FindNode(node)?.Address ?? "";
+            string saved = maps.Current?.Layout.FindNode(node)?.Address ?? "";
+            return _answered.GetValueOrDefault(node) ?? _announced.GetValueOrDefault(node) ?? (_foreign.Contains(saved) ? "" : saved);
         }
     }
 
@@ -34,8 +38,9 @@ internal sealed class MemberAddresses(MapStore maps)
     {
         lock (_gate)
         {
-            IEnumerable<LayoutNode> others = (maps.Current?.Layout.Nodes ?? []).Where(node => node.Name != self);
-            return [.. others.SelectMany(node => (string[])[node.Address, _announced.GetValueOrDefault(node.Name, "")]).Distinct().Where(IsUsable)];
+            LayoutNode[] others = [.. (maps.Current?.Layout.Nodes ?? []).Where(node => node.Name != self)];
+            IEnumerable<string> announced = others.Select(node => _announced.GetValueOrDefault(node.Name, ""));
+            return [.. others.Select(node => node.Address).Except(_foreign).Union(announced).Where(IsUsable)];
         }
     }
 
@@ -83,4 +88,13 @@ internal sealed class MemberAddresses(MapStore maps)
             _dialed.Where(pair => pair.Value == address).ToList().ForEach(pair => _dialed.Remove(pair.Key));
         }
     }
+
+    /// <summary>
+    /// Founders whose seeds are all new may be copies, started beside the cluster that they were taken from. Dialing the saved addresses
+    /// would get that cluster's nodes fenced.
+    /// </summary>
+    private static string[] Foreign(ImmutableArray<LayoutNode> nodes, ImmutableArray<string> seeds, ClusterMembership? founders) =>
+        seeds.Length == nodes.Length && nodes.All(node => founders?.IndexOf(node.Name) >= 0 && !seeds.Contains(node.Address))
+            ? [.. nodes.Select(node => node.Address)]
+            : [];
 }

@@ -102,9 +102,15 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         }
 
         MapExchange? answer = await local.Exchanger.AskAsync(seed, local.DurableClusterId, isJoining: false, cancellationToken).ConfigureAwait(false);
-        if (answer?.ClusterId != local.DurableClusterId || local.Exchanger.Maps.Current is not { } map || answer.Claim.Name == local.Identity.Name)
+        if (answer?.ClusterId != local.DurableClusterId || local.Exchanger.Maps.Current is not { } map)
         {
             return answer is not null;
+        }
+
+        if (answer.Claim.Name == local.Identity.Name)
+        {
+            // Only a seed tells a node its own address. Another node may have advertised a loopback address.
+            return local.Seeds.Contains(seed);
         }
 
         if (map.Nodes.Find(local.Identity.Name) is not { } self || map.Nodes.Retired.Contains(local.Identity.Incarnation))

@@ -51,7 +51,7 @@ internal sealed class NodeParts
         Maps = new MapStore(files.Directory);
         Read(MapStore.DocumentName, () => Maps.Load(path => NodeLog.DocumentIgnored(Logger, files.Identity.Name, path)));
         Maps.Watch(_ => Local.Features.Applied(FeatureLevels.Layout));
-        Addresses = new MemberAddresses(Maps);
+        Addresses = new MemberAddresses(Maps, seeds, files.Membership);
         Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits);
         Boots = Read(PeerBoots.DocumentName, () => new PeerBoots(files.Directory)) ?? new PeerBoots(files.Directory, document: null);
         if (NodeFiles.MissingOf(files.Directory, files.Membership) is { } missing)

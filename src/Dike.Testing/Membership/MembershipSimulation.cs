@@ -22,8 +22,12 @@ internal sealed class MembershipSimulation
         var random = new DeterministicRandom(unchecked((ulong)seed), 4);
         (int nodes, int partitions) = (((int[])[1, 3, 3, 3, 5])[random.Next(5)], random.Next(2, 7));
         (int moves, int snapshotEvery) = (random.Next(1, 4), random.Next(2) == 0 ? 12 : 1000);
+
+        // Heartbeats are most of a seed's work.
+        var heartbeat = TimeSpan.FromMilliseconds(random.Next(8) == 0 ? 50 : 125);
         DikeTestClusterOptions options = new DikeTestClusterOptions { Nodes = nodes, ChangesMembership = true, LoggerFactory = loggers }
             .AddStateMachine<Logbook>(ring => (ring.Partitions, ring.Replicas) = (partitions, 3))
+            .Configure(node => node.HeartbeatInterval = heartbeat)
             .Configure(node => (node.Cluster.MaxMoves, node.SnapshotEverySlots, node.Rehearse) = (moves, snapshotEvery, false));
         var simulation = new MembershipSimulation();
         IReadOnlyList<string> faults = await SeededRun.RunAsync(options, seed, simulation.WorkAsync, simulation.CheckAsync).ConfigureAwait(false);

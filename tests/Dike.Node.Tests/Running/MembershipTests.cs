@@ -146,6 +146,29 @@ public sealed class MembershipTests
         Assert.Equal([3, 3, 3, 3], status.Nodes.Select(node => node.Replicas));
     }
 
+    [Fact]
+    public async Task CopiesOfAllFounders_WithNewSeeds_FindEachOther_AndLeaveTheOriginalsAlone()
+    {
+        await using TestCluster cluster = await StartAsync(founders: 3, nodes: 3);
+        await using TestCluster copy = TestCluster.Make(3);
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.StopNodeAsync));
+        string root = Path.GetDirectoryName(cluster.DirectoryOf(0))!;
+        foreach (string file in System.IO.Directory.GetFiles(root, "*", SearchOption.AllDirectories))
+        {
+            string target = file.Replace(root, Path.GetDirectoryName(copy.DirectoryOf(0)), StringComparison.Ordinal);
+            System.IO.Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(file, target);
+        }
+
+        await cluster.StartAllAsync();
+        await copy.StartAllAsync();
+
+        await copy.Client.Tally("k1").AddAsync(5);
+        await copy.Client.Admin.Cluster.WaitAsync(status => status.Nodes.Select(node => node.Address).SequenceEqual(copy.Addresses))
+            .WaitAsync(TestCluster.Bound);
+        Assert.Equal(cluster.Addresses, (await BalancedAsync(cluster)).Nodes.Select(node => node.Address));
+    }
+
     private static TestCluster Make(int founders, int nodes) => TestCluster.Make(nodes, (_, options) =>
     {
         while (options.Cluster.Seeds.Count > founders)

@@ -111,6 +111,11 @@ internal sealed class ClusterSide
             Reaper.Follow(_reaped = map);
         }
 
+        if (!_control.Liveness.MayLead)
+        {
+            _gossip.Resign();
+        }
+
         if (_haveNodesChanged)
         {
             _haveNodesChanged = false;

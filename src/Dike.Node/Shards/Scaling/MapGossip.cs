@@ -73,6 +73,19 @@ internal sealed class MapGossip(ShardSetup setup, ScalingSetup scaling, NodeCont
         }
     }
 
+    /// <summary>Tells the peers at once. A node that stops hands its groups over, and they must not hand them back.</summary>
+    public void Resign()
+    {
+        if (_peers[Core.Self].Note is { MayLead: true } note)
+        {
+            Say(note with { MayLead = false });
+            foreach (int place in Enumerable.Range(0, control.Places.Count).Where(place => place != Core.Self && Core.IsUp(place)))
+            {
+                Talk(place, _peers[place]);
+            }
+        }
+    }
+
     public void Tick()
     {
         uint reached = 0;
@@ -99,10 +112,11 @@ internal sealed class MapGossip(ShardSetup setup, ScalingSetup scaling, NodeCont
     /// <summary>For how long no node that this one hears has been connected to a node.</summary>
     public long DownTicks(LayoutNode node) => _peers[node.Place].DownTicks;
 
-    public bool CanLead(string node, int group) => control.Places.IndexOf(node) is >= 0 and int place
+    public bool CanLead(string node, GroupPlacement group) => control.Places.IndexOf(node) is >= 0 and int place
         && _peers[place].UpTicks >= SteadyTimeouts * _timeout
         && NoteOf(place) is { MayLead: true } note
-        && !note.Groups.Unready.Contains(group)
+        && !note.Groups.Unready.Contains(group.Group)
+        && 2 * group.Members.Count(member => Reaches(place, control.Places.IndexOf(member.Node))) > group.Members.Length
         && !Core.ReportOf(place).IsFull;
 
     public ClusterFacts Facts(ClusterLayout layout) => new(layout.Nodes.ToDictionary(node => node.Name, FactsOf), control.LeaderOf);
@@ -114,6 +128,8 @@ internal sealed class MapGossip(ShardSetup setup, ScalingSetup scaling, NodeCont
         bool isAway = node.Incarnation == ClusterMembership.Nobody || build is null || peer.DownTicks > AwayTimeouts * _timeout;
         return new NodeFacts(NoteOf(node.Place) is not null, isAway) { Report = Core.ReportOf(node.Place), Build = build };
     }
+
+    private bool Reaches(int from, int to) => to >= 0 && (Core.ConnectedOf(from) & (1u << to)) != 0;
 
     private NodeNote? NoteOf(int place) => Core.IsUp(place) ? _peers[place].Note : null;
 

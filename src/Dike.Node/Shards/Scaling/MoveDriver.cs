@@ -70,7 +70,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
         {
             if (placement.Group != 0 && placement.Desired[0] != self && (placement.IsPinned || !map.Layout.IsPaused))
             {
-                TryTransfer(host, [placement.Desired[0]], now);
+                TryTransfer(host, placement, [placement.Desired[0]], now);
             }
 
             return;
@@ -78,7 +78,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
 
         // A leader that stays is elected again at once. One that leaves would cost the group an election.
         IsBusy = true;
-        if (placement.Next.Contains(self) || !TryTransfer(host, placement.Next, now))
+        if (placement.Next.Contains(self) || !TryTransfer(host, placement, placement.Next, now))
         {
             ImmutableArray<MemberPlace> wanted = [.. placement.Next.Select(node => new MemberPlace(node, IncarnationOf(node, host, map)))];
             host.Step(static (core, places, _, _) => core.Members.Keeper.Want(places, renews: true), wanted, now);
@@ -93,7 +93,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
         return member.Id != ReplicaId.None && !isUp ? member.Incarnation : map.Layout.FindNode(node)?.Incarnation ?? 0;
     }
 
-    private bool TryTransfer(GroupHost host, ImmutableArray<string> candidates, in Moment now)
+    private bool TryTransfer(GroupHost host, GroupPlacement placement, ImmutableArray<string> candidates, in Moment now)
     {
         int group = host.Description.Group.Value;
         (long notBeforeMs, int attempts) = _transfers.GetValueOrDefault(group, (now.MonotonicMs, 0));
@@ -102,7 +102,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
             return host.Core.IsTransferring;
         }
 
-        foreach (string node in candidates.Where(node => gossip.CanLead(node, group)))
+        foreach (string node in candidates.Where(node => gossip.CanLead(node, placement)))
         {
             host.Step(static (core, to, moment, outputs) => core.Transfer(to, moment, outputs), node, now);
             if (host.Core.IsTransferring)
