@@ -141,7 +141,7 @@ public sealed class ScalingTests
     {
         await using DikeTestCluster cluster = await StartAsync(1, 1, node => node.Cluster.MaxFeatureLevel = 1);
 
-        var error = await Assert.ThrowsAsync<DikeUnavailableException>(() => cluster.AddNodeAsync());
+        var error = await Assert.ThrowsAsync<CommandRejectedException>(() => cluster.AddNodeAsync());
 
         Assert.Contains("MaxFeatureLevel", error.Message, StringComparison.Ordinal);
     }

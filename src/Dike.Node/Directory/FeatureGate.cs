@@ -25,6 +25,9 @@ internal sealed class FeatureGate(int? maxLevel = null)
     /// <summary>Why a feature that needs <paramref name="level"/> cannot be used, naming the nodes that hold it back; null if it can.</summary>
     public string? Refuse(int level) => level <= _active ? null : PendingReason(level);
 
+    /// <summary>Whether a build or a setting keeps the cluster below a level, so that waiting does not help.</summary>
+    public bool IsHeldBelow(int level) => level > _active && _offers.Any(offer => offer.Level < level);
+
     /// <summary>The report for this node's heartbeats, which offers no level above the configured limit.</summary>
     public BuildReport Limit(BuildReport build)
     {

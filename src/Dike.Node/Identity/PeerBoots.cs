@@ -109,8 +109,8 @@ internal sealed class PeerBoots
     }
 
     private static string Barred(string name, ulong highest) =>
-        $"node '{name}' was seen at its {highest}. start, and then came one that does not follow it: its data directory is an old copy, what it voted since is lost, and it is barred for good."
-        + " Start it with an empty data directory, or remove it with 'dike nodes remove'.";
+        $"node '{name}' was seen at its {highest}. start, and then came one that does not follow it: its data directory is an old copy, "
+        + "what it voted since is lost, and it is barred for good. Start it with an empty data directory, or remove it with 'dike nodes remove'.";
 
     private void Remember(ulong incarnation, Seen seen)
     {

@@ -33,7 +33,9 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private readonly HandlerPatrol _patrol;
     private readonly GroupClient _caller;
 
-    private MemberRuntime(NodeStore store, ApplyMarks marks, ReplayChecks checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue, Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupClient caller, PeerDialers dialers, CancellationTokenSource replies)
+    private MemberRuntime(
+        NodeStore store, ApplyMarks marks, ReplayChecks checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue,
+        Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupClient caller, PeerDialers dialers, CancellationTokenSource replies)
     {
         _patrol = patrol;
         _caller = caller;

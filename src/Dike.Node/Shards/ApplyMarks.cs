@@ -169,7 +169,8 @@ internal sealed class ApplyMarks : IMarkStore
         Documents.RequireFormat(reader.Byte(), Format, "note of a difference");
         string evidence = reader.String(MaxEvidenceBytes);
         reader.End();
-        return $"{evidence} Run 'dike reseed', or start the node with an empty directory, so that it comes back as a new member from the others' state. If the cause is gone and the log alone can make "
+        return $"{evidence} Run 'dike reseed', or start the node with an empty directory, so that it comes back from the others' state. "
+            + "If the cause is gone and the log alone can make "
             + $"the state right again, remove '{name}.dike' from its directory instead: it is compared with the others as soon as it meets them.";
     }
 

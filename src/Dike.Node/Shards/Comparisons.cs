@@ -18,7 +18,8 @@ internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> 
     {
         if (host is null || host.IsHalted)
         {
-            sink.Answer(new ReplicasCompared(request.Correlation, CallStatus.UnknownGroup, $"Node '{places[self]}' runs no replica of group {request.Group}.", []));
+            sink.Answer(new ReplicasCompared(
+                request.Correlation, CallStatus.UnknownGroup, $"Node '{places[self]}' runs no replica of group {request.Group}.", []));
             return;
         }
 
@@ -35,7 +36,8 @@ internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> 
         if (isLeader)
         {
             (ConfigurationId, Ballot?) epoch = (host.Core.Members.Configuration, host.Core.LeadsIn);
-            _open.Add(new ReplicaComparison(checkId, host.Description with { Members = [.. host.Core.Members.Current.Select(GroupMember.Of)] }, sink, request, now.MonotonicMs)
+            GroupDescription group = host.Description with { Members = [.. host.Core.Members.Current.Select(GroupMember.Of)] };
+            _open.Add(new ReplicaComparison(checkId, group, sink, request, now.MonotonicMs)
             {
                 IsOvertaken = () => host.IsHalted || (host.Core.Members.Configuration, host.Core.LeadsIn) != epoch,
             });

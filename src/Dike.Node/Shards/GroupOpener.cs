@@ -167,7 +167,8 @@ internal sealed class GroupOpener
         {
             RestoredState? state = _setup.Snapshots.Load(description.Group, recovered.Snapshot, machine);
             var core = new GroupCore(
-                description, machine, _holder, recovered, options, _setup.Marks.Read(description.Group), state, _setup.Running, InFlight, (first, last) => _setup.Store.Read(description.Group, first, last));
+                description, machine, _holder, recovered, options, _setup.Marks.Read(description.Group), state, _setup.Running, InFlight,
+                (first, last) => _setup.Store.Read(description.Group, first, last));
 
             // Or the log that it started with would stay in memory for as long as the process lives.
             _setup.Recovered.Remove(description.Group);

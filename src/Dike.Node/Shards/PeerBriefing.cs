@@ -148,7 +148,8 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
             support = features.Support;
         }
 
-        BuildContracts[] others = [.. host.Core.Members.Current.Select(member => _contracts.ElementAtOrDefault(places.IndexOf(member.Node))).OfType<BuildContracts>()];
+        BuildContracts[] others =
+            [.. host.Core.Members.Current.Select(member => _contracts.ElementAtOrDefault(places.IndexOf(member.Node))).OfType<BuildContracts>()];
         host.Step(static (core, builds, _, _) => core.MembersSupport(builds.support, builds.others), (support, others), now);
     }
 

@@ -138,7 +138,10 @@ public sealed class FoundingRuleTests
 
     [Fact]
     public void Decide_ThisNodeIsAtNoSeed_WaitsToJoin() =>
-        Assert.Contains("not reached", Assert.IsType<FoundingDecision.Wait>(Decide(Self, Empty("a", 1), Empty("d", 3), Empty("e", 4))).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "not reached",
+            Assert.IsType<FoundingDecision.Wait>(Decide(Self, Empty("a", 1), Empty("d", 3), Empty("e", 4))).Reason,
+            StringComparison.Ordinal);
 
     [Fact]
     public void Decide_TwoSeedsHaveOneName_Refuses() =>

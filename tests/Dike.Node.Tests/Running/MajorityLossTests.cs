@@ -86,7 +86,8 @@ public sealed class MajorityLossTests
 
     private static async Task<TestCluster> StartAsync(int? level = null)
     {
-        TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => (options.SnapshotEverySlots, options.Cluster.MaxFeatureLevel) = (4, level));
+        TestCluster cluster = await TestCluster.StartAsync(
+            3, (_, options) => (options.SnapshotEverySlots, options.Cluster.MaxFeatureLevel) = (4, level));
         await cluster.Client.Admin.CreateRingAsync("Tally", Partitions, 3);
         return cluster;
     }

@@ -169,7 +169,9 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
         // Time before this node led does not count: it may have been the one that was cut off.
         foreach (LayoutNode node in layout.ActiveNodes().Where(node => Math.Min(_ticks, gossip.DownTicks(node)) > scaling.ReplaceAfterTicks))
         {
-            Ruling ruling = layout.IsPaused ? new(null, "", "Rebalancing is paused.") : new OrderRules(layout, facts, 0).Empty(node, NodeState.Removing);
+            Ruling ruling = layout.IsPaused
+                ? new(null, "", "Rebalancing is paused.")
+                : new OrderRules(layout, facts, 0).Empty(node, NodeState.Removing);
             layout = ruling.Layout ?? layout;
             string result = ruling.Layout is null ? $"It stays: {ruling.Reason}" : "It is being removed.";
             if (_reported.Add((node.Id, result)))

@@ -151,6 +151,8 @@ internal sealed class ClusterSide
         return (input.Order, _control.Map) switch
         {
             ({ Action: ClusterAction.Snapshot }, _) => Snapshot(input, now),
+            (_, null) when _setup.Features.IsHeldBelow(FeatureLevels.Layout) =>
+                input.Refused("feature-level", _setup.Features.Refuse(FeatureLevels.Layout) ?? ""),
             (_, null) => Answer.NoQuorum(input.Ticket, _setup.Features.Refuse(FeatureLevels.Layout) ?? "This node has no cluster map yet."),
             ({ Action: ClusterAction.Status } order, { } map) when isLeader || leader is null || order.IsRepeat => input.Done(
                 map.Version,

@@ -1,6 +1,5 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
-using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Snapshots;
 using Dike.Paxos;
