@@ -64,7 +64,7 @@ internal sealed class ContextSupply(Project project, IReadOnlyList<SourcePlace> 
             }
 
             SourcePlace function = place with { Node = around };
-            if (method.Parameters.FirstOrDefault(HandlerShape.IsContext) is { } context)
+            if (method.Parameters.FirstOrDefault(HandlerShape.IsCommandContext) is { } context)
             {
                 bool isSure = context.NullableAnnotation != NullableAnnotation.Annotated && !context.IsOptional;
                 return (isSure || IsCommand(method)) && place.Model.LookupSymbols(place.Node.SpanStart, name: context.Name).Contains(context, SymbolEqualityComparer.Default)

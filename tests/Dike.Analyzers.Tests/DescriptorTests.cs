@@ -9,7 +9,7 @@ namespace Dike.Analyzers.Tests;
 public sealed class DescriptorTests
 {
     private static readonly DiagnosticDescriptor[] Descriptors =
-        [.. new DiagnosticAnalyzer[] { new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer() }.SelectMany(analyzer => analyzer.SupportedDiagnostics).Distinct()];
+        [.. new DiagnosticAnalyzer[] { new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer(), new LargeStateAnalyzer() }.SelectMany(analyzer => analyzer.SupportedDiagnostics).Distinct()];
 
     public static TheoryData<string> Rules { get; } = [.. Descriptors.Select(descriptor => descriptor.Id)];
 
@@ -35,7 +35,7 @@ public sealed class DescriptorTests
 
     public static TheoryData<string> RulesOfHandlers { get; } =
         [.. Descriptors.Where(descriptor => descriptor.Category != RuleCategory.Contract).Select(descriptor => descriptor.Id).Where(id => id is "DIKE0006" or "DIKE0007" or "DIKE0018" || string.CompareOrdinal(id, "DIKE0030") >= 0)
-            .Where(id => id != DIKE0069_GeneratedCodeUnseen.Id)];
+            .Where(id => id is not (DIKE0069_GeneratedCodeUnseen.Id or DIKE0075_CouldBeStateCollection.Id))];
 
     /// <summary>These pages show members of a machine, or converters beside one: the wrong ones are reported on just the lines that say so, the right ones not at all.</summary>
     [Theory]

@@ -55,6 +55,7 @@ public sealed class EditorTests
             from field in type.GetFields(Own | BindingFlags.Static | (type.IsPublic ? BindingFlags.Instance : 0))
             where !field.FieldType.IsAssignableTo(typeof(Delegate)) && field.FieldType != typeof(IComparer<ISymbol>) && IsOfCompilation(field.FieldType)
             where field.FieldType != typeof(ConditionalWeakTable<Compilation, SharedEngines>)
+            where field.FieldType != typeof(ConditionalWeakTable<IAssemblySymbol, ILookup<ISymbol?, INamedTypeSymbol>>)
             select $"{type}.{field.Name}");
     }
 

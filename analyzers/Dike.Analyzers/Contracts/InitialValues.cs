@@ -143,7 +143,8 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
         _ => false,
     };
 
-    private static bool IsCollection(ITypeSymbol type) => type.ContainingNamespace.ToDisplayString().StartsWith("System.Collections.", StringComparison.Ordinal);
+    private static bool IsCollection(ITypeSymbol type) =>
+        StateCollectionRules.Is(type) || type.ContainingNamespace.ToDisplayString().StartsWith("System.Collections.", StringComparison.Ordinal);
 
 #pragma warning disable RS1030 // An action for a symbol has no model. Only files with appended members, or with what these are made by, are asked for.
     private SemanticModel ModelOf(SyntaxTree tree) => _models.TryGetValue(tree, out SemanticModel? model) ? model : _models[tree] = compilation.GetSemanticModel(tree);

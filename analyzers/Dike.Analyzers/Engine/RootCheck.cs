@@ -57,8 +57,16 @@ internal sealed class RootCheck
 
         return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
             .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding) && Holds(finding.Premise))
-            .Select(finding => _isQuery && finding.Fault == Fault.Order ? finding.AtMost(Verdict.Warning) with { Advice = "pages that two replicas cut miss some items and repeat others; OrderBy on the key first" } : finding);
+            .Select(finding => _isQuery ? InQuery(finding) : finding);
     }
+
+    private static Finding InQuery(Finding finding) => finding.Fault switch
+    {
+        Fault.Order => finding.AtMost(Verdict.Warning) with { Advice = "pages that two replicas cut miss some items and repeat others; OrderBy on the key first" },
+        Fault.Culture => finding.AtMost(Verdict.Info),
+        Fault.Clock when finding.Advice == "use context.Time" => finding with { Advice = "take a 'QueryContext context' and use context.Time" },
+        _ => finding,
+    };
 
     /// <summary>Whoever queries gets the items in some order, and nothing keeps it but the next page. A handler that is async has its one diagnostic for that. A machine's own import can restore references and classes.</summary>
     private bool Concerns(Finding finding) => finding.Fault switch

@@ -62,6 +62,7 @@ internal sealed class FrameworkReads(IMethodSymbol command)
     public static bool IsOfCollections(ITypeSymbol? type) => type is IArrayTypeSymbol || (type is INamedTypeSymbol && type.IsOfFramework() && SymbolNames.NameOf(type.ContainingNamespace) switch
     {
         "System.Collections.Generic" or "System.Collections.Immutable" or "System.Collections.Frozen" => true,
+        "Dike" => StateCollectionRules.Is(type),
         "System" => type.Name is "Span" or "ReadOnlySpan" or "Memory" or "ReadOnlyMemory",
         _ => false,
     });

@@ -23,7 +23,7 @@ internal static class CommandProofs
     /// <summary>Tries the commands that are wanted; none of a machine that is faulty, or whose types need no check.</summary>
     public static IEnumerable<CommandProof> Of(MachineShape machine, Func<HandlerShape, bool> isWanted, DeterminismEngine engine)
     {
-        if (machine.Problem != MachineProblem.None || UndoKinds.Of(machine, engine.Compilation) != UndoKind.Export)
+        if (machine.Problem != MachineProblem.None || machine.HasStateCollections || UndoKinds.Of(machine, engine.Compilation) != UndoKind.Export)
         {
             return [];
         }
@@ -38,6 +38,7 @@ internal static class CommandProofs
         Finding? ofAll = UndoKinds.RunsOwnCode(machine) ? Say(new Flaw(null, Flaws.OwnExport))
             : MachineLevels.GenericOf(machine.Type).Any() ? Say(new Flaw(null, Flaws.GenericBase))
             : MachineLevels.ForeignOf(machine.Type).Any() ? Say(new Flaw(null, Flaws.ForeignBase))
+            : state.HasUnprovable ? Say(new Flaw(null, Flaws.Unprovable))
             : HoldsConverted(state.Shapes) ? Say(new Flaw(null, Flaws.Converted))
             : state.HasOpaqueStruct ? Say(new Flaw(null, Flaws.Opaque))
             : state.RanksWhatCanChange ? Say(new Flaw(null, Flaws.Ranking))
@@ -54,7 +55,7 @@ internal static class CommandProofs
     private static Exploration Reach(ISymbol root, DeterminismEngine engine) => new(
         engine, Callee.Of(root), CheckOptions.Defaults, link => link.Target.Member is var member && member.IsOf(engine.Compilation) && (member.IsNestedFunction() || BodyProofs.HasBody(member, engine.Compilation)));
 
-    private static bool HoldsConverted(TypeShape[] shapes) => Array.Exists(shapes, shape => shape.Problem == Flaws.Converted);
+    private static bool HoldsConverted(TypeShape[] shapes) => Array.Exists(shapes, shape => shape.Problem is Flaws.Converted or Flaws.Unprovable);
 
     private static Finding Say(Flaw flaw) => new(Fault.Unknown, Verdict.Info, flaw.Why, [new Step(null, flaw.Site)]);
 

@@ -15,6 +15,9 @@ internal static class Flaws
     public const string Identity = "it compares objects that cannot change by their identity, which a restore does not keep; compare their members";
     public const string Arguments = "code that is not followed makes a part of its arguments; copy the values that the state needs";
     public const string Converted = "a converter writes a part of its state";
+    public const string Unprovable = "proofs do not cover abstract types, JsonElement, LinkedList, PriorityQueue, multi-dimensional arrays "
+        + "or collection interfaces in state; use a StateDictionary, StateList, StateSet or StateQueue, which needs no mark";
+
     public const string GenericBase = "the machine has a generic base class, whose code is not proven for its type arguments";
     public const string ForeignBase = "the machine has a base class in another project, whose code is not seen";
     public const string OwnExport = "code of the machine's own takes part in its export";

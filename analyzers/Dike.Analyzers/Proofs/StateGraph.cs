@@ -49,7 +49,16 @@ internal sealed class StateGraph
     public bool WatchesAny => _watched.Count > 0;
 
     /// <summary>Of a type that is converted no more is known than of one that is no data.</summary>
-    public TypeShape ShapeOf(ITypeSymbol type) => _machine.Types.Classify(type) is { Converter: null } shape ? shape : TypeShape.Unsupported(type, Flaws.Converted);
+    public TypeShape ShapeOf(ITypeSymbol type) => _machine.Types.Classify(type) switch
+    {
+        { Converter: not null } => TypeShape.Unsupported(type, Flaws.Converted),
+        { IsInferredUnion: true } or { Scalar: "JsonElement" } or { Form: TypeForm.Grid or TypeForm.LinkedList or TypeForm.PriorityQueue } =>
+            TypeShape.Unsupported(type, Flaws.Unprovable),
+        var shape => shape,
+    };
+
+    public bool HasUnprovable => Array.Exists(Shapes, shape => shape.Problem == Flaws.Unprovable
+        || CollectionForms.RestoredClassOf(shape.Form) is not null || shape is { Form: TypeForm.ReadOnlyList, Type.Name: not "IReadOnlyList" });
 
     public bool HasComparer(ITypeSymbol type) => CollectionForms.HasComparer(ShapeOf(type).Form);
 

@@ -27,8 +27,16 @@ internal static class DIKE0012_TypeNotSerializable
         {
             ISymbol declared = member.Field.Declared;
             string where = FaultPath.Of(member.Name, member.Field.Type, inState: true, machine.Types);
+            string problem = member.Problem + ServiceAdvice.For(member.Field.Type);
             ShapeEdit edit = HoldsData(member.Field.Type) ? ShapeEdit.None : ShapeEdit.MarkTransient;
-            yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, member.Problem!, ShapeFix.Of(edit, machine, declared));
+            yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, problem, ShapeFix.Of(edit, machine, declared));
+        }
+
+        IEnumerable<LevelField> unreplicated = machine.Fields.Except(machine.State.Select(member => member.Field));
+        foreach (LevelField field in unreplicated.Where(field => StateCollectionRules.Is(field.Type)))
+        {
+            string problem = StateCollectionRules.Misplaced(field.Type);
+            yield return Create(MachineLocation.Of(machine, field.Declared), $"Member '{field.Name}'", machine.Type.Name, "", problem);
         }
 
         foreach (SnapshotShape snapshot in machine.Snapshots.Where(snapshot => snapshot.Problem is not null))
@@ -57,7 +65,7 @@ internal static class DIKE0012_TypeNotSerializable
     }
 
     /// <summary>To leave such a member out of the state would silence the error and lose what is in it.</summary>
-    private static bool HoldsData(ITypeSymbol type) => SequenceTypes.IsCollection(type) || (type.IsOfFramework() && Substitutes.For(type.Name) is not null);
+    private static bool HoldsData(ITypeSymbol type) => SequenceTypes.IsCollection(type) || type.Name == "PriorityQueue" || (type.IsOfFramework() && Substitutes.For(type.Name) is not null);
 
     private static Diagnostic OfParameter(HandlerShape handler, MachineShape machine)
     {

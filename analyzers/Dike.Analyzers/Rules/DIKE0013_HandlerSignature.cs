@@ -15,7 +15,7 @@ internal static class DIKE0013_HandlerSignature
         RuleCategory.Shape,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
-        description: "A handler is a plain instance method, called by its wire name with values from the log. Static, generic or by-reference signatures, params, private methods and two handlers with one wire name cannot be called so.",
+        description: "A handler is a plain instance method, called by its wire name with values from the log. Static, generic or by-reference signatures, private methods and two handlers with one wire name cannot be called so.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
     public static IEnumerable<Diagnostic> Check(MachineShape machine) =>
@@ -44,12 +44,14 @@ internal static class DIKE0013_HandlerSignature
         HandlerProblem.NamedLikeObject => $"a timer for it would call object.{handler.Method.Name} instead; rename it, and keep its wire name with [Command(\"{handler.WireName}\")]",
         HandlerProblem.NotOrdinary => "it is no ordinary method; give it a name",
         HandlerProblem.ReturnsByReference => "it returns a reference, and references do not travel; return the value",
-        HandlerProblem.QueryWithoutValue => "a query returns its value as a plain T, neither void nor a Reply",
-        HandlerProblem.QueryWithContext => "a query is not in the log, so it has no CommandContext; pass what it needs as an argument",
-        HandlerProblem.SeveralContexts => "it takes more than one CommandContext; keep one",
-        HandlerProblem.ParameterModifier => $"parameter '{handler.Detail}' is ref, out, in or params, and arguments travel as values; take a plain value or a collection",
+        HandlerProblem.QueryWithoutValue => "a query needs a value; return T, or Reply<T> to reject",
+        HandlerProblem.QueryWithContext => "a query is not in the log, so it has no CommandContext; take a QueryContext",
+        HandlerProblem.CommandWithQueryContext => "a command has no QueryContext; take a CommandContext",
+        HandlerProblem.SeveralContexts => "it takes more than one context; keep one",
+        HandlerProblem.ParameterModifier => $"parameter '{handler.Detail}' is ref, out or in, and arguments travel as values; take a plain value",
         HandlerProblem.WireName => $"'{handler.WireName}' is no wire name; use 1 to {WireNames.LongestName} letters, digits, '-', '_' and '.'",
-        HandlerProblem.DuplicateWireName => $"another handler has the wire name '{handler.WireName}'; give one of them its own, as in [Command(\"name\")]",
+        HandlerProblem.DuplicateWireName => $"another handler has the wire name '{handler.WireName}'; "
+            + $"each overload needs its own, as in [{(handler.IsQuery ? "Query" : "Command")}(\"{handler.WireName}2\")]",
         HandlerProblem.DuplicateClientMethod => "another handler has the same client method; rename one of them",
         HandlerProblem.None or HandlerProblem.Asynchronous or HandlerProblem.ParameterType or HandlerProblem.ResultType => null,
     };

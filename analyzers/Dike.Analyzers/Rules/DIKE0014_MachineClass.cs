@@ -44,8 +44,10 @@ internal static class DIKE0014_MachineClass
         MachineProblem.Static => "it is static, so it has no state; remove 'static'",
         MachineProblem.Abstract => "it is abstract, and the runtime has to make instances; remove 'abstract'",
         MachineProblem.HasBaseClass => machine.BaseProblem,
-        MachineProblem.NoEmptyConstructor => "it has no constructor without parameters, or has required members; that constructor makes the initial state",
-        MachineProblem.HiddenState => "parameters of a primary constructor would be hidden state; use a constructor without parameters",
+        MachineProblem.NoEmptyConstructor => "it has no constructor without parameters, or has required members; that constructor makes the initial state"
+            + ServiceAdvice.ForConstructorsOf(machine),
+        MachineProblem.HiddenState => "parameters of a primary constructor would be hidden state; use a constructor without parameters"
+            + ServiceAdvice.ForConstructorsOf(machine),
         MachineProblem.ReservedName => $"it or a member of it is named {KnownNames.PrivateClass}, as a class is that is generated into it; rename that",
         MachineProblem.OnRestoredTaken => $"{KnownNames.OnRestored} names the method that is called on it after a restore; make that an instance method which is no handler, or rename it",
         MachineProblem.SeveralSnapshots => $"it implements {InterfacesOf(machine)}, and a machine has one state; put everything into one snapshot",

@@ -45,7 +45,7 @@ internal static class DIKE0017_NestedComparer
             return null;
         }
 
-        bool isText = isOfKeys && type.TypeArguments[0].SpecialType == SpecialType.System_String;
+        bool isText = isOfKeys && type.TypeArguments[form == TypeForm.PriorityQueue ? type.Arity - 1 : 0].SpecialType == SpecialType.System_String;
         if (comparer is not null && IsEqualToNoOther(comparer.Unconverted()) && MemberGiven(creation) is { } member && machines.Value.FirstOrDefault(parts => parts.IsAssignable(member)) is { } keeper)
         {
             return Diagnostic.Create(Descriptor, creation.Syntax.GetLocation(), type.Name, keeper.Name, comparer.Syntax.ToString(), $"a comparer in a static field, or make '{member.Name}' readonly");

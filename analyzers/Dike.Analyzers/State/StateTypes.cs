@@ -16,7 +16,8 @@ internal sealed class StateTypes(Projects projects, KnownTypes types)
         from handler in part.GetMembers().OfType<IMethodSymbol>().Where(types.IsHandler)
         from parameter in handler.Parameters
         select parameter.Type,
-        projects.Have));
+        projects.Have,
+        projects.Own.Assembly));
 
     /// <summary>Those of exported states and of arguments.</summary>
     public IEnumerable<INamedTypeSymbol> Written => _exported.Value.Union<ITypeSymbol>(_arguments.Value, SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
@@ -35,22 +36,28 @@ internal sealed class StateTypes(Projects projects, KnownTypes types)
     /// <summary>Whether its fields are written into snapshots: those of a machine that exports itself are not.</summary>
     public bool IsExported(ITypeSymbol type) => _exported.Value.Contains(type.OriginalDefinition);
 
-    public static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Func<ITypeSymbol, bool> counts)
+    public static HashSet<ITypeSymbol> Behind(IEnumerable<ITypeSymbol> machines, Func<ITypeSymbol, bool> counts, IAssemblySymbol? own = null)
     {
         var found = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
-        for (var pending = new Stack<ITypeSymbol>(machines); pending.Count > 0;)
+        var expanded = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
+        foreach (ITypeSymbol root in machines)
         {
-            ITypeSymbol type = pending.Pop();
-            IEnumerable<ITypeSymbol> inside = counts(type) && found.Add(type.OriginalDefinition)
-                ? type.GetMembers().Select(StoredIn).OfType<ITypeSymbol>().Concat(type.BaseType.Levels()).Concat(CasesOf(type))
-                : [];
-            foreach (ITypeSymbol part in inside.Concat(type.Parts()))
+            // Codecs make the subclasses of what is stored. The fields of a machine with a custom snapshot have no codecs.
+            IAssemblySymbol? home = root is INamedTypeSymbol named && SnapshotShape.MethodsOf(named).Any() ? null : own ?? root.ContainingAssembly;
+            for (var pending = new Stack<ITypeSymbol>(WithSubclasses(root, home)); pending.Count > 0;)
             {
-                pending.Push(part);
+                ITypeSymbol type = pending.Pop();
+                bool isNew = counts(type) && found.Add(type.OriginalDefinition);
+                IEnumerable<ITypeSymbol> stored = isNew ? type.GetMembers().Select(StoredIn).OfType<ITypeSymbol>().Concat(CasesOf(type)) : [];
+                stored.Concat(type.Parts()).SelectMany(part => WithSubclasses(part, home)).Concat(isNew ? type.BaseType.Levels() : [])
+                    .ToList().ForEach(pending.Push);
             }
         }
 
         return found;
+
+        IEnumerable<ITypeSymbol> WithSubclasses(ITypeSymbol type, IAssemblySymbol? home) =>
+            home is not null && expanded.Add(type.OriginalDefinition) ? [type, .. Subclasses.DeclaredFor(type, home)] : [type];
     }
 
     /// <summary>The type of what a member holds; null if that is nothing, or transient. Of a compiled class the fields behind properties are not seen.</summary>

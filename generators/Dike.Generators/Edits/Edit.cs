@@ -37,10 +37,8 @@ internal sealed class Edit
         _changedTypes = [.. changed.SelectMany(file => file.Types)];
         _clients = [.. _changedTypes.SelectMany(ClientNames.ClientsOf).Select(FileOutline.NameOf)];
 
-        // A class that gets its first heir, or loses its last, is undone in another way, although nothing that names it has changed.
-        HashSet<string> bases = [.. gone.SelectMany(BaseNames.Of)];
-        bases.SymmetricExceptWith(come.SelectMany(BaseNames.Of));
-        _changedTypes.UnionWith(bases.Select(FileOutline.NameOf));
+        // A subclass is written wherever its base is, although nothing there names it.
+        _changedTypes.UnionWith(gone.Concat(come).SelectMany(BasesIn));
         _concerned = new(FindConcerned);
 
         // A namespace can hide a type.
@@ -55,6 +53,8 @@ internal sealed class Edit
     public bool Concerns(Census all) => _isGlobal || _touched.Select(FileOutline.Of).Any(all.MayCountIn)
         || (_changedTypes.Count > 0 && (all.Clients.Overlaps(_clients) || _concerned.Value is not { } concerned || all.Files.Overlaps(concerned)));
 
+    private static IEnumerable<string> BasesIn(SyntaxTree file) => BaseNames.WithInterfaces(file).Select(FileOutline.NameOf);
+
     private static IEnumerable<string> NamespacesOf(SyntaxTree[] files) => files.SelectMany(file => FileOutline.Of(file).Namespaces);
 
     /// <summary>Whether a changed type may have, or have had, the name of one that is generated.</summary>
@@ -67,13 +67,13 @@ internal sealed class Edit
         var followed = new HashSet<string>(_changedTypes);
         for (HashSet<string> names = _changedTypes; names.Count > 0;)
         {
-            FileOutline[] found = [.. _files.Where(file => !concerned.Contains(file) && FileOutline.Of(file).MentionsAny(names) && concerned.Add(file)).Select(FileOutline.Of)];
-            if (found.Any(file => file.IsGlobal))
+            SyntaxTree[] found = [.. _files.Where(file => !concerned.Contains(file) && FileOutline.Of(file).MentionsAny(names) && concerned.Add(file))];
+            if (found.Any(file => FileOutline.Of(file).IsGlobal))
             {
                 return null;
             }
 
-            names = [.. found.SelectMany(file => file.Types).Where(followed.Add)];
+            names = [.. found.SelectMany(file => FileOutline.Of(file).Types.Concat(BasesIn(file))).Where(followed.Add)];
         }
 
         return concerned;

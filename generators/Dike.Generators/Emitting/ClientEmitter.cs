@@ -28,7 +28,7 @@ internal static class ClientEmitter
             foreach (HandlerModel handler in machine.Handlers.Where(kind.Has))
             {
                 EmitDeclaration(writer, kind, handler);
-                if (kind.Returns is not null && handler.HasLongerOverload)
+                if (kind.Returns is not null && (handler.HasLongerOverload || handler.Parameters.Any(parameter => parameter.IsParams)))
                 {
                     EmitWithoutToken(writer, kind, handler);
                 }
@@ -63,7 +63,8 @@ internal static class ClientEmitter
         writer.Line("/// <param name=\"ring\">The ring, where the machine has several.</param>");
         EmitCaveats(writer.Line("/// <returns>What adds commands to the transaction.</returns>"), machine.Caveats);
         writer.Line($"public static {machine.Interface}OneWay {Escape(machine.ClientName)}(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>");
-        writer.Line($"    transaction.Get<{machine.Interface}OneWay>({machine.ContractClass}.OneWayClient, key, ring);");
+        writer.Line($"    transaction.Get<{machine.Interface}OneWay>({machine.ContractClass}.OneWayClient, key, ring);").Line();
+        ResultTransactionEmitter.Emit(writer, machine);
         writer.Close().Line();
     }
 
@@ -132,12 +133,13 @@ internal static class ClientEmitter
 
     /// <summary>Writes the parameters that travel, piece by piece: each stands in five signatures.</summary>
     /// <returns>What has to stand in front of one more.</returns>
-    public static string EmitParameters(CodeWriter writer, HandlerModel handler, string separator, bool hasDefaults)
+    public static string EmitParameters(CodeWriter writer, HandlerModel handler, string separator, bool hasDefaults, bool areLast = true)
     {
         foreach (ParameterModel parameter in handler.WireParameters)
         {
             string? value = hasDefaults ? parameter.Default : null;
-            writer.Part($"{separator}{parameter.Type} {parameter.Name}{(value is null ? "" : " = ")}{value}");
+            string modifier = areLast && parameter.IsParams ? "params " : "";
+            writer.Part($"{separator}{modifier}{parameter.Type} {parameter.Name}{(value is null ? "" : " = ")}{value}");
             separator = ", ";
         }
 
@@ -190,7 +192,7 @@ internal static class ClientEmitter
     private static CodeWriter EmitSignature(CodeWriter writer, ClientKind kind, HandlerModel handler, string owner, string end)
     {
         writer.Part($"{kind.Returns?.Invoke(handler.ResultType) ?? "void"} {owner}{(kind.Returns is null ? handler.Name : handler.ClientMethod)}{handler.Generics.Parameters}(");
-        string separator = EmitParameters(writer, handler, "", hasDefaults: owner.Length == 0);
+        string separator = EmitParameters(writer, handler, "", hasDefaults: owner.Length == 0, areLast: kind.Returns is null);
         return kind.Returns is null ? writer.Line($"){end}") : writer.Line($"{separator}{TokenType} {TokenOf(handler)}{(owner.Length == 0 ? " = default" : "")}){end}");
     }
 

@@ -85,6 +85,9 @@ internal sealed class CodecEmitter
             case TypeForm.Packable:
                 new ObjectCodecs(this).EmitPackable(codec);
                 break;
+            case TypeForm.Grid:
+                GridCodecs.Emit(codec, this);
+                break;
             case TypeForm.Union:
                 UnionCodecs.Emit(codec, this);
                 break;

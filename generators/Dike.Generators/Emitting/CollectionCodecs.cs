@@ -69,7 +69,7 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
         string element = emitter.Part(codec, 0).Type;
         switch (codec.Form)
         {
-            case TypeForm.List when ScalarTypes.IsRaw(emitter.Part(codec, 0).Scalar):
+            case TypeForm.List when !codec.IsStateCollection && ScalarTypes.IsRaw(emitter.Part(codec, 0).Scalar):
                 write.Line($"WriteRaw<{element}>(ref writer, value.Count, global::System.Runtime.InteropServices.CollectionsMarshal.AsSpan(value));");
                 break;
             case TypeForm.Stack or TypeForm.ImmutableStack:
@@ -95,7 +95,10 @@ internal sealed class CollectionCodecs(CodecEmitter emitter)
         string depth = codec.IsRecursive ? ", depth" : "";
         var read = new CodeWriter();
         string absent = codec.Form == TypeForm.ImmutableArray ? $"default({codec.Type})" : "null";
-        read.Open($"if (!{HasLength(codec)})").Line($"return {absent};").Close().Line();
+
+        // The collection that a state collection has replaced may have been null.
+        string ifAbsent = codec.IsStateCollection ? "length = 0;" : $"return {absent};";
+        read.Open($"if (!{HasLength(codec)})").Line(ifAbsent).Close().Line();
         reader.Emit(read);
         if (CollectionForms.IsRestorable(codec.Form))
         {

@@ -69,6 +69,12 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
         string malformed = $"throw {emitter.Shared(codec, $"Malformed({Text(codec.ContractType)})")};";
         read.Open("for (int index = 0; index < length; index++)");
         read.Line($"{key.Type} key = {partOfEntry(0)};");
+        if (codec.Form == TypeForm.PriorityQueue)
+        {
+            read.Line($"items.Enqueue({partOfEntry(1)}, key);").Close().Line().Line("return items;");
+            return;
+        }
+
         string isNull = (key.IsReference || key.Form == TypeForm.Nullable) && !isSet ? "key is null || " : "";
         read.Open($"if ({isNull}{(isSet ? "!items.Add(key)" : "items.ContainsKey(key)")})").Line(malformed).Close();
         if (!isSet)

@@ -56,12 +56,24 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
     {
         var write = new CodeWriter();
         emitter.EmitAbsence(write, codec, "value is null");
-        if (_key.CanChange && CollectionForms.HasComparer(codec.Form))
+        if (_key.CanChange && codec.Form != TypeForm.PriorityQueue && CollectionForms.HasComparer(codec.Form))
         {
             write.Line(emitter.Shared(codec, KeyCheck()));
         }
 
-        return codec.Form == TypeForm.OrderedDictionary ? InTheirOrder(write) : InOrderOfBytes(write);
+        return codec.Form switch
+        {
+            TypeForm.OrderedDictionary => InTheirOrder(write),
+            TypeForm.PriorityQueue => InHeapOrder(write),
+            _ => InOrderOfBytes(write),
+        };
+    }
+
+    /// <summary>Enqueueing the items in this order moves none of them, so a restored queue breaks ties as the original does.</summary>
+    private string InHeapOrder(CodeWriter write)
+    {
+        write.Line(emitter.WriteNumber(codec, "value.Count")).Open("foreach (var item in value.UnorderedItems)");
+        return write.Line(emitter.WritePart(codec, 0, "item.Priority")).Line(emitter.WritePart(codec, 1, "item.Element")).Close().ToBody();
     }
 
     private string InTheirOrder(CodeWriter write)
@@ -115,7 +127,9 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
         return write.Close().ToBody();
     }
 
-    private string EachItem() => $"foreach ({(_isSet ? _key.Type : $"{Lists}.KeyValuePair<{_key.Type}, {emitter.Part(codec, 1).Type}>")} item in value)";
+    private string EachItem() => $"foreach ({(_isSet ? _key.Type : $"{Lists}.KeyValuePair<{_key.Type}, {emitter.Part(codec, 1).Type}>")} item in {Items()})";
+
+    private string Items() => codec.IsStateCollection ? "global::Dike.StateCollections.Unordered(value)" : "value";
 
     /// <summary>
     /// A reader makes the collection with a comparer it knows: the default one, or the one that the machine's constructor chose. With another one

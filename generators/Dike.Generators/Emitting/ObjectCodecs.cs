@@ -44,7 +44,8 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         if (codec is { IsSealed: false, Form: not TypeForm.Converted })
         {
             write.Open($"if ({unlessNull}((object)value).GetType() != typeof({codec.Type}))");
-            string message = $"A value of a class derived from {codec.ContractType} would lose what the derived class adds.";
+            string message = $"A value of a class derived from {codec.ContractType} would lose what the derived class adds. "
+                + "Use a serializable, non-generic subclass from the project of the base class or of the machine, and no Proven marks.";
             write.Line($"throw new {Malformed}({Text(message)});").Close().Line();
         }
     }
@@ -92,6 +93,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         if (codec.IsReference)
         {
             write.Open("if (value is null)").Line("writer.WriteNullObjectHeader();").Line("return;").Close().Line();
+            UnionCodecs.EmitSubclasses(codec, emitter, write, read);
             EmitClassCheck(write, codec);
             string header = emitter.Shared(codec, $"TryReadMembers(ref reader, {Number(codec.Parts.Count(part => !part.IsAppended))}, {count}, {Text(codec.ContractType)}, out int count)");
             read.Open($"if (!{header})").Line("return null;").Close().Line();

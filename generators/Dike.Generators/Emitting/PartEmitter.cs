@@ -26,7 +26,8 @@ internal static class PartEmitter
         writer.Line();
         if (machine.IsValid)
         {
-            EmitMember(writer, machine, $"static {machine.Type} {self}.Create() => new {machine.Type}();");
+            string made = machine.HasStateCollections ? $"{PrivateClass}.Bind(new {machine.Type}())" : $"new {machine.Type}()";
+            EmitMember(writer, machine, $"static {machine.Type} {self}.Create() => {made};");
             writer.Line();
             EmitProven(writer, machine, self);
             EmitInvoke(writer, machine, self);
@@ -64,7 +65,7 @@ internal static class PartEmitter
     /// <summary>The symbol is that of <c>Dike.targets</c>, which knows whether the analyzers run.</summary>
     private static void EmitProven(CodeWriter writer, MachineModel machine, string self)
     {
-        if (machine.Undo == UndoKind.Export && machine.Handlers.Any(static handler => handler.IsProven))
+        if (machine.Undo == UndoKind.Export && !machine.HasStateCollections && machine.Handlers.Any(static handler => handler.IsProven))
         {
             writer.Line("#if DIKE_PROOFS");
             EmitMember(writer, machine, $"static uint[] {self}.ProvenCommands => [{string.Join(", ", machine.Handlers.Where(static handler => handler.IsProven).Select(static handler => Number(handler.Tag)))}];");
@@ -124,7 +125,7 @@ internal static class PartEmitter
         {
             if (parameter.IsContext)
             {
-                arguments.Add("call.Context");
+                arguments.Add(handler.IsQuery ? "call.QueryContext" : "call.Context");
                 continue;
             }
 

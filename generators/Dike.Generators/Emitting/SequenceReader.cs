@@ -30,6 +30,10 @@ internal sealed class SequenceReader(CodecModel codec, CodecEmitter emitter) : I
             case TypeForm.ListInterface:
                 EmitLoop(read, $"new global::System.Collections.Generic.List<{element}>(length)", "Add", codec.Conversion.Length == 0 ? "items" : $"{codec.Conversion}(items)");
                 break;
+            case TypeForm.LinkedList:
+                read.Line($"{codec.Type} items = existing ?? new {codec.Type}();").Line("items.Clear();");
+                EmitItems(read, "AddLast", "items");
+                break;
             default:
                 read.Line($"{codec.Type} items = existing ?? new {codec.Type}(length);").Line("items.Clear();");
                 EmitItems(read, codec.Form switch { TypeForm.Queue => "Enqueue", TypeForm.Stack => "Push", _ => "Add" }, "items");
@@ -50,15 +54,6 @@ internal sealed class SequenceReader(CodecModel codec, CodecEmitter emitter) : I
     }
 
     /// <summary>In an array of arrays the length stands in the first pair of brackets.</summary>
-    private static string NewArray(string element)
-    {
-        string ranks = "";
-        while (element.EndsWith("[]", StringComparison.Ordinal))
-        {
-            element = element.Substring(0, element.Length - 2);
-            ranks += "[]";
-        }
-
-        return $"new {element}[length]{ranks}";
-    }
+    public static string NewArray(string element, string lengths = "length") =>
+        "new " + element.Insert(element.TrimEnd('[', ']').Length, $"[{lengths}]");
 }

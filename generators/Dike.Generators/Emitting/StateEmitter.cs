@@ -23,7 +23,15 @@ internal static class StateEmitter
         Dictionary<string, CodecModel> codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
         EmitExport(writer, machine, self, codecs);
         EmitImport(writer, machine, self, codecs);
-        EmitVisit(writer, machine, self, codecs);
+        MachineModel untracked = machine with { State = new(machine.State.Where(member => !codecs[member.Codec].IsStateCollection)) };
+        if (machine.HasStateCollections)
+        {
+            writer.Line(MarksOf(machine)).Line(HiddenFromEditor).Line($"static bool {self}.HasStateCollections => true;").Line();
+            EmitExport(writer, untracked, self, codecs, "ExportUntracked");
+            EmitImport(writer, untracked, self, codecs, shared: [.. machine.State.Except(untracked.State)]);
+        }
+
+        EmitVisit(writer, untracked, self, codecs);
         if (!machine.OmitsPartialOnRestored)
         {
             writer.Line("/// <summary>Called after the state was restored, to rebuild transient members from it.</summary>");
@@ -53,10 +61,11 @@ internal static class StateEmitter
         }
     }
 
-    private static void EmitExport(CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs)
+    private static void EmitExport(
+        CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs, string method = "Export")
     {
         writer.Line(MarksOf(machine)).Line(HiddenFromEditor);
-        writer.Open($"static void {self}.Export({machine.Type} machine, ref {Writer} writer)");
+        writer.Open($"static void {self}.{method}({machine.Type} machine, ref {Writer} writer)");
         writer.Line($"writer.WriteUnmanaged((byte){Number(FormatOf(machine))});");
         if (machine.Snapshot is { } snapshot)
         {
@@ -81,15 +90,23 @@ internal static class StateEmitter
         writer.Close().Line();
     }
 
-    private static void EmitImport(CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs)
+    private static void EmitImport(
+        CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs, StateMemberModel[]? shared = null)
     {
         writer.Line(MarksOf(machine)).Line(HiddenFromEditor);
-        writer.Open($"static void {self}.Import({machine.Type} machine, ref {Reader} reader)");
+        writer.Open(shared is null
+            ? $"static void {self}.Import({machine.Type} machine, ref {Reader} reader)"
+            : $"static void {self}.ImportUntracked({machine.Type} machine, {machine.Type} original, ref {Reader} reader)");
+        foreach (StateMemberModel member in shared ?? [])
+        {
+            writer.Line($"global::Dike.StateCollections.Share({Reference(member, "machine")}, {Reference(member, "original")});");
+        }
+
         string format = Number(FormatOf(machine));
         writer.Open($"if (reader.ReadUnmanaged<byte>() != {format})");
         string message = $"The bytes are no state of '{machine.WireName}' in format {format}, the only one this version reads.";
         writer.Line($"throw new {Malformed}({Text(message)});").Close().Line();
-        if (machine.State.Any(member => CollectionForms.IsRefilled(codecs[member.Codec].Form)))
+        if (machine.State.Any(member => IsSeparated(codecs[member.Codec])))
         {
             writer.Line($"{PrivateClass}.Separate(machine);");
         }
@@ -175,8 +192,9 @@ internal static class StateEmitter
     private static void EmitPrivateClass(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
     {
         StateMemberModel[] hidden = [.. machine.State.Where(member => member.Access == StateAccess.Accessor)];
-        StateMemberModel[] refilled = [.. machine.State.Where(member => CollectionForms.IsRefilled(codecs[member.Codec].Form))];
-        bool isCompared = refilled.Length > 0 || machine.State.Any(member => member.IsAppended || MustCompare(member, codecs[member.Codec]));
+        StateMemberModel[] refilled = [.. machine.State.Where(member => IsSeparated(codecs[member.Codec]))];
+        bool isCompared = refilled.Length > 0 || machine.HasStateCollections
+            || machine.State.Any(member => member.IsAppended || MustCompare(member, codecs[member.Codec]));
         if (hidden.Length == 0 && !isCompared && !machine.Codecs.Any(codec => codec.IsPrivate))
         {
             return;
@@ -192,6 +210,11 @@ internal static class StateEmitter
         if (refilled.Length > 0)
         {
             EmitSeparate(writer, machine, refilled, codecs);
+        }
+
+        if (machine.HasStateCollections)
+        {
+            EmitBind(writer, machine, codecs);
         }
 
         foreach (StateMemberModel member in hidden)
@@ -226,11 +249,41 @@ internal static class StateEmitter
             string isShared = string.Join(" || ", others.Select(other => $"global::System.Object.ReferenceEquals({value}, {other})"));
 
             // With its content, which stays if the state lacks the member. A copy of a stack is upside down.
-            string copy = CollectionForms.HasComparer(codec.Form) ? $"{value}, {value}.Comparer" : codec.Form == TypeForm.Stack ? $"new {codec.Type}({value})" : value;
+            string copy = codec.Form == TypeForm.PriorityQueue ? $"{value}.UnorderedItems, {value}.Comparer"
+                : CollectionForms.HasComparer(codec.Form) ? $"{value}, {value}.Comparer" : codec.Form == TypeForm.Stack ? $"new {codec.Type}({value})" : value;
             writer.Open($"if ({value} is not null && ({isShared}))").Line($"{Target(member)} = new {codec.Type}({copy});").Close().Line();
         }
 
         writer.Close().Line();
+    }
+
+    private static bool IsSeparated(CodecModel codec) => CollectionForms.IsRefilled(codec.Form) && !codec.IsStateCollection;
+
+    /// <summary>Emits what gives the state collections of a new machine the codecs of their entries.</summary>
+    private static void EmitBind(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
+    {
+        var calls = new List<string>();
+        foreach (StateMemberModel member in machine.State.Where(member => codecs[member.Codec].IsStateCollection))
+        {
+            string arguments = $"{Reference(member, "machine")}, {Reference(member, Initial)}";
+            foreach (CodecPart part in codecs[member.Codec].Parts)
+            {
+                CodecModel codec = codecs[part.Codec];
+                (string owner, string depth) = (ClassOf(codec, machine), codec.IsRecursive ? ", 0" : "");
+                string field = $"Codec{Number(calls.Count)}_{Number((int)part.Id)}";
+                string visit = codec.IsVisited ? $"{owner}.Visit{codec.Name}" : codec.CanChange ? "static (shared, value) => { }" : "null";
+                writer.Line($"private static readonly global::Dike.StateCodec<{codec.Type}> {field} = new(").Line($"    {Text(member.Name)},");
+                writer.Line($"    static (ref {Writer} writer, {codec.Type} value) => {owner}.Write{codec.Name}(ref writer, value{depth}),");
+                writer.Line($"    static (ref {Reader} reader) => {owner}.Read{codec.Name}(ref reader{depth}),");
+                writer.Line($"    {visit},").Line($"    needsTrialImport: {(machine.NeedsTrialImport ? "true" : "false")});").Line();
+                arguments += ", " + field;
+            }
+
+            calls.Add($"global::Dike.StateCollections.Bind({arguments});");
+        }
+
+        writer.Open($"internal static {machine.Type} Bind({machine.Type} machine)");
+        writer.Line(string.Join("\n", calls)).Line("return machine;").Close().Line();
     }
 
     /// <summary>What commands can assign may have another comparer than the constructor chose; what they cannot keeps its own.</summary>

@@ -195,7 +195,7 @@ internal static class SupportEmitter
         {
             if (depth >= 64)
             {
-                throw new global::MemoryPack.MemoryPackSerializationException("Values of " + type + " are nested deeper than 64 levels, or contain themselves.");
+                throw new global::MemoryPack.MemoryPackSerializationException("Values of " + type + " are nested deeper than 64 levels, or contain themselves. Replace a reference to a parent with the parent's id.");
             }
         }
         """;

@@ -18,6 +18,7 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
             body.Open($"if ({absence})").Line("return;").Close().Line();
         }
 
+        EmitSubclasses(body);
         if (codec.Sharing != Sharing.Free)
         {
             body.Line(Note());
@@ -41,6 +42,23 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
         emitter.EmitMethod("void Visit" + signature, body.ToBody());
     }
 
+    private void EmitSubclasses(CodeWriter body)
+    {
+        CodecModel union = UnionCodecs.OfSubclasses(codec);
+        foreach (int index in Enumerable.Range(0, union.Parts.Count).Where(index => emitter.Part(union, index).IsVisited))
+        {
+            string type = emitter.Part(union, index).Type;
+            body.Open($"if (((object)value).GetType() == typeof({type}))");
+            body.Line($"{emitter.MethodOfPart(union, index, "Visit")}(shared, ({type})value);").Line("return;").Close().Line();
+        }
+    }
+
+    private string RequireHashed(string kind)
+    {
+        bool isReadOnly = codec.ContractType.StartsWith("System.Collections.Generic.IReadOnly", StringComparison.Ordinal);
+        return $"shared.Require{kind}(value, {Text(codec.ContractType)}, isMutable: {(isReadOnly ? "false" : "true")});";
+    }
+
     /// <summary>An empty array cannot change, and most are one object.</summary>
     private string? Absence() => codec.Form switch
     {
@@ -56,6 +74,9 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
         { Form: TypeForm.Converted } => "shared.CopyUnseen();",
         { Form: TypeForm.Memory } => $"shared.CopyMemory<{emitter.Part(codec, 0).Type}>(value);",
         { Form: TypeForm.ReadOnlyList } => $"shared.CopyList<{emitter.Part(codec, 0).Type}>(value);",
+        { Form: TypeForm.ListInterface } => $"shared.RequireList(value, {Text(codec.ContractType)});",
+        { Form: TypeForm.SetInterface } => RequireHashed("Set"),
+        { Form: TypeForm.DictionaryInterface } => RequireHashed("Dictionary"),
         _ => "shared.Copy(value);",
     };
 
@@ -64,7 +85,7 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
         bool isCollection = codec.Form is not (TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair or TypeForm.Object or TypeForm.Union);
         if (isCollection)
         {
-            body.Open("foreach (var item in value)");
+            body.Open(codec.Form == TypeForm.PriorityQueue ? "foreach (var item in value.UnorderedItems)" : "foreach (var item in value)");
         }
 
         foreach (int index in Enumerable.Range(0, codec.Parts.Count).Where(index => emitter.Part(codec, index).IsVisited))
@@ -92,6 +113,7 @@ internal sealed class VisitEmitter(CodecModel codec, CodecEmitter emitter)
         TypeForm.Tuple => "value.Item" + Number(index + 1),
         TypeForm.KeyValuePair => index == 0 ? "value.Key" : "value.Value",
         TypeForm.Object => ObjectCodecs.MemberOf(codec, codec.Parts[index], "value"),
+        TypeForm.PriorityQueue => index == 0 ? "item.Priority" : "item.Element",
         TypeForm.Union => $"({emitter.Part(codec, index).Type})value",
         _ => !CollectionForms.IsDictionary(codec.Form) ? "item" : index == 0 ? "item.Key" : "item.Value",
     };

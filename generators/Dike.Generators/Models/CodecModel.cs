@@ -84,6 +84,18 @@ internal sealed record CodecModel(
 {
     public Sharing Sharing { get; init; }
 
+    /// <summary>Whether it is a <c>StateDictionary</c> or one of its siblings.</summary>
+    public bool IsStateCollection { get; init; }
+
+    /// <inheritdoc cref="TypeShape.IsInferredUnion"/>
+    public bool IsInferredUnion { get; init; }
+
+    /// <summary>What is written in the place of a concrete class, with tags as ids.</summary>
+    public EquatableArray<CodecPart> Subclasses { get; init; }
+
+    /// <summary>The number of dimensions of an array.</summary>
+    public int Rank { get; init; }
+
     /// <summary>See <see cref="CollectionForms.ConversionTo"/>.</summary>
     public string Conversion { get; init; } = "";
 

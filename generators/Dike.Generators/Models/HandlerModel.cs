@@ -16,6 +16,8 @@ internal sealed record ParameterModel(string Name, string Type, string Codec, bo
     /// <summary>Whether the contract file says that calls may lack it.</summary>
     public bool IsAppended { get; init; }
 
+    public bool IsParams { get; init; }
+
     /// <summary>The context is made on the node and does not travel.</summary>
     public bool IsContext => Codec.Length == 0;
 }

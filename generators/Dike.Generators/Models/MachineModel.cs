@@ -135,6 +135,8 @@ internal sealed record MachineModel(
     /// <summary>Whether two exports of one state may differ. Asked only where an import is tried.</summary>
     public bool ExportMayVary { get; init; }
 
+    public bool HasStateCollections { get; init; }
+
     /// <inheritdoc cref="ClientModel.Name"/>
     public string ClientName => Client.Name;
 

@@ -24,6 +24,12 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
     {
         ObjectMember member = shape.Members[index];
         IParameterSymbol? parameter = shape.ConstructorMembers.IndexOf(index) is >= 0 and int ordinal ? shape.Constructor.Parameters[ordinal] : null;
+        if (member.Symbol is IFieldSymbol { IsImplicitlyDeclared: true, AssociatedSymbol: null } && member.Field is not null)
+        {
+            // A captured parameter. No assignment shows what the constructors leave in it.
+            return null;
+        }
+
         if (parameter is not null && (!parameter.HasExplicitDefaultValue || PlainValues.IsOfCallSite(parameter)))
         {
             return null;

@@ -94,6 +94,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             entry = new Entry(key, shape) { SkipsConstructor = shape.Object is not null && SkippedConstructors.Always(shape.Object, types) };
             _entries.Add(key, entry);
             entry.Parts = [.. entry.Shape.Arguments.Select(AddEntry)];
+            entry.Subclasses = [.. types.SubclassesOf(shape).Select(AddEntry)];
             foreach (int index in entry.SkipsConstructor ? [] : shape.Object?.FieldMembers ?? [])
             {
                 ComparerSource comparer = MemberComparers.Of(shape.Object!, index, types);
@@ -130,7 +131,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             MinimumSizeOf(entry),
             shape.Type.IsReferenceType,
             shape.Type.IsSealed,
-            IsReachable(entry, entry.Parts, new HashSet<Entry>()),
+            IsReachable(entry, entry.Reached, new HashSet<Entry>()),
             !SymbolNames.IsVisibleIn(compilation, shape.Type),
             entry.NeedsDelegates,
             HoldsReferences(entry, new HashSet<Entry>()),
@@ -139,6 +140,10 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             new(shape.Form == TypeForm.Enum ? NamesOf(shape.Type) : []))
         {
             Sharing = SharingRules.Of(shape, types),
+            IsStateCollection = StateCollectionRules.Is(shape.Type),
+            IsInferredUnion = shape.IsInferredUnion,
+            Subclasses = new(entry.Subclasses.Select(TaggedPartOf)),
+            Rank = (shape.Type as IArrayTypeSymbol)?.Rank ?? 0,
             Conversion = CollectionForms.ConversionTo(shape.Type.Name),
             Converter = shape.Converter is null ? "" : TypeNames.ForCodec(shape.Converter.Class),
             ConvertsDefault = ConvertsDefault(entry),
@@ -166,12 +171,12 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     {
         if (_searched.Add(entry) && entry.Shape.Form != TypeForm.Converted)
         {
-            entry.Parts.ForEach(Search);
+            entry.Reached.ToList().ForEach(Search);
         }
     }
 
     private bool CanChange(Entry entry, HashSet<Entry> visited) =>
-        SharingRules.Of(entry.Shape, types) != Sharing.Free || entry.Parts.Any(part => visited.Add(part) && CanChange(part, visited));
+        SharingRules.Of(entry.Shape, types) != Sharing.Free || entry.Reached.Any(part => visited.Add(part) && CanChange(part, visited));
 
     private CodecPart PartOf(Entry entry, int index, string codec) => entry.Shape switch
     {
@@ -183,12 +188,16 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
                 : null,
             Correction = members.CorrectedMembers.Contains(index) ? ToModel(members.Members[index], ComparerSource.Default) : null,
         },
+        { IsInferredUnion: true } => TaggedPartOf(entry.Parts[index]),
         { Form: TypeForm.Union } shape => new(codec, shape.Tags[index].ToString(CultureInfo.InvariantCulture), shape.Tags[index]),
 
         // An id that no member has, or to give a converter to a type with one member would pass for a renaming of that.
         { Form: TypeForm.Converted } => new(codec, ConverterShape.Member, 0),
         _ => new(codec, "", index + 1),
     };
+
+    private static CodecPart TaggedPartOf(Entry subclass) =>
+        new(subclass.Name, Subclasses.NameOf(subclass.Shape.Type), Subclasses.TagOf(subclass.Shape.Type));
 
     private static FieldModel ToModel(ObjectMember member, ComparerSource comparer) => ToModel(member.Symbol, member.Level, member.Field?.Name ?? member.ForeignField!, comparer);
 
@@ -224,13 +233,13 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
 
     /// <summary>What a type's own code writes is not known, so each may have such objects.</summary>
     private static bool HoldsReferences(Entry entry, HashSet<Entry> visited) =>
-        entry.Shape.Form == TypeForm.Packable || entry.Parts.Any(part => visited.Add(part) && HoldsReferences(part, visited));
+        entry.Shape.Form == TypeForm.Packable || entry.Reached.Any(part => visited.Add(part) && HoldsReferences(part, visited));
 
     private static bool ConvertsDefault(Entry entry) => entry.Shape.Type.IsValueType
         && (entry.Shape.Form == TypeForm.Converted || (entry.Shape.Form is TypeForm.Object or TypeForm.Tuple or TypeForm.KeyValuePair && entry.Parts.Exists(ConvertsDefault)));
 
     private static bool IsReachable(Entry target, IEnumerable<Entry> from, HashSet<Entry> visited) =>
-        from.Any(entry => entry == target || (visited.Add(entry) && IsReachable(target, entry.Parts, visited)));
+        from.Any(entry => entry == target || (visited.Add(entry) && IsReachable(target, entry.Reached, visited)));
 
     /// <summary>References and collections count with their header alone, which also ends the recursion: a struct cannot contain itself otherwise, but for its surrogate.</summary>
     private static int MinimumSizeOf(Entry entry) => entry.Shape.Form switch
@@ -257,6 +266,10 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         public string Name { get; set; } = "";
 
         public List<Entry> Parts { get; set; } = [];
+
+        public List<Entry> Subclasses { get; set; } = [];
+
+        public IEnumerable<Entry> Reached => Parts.Concat(Subclasses);
 
         public bool NeedsDelegates { get; set; }
 

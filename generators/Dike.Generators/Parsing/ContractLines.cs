@@ -18,13 +18,22 @@ internal sealed class ContractLines
         _codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
     }
 
-    public static ContractSheet Of(MachineModel machine) => new(machine.WireName, new ContractLines(machine).All());
+    public static ContractSheet Of(MachineModel machine) => new(machine.WireName, new ContractLines(machine).WithSubclasses());
 
     /// <summary>The name of a type of the user's.</summary>
     public static string NameOf(CodecModel codec) => "{" + codec.ContractType + "}";
 
     /// <inheritdoc cref="NameOf(CodecModel)"/>
     public static string NameOf(ITypeSymbol type) => "{" + TypeNames.ForCodec(type).Replace("global::", "") + "}";
+
+    private IEnumerable<ContractLine> WithSubclasses() => All().Concat(
+        from codec in _machine.Codecs
+        where codec.Subclasses.Count > 0
+        let union = WireType.SubclassesOf(NameOf(codec))
+        from line in codec.Subclasses
+            .Select(part => ContractLine.OfMember(_machine.WireName, union, new ContractPart(part.Member, part.Id, Spell(part.Codec), null)))
+            .Prepend(new ContractLine(_machine.WireName, LineKind.Type, union, "union"))
+        select line);
 
     private IEnumerable<ContractLine> All()
     {
@@ -87,6 +96,8 @@ internal sealed class ContractLines
             TypeForm.Stack or TypeForm.ImmutableStack => WithParts("stack"),
             TypeForm.Memory => WithParts("memory"),
             TypeForm.OrderedDictionary => WithParts("ordered"),
+            TypeForm.PriorityQueue => WithParts("heap"),
+            TypeForm.Grid => $"tuple<{WithParts("list")}{string.Concat(Enumerable.Repeat(", Int32", codec.Rank))}>",
             _ when FormOf(codec) is not null => NameOf(codec),
             _ => WithParts(CollectionForms.IsSet(codec.Form) ? "set" : CollectionForms.IsDictionary(codec.Form) ? "map" : "list"),
         };

@@ -123,6 +123,7 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             TypeNames.ExcludesNull(type),
             !hasDefault ? null : valid || IsSpellable(type) ? DefaultValues.Of(parameter) : "default")
         {
+            IsParams = valid && parameter.IsParams,
             TakesNull = type.IsReferenceType ? !TypeNames.ExcludesNull(type) : SymbolNames.Is(type, "System.Collections.Immutable.ImmutableArray`1"),
         };
     }

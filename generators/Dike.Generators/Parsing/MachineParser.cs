@@ -62,6 +62,7 @@ internal static class MachineParser
             OmitsPartialOnRestored = machine.OmitsPartialOnRestored,
             NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,
             ForeignBase = valid && snapshot is null ? ForeignBaseOf(machine, book) : null,
+            HasStateCollections = machine.HasStateCollections,
             NeedsTrialImport = isTried,
             ExportMayVary = isTried && TrialImports.MayVary(machine),
         };

@@ -45,6 +45,11 @@ internal static class RecordedIds
 
     private static CodecModel Apply(CodecModel codec, ContractSheet recorded, HashSet<string> required)
     {
+        if (codec.IsInferredUnion)
+        {
+            return codec with { Parts = WithRecordedTags(codec.Parts, recorded.MembersOf(ContractLines.NameOf(codec))) };
+        }
+
         if (codec.Form != TypeForm.Object || recorded.Find(LineKind.Type, ContractLines.NameOf(codec)) is not { } type)
         {
             return codec;
@@ -54,12 +59,17 @@ internal static class RecordedIds
         return codec with
         {
             Parts = new(places.Select(place => codec.Parts[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),
+            Subclasses = WithRecordedTags(codec.Subclasses, recorded.MembersOf(WireType.SubclassesOf(type.Name))),
             ConstructorParts = new(codec.ConstructorParts.Select(Moved)),
             InitializerParts = new(codec.InitializerParts.Select(Moved)),
         };
 
         int Moved(int index) => Array.FindIndex(places, place => place.Index == index);
     }
+
+    /// <summary>A class that is renamed in the contract file keeps the tag of its old name.</summary>
+    private static EquatableArray<CodecPart> WithRecordedTags(EquatableArray<CodecPart> classes, IReadOnlyList<ContractPart> recorded) =>
+        new(classes.Select(part => part with { Id = recorded.FirstOrDefault(known => known.Name == part.Member)?.Id ?? part.Id }));
 
     private static Place[] Arrange((string Name, bool CanBeAbsent)[] members, ContractSheet recorded, string owner)
     {

@@ -13,6 +13,8 @@ internal static class SharingRules
     public static Sharing Of(TypeShape shape, TypeClassifier types) => shape.Form switch
     {
         TypeForm.RawArray or TypeForm.Memory or TypeForm.ReadOnlyList or TypeForm.Converted => Sharing.Copied,
+        TypeForm.ListInterface or TypeForm.SetInterface or TypeForm.DictionaryInterface => Sharing.Copied,
+        TypeForm.Grid => Sharing.Refused,
         TypeForm.Array => types.Classify(shape.Arguments[0]).Form is TypeForm.Scalar or TypeForm.Enum ? Sharing.Copied : Sharing.Refused,
         TypeForm.Object when shape.Type.IsReferenceType => shape.Object!.Members.Select(member => member.HasHiddenSetter ? Sharing.Refused : Of(member.Field ?? member.Symbol, types)).Append(Sharing.Free).Max(),
         TypeForm.Packable when shape.Type.IsReferenceType => OfPackable((INamedTypeSymbol)shape.Type, types),

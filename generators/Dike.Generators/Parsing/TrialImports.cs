@@ -23,7 +23,7 @@ internal static class TrialImports
     };
 
     private static IEnumerable<TypeShape> PartsOf(MachineShape machine) =>
-        SkippedConstructors.Below(machine.State.Select(member => member.Field.Type).Concat(machine.Snapshots.Select(snapshot => snapshot.Type)), machine.Types);
+        machine.Types.Reach(machine.State.Select(member => member.Field.Type).Concat(machine.Snapshots.Select(snapshot => snapshot.Type)));
 
     private static bool IsRunByMemoryPack(ISymbol member, IAssemblySymbol own) => member switch
     {

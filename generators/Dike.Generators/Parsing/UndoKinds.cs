@@ -49,12 +49,13 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
     /// <summary>What one level allows: <see cref="UndoKind.Export"/> if some of its values cannot be written or come back as others, <see cref="UndoKind.Fields"/> if none can change once a field holds it.</summary>
     private UndoKind OfLevel(TypeShape shape) => shape.Form switch
     {
-        TypeForm.Scalar => shape.Scalar == "DateTime" ? UndoKind.Export : UndoKind.Fields,
+        TypeForm.Scalar => shape.Scalar is "DateTime" or "JsonElement" ? UndoKind.Export : UndoKind.Fields,
         TypeForm.Enum or TypeForm.Nullable or TypeForm.Tuple or TypeForm.KeyValuePair => UndoKind.Fields,
         TypeForm.FrozenSet or TypeForm.FrozenDictionary => UndoKind.Fields,
         _ when CollectionForms.IsImmutableSequence(shape.Form) || CollectionForms.IsImmutableKeyed(shape.Form) => UndoKind.Fields,
         TypeForm.Object => OfObject((INamedTypeSymbol)shape.Type, shape.Object!),
         TypeForm.Packable or TypeForm.Union or TypeForm.Converted or TypeForm.ReadOnlyList => UndoKind.Export,
+        TypeForm.ListInterface or TypeForm.SetInterface or TypeForm.DictionaryInterface => UndoKind.Export,
         _ => UndoKind.Replay,
     };
 
@@ -76,7 +77,7 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
 
     /// <summary>Fields of different classes never hold one object, for none of these classes derives from another. But arrays can be cast and lie under a memory.</summary>
     private IEnumerable<IGrouping<string, StateMember>> ByWhatTheyHold(StateMember[] members) =>
-        members.GroupBy(member => types.Classify(member.Field.Type).Form is TypeForm.Array or TypeForm.RawArray or TypeForm.Memory ? "" : TypeNames.ForCodec(member.Field.Type));
+        members.GroupBy(member => types.Classify(member.Field.Type).Form is TypeForm.Array or TypeForm.Grid or TypeForm.RawArray or TypeForm.Memory ? "" : TypeNames.ForCodec(member.Field.Type));
 
     /// <summary>A collection that only the constructor assigns has the right comparer.</summary>
     private UndoKind Of(StateMember member) => (types.Classify(member.Field.Type), IsCheckedInPlace(member, types)) switch

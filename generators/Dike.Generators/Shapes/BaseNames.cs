@@ -17,6 +17,11 @@ internal static class BaseNames
             .OfType<string>(),
     ]);
 
+    /// <summary>The same with interfaces.</summary>
+    public static IEnumerable<string> WithInterfaces(SyntaxTree file) => file.GetRoot()
+        .DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax or BaseListSyntax)
+        .OfType<BaseTypeSyntax>().Select(above => LastNameOf(above.Type)).OfType<string>().Concat(Of(file));
+
     private static string? LastNameOf(TypeSyntax? type) => type switch
     {
         SimpleNameSyntax simple => simple.Identifier.ValueText,

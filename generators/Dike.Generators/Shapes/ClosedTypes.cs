@@ -1,4 +1,5 @@
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Shapes;
 
@@ -7,7 +8,7 @@ internal static class ClosedTypes
 {
     /// <summary>Why not, as the second half of a sentence; null if nothing stands in the way.</summary>
     public static string? FindObstacle(INamedTypeSymbol type) =>
-        FindLeftOut(type, new(SymbolEqualityComparer.Default)) is { } left ? $"nothing would rebuild {left.ContainingType.Name}.{left.Name}, which is not written; keep that outside the type, or open the type up"
+        FindLeftOut(type, new(SymbolEqualityComparer.Default)) is { } left ? $"nothing would rebuild {left.ContainingType.Name}.{left.Name}, which is not written; start it as [] or null and leave it out of constructors, or compute it in a getter"
         : IsKnownByIdentity(type) ? "a reader would make objects that are equal to none of its static ones; use an enum, or compare by a name"
         : null;
 
@@ -28,8 +29,23 @@ internal static class ClosedTypes
 
         ISymbol[] members = ObjectShapes.IsOfBaseLibrary(named) || !seen.Add(named.OriginalDefinition) ? []
             : [.. MachineLevels.Of(named.OriginalDefinition).SelectMany(level => level.GetMembers()).Where(member => !member.IsStatic)];
-        return Array.Find(members, member => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || (member is IEventSymbol subscribed && HiddenFields.HasField(subscribed)))
+        return Array.Find(members, member => (SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) && !StartsEmpty(member, seen)) || (member is IEventSymbol subscribed && HiddenFields.HasField(subscribed)))
             ?? members.OfType<IFieldSymbol>().Select(field => field.Type).Concat(named.TypeArguments).Select(part => FindLeftOut(part, seen)).FirstOrDefault(found => found is not null);
+    }
+
+    /// <summary>
+    /// Whether a transient member is a buffer or a lazy cache, which a restore may reset. A constructor would compute it before the fields are assigned.
+    /// </summary>
+    private static bool StartsEmpty(ISymbol member, HashSet<ITypeSymbol> owners)
+    {
+        ISymbol declared = (member as IFieldSymbol)?.AssociatedSymbol ?? member;
+        bool isEmpty = ObjectMember.InitializerOf(declared) is EqualsValueClauseSyntax initializer
+            ? initializer.Value is CollectionExpressionSyntax { Elements.Count: 0 } or LiteralExpressionSyntax
+                or BaseObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null }
+            : !declared.DeclaringSyntaxReferences.IsEmpty;
+        return isEmpty && !owners.OfType<INamedTypeSymbol>().SelectMany(MachineLevels.Of).SelectMany(level => level.InstanceConstructors)
+            .SelectMany(constructor => constructor.DeclaringSyntaxReferences).Select(code => code.GetSyntax()).OfType<ConstructorDeclarationSyntax>()
+            .Any(code => MemberComparers.Mentions(code, declared.Name));
     }
 
     /// <summary>A class whose objects are a fixed few, as the names of an enum are, and are told apart by <c>==</c>; a single one is an <c>Empty</c> or a <c>Zero</c>. A record goes by identity as far as it holds a collection.</summary>

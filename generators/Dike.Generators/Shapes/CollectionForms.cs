@@ -12,16 +12,28 @@ internal static class CollectionForms
 
     /// <summary>Whether an existing instance is refilled.</summary>
     public static bool IsRefilled(TypeForm form) =>
-        IsHashed(form) || form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.List or TypeForm.Queue or TypeForm.Stack;
+        IsHashed(form) || form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.List or TypeForm.Queue or TypeForm.Stack
+            or TypeForm.LinkedList or TypeForm.PriorityQueue;
 
     public static bool IsSet(TypeForm form) => form is TypeForm.HashSet or TypeForm.SortedSet or TypeForm.SetInterface
         or TypeForm.ImmutableHashSet or TypeForm.ImmutableSortedSet or TypeForm.FrozenSet;
 
     public static bool IsDictionary(TypeForm form) => form is TypeForm.Dictionary or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.OrderedDictionary
-        or TypeForm.DictionaryInterface or TypeForm.ImmutableDictionary or TypeForm.ImmutableSortedDictionary or TypeForm.FrozenDictionary;
+        or TypeForm.DictionaryInterface or TypeForm.ImmutableDictionary or TypeForm.ImmutableSortedDictionary or TypeForm.FrozenDictionary
+        or TypeForm.PriorityQueue;
 
     public static bool IsSorted(TypeForm form) =>
-        form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.ImmutableSortedSet or TypeForm.ImmutableSortedDictionary;
+        form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.ImmutableSortedSet or TypeForm.ImmutableSortedDictionary
+            or TypeForm.PriorityQueue;
+
+    /// <summary>The class that a restore puts behind a list, set or dictionary interface; null for other forms.</summary>
+    public static string? RestoredClassOf(TypeForm form) => form switch
+    {
+        TypeForm.ListInterface => "List",
+        TypeForm.SetInterface => "HashSet",
+        TypeForm.DictionaryInterface => "Dictionary",
+        _ => null,
+    };
 
     public static bool IsImmutableSequence(TypeForm form) => form is TypeForm.ImmutableArray or TypeForm.ImmutableList or TypeForm.ImmutableQueue or TypeForm.ImmutableStack;
 

@@ -28,6 +28,7 @@ internal enum HandlerProblem
     ReturnsByReference,
     QueryWithoutValue,
     QueryWithContext,
+    CommandWithQueryContext,
     SeveralContexts,
     ParameterModifier,
     ParameterType,
@@ -75,5 +76,9 @@ internal sealed record HandlerShape(
     public static bool SaysProven(AttributeData attribute) =>
         SymbolNames.NamedArgument(attribute, "Proven", false) && attribute.AttributeClass is { } type && SymbolNames.Is(type, KnownNames.CommandAttribute);
 
-    public static bool IsContext(IParameterSymbol parameter) => SymbolNames.Is(parameter.Type, KnownNames.CommandContext);
+    public static bool IsContext(IParameterSymbol parameter) => IsCommandContext(parameter) || IsQueryContext(parameter);
+
+    public static bool IsCommandContext(IParameterSymbol parameter) => SymbolNames.Is(parameter.Type, KnownNames.CommandContext);
+
+    public static bool IsQueryContext(IParameterSymbol parameter) => SymbolNames.Is(parameter.Type, KnownNames.QueryContext);
 }

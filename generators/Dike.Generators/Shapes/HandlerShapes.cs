@@ -116,8 +116,9 @@ internal sealed class HandlerShapes(TypeClassifier types)
             _ when IsAwaitable(method.ReturnType) => HandlerProblem.Asynchronous,
             _ when IsOutranked(method) => HandlerProblem.Outranked,
             _ when !handler.IsQuery && IsCalledLikeAMethodOfObject(handler) => HandlerProblem.NamedLikeObject,
-            _ when handler.IsQuery && handler.Form != ResultForm.Value => HandlerProblem.QueryWithoutValue,
-            _ when handler.IsQuery && method.Parameters.Any(HandlerShape.IsContext) => HandlerProblem.QueryWithContext,
+            _ when handler.IsQuery && handler.Result is null => HandlerProblem.QueryWithoutValue,
+            _ when handler.IsQuery && method.Parameters.Any(HandlerShape.IsCommandContext) => HandlerProblem.QueryWithContext,
+            _ when !handler.IsQuery && method.Parameters.Any(HandlerShape.IsQueryContext) => HandlerProblem.CommandWithQueryContext,
             _ when method.Parameters.Count(HandlerShape.IsContext) > 1 => HandlerProblem.SeveralContexts,
             _ when !WireNames.IsLegal(handler.WireName) => HandlerProblem.WireName,
             _ => HandlerProblem.None,
@@ -144,7 +145,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
     {
         foreach (IParameterSymbol parameter in handler.Method.Parameters)
         {
-            if (parameter.RefKind != RefKind.None || parameter.IsParams)
+            if (parameter.RefKind != RefKind.None)
             {
                 return (HandlerProblem.ParameterModifier, parameter.Name);
             }

@@ -12,6 +12,7 @@ internal static class KnownNames
     public const string SurrogateConverterAttribute = "Dike.SurrogateConverterAttribute";
     public const string SurrogateConverterOfT = "Dike.ISurrogateConverter`2";
     public const string CommandContext = "Dike.CommandContext";
+    public const string QueryContext = "Dike.QueryContext";
     public const string DeterministicRandom = "Dike.DeterministicRandom";
     public const string ScheduleOfT = "Dike.Schedule`1";
     public const string Reply = "Dike.Reply";

@@ -110,6 +110,8 @@ internal sealed class MachineShape
     /// <summary>A type that would be generated and that the user has already, or null.</summary>
     public string? TakenName { get; }
 
+    public bool HasStateCollections => State.Any(member => StateCollectionRules.Is(member.Field.Type));
+
     /// <summary>Whether it has fields that are no members of the state.</summary>
     public bool HasOtherFields => Fields.Length > State.Length;
 
@@ -207,9 +209,14 @@ internal sealed class MachineShape
     private static bool IsGenerated(ISymbol symbol) => SymbolNames.FindAttribute(symbol, KnownNames.GeneratedCode)?.ConstructorArguments.FirstOrDefault().Value is KnownNames.Generator;
 
     /// <summary>In the machine's own project the analyzers see what it is made of.</summary>
-    private bool MayBeAView(LevelField field) => field is { Symbol.IsReadOnly: true, Type.Name: "IReadOnlyList" or "Memory" or "ReadOnlyMemory" }
+    private bool MayBeAView(LevelField field) => field is { Symbol.IsReadOnly: true, Type.Name: "IReadOnlyList" or "IReadOnlyCollection" or "IEnumerable" or "Memory" or "ReadOnlyMemory" }
         && Fields.Any(other => !SymbolEqualityComparer.Default.Equals(other.Level.ContainingAssembly, Type.ContainingAssembly) && other.Type is IArrayTypeSymbol or { Name: "List" }
             && Types.Compilation.HasImplicitConversion(Types.Classify(other.Type).Arguments.FirstOrDefault(), ((INamedTypeSymbol)field.Type).TypeArguments.FirstOrDefault()));
+
+    private string? FindProblem(LevelField field, bool isForeign) => StateCollectionRules.Is(field.Type)
+        ? StateCollectionRules.FindProblem(field, this)
+        : Types.FindProblem(field.Type, inState: true)
+            ?? (!isForeign ? InterfaceMembers.FindProblem(field.Declared, Types.Classify(field.Type)) : MayBeAView(field) ? ViewProblem : null);
 
     /// <summary>A base class that is refused has its one diagnostic for that. So has a primary constructor, whatever the type of its parameter.</summary>
     private ImmutableArray<StateMember> FindState()
@@ -219,7 +226,7 @@ internal sealed class MachineShape
             .. from field in Fields
                let isForeign = !SymbolEqualityComparer.Default.Equals(field.Level.ContainingAssembly, Type.ContainingAssembly)
                where !field.IsTransient && (isForeign || !field.IsCaptured)
-               select new StateMember(field, isForeign, Types.FindProblem(field.Type, inState: true) ?? (isForeign && MayBeAView(field) ? ViewProblem : null)),
+               select new StateMember(field, isForeign, FindProblem(field, isForeign)),
         ];
 
         // The order is stable, so a member of the machine's own class comes before one of the same name in a base class.

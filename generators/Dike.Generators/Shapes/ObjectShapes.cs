@@ -26,7 +26,9 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
         if (type.IsAbstract || type.TypeKind == TypeKind.Interface)
         {
-            return TypeShape.Unsupported(type, "it is abstract, so a reader would not know which class to make; [MemoryPackable] with [MemoryPackUnion] names them");
+            return TypeShape.Unsupported(type, IsOfBaseLibrary(type) && Substitutes.For(type.Name) is { } substitute
+                ? "it is abstract; use " + substitute
+                : "it is abstract, and Dike knows no class to restore it as; declare a concrete type");
         }
 
         if (type.IsValueType && SymbolNames.HasAttribute(type, KnownNames.InlineArray))
@@ -51,7 +53,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             return TypeShape.Unsupported(type, $"it has {members.Count} members; {MostMembers} is the limit");
         }
 
-        if (members.Count == 0 && (type.IsValueType || type.DeclaringSyntaxReferences.IsEmpty))
+        if (members.Count == 0 && (type.IsValueType || (type.DeclaringSyntaxReferences.IsEmpty && !(type.IsRecord && WholeTypes.IsSeen(type)))))
         {
             return TypeShape.Unsupported(type, "it has no readable members");
         }
@@ -105,7 +107,9 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
     {
         string[] taken = [.. type.InstanceConstructors.Where(IsAccessible).SelectMany(constructor => constructor.Parameters).Select(parameter => parameter.Name)];
         string[] left = [.. members.Where(member => member is { IsSettable: false, Field: null } && !taken.Contains(member.Name, StringComparer.OrdinalIgnoreCase)).Select(member => member.Name)];
-        return left.Length == 0 ? "" : $"; give {string.Join(", ", left)} a setter that is public, or internal with InternalsVisibleTo, or move the type into the machine's project";
+        return left.Length == 0 && MachineLevels.FieldsOf(type).Count() > members.Count
+            ? $"; add 'internal {type.Name}() {{ }}', which runs the initializers of its transient members"
+            : left.Length == 0 ? "" : $"; give {string.Join(", ", left)} a setter that is public, or internal with InternalsVisibleTo, or move the type into the machine's project";
     }
 
     /// <summary>That does not compile, but can be typed.</summary>
@@ -143,7 +147,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             ],
         };
 
-        static bool IsTied(ObjectMember member) => member.HasIdentity && member.MayFeedTransients;
+        static bool IsTied(ObjectMember member) => member.IsReadable && member.HasIdentity && member.MayFeedTransients;
 
         bool IsDeclaredHere(ObjectMember member) => SymbolEqualityComparer.Default.Equals(member.Symbol.ContainingType, shape.Constructor.ContainingType);
 
@@ -189,7 +193,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             members.AddRange([.. own.Where(member => !members.Exists(other => other.Name == member.Name)).Select(member => member with
             {
                 RunsCode = member.Field is not null && (ObjectMember.HasAccessorBody(member.Symbol) || IsOverridden(member, type)),
-                ForeignField = IsOverridden(member, type) ? null : member.ForeignField ?? HiddenFields.CompiledFieldOf(member.Symbol, compilation),
+                ForeignField = member.Field is not null || IsOverridden(member, type) ? null : member.ForeignField ?? HiddenFields.CompiledFieldOf(member.Symbol, compilation),
                 Owner = type,
             })]);
         }
@@ -221,6 +225,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         return member switch
         {
             IFieldSymbol { AssociatedSymbol: IPropertySymbol property } field => AddProperty(property, field, members),
+            IFieldSymbol field when IfOwn(field) is not null && field.Name.EndsWith(">P", StringComparison.Ordinal) => AddCaptured(field, members),
             // The compiler shows the private fields of a struct of another assembly too; one that backs a property counts with the property.
             IFieldSymbol { DeclaringSyntaxReferences.IsEmpty: true, CanBeReferencedByName: false } => null,
             IFieldSymbol { IsImplicitlyDeclared: false } field => AddField(field, members),
@@ -244,6 +249,14 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
 
         bool settable = isReadable && property.SetMethod is { } setter && IsAccessible(setter);
         members.Add(new ObjectMember(property, property.Type, settable, property.IsRequired, IfOwn(field)) { IsReadable = isReadable });
+        return null;
+    }
+
+    /// <summary>The field in which the compiler keeps a parameter of a primary constructor.</summary>
+    private static string? AddCaptured(IFieldSymbol field, List<ObjectMember> members)
+    {
+        string name = WholeTypes.SourceNameOf(field);
+        members.Add(new ObjectMember(field, field.Type, IsSettable: false, IsRequired: false, field) { Name = name, IsReadable = false });
         return null;
     }
 

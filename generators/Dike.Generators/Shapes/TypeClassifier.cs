@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Generators.Shapes;
@@ -62,6 +63,7 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
 
     private readonly ObjectShapes _objects = new(compilation, machine);
     private readonly Dictionary<ITypeSymbol, TypeShape> _shapes = new(SymbolEqualityComparer.Default);
+    private readonly Dictionary<ITypeSymbol, ImmutableArray<ITypeSymbol>> _subclasses = new(SymbolEqualityComparer.Default);
     private Converters? _converters;
 
     /// <summary>Whether it is a scalar, an enum, a nullable, a tuple or a collection, which no converter can have written otherwise.</summary>
@@ -84,13 +86,43 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         return shape;
     }
 
+    /// <summary>The subclasses that are written in the place of a concrete class.</summary>
+    public ImmutableArray<ITypeSymbol> SubclassesOf(TypeShape shape)
+    {
+        if (shape is not { Form: TypeForm.Object, Type: INamedTypeSymbol { IsSealed: false } type })
+        {
+            return [];
+        }
+
+        if (!_subclasses.ContainsKey(type))
+        {
+            // Checking a subclass can lead back here.
+            _subclasses.Add(type, []);
+            _subclasses[type] = Subclasses.OfConcrete(type, this) is { IsEmpty: false } found && !HasProvenCommand() ? found : [];
+        }
+
+        return _subclasses[type];
+    }
+
+    /// <summary>Serializable types and all that their values can hold, subclasses included.</summary>
+    public IEnumerable<TypeShape> Reach(IEnumerable<ITypeSymbol> roots)
+    {
+        var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
+        for (var open = new Queue<ITypeSymbol>(roots.Where(seen.Add)); open.Count > 0;)
+        {
+            TypeShape shape = Classify(open.Dequeue());
+            yield return shape;
+            shape.Arguments.Concat(SubclassesOf(shape)).Where(seen.Add).ToList().ForEach(open.Enqueue);
+        }
+    }
+
     /// <summary>Whether callers can name the type: the generated interface stands outside the machine.</summary>
     public bool IsVisibleToCallers(ITypeSymbol type) => SymbolNames.IsVisibleIn(compilation, type);
 
     /// <summary>Why a value of the type cannot be sent or kept, naming the part at fault; null if it can.</summary>
     /// <param name="type">The type of a parameter, a result or a state member.</param>
     /// <param name="inState">
-    /// State must come back as it was: behind an interface a collection's comparer and order are unknown, so state members name the collection's class.
+    /// State must come back as it was: it holds no view, and a collection interface only where a node checks what is behind that.
     /// </param>
     public string? FindProblem(ITypeSymbol type, bool inState) =>
         Classify(type).Form == TypeForm.Scalar ? null : FindProblem(type, inState, new Search(), path: 0, generics: 0);
@@ -123,11 +155,12 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
 
         TypeShape shape = Classify(type);
         generics = type is INamedTypeSymbol named && (!named.IsGenericType || search.Generics.Add(named.OriginalDefinition)) ? 0 : generics + 1;
-        string? problem = shape.Problem ?? FindPrivatePart(shape);
+        string? problem = StateCollectionRules.Is(type) ? StateCollectionRules.Misplaced(type)
+            : shape.Problem ?? FindPrivatePart(shape) ?? (inState ? FindReplacedMember(shape) : null);
         if (problem is null && inState && IsUnknownInState(shape))
         {
             problem = type.TypeKind == TypeKind.Interface
-                ? "as part of the state a collection must be named by its class, because comparer and order are unknown behind the interface"
+                ? $"as part of the state a collection must be named by its class here, to know its comparer and order; use {ClassFor(shape)}"
                 : "as part of the state a view would be cut off from its collection; keep that, or an immutable one, and make the view in a getter";
         }
 
@@ -145,8 +178,25 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
 
         return problem is not null
             ? $"{type.ToDisplayString()} is not serializable: {problem}"
-            : shape.Arguments.Select(argument => FindProblem(argument, inState, search, path + 1, generics)).FirstOrDefault(found => found is not null);
+            : shape.Arguments.Select(argument => FindProblem(argument, inState, search, path + 1, generics)).FirstOrDefault(found => found is not null)
+                ?? FindMutablePriority(shape);
     }
+
+    /// <summary>Proofs rely on every value being exactly of its declared class.</summary>
+    private bool HasProvenCommand() => MachineLevels.MembersOf(machine).Any(member => member.GetAttributes().Any(HandlerShape.SaysProven));
+
+    /// <summary>A priority that changes breaks the heap, and a restore would repair it.</summary>
+    private string? FindMutablePriority(TypeShape shape) =>
+        shape.Form == TypeForm.PriorityQueue && !StateCollectionRules.IsImmutable(shape.Arguments[0], this)
+        ? $"{shape.Type.ToDisplayString()} is not serializable: its priority can change; use a number, a tuple or an immutable record"
+        : null;
+
+    private string? FindReplacedMember(TypeShape shape) => shape.Object?.Members.Where(member => member.Field is not null)
+        .Select(member => InterfaceMembers.FindProblem(member.Symbol, Classify(member.Type))).FirstOrDefault(found => found is not null);
+
+    private static string ClassFor(TypeShape shape) =>
+        (shape.Type.Name.StartsWith("IImmutable", StringComparison.Ordinal) ? "an Immutable" : "a ")
+        + (CollectionForms.RestoredClassOf(shape.Form) ?? "List");
 
     private static IEnumerable<ITypeSymbol> NamesIn(ITypeSymbol type) =>
         (type is IArrayTypeSymbol array ? NamesIn(array.ElementType) : ((type as INamedTypeSymbol)?.TypeArguments ?? []).SelectMany(NamesIn)).Prepend(type);
@@ -158,15 +208,19 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
             ? $"it holds a {hidden.ToDisplayString()}, which is private to the machine; make that internal, or this type private too"
             : null;
 
-    private static bool IsUnknownInState(TypeShape shape) =>
-        shape.Form is TypeForm.ListInterface or TypeForm.SetInterface or TypeForm.DictionaryInterface
-        || (shape is { Type.TypeKind: TypeKind.Interface, Form: not (TypeForm.Union or TypeForm.Packable or TypeForm.Converted) } && shape.Type.Name != "IReadOnlyList");
+    /// <summary>A node does not look into a custom snapshot, so it could not check what is behind an interface there.</summary>
+    private bool IsUnknownInState(TypeShape shape) =>
+        (CollectionForms.RestoredClassOf(shape.Form) is not null || shape is { Form: TypeForm.ReadOnlyList, Type.Name: not "IReadOnlyList" })
+        && (CollectionForms.ConversionTo(shape.Type.Name).Length > 0 || SnapshotShape.MethodsOf(machine).Any());
 
     private TypeShape ClassifyOnce(ITypeSymbol type) => type switch
     {
         _ when ScalarTypes.NameOf(type) is { } scalar => TypeShape.OfScalar(type, scalar),
+        IArrayTypeSymbol { ElementType: IArrayTypeSymbol inner } outer when outer.Rank > 1 || inner.Rank > 1 =>
+            TypeShape.Unsupported(type, "it is both jagged and multi-dimensional; use a List for one of the two arrays"),
         IArrayTypeSymbol { IsSZArray: true } array => TypeShape.Of(type, ScalarTypes.IsRaw(array.ElementType) ? TypeForm.RawArray : TypeForm.Array, array.ElementType),
-        IArrayTypeSymbol => TypeShape.Unsupported(type, "it has several dimensions"),
+        IArrayTypeSymbol grid => TypeShape.Of(type, TypeForm.Grid, grid.ElementType),
+        INamedTypeSymbol named when StateCollectionRules.FormOf(named) is { } form => TypeShape.Of(type, form, named.TypeArguments),
         INamedTypeSymbol named => ClassifyNamed(named),
         ITypeParameterSymbol => TypeShape.Unsupported(type, "it is a type parameter"),
         _ => TypeShape.Unsupported(type, "pointers and dynamic are not values"),
@@ -206,8 +260,18 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
                 : TypeShape.Of(type, form, type.TypeArguments);
         }
 
-        return (_converters ??= new(compilation)).Find(type) is { } converter ? TypeShape.OfConverted(type, converter) : PackableShapes.Find(type) ?? ClassifyObject(type);
+        return (_converters ??= new(compilation)).Find(type) is { } converter ? TypeShape.OfConverted(type, converter)
+            : PackableShapes.Find(type) ?? ClassifyConvertible(type) ?? ClassifyObject(type);
     }
+
+    /// <summary>A converter for one of these comes first, because stored data may depend on it.</summary>
+    private TypeShape? ClassifyConvertible(INamedTypeSymbol type) => SymbolNames.MetadataNameOf(type.OriginalDefinition) switch
+    {
+        "System.Text.Json.JsonElement" => TypeShape.OfScalar(type, type.Name),
+        "System.Collections.Generic.LinkedList`1" => TypeShape.Of(type, TypeForm.LinkedList, type.TypeArguments),
+        "System.Collections.Generic.PriorityQueue`2" => TypeShape.Of(type, TypeForm.PriorityQueue, type.TypeArguments[1], type.TypeArguments[0]),
+        _ => type.IsAbstract ? Subclasses.UnionOf(type, compilation) : null,
+    };
 
     /// <summary>Interfaces and what belongs to the base library are mostly services, and for the data there the message names a substitute.</summary>
     private TypeShape ClassifyObject(INamedTypeSymbol type)

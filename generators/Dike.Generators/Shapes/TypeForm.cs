@@ -20,6 +20,10 @@ internal enum TypeForm
     List,
     Queue,
     Stack,
+    LinkedList,
+
+    /// <summary>An array of several dimensions.</summary>
+    Grid,
     ImmutableArray,
     ImmutableList,
     ImmutableQueue,
@@ -42,6 +46,9 @@ internal enum TypeForm
 
     /// <summary>The one dictionary whose order is content, and is written.</summary>
     OrderedDictionary,
+
+    /// <summary>Its parts are priority and element. It is written in the order of its heap, which decides ties.</summary>
+    PriorityQueue,
     DictionaryInterface,
     ImmutableDictionary,
     ImmutableSortedDictionary,
@@ -55,7 +62,7 @@ internal enum TypeForm
     /// <summary>A type that brings its own MemoryPack code.</summary>
     Packable,
 
-    /// <summary>An abstract class or interface that lists its classes for MemoryPack: a tag, then the value by its class.</summary>
+    /// <summary>An abstract class or interface whose classes are listed for MemoryPack, or found by <see cref="Subclasses"/>: a tag, then the value by its class.</summary>
     Union,
 
     /// <summary>A type for which a converter of the project gives a surrogate: as a class or struct with that one member.</summary>

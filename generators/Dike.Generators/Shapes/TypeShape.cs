@@ -37,6 +37,9 @@ internal sealed class TypeShape
     /// <summary>Why the type is not serializable; null if it is, as far as this level is concerned.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>Whether it is a union that no attribute lists.</summary>
+    public bool IsInferredUnion => Form == TypeForm.Union && !SymbolNames.HasAttribute(Type, KnownNames.MemoryPackUnion);
+
     public static TypeShape Of(ITypeSymbol type, TypeForm form, params ImmutableArray<ITypeSymbol> arguments) => new(type, form) { Arguments = arguments };
 
     public static TypeShape OfScalar(ITypeSymbol type, string scalar) => new(type, TypeForm.Scalar) { Scalar = scalar };

@@ -156,7 +156,8 @@ internal static partial class NodeLog
     public static partial void SlotQuarantined(ILogger logger, string node, int group, string ring, int partition, string reason);
 
     [LoggerMessage(2412, LogLevel.Warning, "Node {Node}: behind each {Machine}.{Command} the whole state is exported to check it, {Bytes} bytes on key '{Key}'. "
-        + "[Command(Proven = true)] leaves that out where the analyzers run and can prove it; otherwise make the state smaller. This is said once")]
+        + "Declare large collections as StateDictionary, StateList, StateSet or StateQueue: only touched entries are checked, "
+        + "and stored data stays readable. This is said once")]
     public static partial void CheckIsCostly(ILogger logger, string node, string machine, string command, int bytes, string key);
 
     [LoggerMessage(2415, LogLevel.Error, "Node {Node}: {Machine}.{Command} on key '{Key}', at slot {Slot}, was also run on a restored copy of the state, and that {Difference}. "

@@ -148,7 +148,7 @@ internal sealed class Applier
     }
 
     /// <summary>Runs a query on the applied state.</summary>
-    public StoredResult Query(Call call) => _runner.Query(call, Applied);
+    public StoredResult Query(Call call, long utcTicks = 0) => _runner.Query(call, Applied, Math.Max(LogTime, utcTicks));
 
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
     public void ReleaseLog() => _runner.ReleaseLog();

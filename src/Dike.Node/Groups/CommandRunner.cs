@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
@@ -38,6 +39,7 @@ internal sealed class CommandRunner
     private readonly IHandlerNotes? _notes;
     private readonly MachineCallScratch _scratch;
     private readonly UndoPoints _undo;
+    private readonly TrackedState? _tracked;
 
     // What the context of the command being run is made from; one delegate for all commands, because few handlers ask for it.
     private readonly Func<CommandContext> _makeContext;
@@ -55,10 +57,13 @@ internal sealed class CommandRunner
         _makeContext = MakeContext;
         _scratch = new MachineCallScratch(type.Contract.HasPackables);
         _undo = states.Points = new UndoPoints(type, notes);
+        _tracked = type.HasStateCollections ? new TrackedState(type) : null;
         Tickets = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_at.Slot));
     }
 
     public GroupTickets Tickets { get; }
+
+    public MachineType Type => _type;
 
     /// <summary>The next commands are of this stretch.</summary>
     public void Enter(in BatchStretch stretch) => _undo.Enter(stretch, _timers.BytesEverSet);
@@ -75,7 +80,9 @@ internal sealed class CommandRunner
         try
         {
             ref KeptMachine existing = ref _states.At(entry.Key);
-            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry) : RunOnExisting(ref existing, entry, held, way);
+            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry)
+                : _tracked is not null ? RunTracked(ref existing, entry, _tracked)
+                : RunOnExisting(ref existing, entry, held, way);
             if (outcome.Result.KeepsChanges)
             {
                 SetTimers();
@@ -89,20 +96,25 @@ internal sealed class CommandRunner
         }
         finally
         {
+            _tracked?.Log.Clear();
             _notes?.Leave();
         }
     }
 
+    /// <summary>Makes the machine that a transaction runs on. It shares the original's state collections, so its log must be undone.</summary>
+    public bool TryCopy(object? original, [NotNullWhen(true)] out object? copy, [NotNullWhen(false)] out Exception? failure) =>
+        original is null || _tracked is null ? _states.TryCopy(original, out copy, out failure) : _tracked.TryFork(original, out copy, out failure);
+
     /// <summary>Runs a command of a transaction on a machine that no key has. Nothing is undone, and what it wants done besides is left in its context.</summary>
     /// <remarks>A failure of the process is left to the caller, which may meet the same while it copies the machine.</remarks>
-    public CommandOutcome RunOnCopy(ref object machine, in LogEntry entry, in Occasion at, out CommandContext? context)
+    public CommandOutcome RunOnCopy(ref object machine, in LogEntry entry, in Occasion at, ChangeLog? log, out CommandContext? context)
     {
         Invariant.Require(at.Slot >= _at.Slot, $"slot {at.Slot} after {_at.Slot}");
         Begin(entry, at);
         try
         {
             var kept = new KeptMachine(machine);
-            CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _);
+            CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _, log);
             (machine, context) = (kept.Machine, _scratch.ContextIfUsed);
             return outcome;
         }
@@ -118,16 +130,17 @@ internal sealed class CommandRunner
     /// and the caller gets the failure as its answer. Halting here would let one caller's argument (the length of an array to allocate, say) take down one
     /// replica after another, as the client asks them in turn.
     /// </remarks>
-    public StoredResult Query(Call call, Slot applied)
+    public StoredResult Query(Call call, Slot applied, long utcTicks)
     {
         _scratch.Prepare(null);
+        _scratch.Query = (call.Key, _description.Partition, utcTicks);
         _notes?.Enter(new HandlerCall(_description, _type.Contract, call.Method, call.Key, applied));
         try
         {
             object? machine = _states.Find(call.Key);
             return machine is null && !_states.TryCreate(out machine, out Exception? failure)
                 ? StoredResult.Failed(applied, failure)
-                : Invoke(machine, call.Method, call.Arguments.Span, applied, default).Result;
+                : AnswerOfQuery(Invoke(machine, call.Method, call.Arguments.Span, applied, default), applied);
         }
         catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)
         {
@@ -144,6 +157,11 @@ internal sealed class CommandRunner
 
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
     public void ReleaseLog() => _undo.ReleaseLog();
+
+    private static StoredResult AnswerOfQuery(CommandOutcome outcome, Slot applied) =>
+        outcome.Tail is { IsDeferred: true } or { From: not null } or { Then.Length: > 0 }
+            ? StoredResult.Failed(applied, new NotSupportedException("A query returns a value or a rejection. Defer, From and Then need a command."))
+            : outcome.Result;
 
     /// <returns>How the command is undone.</returns>
     private UndoKind Begin(in LogEntry entry, in Occasion at)
@@ -189,7 +207,7 @@ internal sealed class CommandRunner
 
         // A proof starts from a state that has been checked, and what a constructor makes has not.
         var kept = new KeptMachine(machine);
-        CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _);
+        CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _, _tracked?.Log);
         if (outcome.Result.KeepsChanges && !IsForgotten())
         {
             _states.Put(_key, kept);
@@ -251,6 +269,59 @@ internal sealed class CommandRunner
         return outcome;
     }
 
+    private CommandOutcome RunTracked(ref KeptMachine kept, in LogEntry entry, TrackedState tracked)
+    {
+        _states.BeforeChange(_key);
+        if (tracked.Save(kept.Machine) is { } failure)
+        {
+            return new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
+        }
+
+        CommandOutcome outcome = RunOn(ref kept, entry, UndoKind.Export, out Settlement settlement, tracked.Log);
+        if (settlement == Settlement.Shared)
+        {
+            // As in RunOnExisting: only the result on a restored machine is the same on every replica.
+            RollBack(ref kept, tracked, hasWritten: true);
+            _scratch.Prepare(_makeContext);
+            outcome = RunOn(ref kept, entry, UndoKind.Export, out _, tracked.Log);
+        }
+
+        if (!outcome.Result.KeepsChanges)
+        {
+            RollBack(ref kept, tracked, hasWritten: outcome.Result.Status != CallStatus.Rejected || !_type.IsGuarded(entry.Method));
+        }
+        else if (IsForgotten())
+        {
+            _states.Drop(_key);
+        }
+        else
+        {
+            _notes?.Checked(tracked.CheckedBytes);
+        }
+
+        return outcome;
+    }
+
+    private void RollBack(ref KeptMachine kept, TrackedState tracked, bool hasWritten)
+    {
+        try
+        {
+            tracked.Log.Undo();
+            tracked.Log.Clear();
+            kept.Machine = hasWritten ? tracked.Restore(kept.Machine) : kept.Machine;
+        }
+        catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
+        {
+            throw NotRestored(failure);
+        }
+    }
+
+    private GroupHaltedException NotRestored(Exception failure) => new(
+        _at.Slot,
+        $"the command failed and the state of key '{PlainText.Escape(_key)}' before it cannot be imported again: "
+        + $"{failure.GetType()}: {failure.Message}",
+        failure);
+
     /// <summary>Only where each command exports the state anyway, and those are the states of which a restore can lose something.</summary>
     private Rehearsal? Rehearse(object machine, LogEntry entry) =>
         Rehearsal.Of(_type, machine, copy => (Invoke(copy, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder).Result, _scratch.ContextIfUsed));
@@ -262,15 +333,24 @@ internal sealed class CommandRunner
         + "look for an heir that a generator writes, for reflection, or for a query or reply delegate that changes the state. Before you restart, read 'When a proof was wrong' in docs/guides/large-state.md.",
         _undo.Failure);
 
-    private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, UndoKind way, out Settlement settlement)
+    private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, UndoKind way, out Settlement settlement, ChangeLog? log = null)
     {
-        CommandOutcome outcome = Invoke(kept.Machine, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder);
+        CommandOutcome outcome = log is null
+            ? Invoke(kept.Machine, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder)
+            : InvokeLogged(kept.Machine, entry, log);
         if (outcome.Result.Status == CallStatus.ContractMismatch && _type.Contract.Check(entry.Method, entry.Arguments.Span) == Fit.No)
         {
             // No leader proposes what its own build cannot read, so others have applied it.
             throw new GroupHaltedException(
                 _at.Slot,
                 $"this build cannot read the arguments of {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name}: one with another contract has taken the command. Start this node with that build.");
+        }
+
+        if (log is not null)
+        {
+            Exception? failure = outcome.Result.KeepsChanges && !IsForgotten() ? _tracked!.Settle(ref kept, log) : null;
+            settlement = failure is null ? Settlement.Done : Settlement.Shared;
+            return failure is null ? outcome : new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
         }
 
         bool mustExport = way == UndoKind.Export && outcome.Result.KeepsChanges && !IsForgotten();
@@ -313,10 +393,7 @@ internal sealed class CommandRunner
         }
         catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure) && failure is not InvariantViolatedException)
         {
-            throw new GroupHaltedException(
-                _at.Slot,
-                $"the command failed and the state of key '{PlainText.Escape(_key)}' before it cannot be imported again: {failure.GetType()}: {failure.Message}",
-                failure);
+            throw NotRestored(failure);
         }
         finally
         {
@@ -350,6 +427,19 @@ internal sealed class CommandRunner
         command.Findings?.TimersLeft ?? int.MaxValue);
 
     private bool IsForgotten() => _scratch.ContextIfUsed is { IsForgotten: true };
+
+    private CommandOutcome InvokeLogged(object machine, in LogEntry entry, ChangeLog log)
+    {
+        ChangeLog.Current = log;
+        try
+        {
+            return Invoke(machine, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder);
+        }
+        finally
+        {
+            ChangeLog.Current = null;
+        }
+    }
 
     private CommandOutcome Invoke(object machine, uint method, ReadOnlySpan<byte> arguments, Slot slot, Holder holder)
     {

@@ -16,7 +16,10 @@ internal abstract class MachineType
     public virtual string Build => "";
 
     /// <summary>Whether some command is undone by running others again.</summary>
-    public bool Replays => Contract.Undo == UndoKind.Replay || ProvenCommands.Length > 0;
+    public bool Replays => !HasStateCollections && (Contract.Undo == UndoKind.Replay || ProvenCommands.Length > 0);
+
+    /// <summary>Whether <see cref="TrackedState"/> rolls its commands back, whatever the contract's <see cref="UndoKind"/> is.</summary>
+    public virtual bool HasStateCollections => false;
 
     /// <inheritdoc cref="IStateMachine{TSelf}.ProvenCommands"/>
     protected virtual uint[] ProvenCommands => [];
@@ -40,6 +43,12 @@ internal abstract class MachineType
     /// <summary>Makes a machine from what <see cref="Export"/> wrote.</summary>
     /// <exception cref="InvalidOperationException">Another build has written more than this one reads, or the class imports by itself, and what it made is not what was exported.</exception>
     public abstract object Import(ReadOnlySpan<byte> state);
+
+    /// <summary>Writes the members that are not state collections.</summary>
+    public virtual void ExportUntracked(object machine, ref ArrayBufferWriter<byte> output) => Export(machine, ref output);
+
+    /// <summary>Makes a machine that shares the state collections of <paramref name="original"/>, and imports its other members.</summary>
+    public virtual object Fork(object original, ReadOnlySpan<byte> untracked) => Import(untracked);
 
     /// <inheritdoc cref="IStateMachine{TSelf}.Visit"/>
     public abstract void Visit(object machine, SharedObjects shared);
@@ -109,6 +118,8 @@ internal sealed class MachineType<T> : MachineType
 
     public override string Build { get; } = $"{typeof(T).Module.ModuleVersionId} {typeof(T)}";
 
+    public override bool HasStateCollections { get; } = T.HasStateCollections;
+
     protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
 
     protected override uint[] GuardedCommands { get; } = T.GuardedCommands;
@@ -125,6 +136,24 @@ internal sealed class MachineType<T> : MachineType
         var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, own ?? UntouchedStates.Writer);
         T.Export((T)machine, ref writer);
         writer.Flush();
+    }
+
+    public override void ExportUntracked(object machine, ref ArrayBufferWriter<byte> output)
+    {
+        using MemoryPackWriterOptionalState? own =
+            Contract.HasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
+        var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, own ?? UntouchedStates.Writer);
+        T.ExportUntracked((T)machine, ref writer);
+        writer.Flush();
+    }
+
+    public override object Fork(object original, ReadOnlySpan<byte> untracked)
+    {
+        T machine = T.Create();
+        using MemoryPackReaderOptionalState readerState = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
+        var reader = new MemoryPackReader(untracked, readerState);
+        T.ImportUntracked(machine, (T)original, ref reader);
+        return machine;
     }
 
     public override object Import(ReadOnlySpan<byte> state)

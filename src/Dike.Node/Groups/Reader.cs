@@ -36,7 +36,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         }
         else if (isLocal && call.MaxStalenessMs == 0 && ticket.Budget?.IsCongested != true)
         {
-            Run(ticket, call, outputs);
+            Run(ticket, call, now, outputs);
         }
         else if (!isLocal && !leadership.CanServe)
         {
@@ -122,7 +122,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             }
             else
             {
-                Run(query.Ticket, query.Call, outputs);
+                Run(query.Ticket, query.Call, now, outputs);
             }
 
             _queries.TryRemove(readId, out _);
@@ -155,7 +155,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     public void Abandon(object owner) => _queries.Abandon(owner);
 
-    private void Run(CallTicket ticket, Call call, GroupOutputs outputs)
+    private void Run(CallTicket ticket, Call call, Moment now, GroupOutputs outputs)
     {
         if (applier.IsClosed && call is not { Method: TransactionPart.Tag, Scan: null })
         {
@@ -163,7 +163,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             return;
         }
 
-        StoredResult result = ResultOf(call);
+        StoredResult result = ResultOf(call, now.UtcTicks);
         if (result.TakeError() is { } thrown)
         {
             string key = call.Scan?.Kind == ScanKind.Values ? "*" : call.Key;
@@ -176,11 +176,11 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private static TransactionId TransactionOf(Call question) => ((AskCoordinator)TransactionMessage.Decode(question.Arguments.Span)).Id;
 
-    private StoredResult ResultOf(Call call) => call switch
+    private StoredResult ResultOf(Call call, long utcTicks) => call switch
     {
-        { Scan: { } scan } => Scans.Run(call, scan, applier),
+        { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
         { Method: TransactionPart.Tag } => StoredResult.Done(
             applier.Applied, new[] { applier.Transactions.Find(TransactionOf(call)) is null ? (byte)0 : (byte)1 }),
-        _ => applier.Query(call),
+        _ => applier.Query(call, utcTicks),
     };
 }

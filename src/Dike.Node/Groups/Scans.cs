@@ -12,14 +12,14 @@ internal static class Scans
     public const int PageKeys = 1_024;
     private const int PageBytes = 32 << 10;
 
-    public static StoredResult Run(Call call, Scan scan, Applier applier)
+    public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)
     {
         var output = new ArrayBufferWriter<byte>();
         StoredResult? failure = scan.Kind switch
         {
             ScanKind.Count => WriteCount(applier, new WireWriter(output)),
-            ScanKind.Keys or ScanKind.Values => WritePage(call, scan, applier, output),
-            ScanKind.Replica => WriteWithHash(call, applier, new WireWriter(output)),
+            ScanKind.Keys or ScanKind.Values => WritePage(call, scan, applier, utcTicks, output),
+            ScanKind.Replica => WriteWithHash(call, applier, utcTicks, new WireWriter(output)),
         };
         return failure ?? StoredResult.Done(applier.Applied, output.WrittenMemory);
     }
@@ -30,7 +30,7 @@ internal static class Scans
         return null;
     }
 
-    private static StoredResult? WritePage(Call call, Scan scan, Applier applier, ArrayBufferWriter<byte> output)
+    private static StoredResult? WritePage(Call call, Scan scan, Applier applier, long utcTicks, ArrayBufferWriter<byte> output)
     {
         var writer = new WireWriter(output);
         IEnumerable<string> keys = scan.After.Length > 0 ? applier.States.KeysBehind(scan.After) : applier.States.KeysFrom(scan.Prefix);
@@ -40,9 +40,9 @@ internal static class Scans
             count++;
             writer.Bool(true);
             writer.String(key);
-            if (scan.NamesMethod && WriteValue(call with { Key = key }, applier, writer) is { } failure)
+            if (scan.NamesMethod && WriteValue(call with { Key = key }, applier, utcTicks, writer) is { } failure)
             {
-                return failure with { LocalMessage = $"key '{ErrorText.ShortKey(key)}': {failure.LocalMessage}" };
+                return failure with { LocalMessage = $"key '{ErrorText.ShortKey(key)}': {failure.LocalMessage ?? failure.Message}" };
             }
         }
 
@@ -53,7 +53,7 @@ internal static class Scans
         bool IsFull() => count >= PageKeys || output.WrittenCount >= PageBytes;
     }
 
-    private static StoredResult? WriteWithHash(Call call, Applier applier, WireWriter writer)
+    private static StoredResult? WriteWithHash(Call call, Applier applier, long utcTicks, WireWriter writer)
     {
         scoped ReadOnlySpan<byte> state = [];
         if (applier.States.Find(call.Key) is { } machine && !applier.States.TryExport(machine, out state, out Exception? failure))
@@ -62,12 +62,12 @@ internal static class Scans
         }
 
         writer.String(XxHash128.HashToUInt128(state).ToString("x32", CultureInfo.InvariantCulture));
-        return WriteValue(call, applier, writer);
+        return WriteValue(call, applier, utcTicks, writer);
     }
 
-    private static StoredResult? WriteValue(Call call, Applier applier, WireWriter writer)
+    private static StoredResult? WriteValue(Call call, Applier applier, long utcTicks, WireWriter writer)
     {
-        StoredResult result = applier.Query(call);
+        StoredResult result = applier.Query(call, utcTicks);
         writer.Bytes(result.Value.Span);
         return result.Status == CallStatus.Done ? null : result;
     }

@@ -3,6 +3,7 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Shards.Backup;
 using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
@@ -238,6 +239,11 @@ internal sealed class Shard
         else if (host.IsHalted)
         {
             Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, null) with { Code = CallResult.HaltedCode });
+        }
+        else if (TransactionValues.AreAskedBy(call) && _setup.Features.Refuse(FeatureLevels.Negotiation) is { } pending)
+        {
+            // The client retries this answer, because a new cluster reaches the level within moments.
+            Dispatch.Answer(input.Ticket, Answer.NoQuorum(input.Ticket, $"a transaction cannot return values yet. {pending}"));
         }
         else
         {

@@ -11,6 +11,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
 {
     private readonly List<KeyedRequest> _commands = [];
     private readonly List<RingRoute> _layout = [];
+    private readonly Dictionary<KeyedRequest, Action<byte[]>> _results = new(ReferenceEqualityComparer.Instance);
     private bool _isClosed;
 
     public TClient Get<TClient>(ClientContract<TClient> contract, string key, string? ring = null)
@@ -30,6 +31,14 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         }
 
         _commands.Add(command);
+    }
+
+    public TransactionResult<T> ResultOfLast<T>(Decode<T> decode)
+    {
+        KeyedRequest command = _commands[^1];
+        var result = new TransactionResult<T>();
+        _results.Add(command, value => result.Set(KeyChannel.DecodeValue(command.Method, value, decode)));
+        return result;
     }
 
     public async Task RunAsync(Action<IDikeTransaction> build, CancellationToken cancellationToken)
@@ -58,7 +67,21 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
 
         if (byGroup.Count > 0)
         {
-            await shell.CallAsync(RequestOf([.. byGroup.Values.Select(PartOf)]), cancellationToken).ConfigureAwait(false);
+            Frame answer = await shell.CallAsync(RequestOf([.. byGroup.Values.Select(PartOf)]), cancellationToken).ConfigureAwait(false);
+            if (_results.Count > 0)
+            {
+                SetResults(byGroup.Values.SelectMany(part => part), ((CallResult)answer).Value.Span);
+            }
+        }
+    }
+
+    private void SetResults(IEnumerable<KeyedRequest> sent, ReadOnlySpan<byte> values)
+    {
+        var reader = new WireReader(values);
+        foreach (KeyedRequest command in sent)
+        {
+            byte[] value = reader.Bytes(int.MaxValue);
+            _results.GetValueOrDefault(command)?.Invoke(value);
         }
     }
 
@@ -69,7 +92,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        writer.Byte((byte)TransactionMessageKind.Begin);
+        writer.Byte((byte)(_results.Count > 0 ? TransactionMessageKind.BeginWithValues : TransactionMessageKind.Begin));
         TransactionPart.WriteAll(writer, parts);
         GroupAddress first = parts[0].Address;
         return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, output.WrittenMemory, options?.CommandId)

@@ -313,6 +313,12 @@ internal sealed class ContractDiff
         if (!form.StartsWith("enum", StringComparison.Ordinal))
         {
             CompareParts(older, newer, Enter, depth, isTagged: form == "union");
+            CompareParts(
+                _older.MembersOf(WireType.SubclassesOf(was)),
+                _newer.MembersOf(WireType.SubclassesOf(now)),
+                name => $"subclass {name} of {now}",
+                depth,
+                isTagged: true);
 
             // Without a record under its new name a type is written in the order of the names. Only members of one type can change places unnoticed, and types of the user's may be alike under any names.
             if (was != now && Heirs(older).GroupBy(pair => pair.Now.Type.Contains('{') ? "" : pair.Now.Type).FirstOrDefault(alike => alike.Count() > 1) is { } unsure)

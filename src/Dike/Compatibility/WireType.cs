@@ -26,7 +26,10 @@ internal sealed record WireType(string Name, IReadOnlyList<string> Arguments)
         _ => HasLength(scalar) ? sizeof(int) : null,
     };
 
-    public static bool HasLength(string scalar) => scalar is "String" or "BigInteger" or "Uri" or "Version";
+    public static bool HasLength(string scalar) => scalar is "String" or "BigInteger" or "Uri" or "Version" or "JsonElement";
+
+    /// <summary>The name of the union that lists the subclasses of a concrete class. Older builds ignore it, because no member has it.</summary>
+    public static string SubclassesOf(string type) => type.Insert(type.Length - 1, "+");
 
     public static WireType Parse(string text)
     {

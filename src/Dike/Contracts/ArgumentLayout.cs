@@ -112,6 +112,7 @@ internal sealed class ArgumentLayout
             return takesNull ? Fit.Yes : Fit.No;
         }
 
+        node = header == WideTag ? node.Subclasses ?? node : node;
         if (node.Form != Form.Union)
         {
             return header >= node.Required && header <= node.Parts.Length ? SkipAll(node.Parts.AsSpan(0, header), ref rest, depth) : Fit.No;
@@ -168,13 +169,14 @@ internal sealed class ArgumentLayout
         node.Parts = [.. type.Arguments.Concat(members.Select(member => member.Type)).Select(part => NodeOf(part, depth + 1))];
         node.Required = members.Count(member => member.Absent is null);
         node.Tags = [.. members.Select(member => member.Id)];
+        node.Subclasses = form == "class" && NodeOf(WireType.SubclassesOf(text), depth + 1) is { Form: Form.Union } union ? union : null;
         node.Size = WireType.SizeOf(form) ?? 0;
         node.Form = form switch
         {
             _ when node.Size > 0 => WireType.HasLength(form) ? Form.Text : Form.Fixed,
             "class" => Form.Class,
             _ when node.Parts.Length == 0 => Form.Opaque,
-            "list" or "stack" or "memory" or "set" or "map" or "ordered" => Form.Items,
+            "list" or "stack" or "memory" or "set" or "map" or "ordered" or "heap" => Form.Items,
             "tuple" or "struct" => Form.Members,
             "nullable" => Form.Nullable,
             "union" => Form.Union,
@@ -186,6 +188,8 @@ internal sealed class ArgumentLayout
     private sealed class Node
     {
         public Form Form { get; set; }
+
+        public Node? Subclasses { get; set; }
 
         public int Size { get; set; }
 

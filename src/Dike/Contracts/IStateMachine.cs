@@ -27,6 +27,23 @@ public interface IStateMachine<TSelf>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual uint[] GuardedCommands => [];
 
+    /// <summary>Whether a member is a <see cref="StateDictionary{TKey, TValue}"/> or another state collection.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual bool HasStateCollections => false;
+
+    /// <summary>As <see cref="Export"/>, without the state collections. The bytes never leave the process.</summary>
+    /// <param name="machine">The machine.</param>
+    /// <param name="writer">Where to.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual void ExportUntracked(TSelf machine, ref MemoryPackWriter<ArrayBufferWriter<byte>> writer) => TSelf.Export(machine, ref writer);
+
+    /// <summary>As <see cref="Import"/>, from what <see cref="ExportUntracked"/> wrote.</summary>
+    /// <param name="machine">A machine in its initial state.</param>
+    /// <param name="original">The machine whose state collections it shares from now on.</param>
+    /// <param name="reader">Where from.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual void ImportUntracked(TSelf machine, TSelf original, ref MemoryPackReader reader) => TSelf.Import(machine, ref reader);
+
     /// <summary>Makes a machine in its initial state.</summary>
     /// <returns>The machine.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -32,6 +32,10 @@ public ref struct MachineCall
     /// <summary>The context of the command. Made on first use, so handlers that do not ask for it do not pay for it. Not for queries.</summary>
     public readonly CommandContext Context => _scratch.Context;
 
+    /// <summary>The context of the query. Not for commands.</summary>
+    public readonly QueryContext QueryContext =>
+        new(_scratch.Query.Key, _scratch.Query.Partition, new DateTimeOffset(_scratch.Query.UtcTicks, TimeSpan.Zero));
+
     /// <summary>Whether the handler has neither thrown nor rejected: what it has changed stays.</summary>
     public readonly bool IsKept => _scratch.IsCompleted && _scratch.Tail?.Code is null;
 

@@ -20,6 +20,9 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
     /// <summary>The serialized value, valid until the next call.</summary>
     public ReadOnlySpan<byte> Result => _result.WrittenSpan;
 
+    /// <summary>What the context of the coming query is made from.</summary>
+    public (string Key, int Partition, long UtcTicks) Query { get; set; }
+
     public bool IsCompleted { get; private set; }
 
     public bool IsUnknownMethod { get; set; }

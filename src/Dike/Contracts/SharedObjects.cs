@@ -1,3 +1,5 @@
+using System.Collections.Frozen;
+using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -70,13 +72,46 @@ public sealed class SharedObjects
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="value">The list.</param>
     /// <exception cref="InvalidOperationException">It is also in a place that must have it alone.</exception>
-    public void CopyList<T>(IReadOnlyList<T> value)
+    public void CopyList<T>(IReadOnlyList<T> value) => CopyList<T>((IEnumerable<T>)value);
+
+    /// <inheritdoc cref="CopyList{T}(IReadOnlyList{T})"/>
+    public void CopyList<T>(IEnumerable<T> value)
     {
         NeedsCopies |= value is not T[];
         if (value is not T[] { Length: 0 })
         {
             Add(value, null);
         }
+    }
+
+    /// <summary>Notes a mutable list interface, which a restore fills with a <see cref="List{T}"/>.</summary>
+    /// <exception cref="InvalidOperationException">It holds another class, or is somewhere else too.</exception>
+    public void RequireList<T>(ICollection<T> value, string type)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        Add(value.GetType() == typeof(List<T>) ? value : throw WrongClass(value, type, "List"), type);
+    }
+
+    /// <summary>Notes a set interface, which a restore fills with a <see cref="HashSet{T}"/>.</summary>
+    /// <exception cref="InvalidOperationException">It has another order or comparer, or is mutable and somewhere else too.</exception>
+    public void RequireSet<T>(IEnumerable<T> value, string type, bool isMutable)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        IEqualityComparer<T>? comparer =
+            (value as HashSet<T>)?.Comparer ?? (value as ImmutableHashSet<T>)?.KeyComparer ?? (value as FrozenSet<T>)?.Comparer;
+        AddHashed(value, comparer, type, "HashSet", isMutable);
+    }
+
+    /// <summary>Notes a dictionary interface, which a restore fills with a <see cref="Dictionary{TKey, TValue}"/>.</summary>
+    /// <exception cref="InvalidOperationException">It has another order or comparer, or is mutable and somewhere else too.</exception>
+    public void RequireDictionary<TKey, TValue>(IEnumerable<KeyValuePair<TKey, TValue>> value, string type, bool isMutable)
+        where TKey : notnull
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        IEqualityComparer<TKey>? comparer = (value as Dictionary<TKey, TValue>)?.Comparer
+            ?? (value as ImmutableDictionary<TKey, TValue>)?.KeyComparer
+            ?? (value as FrozenDictionary<TKey, TValue>)?.Comparer;
+        AddHashed(value, comparer, type, "Dictionary", isMutable);
     }
 
     /// <summary>Holds nothing of the last state any more.</summary>
@@ -92,6 +127,22 @@ public sealed class SharedObjects
 
         NeedsCopies = false;
     }
+
+    private void AddHashed<T>(object value, IEqualityComparer<T>? comparer, string type, string restored, bool isMutable)
+    {
+        if (!ReferenceEquals(comparer, EqualityComparer<T>.Default) && !ReferenceEquals(comparer, StringComparer.Ordinal))
+        {
+            throw WrongClass(value, type, restored + " with the default comparer");
+        }
+
+        // The analyzers see no hash order behind an interface. After an import, that order depends on the content alone.
+        NeedsCopies = true;
+        Add(value, isMutable ? type : null);
+    }
+
+    private InvalidOperationException WrongClass(object value, string type, string restored) => new(
+        $"A {type} in '{_member}' holds a {value.GetType().Name} that a restore would replace with a {restored}. "
+        + $"Store a {restored}, or declare the member with the collection's class.");
 
     private void Add(object value, string? type)
     {

@@ -12,6 +12,8 @@ internal enum TransactionMessageKind : byte
     Decide = 5,
     Forget = 6,
     Resume = 7,
+    BeginWithValues = 8,
+    PrepareWithValues = 9,
 }
 
 /// <summary>One command of a transaction.</summary>

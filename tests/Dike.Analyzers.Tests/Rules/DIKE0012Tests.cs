@@ -24,10 +24,9 @@ public sealed class DIKE0012Tests
     [InlineData("public class B { public int X; } public class D : B { public new int X; } private D? {|DIKE0012:held|};")]
     [InlineData("public class B { public int X; } public class D : B { public new int X => 1; } private D? {|DIKE0012:held|};")]
     [InlineData("public class B { private int X { get; set; } } public class D : B { public int X { get; set; } } private D? {|DIKE0012:held|};")]
-    [InlineData("public class B(int n) { public int Next() => n++; } public class D() : B(1) { public int X { get; set; } } private D? {|DIKE0012:held|};")]
     [InlineData("public class B { public event Action? Opened; } public class D : B { public int X; } private List<D> {|DIKE0012:held|} = [];")]
     [InlineData("private ValueTuple {|DIKE0012:nothing|};")]
-    [InlineData("private (Deferred<ISet<string>> Waiter, ISet<string>? Names) {|DIKE0012:job|};")]
+    [InlineData("private (Deferred<IImmutableSet<string>> Waiter, IImmutableSet<string>? Names) {|DIKE0012:job|};")]
     [InlineData("private enum Kind { A } internal sealed class Open { private List<Kind> kinds = []; } private Open? {|DIKE0012:held|};")]
     [InlineData("public class Pairs<T> { public Pairs<(T, T)>? Next; } public Pairs<int>? {|DIKE0012:First|};")]
     public Task Type_WithoutContent_IsFlaggedOnce(string members) => Verify.MachineAsync(members);
@@ -44,13 +43,14 @@ public sealed class DIKE0012Tests
     [InlineData("public class D { public int X; [Transient] private Action? opened; public event Action Opened { add => opened += value; remove => opened -= value; } } private D? held;")]
     [InlineData("public class D { public int X; [field: Transient] public event Action? Opened; } private D? held;")]
     [InlineData("public partial class D { public int X; public partial event Action E; public partial event Action E { add { } remove { } } } private D? held;")]
+    [InlineData("public class B(int n) { public int Next() => n++; } public class D() : B(1) { public int X { get; set; } } private D? held;")]
     public Task Data_IsQuiet(string members) => Verify.MachineAsync(members);
 
     [Theory]
     [InlineData("System.Net.IPAddress", "; use its text")]
     [InlineData("Tuple<int, int>", "; use a tuple in parentheses, or a record")]
     [InlineData("System.Collections.Concurrent.ConcurrentDictionary<int, int>", "; use a Dictionary: commands run one at a time")]
-    [InlineData("List<PriorityQueue<int, int>>", "; use a SortedDictionary whose key is the priority and a running number")]
+    [InlineData("List<System.Text.Json.JsonDocument>", "; use a JsonElement")]
     [InlineData("Lazy<int>", "")]
     public async Task Message_OfATypeWithASubstitute_NamesThat(string type, string advice)
     {
@@ -61,7 +61,7 @@ public sealed class DIKE0012Tests
 
     [Theory]
     [InlineData("System.Collections.ObjectModel.ReadOnlyCollection<int>", "make the view in a getter")]
-    [InlineData("IImmutableList<int>", "unknown behind the interface")]
+    [InlineData("IImmutableSet<int>", "use an ImmutableHashSet")]
     public async Task Message_OfACollectionThatIsNoState_SaysWhy(string type, string end)
     {
         IEnumerable<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Verify.InMachine($"public {type}? Held; [Query] public {type} Echo({type} given) => given;"));
@@ -129,8 +129,8 @@ public sealed class DIKE0012Tests
     [InlineData("class T { T(int a) => A = a; public int A { get; } public static T One { get; } = new(1); public static T Two { get; } = new(2); }", "equal to none of its static ones")]
     [InlineData("class T { P? a; class P { public int N; } }", "not accessible")]
     [InlineData("class T : IProgress { int IProgress.A { get; } } public interface IProgress { int A { get; } }", "cannot be read from outside")]
-    [InlineData("class T(int a) { public int Up() => ++a; }", "what it keeps in a")]
-    [InlineData("class T { readonly List<P> a = []; } public class P { public int N; [Transient] public int Cached; }", "nothing would rebuild P.Cached")]
+    [InlineData("class T { readonly int a; public T(long b) => a = (int)b; [Transient] List<int> c = []; }", "add 'internal T() { }'")]
+    [InlineData("class T { readonly List<P> a = []; } public class P { public int N; [Transient] public int Cached; public P() => Cached = N; }", "nothing would rebuild P.Cached")]
     [InlineData("record T { readonly int[] next; T(params int[] all) => next = all; public static readonly T Open = new(1), Shut = new(); }", "equal to none of its static ones")]
     [InlineData("class T { internal T(long a) => A = (int)a; public int A { get; } public static class Known { public static readonly List<T> All = []; } }", "equal to none of its static ones")]
     public async Task ClosedType_IsMoreThanItsFields_IsRefused(string types, string words)

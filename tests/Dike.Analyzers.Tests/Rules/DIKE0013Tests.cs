@@ -10,7 +10,6 @@ public sealed class DIKE0013Tests
     [InlineData("[Command] public void {|DIKE0013:Add|}(ref int n) { }")]
     [InlineData("[Command] public void {|DIKE0013:Add|}(out int n) => n = 1;")]
     [InlineData("[Command] public void {|DIKE0013:Add|}(in int n) { }")]
-    [InlineData("[Command] public void {|DIKE0013:Add|}(params int[] n) { }")]
     [InlineData("[Command] public void Add(int n) { } [Command] public void {|DIKE0013:Add|}(long n) { }")]
     [InlineData("[Command] public void Add(int n) { } [Command(\"Add\")] public void {|DIKE0013:Plus|}(int n) { }")]
     [InlineData("[Command] public void Add(int n) { } [Query(\"Add\")] public int {|DIKE0013:Plus|}(int n) => n;")]
@@ -34,5 +33,5 @@ public sealed class DIKE0013Tests
     public Task Signature_Callable_IsQuiet(string members) => Verify.MachineAsync(members);
 
     [Fact]
-    public Task Fix_WouldLeaveARequiredParameterLast_IsNotOffered() => Shop.FixesAsync<CodeFixes.ShapeFixProvider>("[Command] public void A(int n = 3, params string[] more) { }", null);
+    public Task Fix_WouldLeaveARequiredParameterLast_IsNotOffered() => Shop.FixesAsync<CodeFixes.ShapeFixProvider>("[Command] public void A(in int n = 3, params string[] more) { }", null);
 }

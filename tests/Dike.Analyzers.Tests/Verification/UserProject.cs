@@ -49,6 +49,8 @@ internal sealed class UserProject : IDisposable
     }
 
     /// <summary>Gives it another build of a library that it uses.</summary>
+    public List<DiagnosticAnalyzer> MoreAnalyzers { get; } = [];
+
     public void Reference(MetadataReference library) => _project = _project.WithMetadataReferences([.. References.All, library]);
 
     /// <summary>Gives it a project as a build does: the assembly, and the sources beside it.</summary>
@@ -83,7 +85,7 @@ internal sealed class UserProject : IDisposable
         CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], _project.AnalyzerOptions.AdditionalFiles, (CSharpParseOptions?)_project.ParseOptions)
             .RunGeneratorsAndUpdateCompilation(written, out Compilation generated, out ImmutableArray<Diagnostic> failures, Token);
         Assert.Empty(failures);
-        ImmutableArray<Diagnostic> all = await generated.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer()], _project.AnalyzerOptions)
+        ImmutableArray<Diagnostic> all = await generated.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer(), .. MoreAnalyzers], _project.AnalyzerOptions)
             .GetAllDiagnosticsAsync(Token);
         return all.RemoveAll(diagnostic => diagnostic.Id.StartsWith("CS", StringComparison.Ordinal) && diagnostic.Severity < DiagnosticSeverity.Error);
     }

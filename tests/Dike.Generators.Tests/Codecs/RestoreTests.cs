@@ -132,12 +132,12 @@ public sealed class RestoreTests
     }
 
     [Fact]
-    public void Export_DerivedInstance_RefusedInsteadOfCutOff()
+    public void Export_DerivedInstance_IsNotCutOff()
     {
         object machine = Probe.Create();
         Call(machine, "KeepDog");
-        MemoryPackSerializationException thrown = Assert.Throws<MemoryPackSerializationException>(() => Probe.Export(machine));
-        Assert.Contains("derived from Restored.Animal", thrown.Message, StringComparison.Ordinal);
+        object restored = Probe.Import(Probe.Export(machine));
+        Assert.Contains(restored.GetType().GetRuntimeFields(), field => field.GetValue(restored)?.GetType().Name == "Dog");
     }
 
     [Fact]

@@ -129,6 +129,48 @@ public static class MClientExtensions
     /// <returns>What adds commands to the transaction.</returns>
     public static global::IMOneWay M(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
         transaction.Get<global::IMOneWay>(global::MContract.OneWayClient, key, ring);
+
+    /// <summary>The commands of <c>M</c> on one key, in a transaction that returns their values.</summary>
+    public static DikeMCommands M(
+        this global::Dike.DikeResultTransaction transaction, string key, string? ring = null) =>
+        new(transaction, transaction.Get<global::IMOneWay>(global::MContract.OneWayClient, key, ring));
+
+    /// <summary>The commands of <c>M</c> on one key, in a transaction that returns their values.</summary>
+    public sealed class DikeMCommands
+    {
+        private readonly (global::Dike.DikeResultTransaction Transaction, global::IMOneWay Commands) __dike;
+        internal DikeMCommands(global::Dike.DikeResultTransaction transaction, global::IMOneWay commands) => this.__dike = (transaction, commands);
+
+        /// <summary>Command <c>Flag</c>.</summary>
+        public void Flag()
+        {
+            this.__dike.Commands.Flag();
+        }
+
+        /// <summary>Command <c>Later</c>.</summary>
+        public void Later()
+        {
+            this.__dike.Commands.Later();
+        }
+
+        /// <summary>Command <c>Mark</c>.</summary>
+        public void Mark()
+        {
+            this.__dike.Commands.Mark();
+        }
+
+        /// <summary>Command <c>Put</c>.</summary>
+        public void Put(global::Item item, byte more = 7)
+        {
+            this.__dike.Commands.Put(item, more);
+        }
+
+        /// <summary>Command <c>Reprice</c>.</summary>
+        public void Reprice()
+        {
+            this.__dike.Commands.Reprice();
+        }
+    }
 }
 
 /// <summary>The commands of the state machine <c>M</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>

@@ -139,6 +139,57 @@ public static class ArithmeticClientExtensions
     /// <returns>What adds commands to the transaction.</returns>
     public static global::Samples.IArithmeticOneWay Arithmetic(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
         transaction.Get<global::Samples.IArithmeticOneWay>(global::Samples.ArithmeticContract.OneWayClient, key, ring);
+
+    /// <summary>The commands of <c>Arithmetic</c> on one key, in a transaction that returns their values.</summary>
+    public static DikeArithmeticCommands Arithmetic(
+        this global::Dike.DikeResultTransaction transaction, string key, string? ring = null) =>
+        new(transaction, transaction.Get<global::Samples.IArithmeticOneWay>(global::Samples.ArithmeticContract.OneWayClient, key, ring));
+
+    /// <summary>The commands of <c>Arithmetic</c> on one key, in a transaction that returns their values.</summary>
+    public sealed class DikeArithmeticCommands
+    {
+        private readonly (global::Dike.DikeResultTransaction Transaction, global::Samples.IArithmeticOneWay Commands) __dike;
+        internal DikeArithmeticCommands(global::Dike.DikeResultTransaction transaction, global::Samples.IArithmeticOneWay commands) => this.__dike = (transaction, commands);
+
+        /// <summary>Adds to the value.</summary>
+        /// <param name="n">The summand.</param>
+        /// <returns>The sum.</returns>
+        public global::Dike.TransactionResult<long> Add(long n)
+        {
+            this.__dike.Commands.Add(n);
+            return this.__dike.Transaction.ResultOfLast(global::Samples.ArithmeticCodec.DecodeInt64);
+        }
+
+        /// <summary>Adds, and says so by mail.</summary>
+        /// <param name="n">The summand.</param>
+        /// <param name="to">The address.</param>
+        public global::Dike.TransactionResult<long> AddAndMail(long n, string to)
+        {
+            this.__dike.Commands.AddAndMail(n, to);
+            return this.__dike.Transaction.ResultOfLast(global::Samples.ArithmeticCodec.DecodeInt64);
+        }
+
+        /// <summary>Command <c>Div</c>.</summary>
+        public global::Dike.TransactionResult<long> Div(long n)
+        {
+            this.__dike.Commands.Div(n);
+            return this.__dike.Transaction.ResultOfLast(global::Samples.ArithmeticCodec.DecodeInt64);
+        }
+
+        /// <summary>Command <c>Mult</c>.</summary>
+        public global::Dike.TransactionResult<long> Mult(long n)
+        {
+            this.__dike.Commands.Mult(n);
+            return this.__dike.Transaction.ResultOfLast(global::Samples.ArithmeticCodec.DecodeInt64);
+        }
+
+        /// <summary>Command <c>Sub</c>.</summary>
+        public global::Dike.TransactionResult<long> Sub(long n)
+        {
+            this.__dike.Commands.Sub(n);
+            return this.__dike.Transaction.ResultOfLast(global::Samples.ArithmeticCodec.DecodeInt64);
+        }
+    }
 }
 
 /// <summary>The commands of the state machine <c>Arithmetic</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>

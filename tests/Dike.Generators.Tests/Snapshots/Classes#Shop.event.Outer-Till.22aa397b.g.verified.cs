@@ -121,6 +121,32 @@ internal static class RegisterClientExtensions
     /// <returns>What adds commands to the transaction.</returns>
     public static global::Shop.@event.IRegisterOneWay Register(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
         transaction.Get<global::Shop.@event.IRegisterOneWay>(global::Shop.@event.RegisterContract.OneWayClient, key, ring);
+
+    /// <summary>The commands of <c>till-1</c> on one key, in a transaction that returns their values.</summary>
+    public static DikeRegisterCommands Register(
+        this global::Dike.DikeResultTransaction transaction, string key, string? ring = null) =>
+        new(transaction, transaction.Get<global::Shop.@event.IRegisterOneWay>(global::Shop.@event.RegisterContract.OneWayClient, key, ring));
+
+    /// <summary>The commands of <c>till-1</c> on one key, in a transaction that returns their values.</summary>
+    public sealed class DikeRegisterCommands
+    {
+        private readonly (global::Dike.DikeResultTransaction Transaction, global::Shop.@event.IRegisterOneWay Commands) __dike;
+        internal DikeRegisterCommands(global::Dike.DikeResultTransaction transaction, global::Shop.@event.IRegisterOneWay commands) => this.__dike = (transaction, commands);
+
+        /// <summary>Command <c>Own</c>.</summary>
+        public global::Dike.TransactionResult<string?> Own(string? name)
+        {
+            this.__dike.Commands.Own(name);
+            return this.__dike.Transaction.ResultOfLast(global::Shop.@event.RegisterCodec.DecodeString);
+        }
+
+        /// <summary>Pays <paramref name="int" />.</summary>
+        [global::System.ObsoleteAttribute("Use a card.")]
+        public void @checked(int @int, string note = "none")
+        {
+            this.__dike.Commands.@checked(@int, note);
+        }
+    }
 }
 
 /// <summary>The commands of the state machine <c>till-1</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>

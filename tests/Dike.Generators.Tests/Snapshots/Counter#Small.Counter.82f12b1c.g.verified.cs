@@ -89,6 +89,25 @@ public static class CounterClientExtensions
     /// <returns>What adds commands to the transaction.</returns>
     public static global::Small.ICounterOneWay Counter(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
         transaction.Get<global::Small.ICounterOneWay>(global::Small.CounterContract.OneWayClient, key, ring);
+
+    /// <summary>The commands of <c>Counter</c> on one key, in a transaction that returns their values.</summary>
+    public static DikeCounterCommands Counter(
+        this global::Dike.DikeResultTransaction transaction, string key, string? ring = null) =>
+        new(transaction, transaction.Get<global::Small.ICounterOneWay>(global::Small.CounterContract.OneWayClient, key, ring));
+
+    /// <summary>The commands of <c>Counter</c> on one key, in a transaction that returns their values.</summary>
+    public sealed class DikeCounterCommands
+    {
+        private readonly (global::Dike.DikeResultTransaction Transaction, global::Small.ICounterOneWay Commands) __dike;
+        internal DikeCounterCommands(global::Dike.DikeResultTransaction transaction, global::Small.ICounterOneWay commands) => this.__dike = (transaction, commands);
+
+        /// <summary>Command <c>Increment</c>.</summary>
+        public global::Dike.TransactionResult<int> Increment()
+        {
+            this.__dike.Commands.Increment();
+            return this.__dike.Transaction.ResultOfLast(global::Small.CounterCodec.DecodeInt32);
+        }
+    }
 }
 
 /// <summary>The commands of the state machine <c>Counter</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>

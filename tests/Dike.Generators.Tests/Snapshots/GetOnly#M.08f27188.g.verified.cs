@@ -83,6 +83,18 @@ public static class MClientExtensions
     /// <returns>What adds commands to the transaction.</returns>
     public static global::IMOneWay M(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
         transaction.Get<global::IMOneWay>(global::MContract.OneWayClient, key, ring);
+
+    /// <summary>The commands of <c>M</c> on one key, in a transaction that returns their values.</summary>
+    public static DikeMCommands M(
+        this global::Dike.DikeResultTransaction transaction, string key, string? ring = null) =>
+        new(transaction, transaction.Get<global::IMOneWay>(global::MContract.OneWayClient, key, ring));
+
+    /// <summary>The commands of <c>M</c> on one key, in a transaction that returns their values.</summary>
+    public sealed class DikeMCommands
+    {
+        private readonly (global::Dike.DikeResultTransaction Transaction, global::IMOneWay Commands) __dike;
+        internal DikeMCommands(global::Dike.DikeResultTransaction transaction, global::IMOneWay commands) => this.__dike = (transaction, commands);
+    }
 }
 
 partial class M : global::Dike.IStateMachine<global::M>

@@ -260,6 +260,18 @@ public static class AllClientExtensions
     /// <returns>What adds commands to the transaction.</returns>
     public static global::IAllOneWay All(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
         transaction.Get<global::IAllOneWay>(global::AllContract.OneWayClient, key, ring);
+
+    /// <summary>The commands of <c>All</c> on one key, in a transaction that returns their values.</summary>
+    public static DikeAllCommands All(
+        this global::Dike.DikeResultTransaction transaction, string key, string? ring = null) =>
+        new(transaction, transaction.Get<global::IAllOneWay>(global::AllContract.OneWayClient, key, ring));
+
+    /// <summary>The commands of <c>All</c> on one key, in a transaction that returns their values.</summary>
+    public sealed class DikeAllCommands
+    {
+        private readonly (global::Dike.DikeResultTransaction Transaction, global::IAllOneWay Commands) __dike;
+        internal DikeAllCommands(global::Dike.DikeResultTransaction transaction, global::IAllOneWay commands) => this.__dike = (transaction, commands);
+    }
 }
 
 partial class All : global::Dike.IStateMachine<global::All>
@@ -1185,7 +1197,7 @@ file static class AllCodec
 
         if (((object)value).GetType() != typeof(global::Shapes.Box<global::Shapes.Box<int>>))
         {
-            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Box<Shapes.Box<int>> would lose what the derived class adds.");
+            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Box<Shapes.Box<int>> would lose what the derived class adds. Use a serializable, non-generic subclass from the project of the base class or of the machine, and no Proven marks.");
         }
 
         writer.WriteObjectHeader(1);
@@ -1213,7 +1225,7 @@ file static class AllCodec
 
         if (((object)value).GetType() != typeof(global::Shapes.Box<int>))
         {
-            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Box<int> would lose what the derived class adds.");
+            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Box<int> would lose what the derived class adds. Use a serializable, non-generic subclass from the project of the base class or of the machine, and no Proven marks.");
         }
 
         writer.WriteObjectHeader(1);
@@ -1241,7 +1253,7 @@ file static class AllCodec
 
         if (((object)value).GetType() != typeof(global::Shapes.Box<global::Shapes.Outer.Person>))
         {
-            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Box<Shapes.Outer.Person> would lose what the derived class adds.");
+            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Box<Shapes.Outer.Person> would lose what the derived class adds. Use a serializable, non-generic subclass from the project of the base class or of the machine, and no Proven marks.");
         }
 
         writer.WriteObjectHeader(1);
@@ -1473,7 +1485,7 @@ file static class AllCodec
 
         if (((object)value).GetType() != typeof(global::Shapes.Derived))
         {
-            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Derived would lose what the derived class adds.");
+            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Derived would lose what the derived class adds. Use a serializable, non-generic subclass from the project of the base class or of the machine, and no Proven marks.");
         }
 
         writer.WriteObjectHeader(2);
@@ -4147,7 +4159,7 @@ file static class AllCodec
 
         if (((object)value).GetType() != typeof(global::Shapes.Person))
         {
-            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Person would lose what the derived class adds.");
+            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Person would lose what the derived class adds. Use a serializable, non-generic subclass from the project of the base class or of the machine, and no Proven marks.");
         }
 
         writer.WriteObjectHeader(2);
@@ -4339,7 +4351,7 @@ file static class AllCodec
 
         if (((object)value).GetType() != typeof(global::Shapes.Settable))
         {
-            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Settable would lose what the derived class adds.");
+            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Settable would lose what the derived class adds. Use a serializable, non-generic subclass from the project of the base class or of the machine, and no Proven marks.");
         }
 
         writer.WriteObjectHeader(3);
@@ -5048,7 +5060,7 @@ file static class AllCodec
 
         if (((object)value).GetType() != typeof(global::Shapes.Wife))
         {
-            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Wife would lose what the derived class adds.");
+            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.Wife would lose what the derived class adds. Use a serializable, non-generic subclass from the project of the base class or of the machine, and no Proven marks.");
         }
 
         writer.WriteObjectHeader(4);
@@ -5082,7 +5094,7 @@ file static class AllCodec
 
         if (((object)value).GetType() != typeof(global::Shapes.@class))
         {
-            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.@class would lose what the derived class adds.");
+            throw new global::MemoryPack.MemoryPackSerializationException("A value of a class derived from Shapes.@class would lose what the derived class adds. Use a serializable, non-generic subclass from the project of the base class or of the machine, and no Proven marks.");
         }
 
         writer.WriteObjectHeader(2);
@@ -5206,7 +5218,7 @@ file static class AllCodec
     {
         if (depth >= 64)
         {
-            throw new global::MemoryPack.MemoryPackSerializationException("Values of " + type + " are nested deeper than 64 levels, or contain themselves.");
+            throw new global::MemoryPack.MemoryPackSerializationException("Values of " + type + " are nested deeper than 64 levels, or contain themselves. Replace a reference to a parent with the parent's id.");
         }
     }
 

@@ -89,6 +89,25 @@ public static class WindowClientExtensions
     /// <returns>What adds commands to the transaction.</returns>
     public static global::Small.IWindowOneWay Window(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>
         transaction.Get<global::Small.IWindowOneWay>(global::Small.WindowContract.OneWayClient, key, ring);
+
+    /// <summary>The commands of <c>Window</c> on one key, in a transaction that returns their values.</summary>
+    public static DikeWindowCommands Window(
+        this global::Dike.DikeResultTransaction transaction, string key, string? ring = null) =>
+        new(transaction, transaction.Get<global::Small.IWindowOneWay>(global::Small.WindowContract.OneWayClient, key, ring));
+
+    /// <summary>The commands of <c>Window</c> on one key, in a transaction that returns their values.</summary>
+    public sealed class DikeWindowCommands
+    {
+        private readonly (global::Dike.DikeResultTransaction Transaction, global::Small.IWindowOneWay Commands) __dike;
+        internal DikeWindowCommands(global::Dike.DikeResultTransaction transaction, global::Small.IWindowOneWay commands) => this.__dike = (transaction, commands);
+
+        /// <summary>Command <c>Put</c>.</summary>
+        public global::Dike.TransactionResult<long> Put(long n)
+        {
+            this.__dike.Commands.Put(n);
+            return this.__dike.Transaction.ResultOfLast(global::Small.WindowCodec.DecodeInt64);
+        }
+    }
 }
 
 /// <summary>The commands of the state machine <c>Window</c>, to be run later: see <see cref="global::Dike.CommandContext.After{T}"/>.</summary>

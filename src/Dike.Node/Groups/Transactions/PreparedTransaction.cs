@@ -25,11 +25,18 @@ internal sealed record TransactionEffects(ImmutableArray<KeyChange> Changes, Imm
 {
     /// <summary>The delegates that this very process is to run. Not replicated: they are in no snapshot, and gone after a restart.</summary>
     public ImmutableArray<ReplyWork> Replies { get; init; } = [];
+
+    /// <summary>This part's <see cref="TransactionValues"/>; empty unless the caller wants them.</summary>
+    public ReadOnlyMemory<byte> Values { get; init; }
 }
 
 /// <summary>What a key becomes.</summary>
 /// <param name="Key">The key; empty for the one state of a partition.</param>
 /// <param name="Machine">Its machine; null if it is forgotten.</param>
-/// <param name="State">The export of that.</param>
+/// <param name="State">The export of that; empty if it has <see cref="Pending"/> changes.</param>
 /// <param name="DropsTimers">Whether it was forgotten on the way, so that the timers it had before go.</param>
-internal sealed record KeyChange(string Key, object? Machine, ReadOnlyMemory<byte> State, bool DropsTimers);
+internal sealed record KeyChange(string Key, object? Machine, ReadOnlyMemory<byte> State, bool DropsTimers)
+{
+    /// <summary>The writes that a commit redoes, if the machine shares its state collections with the key's current one.</summary>
+    public PendingChanges? Pending { get; init; }
+}

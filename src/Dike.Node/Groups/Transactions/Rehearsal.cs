@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
@@ -25,16 +26,20 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
     private readonly List<PendingTimer> _timers = [];
     private readonly List<(CommandId, StoredResult)> _answers = [];
     private readonly List<ReplyWork> _replies = [];
+    private readonly List<PendingChanges> _pending = [];
+    private ArrayBufferWriter<byte>? _values;
     private int _timersSet;
 
     /// <summary>Runs them, once.</summary>
-    /// <param name="steps">The commands.</param>
+    /// <param name="message">Has the commands.</param>
     /// <param name="effects">What they do if all succeed.</param>
     /// <param name="refusal">Otherwise what the first came to that did not, with its name as the value.</param>
     /// <param name="outputs">Takes the delegates of a rejection.</param>
     /// <exception cref="GroupHaltedException">As for any command.</exception>
-    public bool TryRun(ImmutableArray<TransactionStep> steps, [NotNullWhen(true)] out TransactionEffects? effects, [NotNullWhen(false)] out StoredResult? refusal, GroupOutputs outputs)
+    public bool TryRun(TransactionMessage message, [NotNullWhen(true)] out TransactionEffects? effects, [NotNullWhen(false)] out StoredResult? refusal, GroupOutputs outputs)
     {
+        ImmutableArray<TransactionStep> steps = message.OwnSteps;
+        _values = message.WantsValues ? new() : null;
         Invariant.Require(_changes.Count == 0 && !steps.IsEmpty, $"{steps.Length} commands behind {_changes.Count} changes");
         (effects, refusal) = (null, null);
         for (int index = 0; index < steps.Length && refusal is null; index++)
@@ -53,10 +58,15 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
             }
         }
 
+        _pending.ForEach(static pending => pending.Log.Undo());
         runner.Tickets.Promised.Clear();
         if (refusal is null)
         {
-            effects = new TransactionEffects([.. _changes.Values], [.. _timers], [.. _answers]) { Replies = [.. _replies] };
+            effects = new TransactionEffects([.. _changes.Values], [.. _timers], [.. _answers])
+            {
+                Replies = [.. _replies],
+                Values = _values?.WrittenMemory ?? default,
+            };
         }
 
         return refusal is null;
@@ -68,14 +78,15 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
         string place = applier.Transactions.PlaceOf(step.Key);
         KeyChange? before = _changes.GetValueOrDefault(place);
         object? machine = before?.Machine;
-        if (machine is null && !applier.States.TryCopy(before is null ? applier.States.Find(place) : null, out machine, out Exception? failure))
+        if (machine is null && !runner.TryCopy(before is null ? applier.States.Find(place) : null, out machine, out Exception? failure))
         {
             return StoredResult.Failed(at.Slot, failure);
         }
 
+        PendingChanges? pending = before?.Pending ?? BeginChanges();
         BatchHeader header = at.Header with { Seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index)), MaxTimers = at.Header.MaxTimers - _timers.Count };
         var entry = new LogEntry(LogEntryKind.Command, 0, commandId, 0, default, step.Method, step.Key, step.Arguments);
-        CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, at with { Header = header }, out CommandContext? context);
+        CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, at with { Header = header }, pending?.Log, out CommandContext? context);
         ReplyWork[] replies = isHolder && outcome.Tail is { Then.Length: > 0 } tail ? [new ReplyWork(commandId, step.Key, applier.Contract.Name, null, tail)] : [];
         if (!outcome.Result.KeepsChanges)
         {
@@ -89,21 +100,42 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
         }
 
         _replies.AddRange(replies);
-        return Keep(step.Key, machine, before, context);
+        if (_values is not null)
+        {
+            new WireWriter(_values).Bytes(outcome.Result.Value.Span);
+        }
+
+        return _values?.WrittenCount > TransactionValues.MostBytes
+            ? TransactionValues.TooLarge(at.Slot)
+            : Keep(step.Key, machine, before, pending, context);
     }
 
-    private StoredResult? Keep(string key, object machine, KeyChange? before, CommandContext? context)
+    private PendingChanges? BeginChanges()
+    {
+        if (!runner.Type.HasStateCollections)
+        {
+            return null;
+        }
+
+        _pending.Add(new PendingChanges(runner.Type));
+        return _pending[^1];
+    }
+
+    private StoredResult? Keep(string key, object machine, KeyChange? before, PendingChanges? pending, CommandContext? context)
     {
         bool isForgotten = context is { IsForgotten: true };
         ReadOnlySpan<byte> state = [];
-        if (!isForgotten && !applier.States.TryExport(machine, out state, out Exception? failure))
+        if (!isForgotten && pending is null && !applier.States.TryExport(machine, out state, out Exception? failure))
         {
             return StoredResult.Failed(at.Slot, failure);
         }
 
         string place = applier.Transactions.PlaceOf(key);
         bool dropsTimers = isForgotten && applier.Contract.Scope == StateScope.Key;
-        _changes[place] = new KeyChange(place, isForgotten ? null : machine, state.ToArray(), dropsTimers || before is { DropsTimers: true });
+        _changes[place] = new KeyChange(place, isForgotten ? null : machine, state.ToArray(), dropsTimers || before is { DropsTimers: true })
+        {
+            Pending = isForgotten ? null : pending,
+        };
         foreach (TimerRequest timer in context?.Timers ?? [])
         {
             _timers.Add(PendingTimer.Of(timer, key, at, _timersSet++));

@@ -16,12 +16,14 @@ internal static class TransactionCodec
         Waiter = 2,
         DecidedBelow = 3,
         Finished = 4,
+        PreparedWithValues = 5,
     }
 
     public static int CountOf(TransactionTable table) => table.Prepared.Count + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
 
     /// <summary>Each is valid until the next is asked for.</summary>
-    public static IEnumerable<ReadOnlyMemory<byte>> ItemsOf(TransactionTable table) => Items(ItemKind.Prepared, table.Prepared, Write)
+    public static IEnumerable<ReadOnlyMemory<byte>> ItemsOf(TransactionTable table) => Items(ItemKind.Prepared, table.Prepared.Where(one => !HasValues(one)), Write)
+        .Concat(Items(ItemKind.PreparedWithValues, table.Prepared.Where(HasValues), Write))
         .Concat(Items(ItemKind.Waiter, table.Waiters, Write))
         .Concat(Items(ItemKind.DecidedBelow, table.Tombstones.DecidedBelow, static (writer, id) => id.Write(writer)))
         .Concat(Items(ItemKind.Finished, table.Tombstones.Finished, static (writer, id) => id.Write(writer)));
@@ -34,8 +36,13 @@ internal static class TransactionCodec
         byte kind = reader.Byte();
         switch ((ItemKind)kind)
         {
-            case ItemKind.Prepared:
+            case ItemKind.Prepared or ItemKind.PreparedWithValues:
                 PreparedTransaction transaction = ReadPrepared(ref reader, type);
+                if ((ItemKind)kind == ItemKind.PreparedWithValues && transaction.Effects is { } effects)
+                {
+                    transaction = transaction with { Effects = effects with { Values = reader.Bytes(TransactionValues.MostBytes) } };
+                }
+
                 string[] keys = [.. transaction.Effects?.Changes.Select(change => change.Key) ?? []];
                 bool fits = table.Find(transaction.Id) is null && keys.Distinct().Count() == keys.Length && keys.All(key => key == table.PlaceOf(key) && !table.IsLocked(key));
                 table.Add(fits ? transaction : throw new InvalidFrameException($"the transaction {transaction.Id} or one of its keys is there twice"));
@@ -128,7 +135,7 @@ internal static class TransactionCodec
         {
             writer.String(change.Key);
             writer.Bool(change.Machine is not null);
-            writer.Bytes(change.State.Span);
+            writer.Bytes(change.Pending is null ? change.State.Span : change.Pending.Export(change.Machine!));
             writer.Bool(change.DropsTimers);
         }
 
@@ -144,7 +151,14 @@ internal static class TransactionCodec
             Write(writer, commandId);
             Write(writer, result);
         }
+
+        if (HasValues(transaction))
+        {
+            writer.Bytes(effects.Values.Span);
+        }
     }
+
+    private static bool HasValues(PreparedTransaction transaction) => transaction.Effects is { Values.IsEmpty: false };
 
     private static PreparedTransaction ReadPrepared(ref WireReader reader, MachineType type) => new(
         TransactionId.Read(ref reader),

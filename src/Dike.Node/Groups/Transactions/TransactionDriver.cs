@@ -66,6 +66,8 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         {
             case PreparePart when call.Part == drive.Votes && drive.Refusal is null:
                 (drive.Votes, drive.Refusal, drive.DueMs) = isDone ? (drive.Votes + 1, null, 0) : (drive.Votes, result, 0);
+                drive.Values.AddRange(isDone ? result.Value.Span : []);
+                drive.Refusal ??= drive.Values.Count > TransactionValues.MostBytes ? TransactionValues.TooLarge(Slot.None) : null;
                 return;
             case FinishPart { IsCommitted: true } when isDone:
                 drive.Untold?.Remove(call.Part);
@@ -124,14 +126,18 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         PreparedTransaction transaction = drive.Transaction;
         if (drive.Refusal is not null || drive.Votes == transaction.Others.Length)
         {
-            return new DecideTransaction(transaction.Id, drive.Refusal ?? StoredResult.Done(Slot.None, default));
+            return new DecideTransaction(transaction.Id, drive.Refusal ?? StoredResult.Done(Slot.None, drive.Values.ToArray()));
         }
 
         if (drive.DueMs != UnderWay)
         {
             drive.DueMs = UnderWay;
             TransactionPart part = transaction.Others[drive.Votes];
-            outputs.Calls.Add(new GroupCall(transaction.Id, drive.Votes, part.Address, new PreparePart(transaction.Id, decidedBelow, transaction.CommandId, transaction.Address, part.Steps)));
+            var prepare = new PreparePart(transaction.Id, decidedBelow, transaction.CommandId, transaction.Address, part.Steps)
+            {
+                Kind = drive.Values.Count > 0 ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
+            };
+            outputs.Calls.Add(new GroupCall(transaction.Id, drive.Votes, part.Address, prepare));
         }
 
         return null;
@@ -237,6 +243,9 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
 
         /// <summary>So many of the other parts have said yes.</summary>
         public int Votes { get; set; }
+
+        /// <summary>The values of this group's part and of those that have said yes.</summary>
+        public List<byte> Values { get; } = [.. (transaction.Effects?.Values ?? default).Span];
 
         /// <summary>What the next one has said instead, or null.</summary>
         public StoredResult? Refusal { get; set; }

@@ -13,6 +13,8 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
     /// <summary>The commands that the group which gets it is to run.</summary>
     public virtual ImmutableArray<TransactionStep> OwnSteps => [];
 
+    public bool WantsValues => Kind is TransactionMessageKind.BeginWithValues or TransactionMessageKind.PrepareWithValues;
+
     /// <exception cref="InvalidFrameException">The bytes are no such message.</exception>
     public static TransactionMessage Decode(ReadOnlySpan<byte> bytes)
     {
@@ -20,9 +22,14 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
         byte kind = reader.Byte();
         TransactionMessage message = (TransactionMessageKind)kind switch
         {
-            TransactionMessageKind.Begin => TransactionPart.ReadAll(ref reader) is { Length: > 0 } parts ? new BeginTransaction(parts) : throw new InvalidFrameException("a transaction has no part"),
-            TransactionMessageKind.Prepare => new PreparePart(
-                TransactionId.Read(ref reader), TransactionId.Read(ref reader), TransactionCodec.ReadCommandId(ref reader), GroupAddress.Read(ref reader), TransactionStep.ReadAll(ref reader)),
+            TransactionMessageKind.Begin or TransactionMessageKind.BeginWithValues => TransactionPart.ReadAll(ref reader) is { Length: > 0 } parts
+                ? new BeginTransaction(parts) { Kind = (TransactionMessageKind)kind }
+                : throw new InvalidFrameException("a transaction has no part"),
+            TransactionMessageKind.Prepare or TransactionMessageKind.PrepareWithValues => new PreparePart(
+                TransactionId.Read(ref reader), TransactionId.Read(ref reader), TransactionCodec.ReadCommandId(ref reader), GroupAddress.Read(ref reader), TransactionStep.ReadAll(ref reader))
+            {
+                Kind = (TransactionMessageKind)kind,
+            },
             TransactionMessageKind.Finish => new FinishPart(TransactionId.Read(ref reader), TransactionId.Read(ref reader), reader.Bool()),
             TransactionMessageKind.Ask => new AskCoordinator(TransactionId.Read(ref reader)),
             TransactionMessageKind.Decide => new DecideTransaction(TransactionId.Read(ref reader), TransactionCodec.ReadResult(ref reader)),

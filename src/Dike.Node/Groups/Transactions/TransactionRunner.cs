@@ -44,7 +44,9 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
             case PreparePart part when part.Id.Group == applier.Description.Group.Value:
                 return StoredResult.Aborted(at.Slot, "two of its parts belong to one group");
             case PreparePart part when Table.HasSeen(part.Id):
-                return Table.Find(part.Id) is null ? StoredResult.Aborted(at.Slot, "it is over") : StoredResult.Done(at.Slot, default);
+                return Table.Find(part.Id) is { } prepared
+                    ? StoredResult.Done(at.Slot, prepared.Effects?.Values ?? default)
+                    : StoredResult.Aborted(at.Slot, "it is over");
             case BeginTransaction when waiter?.IsOverdue(at.LogTime) == true:
                 return StoredResult.Aborted(at.Slot, "it has waited too long for keys that other transactions hold");
             case null:
@@ -108,7 +110,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
 
     private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        if (!new Rehearsal(applier, runner, at, entry.CommandId, entry.Holder == self).TryRun(begin.OwnSteps, out TransactionEffects? effects, out StoredResult? refusal, outputs))
+        if (!new Rehearsal(applier, runner, at, entry.CommandId, entry.Holder == self).TryRun(begin, out TransactionEffects? effects, out StoredResult? refusal, outputs))
         {
             return refusal;
         }
@@ -116,7 +118,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         if (begin.Parts.Length == 1)
         {
             Commit(effects, applied, outputs);
-            return StoredResult.Done(at.Slot, default);
+            return StoredResult.Done(at.Slot, effects.Values);
         }
 
         var id = new TransactionId(applier.Description.Group.Value, at.LogTime, at.Slot.Value);
@@ -127,7 +129,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
     private StoredResult Prepare(PreparePart part, in LogEntry entry, in Occasion at, GroupOutputs outputs)
     {
         Table.Tombstones.Learn(part.DecidedBelow);
-        if (!new Rehearsal(applier, runner, at, part.CommandId, entry.Holder == self).TryRun(part.Steps, out TransactionEffects? effects, out StoredResult? refusal, outputs))
+        if (!new Rehearsal(applier, runner, at, part.CommandId, entry.Holder == self).TryRun(part, out TransactionEffects? effects, out StoredResult? refusal, outputs))
         {
             // Asked again, it must not reject, and run the delegates of that, once more.
             Table.Tombstones.Add(part.Id);
@@ -135,7 +137,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         }
 
         Table.Add(new PreparedTransaction(part.Id, at.Slot, part.CommandId, part.Coordinator, [], effects));
-        return StoredResult.Done(at.Slot, default);
+        return StoredResult.Done(at.Slot, effects.Values);
     }
 
     private bool Finish(FinishPart finish, List<AppliedCommand> applied, GroupOutputs outputs)
@@ -164,6 +166,9 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         {
             Invariant.Require(!Table.IsLocked(change.Key), $"key '{change.Key}' is another transaction's");
             applier.States.Replace(change.Key, change.Machine);
+
+            // Only now, because Replace lets a running snapshot copy the old state first.
+            change.Pending?.Log.Redo();
             if (change.DropsTimers)
             {
                 applier.Timers.Forget(change.Key);

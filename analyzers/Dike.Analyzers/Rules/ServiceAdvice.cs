@@ -1,0 +1,27 @@
+using Dike.Analyzers.Order;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Analyzers.Rules;
+
+/// <summary>What to write in the place of an injected service, as the end of a message. Empty for a type that looks like data.</summary>
+internal static class ServiceAdvice
+{
+    private static readonly string[] Suffixes = ["Client", "Service", "Repository", "Context", "Factory", "Provider", "Sender", "Connection"];
+
+    public static string For(ITypeSymbol type) => type.Name switch
+    {
+        "ILogger" or "ILoggerFactory" => "; to log, remove it and return Reply.Done.Then(reply => reply.Logger.LogInformation(...))",
+        "TimeProvider" => "; for the time, remove it and read context.Time of a CommandContext or QueryContext parameter",
+        _ when SequenceTypes.IsCollection(type) || type is { ContainingAssembly.Name: "Dike", TypeKind: TypeKind.Class } => "",
+        _ when type.TypeKind == TypeKind.Interface || Array.Exists(Suffixes, suffix => type.Name.EndsWith(suffix, StringComparison.Ordinal)) =>
+            $"; if it is a service, remove it and call reply.Services.GetRequiredService<{NameOf(type)}>() in Reply.Then or Reply.From",
+        _ => "",
+    };
+
+    public static string ForConstructorsOf(MachineShape machine) => string.Concat(
+        machine.Type.InstanceConstructors.SelectMany(constructor => constructor.Parameters).Select(parameter => For(parameter.Type)).Distinct());
+
+    private static string NameOf(ITypeSymbol type) =>
+        type.WithNullableAnnotation(NullableAnnotation.None).ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat);
+}

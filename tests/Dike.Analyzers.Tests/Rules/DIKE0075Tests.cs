@@ -1,0 +1,46 @@
+using Dike.Analyzers.Tests.Verification;
+using Dike.CodeFixes;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class DIKE0075Tests
+{
+    [Theory]
+    [InlineData("readonly Dictionary<int, Item> x = new Dictionary<int, Item>();", "StateDictionary<int, Item> x = new StateDictionary<int, Item>()")]
+    [InlineData("private List<Item> x = [];", "private readonly StateList<Item> x")]
+    [InlineData("Queue<Item> x { get; } = new();", "StateQueue<Item> x")]
+    [InlineData("readonly HashSet<DateTime> x = [];", "StateSet<DateTime> x")]
+    public async Task Fix_ChangesTheType_AndKeepsTheShippedContract(string member, string expected)
+    {
+        using UserProject project = await UserProject.ShippedAsync(Machine(member, "x.Clear()"));
+        project.MoreAnalyzers.Add(new LargeStateAnalyzer());
+        await project.AssertSaysAsync("DIKE0075", "declare it as a State");
+
+        Assert.True(await project.FixAllAsync(new DIKE0075Fix()));
+
+        Assert.Contains(expected, await project.SourceAsync(), StringComparison.Ordinal);
+
+        // An initializer that names the type counts as changed code, which is an info.
+        string[] infos = member.Contains("new D", StringComparison.Ordinal) ? ["DIKE0023"] : [];
+        Assert.Equal(infos, (await project.DiagnosticsAsync()).Select(one => one.Id));
+    }
+
+    [Theory]
+    [InlineData("List<Item> x = [];", "x = []", true)]
+    [InlineData("readonly List<Item> x = [];", "x.TrimExcess()", true)]
+    [InlineData("readonly List<int> x = [];", "x.Clear()", false)]
+    [InlineData("readonly HashSet<Item> x = [];", "x.Clear()", false)]
+    public async Task Fix_IsNotOffered(string member, string use, bool hasHint)
+    {
+        using var project = new UserProject(Machine(member, use));
+        project.MoreAnalyzers.Add(new LargeStateAnalyzer());
+
+        Assert.Equal(hasHint, (await project.DiagnosticsAsync()).Any(said => said.Id == "DIKE0075"));
+        Assert.False(hasHint && await project.FixFirstAsync(new DIKE0075Fix()));
+    }
+
+    private static string Machine(string member, string use) => $$"""
+        public sealed class Item { public int N; }
+        [StateMachine] public sealed partial class M { {{member}} [Command] public void Use() => {{use}}; }
+        """;
+}

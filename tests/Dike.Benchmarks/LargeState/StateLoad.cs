@@ -1,0 +1,70 @@
+using System.Diagnostics;
+using Dike.Node;
+
+namespace Dike.Benchmarks.LargeState;
+
+/// <summary>One run: callers change random items of one key, on a new node with default settings in this process.</summary>
+internal static class StateLoad
+{
+    private const int Callers = 64;
+    private const string Key = "key";
+
+    public static string[] Names { get; } = ["dictionary", "list", "dictionary_throws", "list_throws", "transaction", "transaction_two_groups"];
+
+    /// <returns>Calls per second.</returns>
+    public static async Task<double> RunAsync(string load, int items, TimeSpan duration, CancellationToken cancellationToken)
+    {
+        DirectoryInfo directory = Directory.CreateTempSubdirectory("dike-state-");
+        try
+        {
+            using var listener = DikeListener.Bind("127.0.0.1:0");
+            var options = new DikeNodeOptions { Node = new NodeOptions { Name = "node", Listener = listener, DataDirectory = directory.FullName } };
+            options.StateMachines.Add<Stock>(ring => ring.Partitions = 1);
+            options.StateMachines.Add<Sheet>(ring => ring.Partitions = 1);
+            await using DikeNode node = await DikeNode.StartAsync(options, cancellationToken);
+            await node.Ready;
+            IDikeClient dike = node.Client;
+            await dike.Stock(Key).FillAsync(items, cancellationToken);
+            await dike.Sheet(Key).FillAsync(items, cancellationToken);
+
+            var watch = Stopwatch.StartNew();
+            (int Calls, int Added)[] counts = await Task.WhenAll(Enumerable.Range(0, Callers)
+                .Select(seed => CallAsync(dike, load, items, new Random(seed), () => watch.Elapsed < duration)));
+            double throughput = counts.Sum(one => one.Calls) / watch.Elapsed.TotalSeconds;
+
+            int total = await dike.Stock(Key).TotalAsync(cancellationToken) + await dike.Sheet(Key).TotalAsync(cancellationToken);
+            return total == counts.Sum(one => one.Added) ? throughput : throw new BenchmarkException($"The total after '{load}' is wrong: {total}.");
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
+    private static async Task<(int Calls, int Added)> CallAsync(IDikeClient dike, string load, int items, Random random, Func<bool> continues)
+    {
+        (int calls, int added) = (0, 0);
+        for (; continues(); calls++)
+        {
+            int index = random.Next(items);
+            int quantity = load.EndsWith("throws", StringComparison.Ordinal) && random.Next(20) == 0 ? 0 : 1;
+            try
+            {
+                await (load switch
+                {
+                    "dictionary" or "dictionary_throws" => dike.Stock(Key).AddAsync(Stock.NameOf(index), quantity),
+                    "list" or "list_throws" => dike.Sheet(Key).AddAsync(index, quantity),
+                    "transaction" => dike.TransactAsync(tx => tx.Stock(Key).Add(Stock.NameOf(index), 1)),
+                    _ => dike.TransactAsync(tx => (tx.Stock(Key).Add(Stock.NameOf(index), 1), tx.Sheet(Key).Add(index, 1))),
+                });
+                added += load == Names[^1] ? 2 : 1;
+            }
+            catch (CommandFailedException) when (quantity == 0)
+            {
+                // These calls are meant to throw.
+            }
+        }
+
+        return (calls, added);
+    }
+}
