@@ -53,7 +53,14 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
     /// <summary>A backup holds all data unencrypted, so only its owner may read it.</summary>
     private static FileStream CreatePrivate(string name)
     {
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        // Syncing everything at the end would stall a node that shares the disk.
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            Options = FileOptions.WriteThrough,
+            BufferSize = 4 << 20,
+        };
         if (!OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -18,12 +18,14 @@ internal sealed class BackupProof(string directory, Bank bank, CancellationToken
     {
         await client.Admin.CreateRingAsync(nameof(BankAccount), 16, 3, cancellationToken: token);
         await bank.OpenAsync(client, token);
+        await MeasureAsync("idle", nodes, RunToolAsync("idle", "create", "--node", address));
+        File.Delete(_file);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(token);
         Task<Task> firstEnded = Task.WhenAny(Enumerable.Range(0, callers).Select(seed => bank.TransferAsync(client, new Random(seed), stop.Token)));
         await PeaksAsync([], () => bank.Transfers >= warmUp / 2 || firstEnded.IsCompleted);
         await MeasureAsync("before", nodes, PeaksAsync([], () => bank.Transfers >= warmUp || firstEnded.IsCompleted));
         _acknowledged = bank.Transfers;
-        Task<JsonElement> backup = RunToolAsync("create", "create", "--node", address);
+        Task<JsonElement> backup = RunToolAsync("during", "create", "--node", address);
         await MeasureAsync("during", nodes, backup);
         await stop.CancelAsync();
         await await firstEnded;
@@ -78,6 +80,7 @@ internal sealed class BackupProof(string directory, Bank bank, CancellationToken
         (long[] before, long transfers, long start) = ([.. nodes.Select(Resident)], bank.Transfers, Stopwatch.GetTimestamp());
         bank.TakeSlowest();
         long[] peaks = await PeaksAsync(nodes, () => work.IsCompleted);
+        await work;
         Print($"{name}.node.growth.mb", peaks.Zip(before, (peak, first) => peak - first).Max() / 1e6);
         Print($"{name}.transfers.per.s", (bank.Transfers - transfers) / Stopwatch.GetElapsedTime(start).TotalSeconds);
         Print($"{name}.slowest.transfer.ms", bank.TakeSlowest().TotalMilliseconds);
