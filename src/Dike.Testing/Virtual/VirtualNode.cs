@@ -70,7 +70,10 @@ internal sealed class VirtualNode(string name, VirtualCluster cluster)
         await cluster.UntilAsync($"{name} to save its snapshots", () =>
         {
             GroupCore[] behind = [.. wanted.Where(one => (one.Replica.Snapshot?.Slot.Value ?? 0) < one.Slot).Select(one => one.Replica)];
-            foreach (GroupCore replica in behind.Where(replica => !replica.IsTakingSnapshot))
+            behind = [.. behind.Intersect(Replicas)];
+
+            // Also one that is under way: it may wait for the turn of a member that joined after its slot.
+            foreach (GroupCore replica in behind)
             {
                 Runtime?.Queue.Post(new GroupOrder(replica.Description.Group, TakeSnapshot));
             }
