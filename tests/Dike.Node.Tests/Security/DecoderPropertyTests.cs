@@ -12,7 +12,7 @@ namespace Dike.Node.Tests.Security;
 /// <summary>Whatever bytes arrive, a decoder returns or throws <see cref="InvalidFrameException"/>, and allocates in proportion to them.</summary>
 public sealed class DecoderPropertyTests
 {
-    private const int Seeds = 1000;
+    private static readonly int Seeds = Tier.Pick(1000, 20_000);
 
     private static readonly int[] Extremes = [0, 1, -1, 4096, 1 << 20, int.MaxValue, int.MinValue];
 

@@ -33,6 +33,21 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
+    public async Task NewNode_WithItsCertificate_Joins()
+    {
+        await using TestCluster cluster = await _ca.StartAsync(1);
+        await cluster.Client.Tally("k").AddAsync(1);
+        DikeNodeOptions options = cluster.OptionsOf(0);
+        options.Node = new() { Name = "node-1", Listen = "127.0.0.1:0", DataDirectory = cluster.DirectoryOf(1) };
+        _ca.Issue(options.Tls, "node-1", DikeRole.Node);
+
+        await using DikeNode joiner = await DikeNode.StartAsync(options);
+
+        await joiner.Ready.WaitAsync(TestCluster.Bound);
+        Assert.Equal(2, await joiner.Client.Tally("k").AddAsync(1));
+    }
+
+    [Fact]
     public async Task PlaintextCluster_MovesToTlsNodeByNode()
     {
         TlsMode? mode = null;
