@@ -10,7 +10,7 @@ internal sealed class KeyOrder<T>
 {
     private const int ChunkLength = 128;
 
-    private static readonly IComparer<byte[]> ByBytes = Comparer<byte[]>.Create(static (one, other) => one.AsSpan().SequenceCompareTo(other));
+    private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create(static (one, other) => one.AsSpan().SequenceCompareTo(other));
 
     // Only comparisons that are the same in every culture. A user's own, or a tuple's, need not be.
     private static readonly IComparer<T>? Natural = typeof(T) == typeof(string) ? (IComparer<T>)StringComparer.Ordinal

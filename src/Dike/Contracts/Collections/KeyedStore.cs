@@ -94,7 +94,7 @@ internal class KeyedStore<TKey, TEntry>(HashSet<TEntry> entries, Func<TEntry, TK
         }
 
         long stamp = _stamp;
-        TKey[] keys = [.. entries.Select(keyOf)];
+        TKey[] keys = Array.ConvertAll(entries.ToArray(), keyOf.Invoke);
         var order = KeyOrder<TKey>.Of(keys, KeyCodec);
         order?.Stamp = stamp;
         _order = order;
