@@ -64,8 +64,8 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
         Argument<string> file = ExistingFile();
         Option<bool> json = NewJson();
         var command = new Command("verify", "Checks that a backup is complete and undamaged, and lists its rings. Needs no cluster.") { file, json };
-        command.SetAction((parsed, token) =>
-            ClusterVerb.ReportAsync(terminal, () => new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).VerifyAsync(token)));
+        command.SetAction((parsed, token) => ClusterVerb.ReportAsync(
+            terminal, () => new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).VerifyAsync(token)));
         return command;
     }
 
@@ -78,7 +78,7 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
         };
         replicas.AcceptOnlyFromAmong("1", "3", "5");
         Option<bool> json = NewJson();
-        var command = new Command("restore", "Loads a backup into a new, empty cluster, or continues an interrupted restore.") { file, replicas, json };
+        var command = new Command("restore", "Loads a backup into an empty cluster, or continues an interrupted restore.") { file, replicas, json };
         return command.Connected(terminal, TimeoutSeconds, (parsed, client, token) =>
             new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).RestoreAsync(client, parsed.GetValue(replicas), token));
     }

@@ -32,6 +32,8 @@ internal sealed record TransactionsAsked(IAnswerSink Sink, ListTransactions Ques
         return new GroupLocks([.. fitting], all.Length - fitting.Length);
 
         OpenPart Part(TransactionId id, PartState state, IEnumerable<string> keys, IEnumerable<TransactionPart> others) => new(
-            id.Group, id.Slot, id.Time, state, [.. keys.Select(key => (key, waiters.GetValueOrDefault(key)))], [.. others.Select(one => one.Address)]);
+            id.Group, id.Slot, id.Time, state,
+            [.. keys.Select(key => (key, waiters.GetValueOrDefault(key)))],
+            [.. others.Select(one => one.Address)]);
     }
 }

@@ -84,7 +84,8 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         RingPartition[] partitions = RingPartition.AllOf(table.Rings);
         ReadOnlyMemory<byte> pageSize = Payloads.Encode(writer => writer.Int32(calls.MaxPayloadBytes));
         (long createdAt, long start) = (_tools.Time.GetUtcNow().UtcTicks, _tools.Time.GetTimestamp());
-        CallResult[] drained = await _tools.ForEachAsync(partitions, at => calls.ToLeaderAsync(at, BackupAction.Fence, fenceMs)).ConfigureAwait(false);
+        CallResult[] drained = await _tools.ForEachAsync(partitions, at => calls.ToLeaderAsync(at, BackupAction.Fence, fenceMs))
+            .ConfigureAwait(false);
         CallResult[] captured = await _tools
             .ForEachAsync(partitions, at => calls.ToLeaderAsync(at, BackupAction.Capture, options.MaxNodeMemoryBytes, pageSize))
             .ConfigureAwait(false);

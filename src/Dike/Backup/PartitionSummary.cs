@@ -32,7 +32,8 @@ internal sealed record PartitionSummary(
             reader.Int32(),
             reader.Int32(),
             reader.Strings());
-        return read is { Index: >= 0 and < long.MaxValue / 2, Version: >= 0, Keys: >= 0, Timers: >= 0 } && IsTime(read.LogTime) && IsTime(read.Horizon)
+        return read is { Index: >= 0 and < long.MaxValue / 2, Version: >= 0, Keys: >= 0, Timers: >= 0 }
+            && IsTime(read.LogTime) && IsTime(read.Horizon)
             ? read
             : throw new InvalidFrameException($"a number of group {read.Group} is out of range");
     }

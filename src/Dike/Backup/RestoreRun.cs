@@ -35,7 +35,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
     private async Task PrepareRingsAsync(int? replicas)
     {
         // A node stops if a ring contradicts its declaration, so the nodes create theirs first. Their tables have version 0 until then.
-        await calls.UntilAsync(() => admin.GetRoutingTableAsync(calls.Token), routes => routes.Version > 0, "the cluster to start").ConfigureAwait(false);
+        await calls.UntilAsync(() => admin.GetRoutingTableAsync(calls.Token), routes => routes.Version > 0, "the cluster to start")
+            .ConfigureAwait(false);
         RoutingTable table = await calls.ReadRingsAsync().ConfigureAwait(false);
         NodeBuild[] builds = await calls.DescribeAsync(table.Nodes.Select(node => node.Name), FeatureLevels.Restore).ConfigureAwait(false);
         _payloadBytes = Math.Clamp(builds.Min(build => build.MaxPayloadBytes), 1, calls.MaxPayloadBytes);
@@ -78,15 +79,15 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
 
     private async Task CloseAsync()
     {
-        await calls.Tools
-            .ForEachAsync(_targets, target => StepAsync(target, BackupAction.Close, status => status.Id == calls.Id || status.IsClosed || status.HasData))
-            .ConfigureAwait(false);
+        await calls.Tools.ForEachAsync(_targets, target => StepAsync(target, BackupAction.Close, IsPastClose)).ConfigureAwait(false);
         if (FindObstacle() is { } obstacle)
         {
             // A client has written since the check. The other partitions must serve it again.
             await calls.Tools.ForEachAsync(_targets, target => StepAsync(target, BackupAction.Cancel, IsPastCancel)).ConfigureAwait(false);
             throw RestoreCheck.Refusal(obstacle);
         }
+
+        bool IsPastClose(RestoreStatus status) => status.Id == calls.Id || status.IsClosed || status.HasData;
 
         bool IsPastCancel(RestoreStatus status) => status.Id != calls.Id || !status.IsClosed || status.Offset > 0;
     }
@@ -135,7 +136,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         StepAsync(target, BackupAction.Open, status => status.Id == calls.Id && !status.IsClosed, Payloads.Encode(target.Summary.Write));
 
     /// <summary>Repeats a step until the status shows its effect, because a change of leader can drop its entry.</summary>
-    private async Task<RestoreStatus> StepAsync(Target target, BackupAction action, Predicate<RestoreStatus> isDone, ReadOnlyMemory<byte> payload = default)
+    private async Task<RestoreStatus> StepAsync(
+        Target target, BackupAction action, Predicate<RestoreStatus> isDone, ReadOnlyMemory<byte> payload = default)
     {
         target.Status = await calls.UntilAsync(
             () => calls.StatusAsync(target.At, action, target.Status.Offset, payload),

@@ -71,7 +71,8 @@ internal sealed class Bank(int accounts)
 
         return total == (long)accounts * Balance && bytes == (long)accounts * Bytes && bookings >= 2 * acknowledged
             ? bookings / 2
-            : throw new BenchmarkException($"{accounts} accounts hold {total} and {bytes} bytes, with {bookings} bookings of {acknowledged} transfers.");
+            : throw new BenchmarkException(
+                $"{accounts} accounts hold {total} and {bytes} bytes, with {bookings} bookings of {acknowledged} transfers.");
     }
 
     private static string KeyOf(int index) => index.ToString(CultureInfo.InvariantCulture);

@@ -50,6 +50,29 @@ public sealed class BackupTests
         await AssertHoldsAsync(backup, expected);
     }
 
+    [Fact]
+    public async Task ReplicasLeaveTheirNodeMidway_BackupContinues()
+    {
+        await using DikeTestCluster source = await DikeTestCluster.StartAsync(Options(5).AddStateMachine<Note>(ring => ring.Replicas = 3));
+        await source.Client.FillAsync(keys: 20, length: 5);
+        List<string> expected = await source.Client.NotesAsync();
+
+        byte[] backup = await source.Client.BackUpAsync(After(0, async () =>
+        {
+            string leader = source.LeaderOf<Note>("k0").Name;
+            await source.Client.Admin.Cluster.DrainNodeAsync(leader);
+            DateTimeOffset deadline = source.Now.AddSeconds(50);
+            while ((await source.Client.Admin.GetStatusAsync()).Single(node => node.Name == leader).Groups.Any(group => group.Ring == "Note"))
+            {
+                Assert.True(source.Now < deadline, "The node was not drained.");
+                await source.Client.FillAsync(keys: 20, length: 5);
+                await source.AdvanceTimeAsync(TimeSpan.FromMilliseconds(200));
+            }
+        }));
+
+        await AssertHoldsAsync(backup, expected);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

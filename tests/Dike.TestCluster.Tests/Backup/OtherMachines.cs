@@ -3,10 +3,14 @@ namespace Dike.TestCluster.Tests.Backup;
 [StateMachine(Scope = StateScope.Partition)]
 internal sealed partial class Board
 {
-    private string _text = "";
+    private readonly StateList<string> _lines = [];
 
     [Command]
-    public string Append(string text) => _text += text;
+    public string Append(string text)
+    {
+        _lines.Add(text);
+        return string.Concat(_lines);
+    }
 }
 
 // Other builds of Note. Tests rename the machine in a backup to one of these names, which have the same length.

@@ -18,7 +18,11 @@ public sealed class RestoreTests
         await source.Client.Admin.CreateRingAsync("Board", 2, 3, "extra");
         await source.Client.Board("a", extra).AppendAsync(new string('a', 30_000));
         string expected = await source.Client.Board("a", extra).AppendAsync(new string('b', 30_000));
-        byte[] backup = await source.Client.BackUpAsync(After(0, () => source.Client.Board("a", extra).AppendAsync("late")));
+        byte[] backup = await source.Client.BackUpAsync(After(0, () => source.Client.TransactAsync(transaction =>
+        {
+            transaction.Board("a", "extra").Append("late");
+            transaction.Note("a").Append("late");
+        })));
 
         await DikeBackup.RestoreAsync(target.Client, new MemoryStream(backup), new() { Replicas = replicas });
 
@@ -55,7 +59,8 @@ public sealed class RestoreTests
         byte[] backup = await source.Client.BackUpAsync();
         var stale = Brief with { Consistency = Consistency.Stale };
 
-        await Assert.ThrowsAsync<IOException>(() => target.Client.RestoreAsync(backup, After((2 * backup.Length) - 100, () => throw new IOException())));
+        await Assert.ThrowsAsync<IOException>(() =>
+            target.Client.RestoreAsync(backup, After((2 * backup.Length) - 100, () => throw new IOException())));
         await target.SnapshotAndRestoreAsync();
         await target.AdvanceTimeAsync(TimeSpan.FromMinutes(2));
 

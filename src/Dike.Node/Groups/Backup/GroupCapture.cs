@@ -133,7 +133,8 @@ internal sealed class GroupCapture
             failure = error;
         }
 
-        _spool.End($"the state of key '{ErrorText.ShortKey(key)}' in ring '{_group.Ring}' cannot be exported: {failure.GetType()}: {failure.Message}");
+        _spool.End(
+            $"the state of key '{ErrorText.ShortKey(key)}' in ring '{_group.Ring}' cannot be exported: {failure.GetType()}: {failure.Message}");
     }
 
     private void Begin(BackupItemKind kind, string key, int bytesAfterKey)

@@ -94,7 +94,8 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         request.DeadlineMs = now.MonotonicMs + call.TimeoutMs;
         string machine = host?.Core.Machine ?? "";
         var barrier = new Call(
-            call.Correlation, call.Group, machine, TransactionPart.Tag, true, Consistency.Linearizable, default, 0, 1, call.TimeoutMs, "", BarrierQuery);
+            call.Correlation, call.Group, machine, TransactionPart.Tag, IsQuery: true, Consistency.Linearizable,
+            CommandId.None, AnsweredUpTo: 0, Attempt: 1, call.TimeoutMs, Key: "", BarrierQuery);
         submit(new CallReceived(new CallTicket(request, call.Correlation), barrier), now);
         return null;
     }
@@ -121,7 +122,8 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         return request.Call.Action switch
         {
             BackupAction.Rings => routes.Version > 0 ? request.Done(Payloads.Encode(new Routes(0, routes).Write)) : null,
-            BackupAction.Fence when isApplied && BackupFences.IsDrained(core.Applier.Transactions) => request.Done() with { Slot = core.Applied.Value },
+            BackupAction.Fence when isApplied && BackupFences.IsDrained(core.Applier.Transactions) =>
+                request.Done() with { Slot = core.Applied.Value },
             BackupAction.Fence when Fences.Holds(request.Call.Group, nowMs) => null,
             BackupAction.Fence => request.Interrupted("its transactions did not end in time; 'dike transactions' shows what they wait for"),
             BackupAction.Capture when core.Applier.IsClosed => request.Failed(RestoreTable.ClosedReason),

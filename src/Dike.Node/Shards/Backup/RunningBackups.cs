@@ -33,7 +33,9 @@ internal sealed class RunningBackups(ShardSetup setup)
         }
 
         spool.UsedAtMs = nowMs;
-        return spool.Failure is { } failure ? request.Failed(failure) : request.Done(Payloads.Encode(spool.Capture(applier, setup.Identity.Name).Write));
+        return spool.Failure is { } failure
+            ? request.Failed(failure)
+            : request.Done(Payloads.Encode(spool.Capture(applier, setup.Identity.Name).Write));
     }
 
     /// <summary>The answer must be sent before the next read, which reuses its buffer.</summary>
