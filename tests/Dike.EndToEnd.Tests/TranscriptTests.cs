@@ -39,11 +39,12 @@ public sealed partial class TranscriptTests
         Assert.Matches(@"│ differences +│ +0 │", terminal.Output);
     }
 
-    [SampledTheory]
+    [Theory]
     [InlineData("3", "node-4")]
     [InlineData("1", "node-2")]
     public async Task Run_TwiceOnKeptData_StartsTheAddedNodeAgain(string nodes, string joiner)
     {
+        Tier.FullOnly();
         using var directory = new TemporaryDirectory();
         var terminal = new RecordedTerminal();
 

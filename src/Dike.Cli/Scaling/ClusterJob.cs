@@ -121,8 +121,13 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         ? table
         : throw new DikeUnavailableException("The node has not caught up with the directory. Try again, or see 'dike status'.", CommandId.None);
 
-    private async Task<IEnumerable<PartitionRoute>> PartitionsAsync(string? ring) =>
-        (await RoutesAsync()).Rings.Where(one => ring is null || one.Name == ring).SelectMany(one => one.Partitions);
+    private async Task<IEnumerable<PartitionRoute>> PartitionsAsync(string? ring)
+    {
+        RingRoute[] rings = [.. (await RoutesAsync()).Rings.Where(one => ring is null || one.Name == ring)];
+        return ring is null || rings.Length > 0
+            ? rings.SelectMany(one => one.Partitions)
+            : throw new DikeNotFoundException($"There is no ring '{ring}'. See 'dike rings list'.", CommandId.None);
+    }
 
     private int ReportRings(IEnumerable<RingRoute> routes)
     {

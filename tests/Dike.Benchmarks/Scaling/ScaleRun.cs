@@ -117,7 +117,8 @@ internal sealed class ScaleRun(ScaleOptions options, Report report, NodeProcesse
         // Restarting the joiner keeps the founders warm for the next run's baseline.
         await nodes.StopAsync(joiner);
         await WaitAsync("new leaders", status => status.Partitions.All(one => one.Leader is not null && one.Leader != joiner));
-        (double evenSeconds, _) = await TimeAsync(StartAsync);
+        (double readySeconds, _) = await TimeAsync(() => nodes.StartAsync(joiner));
+        (double balanceSeconds, _) = await TimeAsync(() => BalanceAsync(4));
         await Admin.RemoveNodeAsync(joiner, cancellationToken: cancellationToken);
         await BalanceAsync(3);
         await nodes.KillAsync(joiner);
@@ -129,7 +130,8 @@ internal sealed class ScaleRun(ScaleOptions options, Report report, NodeProcesse
             ["join_s"] = joinSeconds,
             ["replicas_moved"] = copied,
             ["replicas_fewest"] = Math.Floor(options.Partitions * Replicas / 4.0),
-            ["leaders_even_s"] = evenSeconds,
+            ["restart_ready_s"] = readySeconds,
+            ["leaders_even_s"] = readySeconds + balanceSeconds,
         };
 
         Task PassAsync() => KilledCluster.PassAsync((int)(options.Seconds * 1000), cancellationToken);
@@ -178,10 +180,18 @@ internal sealed class ScaleRun(ScaleOptions options, Report report, NodeProcesse
     {
         await Console.Error.WriteLineAsync($"Waiting for {what}.");
         long start = Stopwatch.GetTimestamp();
+        string shown = "";
         return await Admin.WaitAsync(IsDone, cancellationToken: cancellationToken);
 
         bool IsDone(ClusterStatus status)
         {
+            string loads = string.Join(' ', status.Nodes.Select(node => $"{node.Replicas}/{node.Leaders}"));
+            if (loads != shown)
+            {
+                shown = loads;
+                Console.Error.WriteLine($"  {Stopwatch.GetElapsedTime(start).TotalSeconds:F1} s, replicas/leaders: {loads}");
+            }
+
             HashSet<(int, string)> placed = [.. status.Partitions.SelectMany(one => one.Members.Select(node => (one.Group, node)))];
             _copied += placed.Except(_placed).Count();
             _placed = placed;

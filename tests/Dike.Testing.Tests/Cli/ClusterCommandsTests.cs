@@ -79,6 +79,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
     [Fact]
     public async Task Verbs_NodeIsDown_ReportWhatTheyMissed()
     {
+        Tier.FullOnly();
         await StartTwoAsync();
         await RunAsync("nodes remove b --force --yes", "is running", ExitCode.Failed);
         await _nodes[1].AbortAsync();
@@ -103,7 +104,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         Assert.Equal("2", await ColumnAsync("rings list", "partitions"));
         await RunAsync("routes", "2 partitions");
         await RunAsync("routes --json", "\"leader\": \"a\"");
-        await RunAsync("check nothing", "nothing", ExitCode.Failed);
+        await RunAsync("check nothing", "no ring 'nothing'. See", ExitCode.Failed);
     }
 
     [Fact]
