@@ -42,7 +42,8 @@ internal sealed record Order(
     public static Order SetReplicas(string ring, int count) => new(
         $"The replica count of ring '{ring}' is {count}.",
         (admin, token) => admin.SetReplicasAsync(ring, count, token),
-        status => Find(status, ring, 0) is not null && status.Partitions.All(one => one.Ring != ring || (one.IsPlaced && one.Members.Length == count)),
+        status => Find(status, ring, 0) is not null
+            && status.Partitions.All(one => one.Ring != ring || (one.IsPlaced && one.Members.Length == count)),
         status => status.Partitions.All(one => one.Ring != ring || one.IsPlaced));
 
     public static Order Move(string ring, int partition, string from, string to) => new(

@@ -35,7 +35,8 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
             select $"{Name(one)} has no replica on node '{member}', which is a member.";
         IEnumerable<string> undersized = groups.Values.Where(one => one.Members.Length < one.Desired.Length)
             .Select(one => $"{Name(one)} has {one.Members.Length} of {one.Desired.Length} members.");
-        return new StatusDocument([.. Of(table, serving, isFixed: false).Findings, .. missing, .. undersized], nodes) { MovesLeft = cluster.MovesLeft };
+        string[] findings = [.. Of(table, serving, isFixed: false).Findings, .. missing, .. undersized];
+        return new StatusDocument(findings, nodes) { MovesLeft = cluster.MovesLeft };
 
         bool Counts(NodeStatus node, GroupStatus replica) => replica is { Role: GroupRole.Leader } or { Problem: not null }
             || groups.GetValueOrDefault(replica.Group)?.Members.Contains(node.Name) == true;

@@ -8,7 +8,8 @@ try
         ["write", "stopped" or "killed", string directory, string archive] => StoredData.WriteAsync(directory, archive, kill: args[1] == "killed"),
         ["write", "single", string directory, string archive] => SingleNodeData.WriteAsync(directory, archive),
         ["upgrade", string directory, string first, .. { Length: > 0 } later] => RollingUpgrade.RunAsync(directory, first, later),
-        _ => throw new ArgumentException("Usage: node DIR ADDRESS SEED... | write stopped|killed|single DIR ZIP | upgrade DIR OLD_BUILD NEW_BUILD..."),
+        _ => throw new ArgumentException(
+            "Usage: node DIR ADDRESS SEED... | write stopped|killed|single DIR ZIP | upgrade DIR OLD_BUILD NEW_BUILD..."),
     });
     return 0;
 }
