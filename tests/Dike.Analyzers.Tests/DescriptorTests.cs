@@ -9,7 +9,8 @@ namespace Dike.Analyzers.Tests;
 public sealed class DescriptorTests
 {
     private static readonly DiagnosticDescriptor[] Descriptors =
-        [.. new DiagnosticAnalyzer[] { new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer(), new LargeStateAnalyzer() }.SelectMany(analyzer => analyzer.SupportedDiagnostics).Distinct()];
+        [.. new DiagnosticAnalyzer[] { new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer(),
+            new LargeStateAnalyzer() }.SelectMany(analyzer => analyzer.SupportedDiagnostics).Distinct()];
 
     public static TheoryData<string> Rules { get; } = [.. Descriptors.Select(descriptor => descriptor.Id)];
 

@@ -37,8 +37,10 @@ public sealed class OneDiagnosticTests
     [InlineData("DIKE0012", "[StateMachine] public partial class M { [Command] public void A(Action n) { } }", null)]
     [InlineData("DIKE0012", "[StateMachine] public partial class M { [Command] public object A(int n) => n; }", null)]
     [InlineData("DIKE0012", "[StateMachine] public partial class M { private Action? done; [Command] public int A(int n) => n; }", "[Transient]")]
-    [InlineData("DIKE0012", "[StateMachine] public partial class M { private readonly System.Collections.ArrayList all = new(); [Command] public int A(int n) => n; }", null)]
-    [InlineData("DIKE0012", "[StateMachine] public partial class M { private readonly PriorityQueue<int, int[]> all = new(); [Command] public int A(int n) => n; }", null)]
+    [InlineData("DIKE0012", "[StateMachine] public partial class M { private readonly System.Collections.ArrayList all = new(); [Command] public "
+        + "int A(int n) => n; }", null)]
+    [InlineData("DIKE0012", "[StateMachine] public partial class M { private readonly PriorityQueue<int, int[]> all = new(); [Command] public int "
+        + "A(int n) => n; }", null)]
     [InlineData("DIKE0012", "[StateMachine] public partial class M { private readonly Random dice = new(); [Command] public int A(int n) => n; }", null)]
     [InlineData("DIKE0016", "[StateMachine] public partial class M { private static int count; [Command] public int A(int n) => n; }", "private int count")]
     public async Task Fault_HasOneDiagnostic(string id, string machine, string? mended)

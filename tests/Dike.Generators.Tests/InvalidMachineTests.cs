@@ -31,13 +31,16 @@ public sealed class InvalidMachineTests
     [InlineData("[StateMachine(Version = 1, MinVersion = 2)] public partial class M { [Command] public int F(int n) => n; }", "Version")]
     [InlineData("[StateMachine] public partial class M { private Action? a; [Command] public int F(int n) { a?.Invoke(); a = null; return n; } }", "StateType")]
     [InlineData("[StateMachine] public partial class M { private object? o; [Command] public int F(int n) { bool first = o is null; o = n; return first ? 1 : 0; } }", "StateType")]
-    [InlineData("[StateMachine] public partial class M { private IDictionary<int, int> d = new SortedDictionary<int, int>(); [Command] public int F(int n) => d.Count + n; }", "StateType")]
+    [InlineData("[StateMachine] public partial class M { private IDictionary<int, int> d = new SortedDictionary<int, int>(); [Command] public int "
+        + "F(int n) => d.Count + n; }", "StateType")]
     [InlineData("[StateMachine] public partial class M { private StateList<int> a = []; [Command] public int F(int n) => a[0] + n; }", "StateType")]
     [InlineData("[StateMachine] public partial class M { private Memory<int[]> a; [Command] public int F(int n) => a.Length + (a = new int[n][]).Length; }", "StateType")]
     [InlineData("[MemoryPack.MemoryPackable(MemoryPack.GenerateType.NoGenerate)] public class P { public int X; } [StateMachine] public partial class M { private P a = new(); [Command] public int F(int n) => a.X += n; }", "StateType")]
     [InlineData("[StateMachine] public partial class M { private nint p; [Command] public int F(int n) => (int)(p += n); }", "StateType")]
-    [InlineData("[StateMachine] public partial class M { private PriorityQueue<int, int[]> p = new(); [Command] public int F(int n) => p.Count + n; }", "StateType")]
-    [InlineData("public class Opaque { [Transient] public int Cached; public Opaque() => Cached = x; private int x = 1; public int Twice() => x++ * 2; } [StateMachine] public partial class M { private Opaque o = new(); [Command] public int F(int n) => o.Twice() + n; }", "StateType")]
+    [InlineData("[StateMachine] public partial class M { private PriorityQueue<int, int[]> p = new(); [Command] public int F(int n) => p.Count + "
+        + "n; }", "StateType")]
+    [InlineData("public class Opaque { [Transient] public int Cached; public Opaque() => Cached = x; private int x = 1; public int Twice() => x++ "
+        + "* 2; } [StateMachine] public partial class M { private Opaque o = new(); [Command] public int F(int n) => o.Twice() + n; }", "StateType")]
     [InlineData("[System.Runtime.CompilerServices.InlineArray(4)] public struct Four { public int E; } [StateMachine] public partial class M { private Four f; [Command] public int F(int n) => f[2] += n; }", "StateType")]
     [InlineData("public class C { public int N; [Transient] public required int T { get; init; } } [StateMachine] public partial class M { public C? Held; [Command] public int F(int n) => n; }", "StateType")]
     [InlineData("[StateMachine] public partial class M { private nint p; private void OnRestored() => p = 0; [Command] public int F(int n) => (int)p; }", "StateType")]

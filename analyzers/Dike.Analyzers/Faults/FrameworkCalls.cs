@@ -55,7 +55,9 @@ internal static class FrameworkCalls
             ("CompareTo", 1) when type is ITypeParameterSymbol or { IsTupleType: true } => (Behaviour.Compare, type),
             ("op_Equality" or "op_Inequality" or "Equals", _) when method.IsImplicitlyDeclared || (method.Name != "Equals" && !method.IsOfFramework() && SameObjects.IsOfCompiler(method)) => (Behaviour.Equate, method.ContainingType),
             ("Equals", 2) when method.ContainingType.SpecialType == SpecialType.System_Object => (Behaviour.Equate, call.Subject()?.Unconverted().Type),
-            _ when isOfFramework && (Equating.Contains(method.Name) || (method.Name, method.ContainingType.Name) is ("Add", "HashSet" or "Dictionary" or "StateSet" or "StateDictionary") or ("Add" or "Insert", "OrderedDictionary") or ("Join", "Enumerable"))
+            _ when isOfFramework && (Equating.Contains(method.Name)
+                || (method.Name, method.ContainingType.Name) is ("Add", "HashSet" or "Dictionary" or "StateSet" or "StateDictionary")
+                or ("Add" or "Insert", "OrderedDictionary") or ("Join", "Enumerable"))
                 && (method.Name, method.ContainingType.Name) is not ("GetValueOrDefault", "Nullable") and not ("SetItem", "ImmutableList" or "ImmutableArray") => (Behaviour.Equate, KeyOf(method)),
             _ => default,
         };

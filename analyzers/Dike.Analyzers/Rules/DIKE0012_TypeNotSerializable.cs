@@ -29,7 +29,8 @@ internal static class DIKE0012_TypeNotSerializable
             string where = FaultPath.Of(member.Name, member.Field.Type, inState: true, machine.Types);
             string problem = member.Problem + ServiceAdvice.For(member.Field.Type);
             ShapeEdit edit = HoldsData(member.Field.Type) ? ShapeEdit.None : ShapeEdit.MarkTransient;
-            yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, problem, ShapeFix.Of(edit, machine, declared));
+            yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, problem,
+                ShapeFix.Of(edit, machine, declared));
         }
 
         IEnumerable<LevelField> unreplicated = machine.Fields.Except(machine.State.Select(member => member.Field));
@@ -65,7 +66,8 @@ internal static class DIKE0012_TypeNotSerializable
     }
 
     /// <summary>To leave such a member out of the state would silence the error and lose what is in it.</summary>
-    private static bool HoldsData(ITypeSymbol type) => SequenceTypes.IsCollection(type) || type.Name == "PriorityQueue" || (type.IsOfFramework() && Substitutes.For(type.Name) is not null);
+    private static bool HoldsData(ITypeSymbol type) => SequenceTypes.IsCollection(type) || type.Name == "PriorityQueue"
+        || (type.IsOfFramework() && Substitutes.For(type.Name) is not null);
 
     private static Diagnostic OfParameter(HandlerShape handler, MachineShape machine)
     {

@@ -15,7 +15,8 @@ internal static class DIKE0013_HandlerSignature
         RuleCategory.Shape,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
-        description: "A handler is a plain instance method, called by its wire name with values from the log. Static, generic or by-reference signatures, private methods and two handlers with one wire name cannot be called so.",
+        description: "A handler is a plain instance method, called by its wire name with values from the log. Static, generic or by-reference "
+            + "signatures, private methods and two handlers with one wire name cannot be called so.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
     public static IEnumerable<Diagnostic> Check(MachineShape machine) =>

@@ -44,7 +44,8 @@ internal static class DIKE0014_MachineClass
         MachineProblem.Static => "it is static, so it has no state; remove 'static'",
         MachineProblem.Abstract => "it is abstract, and the runtime has to make instances; remove 'abstract'",
         MachineProblem.HasBaseClass => machine.BaseProblem,
-        MachineProblem.NoEmptyConstructor => "it has no constructor without parameters, or has required members; that constructor makes the initial state"
+        MachineProblem.NoEmptyConstructor =>
+            "it has no constructor without parameters, or has required members; that constructor makes the initial state"
             + ServiceAdvice.ForConstructorsOf(machine),
         MachineProblem.HiddenState => "parameters of a primary constructor would be hidden state; use a constructor without parameters"
             + ServiceAdvice.ForConstructorsOf(machine),

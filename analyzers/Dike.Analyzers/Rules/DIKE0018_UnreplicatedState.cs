@@ -77,7 +77,8 @@ internal static class DIKE0018_UnreplicatedState
     private static bool MayHaveComparer(IFieldSymbol field) => !(ObjectMember.InitializerOf(field.AssociatedSymbol ?? field) is EqualsValueClauseSyntax initializer && Rankings.HasNoComparer(initializer.Value));
 
     private static bool HasKey(ITypeSymbol type, ITypeSymbol key, bool mayHaveComparer) => (type is IArrayTypeSymbol || type.IsOfFramework())
-        && ((!mayHaveComparer && type.Name is "StateSet" or "StateDictionary" or "HashSet" or "Dictionary" or "OrderedDictionary" or "ImmutableHashSet" or "ImmutableDictionary" && type.Parts().FirstOrDefault()?.OriginalDefinition.IsSame(key) == true)
+        && ((!mayHaveComparer && type.Name is "StateSet" or "StateDictionary" or "HashSet" or "Dictionary" or "OrderedDictionary"
+            or "ImmutableHashSet" or "ImmutableDictionary" && type.Parts().FirstOrDefault()?.OriginalDefinition.IsSame(key) == true)
             || type.Parts().Any(part => HasKey(part, key, mayHaveComparer: false)));
 
     private static string NameOf(ISymbol member) => ((member as IFieldSymbol)?.AssociatedSymbol ?? member).Name;

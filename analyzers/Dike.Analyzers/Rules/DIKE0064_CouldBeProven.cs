@@ -25,14 +25,16 @@ internal static class DIKE0064_CouldBeProven
         MachineShape shape = MachineShape.Of(machine, engine.Types.MachineAttribute(machine)!, engine.Compilation);
         bool IsOpen(HandlerShape handler) => handler.Method.ContainingType.IsSame(machine) && AttributeOf(handler) is { } own
             && own.ApplicationSyntaxReference?.SyntaxTree == file && !own.NamedArguments.Any(said => said.Key == "Proven");
-        return shape.Problem == MachineProblem.None && !HasSubclasses(shape) && new StateGraph(shape, engine.Compilation).Shapes.Any(part => part.Form is >= TypeForm.RawArray and <= TypeForm.FrozenDictionary)
+        return shape.Problem == MachineProblem.None && !HasSubclasses(shape)
+            && new StateGraph(shape, engine.Compilation).Shapes.Any(part => part.Form is >= TypeForm.RawArray and <= TypeForm.FrozenDictionary)
             ? CommandProofs.Of(shape, IsOpen, engine).Where(proof => proof.Flaw is null)
                 .Select(proof => Diagnostic.Create(Descriptor, Location.Create(file, AttributeOf(proof.Handler)!.ApplicationSyntaxReference!.Span), proof.Method.Name))
             : [];
     }
 
     /// <summary>A mark would take those out of the contract.</summary>
-    private static bool HasSubclasses(MachineShape machine) => TypePart.AllOf(machine).Exists(part => !machine.Types.SubclassesOf(part.Shape).IsEmpty);
+    private static bool HasSubclasses(MachineShape machine) =>
+        TypePart.AllOf(machine).Exists(part => !machine.Types.SubclassesOf(part.Shape).IsEmpty);
 
     /// <summary>That of the shape may be an equal one of another method.</summary>
     private static AttributeData? AttributeOf(HandlerShape handler) => handler.Method.GetAttributes().FirstOrDefault(attribute => attribute.AttributeClass.Is(KnownNames.CommandAttribute));

@@ -44,7 +44,8 @@ internal static class DIKE0065_ViewIsStored
                select Diagnostic.Create(Descriptor, view.Syntax.GetLocation(), holder.Name, source.Name);
     }
 
-    private static bool MayBeView(ITypeSymbol type) => type.Name is "IReadOnlyList" or "IReadOnlyCollection" or "IEnumerable" or "Memory" or "ReadOnlyMemory";
+    private static bool MayBeView(ITypeSymbol type) =>
+        type.Name is "IReadOnlyList" or "IReadOnlyCollection" or "IEnumerable" or "Memory" or "ReadOnlyMemory";
 
     private static bool IsWritten(ISymbol? member) => member is { IsStatic: false } && member.IsStored() && !member.IsTransient();
 
@@ -54,7 +55,8 @@ internal static class DIKE0065_ViewIsStored
         IInvocationOperation { TargetMethod: { Name: "AsReadOnly" or "AsMemory" } method } when method.IsOfFramework() => view.Subject(),
         IObjectCreationOperation { Type: { Name: "ReadOnlyCollection" or "Memory" or "ReadOnlyMemory" } made } when made.IsOfFramework() => view.Subject(),
         IConversionOperation { Operand.Type: IArrayTypeSymbol, Type.Name: "Memory" or "ReadOnlyMemory" } conversion => conversion.Operand,
-        IConversionOperation { Operand.Type: IArrayTypeSymbol or { Name: "List" or "StateList" }, Type.Name: "IReadOnlyList" or "IReadOnlyCollection" or "IEnumerable", Parent: not IArgumentOperation } conversion
+        IConversionOperation { Operand.Type: IArrayTypeSymbol or { Name: "List" or "StateList" }, Type.Name: "IReadOnlyList"
+            or "IReadOnlyCollection" or "IEnumerable", Parent: not IArgumentOperation } conversion
             when view.Root() is IConstructorBodyOperation or ISymbolInitializerOperation => conversion.Operand,
         _ => null,
     };

@@ -138,7 +138,8 @@ internal static class SameObjects
     public static bool IsOfCompiler(IMethodSymbol method) => method.IsImplicitlyDeclared || SymbolNames.HasAttribute(method, KnownNames.CompilerGenerated);
 
     /// <summary>Whether the class that has a set or dictionary gives any a comparer for such keys.</summary>
-    private static bool MayHaveComparer(IOperation? collection, ITypeSymbol? key, BodyCollector body) => collection?.Unconverted() is IMemberReferenceOperation { Type.Name: not ("StateList" or "StateQueue" or "List" or "Queue" or "Stack") } held
+    private static bool MayHaveComparer(IOperation? collection, ITypeSymbol? key, BodyCollector body) =>
+        collection?.Unconverted() is IMemberReferenceOperation { Type.Name: not ("StateList" or "StateQueue" or "List" or "Queue" or "Stack") } held
         && held.Member.ContainingType.GetMembers().Where(member => body.Engine.Reads(member) && (member.IsSame(held.Member) || member is IMethodSymbol { MethodKind: MethodKind.Constructor }))
             .SelectMany(member => body.Engine.BodyOf(member)).SelectMany(code => code.Descendants()).Any(made => made.Given("IEqualityComparer")?.Type.Mentions(key) == true);
 

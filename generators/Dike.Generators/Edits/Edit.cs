@@ -67,7 +67,8 @@ internal sealed class Edit
         var followed = new HashSet<string>(_changedTypes);
         for (HashSet<string> names = _changedTypes; names.Count > 0;)
         {
-            SyntaxTree[] found = [.. _files.Where(file => !concerned.Contains(file) && FileOutline.Of(file).MentionsAny(names) && concerned.Add(file))];
+            SyntaxTree[] found = [.. _files.Where(file => !concerned.Contains(file) && FileOutline.Of(file).MentionsAny(names)
+                && concerned.Add(file))];
             if (found.Any(file => FileOutline.Of(file).IsGlobal))
             {
                 return null;

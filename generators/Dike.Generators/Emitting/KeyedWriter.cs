@@ -127,7 +127,8 @@ internal sealed class KeyedWriter(CodecModel codec, CodecEmitter emitter)
         return write.Close().ToBody();
     }
 
-    private string EachItem() => $"foreach ({(_isSet ? _key.Type : $"{Lists}.KeyValuePair<{_key.Type}, {emitter.Part(codec, 1).Type}>")} item in {Items()})";
+    private string EachItem() =>
+        $"foreach ({(_isSet ? _key.Type : $"{Lists}.KeyValuePair<{_key.Type}, {emitter.Part(codec, 1).Type}>")} item in {Items()})";
 
     private string Items() => codec.IsStateCollection ? "global::Dike.StateCollections.Unordered(value)" : "value";
 

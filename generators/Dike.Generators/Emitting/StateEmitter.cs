@@ -250,7 +250,8 @@ internal static class StateEmitter
 
             // With its content, which stays if the state lacks the member. A copy of a stack is upside down.
             string copy = codec.Form == TypeForm.PriorityQueue ? $"{value}.UnorderedItems, {value}.Comparer"
-                : CollectionForms.HasComparer(codec.Form) ? $"{value}, {value}.Comparer" : codec.Form == TypeForm.Stack ? $"new {codec.Type}({value})" : value;
+                : CollectionForms.HasComparer(codec.Form) ? $"{value}, {value}.Comparer"
+                : codec.Form == TypeForm.Stack ? $"new {codec.Type}({value})" : value;
             writer.Open($"if ({value} is not null && ({isShared}))").Line($"{Target(member)} = new {codec.Type}({copy});").Close().Line();
         }
 

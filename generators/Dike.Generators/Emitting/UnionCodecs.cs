@@ -5,7 +5,8 @@ using static Dike.Generators.Emitting.GeneratedNames;
 namespace Dike.Generators.Emitting;
 
 /// <summary>
-/// Emits the codecs of unions and subclasses: MemoryPack's bytes, but without the table of formatters that it would look into at run time. Only the listed classes themselves are
+/// Emits the codecs of unions and subclasses: MemoryPack's bytes, but without the table of formatters that it would look into at run time.
+/// Only the listed classes themselves are
 /// values: of one derived from them a part would be lost.
 /// </summary>
 internal static class UnionCodecs

@@ -95,7 +95,8 @@ internal sealed class PlainValues(ITypeSymbol type, TypeClassifier types)
     private bool IsEmptyCollection(ExpressionSyntax value) => value switch
     {
         CollectionExpressionSyntax { Elements.Count: 0 } => IsOfCollection,
-        BaseObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null } made => (CollectionForms.IsRefilled(Form) && Form != TypeForm.PriorityQueue)
+        BaseObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null } made =>
+            (CollectionForms.IsRefilled(Form) && Form != TypeForm.PriorityQueue)
             || (Form is TypeForm.ReadOnlyList or TypeForm.ListInterface && made is ObjectCreationExpressionSyntax { Type: GenericNameSyntax { Identifier.ValueText: "List" } }),
         MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Empty" } access => (CollectionForms.IsImmutableSequence(Form) || Form == TypeForm.ImmutableHashSet)
             && access.Expression.DescendantNodesAndSelf().Any(node => node is GenericNameSyntax named && named.Identifier.ValueText == _bare.Name),

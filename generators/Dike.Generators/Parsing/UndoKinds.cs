@@ -77,7 +77,8 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
 
     /// <summary>Fields of different classes never hold one object, for none of these classes derives from another. But arrays can be cast and lie under a memory.</summary>
     private IEnumerable<IGrouping<string, StateMember>> ByWhatTheyHold(StateMember[] members) =>
-        members.GroupBy(member => types.Classify(member.Field.Type).Form is TypeForm.Array or TypeForm.Grid or TypeForm.RawArray or TypeForm.Memory ? "" : TypeNames.ForCodec(member.Field.Type));
+        members.GroupBy(member => types.Classify(member.Field.Type).Form is TypeForm.Array or TypeForm.Grid or TypeForm.RawArray or TypeForm.Memory
+            ? "" : TypeNames.ForCodec(member.Field.Type));
 
     /// <summary>A collection that only the constructor assigns has the right comparer.</summary>
     private UndoKind Of(StateMember member) => (types.Classify(member.Field.Type), IsCheckedInPlace(member, types)) switch

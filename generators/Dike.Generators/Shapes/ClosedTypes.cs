@@ -8,7 +8,9 @@ internal static class ClosedTypes
 {
     /// <summary>Why not, as the second half of a sentence; null if nothing stands in the way.</summary>
     public static string? FindObstacle(INamedTypeSymbol type) =>
-        FindLeftOut(type, new(SymbolEqualityComparer.Default)) is { } left ? $"nothing would rebuild {left.ContainingType.Name}.{left.Name}, which is not written; start it as [] or null and leave it out of constructors, or compute it in a getter"
+        FindLeftOut(type, new(SymbolEqualityComparer.Default)) is { } left
+            ? $"nothing would rebuild {left.ContainingType.Name}.{left.Name}, which is not written; "
+                + "start it as [] or null and leave it out of constructors, or compute it in a getter"
         : IsKnownByIdentity(type) ? "a reader would make objects that are equal to none of its static ones; use an enum, or compare by a name"
         : null;
 
@@ -29,12 +31,14 @@ internal static class ClosedTypes
 
         ISymbol[] members = ObjectShapes.IsOfBaseLibrary(named) || !seen.Add(named.OriginalDefinition) ? []
             : [.. MachineLevels.Of(named.OriginalDefinition).SelectMany(level => level.GetMembers()).Where(member => !member.IsStatic)];
-        return Array.Find(members, member => (SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) && !StartsEmpty(member, seen)) || (member is IEventSymbol subscribed && HiddenFields.HasField(subscribed)))
+        return Array.Find(members, member => (SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) && !StartsEmpty(member, seen))
+            || (member is IEventSymbol subscribed && HiddenFields.HasField(subscribed)))
             ?? members.OfType<IFieldSymbol>().Select(field => field.Type).Concat(named.TypeArguments).Select(part => FindLeftOut(part, seen)).FirstOrDefault(found => found is not null);
     }
 
     /// <summary>
-    /// Whether a transient member is a buffer or a lazy cache, which a restore may reset. A constructor would compute it before the fields are assigned.
+    /// Whether a transient member is a buffer or a lazy cache, which a restore may reset. A constructor would compute it before the fields
+    /// are assigned.
     /// </summary>
     private static bool StartsEmpty(ISymbol member, HashSet<ITypeSymbol> owners)
     {

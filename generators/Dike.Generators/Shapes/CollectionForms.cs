@@ -12,7 +12,8 @@ internal static class CollectionForms
 
     /// <summary>Whether an existing instance is refilled.</summary>
     public static bool IsRefilled(TypeForm form) =>
-        IsHashed(form) || form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.List or TypeForm.Queue or TypeForm.Stack
+        IsHashed(form) || form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.List or TypeForm.Queue
+            or TypeForm.Stack
             or TypeForm.LinkedList or TypeForm.PriorityQueue;
 
     public static bool IsSet(TypeForm form) => form is TypeForm.HashSet or TypeForm.SortedSet or TypeForm.SetInterface
@@ -23,7 +24,8 @@ internal static class CollectionForms
         or TypeForm.PriorityQueue;
 
     public static bool IsSorted(TypeForm form) =>
-        form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.ImmutableSortedSet or TypeForm.ImmutableSortedDictionary
+        form is TypeForm.SortedSet or TypeForm.SortedDictionary or TypeForm.SortedList or TypeForm.ImmutableSortedSet
+            or TypeForm.ImmutableSortedDictionary
             or TypeForm.PriorityQueue;
 
     /// <summary>The class that a restore puts behind a list, set or dictionary interface; null for other forms.</summary>

@@ -209,7 +209,8 @@ internal sealed class MachineShape
     private static bool IsGenerated(ISymbol symbol) => SymbolNames.FindAttribute(symbol, KnownNames.GeneratedCode)?.ConstructorArguments.FirstOrDefault().Value is KnownNames.Generator;
 
     /// <summary>In the machine's own project the analyzers see what it is made of.</summary>
-    private bool MayBeAView(LevelField field) => field is { Symbol.IsReadOnly: true, Type.Name: "IReadOnlyList" or "IReadOnlyCollection" or "IEnumerable" or "Memory" or "ReadOnlyMemory" }
+    private bool MayBeAView(LevelField field) =>
+        field is { Symbol.IsReadOnly: true, Type.Name: "IReadOnlyList" or "IReadOnlyCollection" or "IEnumerable" or "Memory" or "ReadOnlyMemory" }
         && Fields.Any(other => !SymbolEqualityComparer.Default.Equals(other.Level.ContainingAssembly, Type.ContainingAssembly) && other.Type is IArrayTypeSymbol or { Name: "List" }
             && Types.Compilation.HasImplicitConversion(Types.Classify(other.Type).Arguments.FirstOrDefault(), ((INamedTypeSymbol)field.Type).TypeArguments.FirstOrDefault()));
 

@@ -109,7 +109,9 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         string[] left = [.. members.Where(member => member is { IsSettable: false, Field: null } && !taken.Contains(member.Name, StringComparer.OrdinalIgnoreCase)).Select(member => member.Name)];
         return left.Length == 0 && MachineLevels.FieldsOf(type).Count() > members.Count
             ? $"; add 'internal {type.Name}() {{ }}', which runs the initializers of its transient members"
-            : left.Length == 0 ? "" : $"; give {string.Join(", ", left)} a setter that is public, or internal with InternalsVisibleTo, or move the type into the machine's project";
+            : left.Length == 0 ? ""
+            : $"; give {string.Join(", ", left)} a setter that is public, or internal with InternalsVisibleTo, "
+                + "or move the type into the machine's project";
     }
 
     /// <summary>That does not compile, but can be typed.</summary>
@@ -193,7 +195,8 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
             members.AddRange([.. own.Where(member => !members.Exists(other => other.Name == member.Name)).Select(member => member with
             {
                 RunsCode = member.Field is not null && (ObjectMember.HasAccessorBody(member.Symbol) || IsOverridden(member, type)),
-                ForeignField = member.Field is not null || IsOverridden(member, type) ? null : member.ForeignField ?? HiddenFields.CompiledFieldOf(member.Symbol, compilation),
+                ForeignField = member.Field is not null || IsOverridden(member, type) ? null : member.ForeignField
+                    ?? HiddenFields.CompiledFieldOf(member.Symbol, compilation),
                 Owner = type,
             })]);
         }

@@ -13,7 +13,8 @@ internal static class Substitutes
         "ILookup" or "Lookup" or "IGrouping" => "a Dictionary<TKey, List<TValue>>",
         "KeyedCollection" => "an OrderedDictionary<TKey, TValue>",
         "JsonNode" or "JsonObject" or "JsonArray" or "JsonDocument" => "a JsonElement",
-        "ReadOnlyObservableCollection" or "BindingList" or "Collection" or "ObservableCollection" or "ArrayList" => "a List<T> or an ImmutableList<T>",
+        "ReadOnlyObservableCollection" or "BindingList" or "Collection" or "ObservableCollection" or "ArrayList" =>
+            "a List<T> or an ImmutableList<T>",
         "ArraySegment" => "an ImmutableArray",
         "Hashtable" => "a Dictionary<TKey, TValue> or an ImmutableDictionary<TKey, TValue>",
         "BitArray" => "an array of bool or of numbers",

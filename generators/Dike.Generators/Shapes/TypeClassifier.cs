@@ -178,7 +178,8 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
 
         return problem is not null
             ? $"{type.ToDisplayString()} is not serializable: {problem}"
-            : shape.Arguments.Select(argument => FindProblem(argument, inState, search, path + 1, generics)).FirstOrDefault(found => found is not null)
+            : shape.Arguments.Select(argument => FindProblem(argument, inState, search, path + 1, generics))
+                .FirstOrDefault(found => found is not null)
                 ?? FindMutablePriority(shape);
     }
 

@@ -62,7 +62,8 @@ internal enum TypeForm
     /// <summary>A type that brings its own MemoryPack code.</summary>
     Packable,
 
-    /// <summary>An abstract class or interface whose classes are listed for MemoryPack, or found by <see cref="Subclasses"/>: a tag, then the value by its class.</summary>
+    /// <summary>An abstract class or interface whose classes are listed for MemoryPack, or found by <see cref="Subclasses"/>: a tag, then
+    /// the value by its class.</summary>
     Union,
 
     /// <summary>A type for which a converter of the project gives a surrogate: as a class or struct with that one member.</summary>

@@ -26,7 +26,8 @@ public interface IDikeClient
     /// <c>await dike.TransactAsync(tx => { tx.Account("alice").Withdraw(10); tx.Account("bob").Deposit(10); })</c>. Like a command it takes effect once, however often it is sent.
     /// </summary>
     /// <remarks>Two-phase commit over groups that agree by Paxos (Gray and Lamport, "Consensus on Transaction Commit", 2006), with locks that are taken in one order.</remarks>
-    /// <param name="build">Names up to 256 commands; called once, before anything is sent. Those on one key run in its order. For their values, see <see cref="DikeTransactionExtensions"/>.</param>
+    /// <param name="build">Names up to 256 commands; called once, before anything is sent. Those on one key run in its order. For their
+    /// values, see <see cref="DikeTransactionExtensions"/>.</param>
     /// <param name="options">The timeout, the id of the whole transaction, and the ring of commands that name none.</param>
     /// <param name="cancellationToken">Stops the waiting, not the transaction.</param>
     /// <returns>A task that ends when the transaction is committed.</returns>

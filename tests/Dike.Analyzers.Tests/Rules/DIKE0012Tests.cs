@@ -130,7 +130,8 @@ public sealed class DIKE0012Tests
     [InlineData("class T { P? a; class P { public int N; } }", "not accessible")]
     [InlineData("class T : IProgress { int IProgress.A { get; } } public interface IProgress { int A { get; } }", "cannot be read from outside")]
     [InlineData("class T { readonly int a; public T(long b) => a = (int)b; [Transient] List<int> c = []; }", "add 'internal T() { }'")]
-    [InlineData("class T { readonly List<P> a = []; } public class P { public int N; [Transient] public int Cached; public P() => Cached = N; }", "nothing would rebuild P.Cached")]
+    [InlineData("class T { readonly List<P> a = []; } public class P { public int N; [Transient] public int Cached; public P() => Cached = N; }",
+        "nothing would rebuild P.Cached")]
     [InlineData("record T { readonly int[] next; T(params int[] all) => next = all; public static readonly T Open = new(1), Shut = new(); }", "equal to none of its static ones")]
     [InlineData("class T { internal T(long a) => A = (int)a; public int A { get; } public static class Known { public static readonly List<T> All = []; } }", "equal to none of its static ones")]
     public async Task ClosedType_IsMoreThanItsFields_IsRefused(string types, string words)

@@ -33,5 +33,6 @@ public sealed class DIKE0013Tests
     public Task Signature_Callable_IsQuiet(string members) => Verify.MachineAsync(members);
 
     [Fact]
-    public Task Fix_WouldLeaveARequiredParameterLast_IsNotOffered() => Shop.FixesAsync<CodeFixes.ShapeFixProvider>("[Command] public void A(in int n = 3, params string[] more) { }", null);
+    public Task Fix_WouldLeaveARequiredParameterLast_IsNotOffered() =>
+        Shop.FixesAsync<CodeFixes.ShapeFixProvider>("[Command] public void A(in int n = 3, params string[] more) { }", null);
 }

@@ -53,7 +53,8 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public void A(double share) => new StreamWriter(new MemoryStream()).Write("{0} {1:F1}", name, [|share|]);""", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public int A([|SortedSet<(string, int)> all|]) => all.Min.Item2;")]
     [InlineData("public sealed record Name(string Text) : IComparable<Name> { public int CompareTo(Name? other) => Text.CompareTo(other!.Text); } [Command] public void A([|List<SortedDictionary<Name, int>> all|]) { }")]
-    [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = []; } [Command] public int A([|Batch batch|]) => batch.All.Min.Item2;")]
+    [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = []; } [Command] public int A([|Batch batch|]) => "
+        + "batch.All.Min.Item2;")]
     [InlineData("""[Command] public string A(decimal d) => Line("{0}", [|d|]); static string Line(string format, params object[] all) => string.Format(format, all);""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(double d) => Show([|d|]); static string Show(object? one) => Inner(one); static string Inner(object? one) => $"<{one}>";""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(double d) => Show([|d|]); static string Show(params ReadOnlySpan<object> all) => string.Join(",", all);""", DiagnosticSeverity.Warning)]

@@ -33,7 +33,8 @@ public sealed class DIKE0069Tests
     public async Task NearMiss_IsQuiet(string members, string added) => Assert.Empty(await DiagnosticsAsync(members, added));
 
     [Fact]
-    public async Task Machine_WithAFaultOfItsOwn_IsReportedOnce() => Assert.Equal("DIKE0012", Assert.Single(await DiagnosticsAsync("List<object> all = [];", "")).Id);
+    public async Task Machine_WithAFaultOfItsOwn_IsReportedOnce() =>
+        Assert.Equal("DIKE0012", Assert.Single(await DiagnosticsAsync("List<object> all = [];", "")).Id);
 
     private static Task<ImmutableArray<Diagnostic>> DiagnosticsAsync(string members, string added)
     {

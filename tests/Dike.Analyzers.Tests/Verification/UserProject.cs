@@ -85,7 +85,8 @@ internal sealed class UserProject : IDisposable
         CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], _project.AnalyzerOptions.AdditionalFiles, (CSharpParseOptions?)_project.ParseOptions)
             .RunGeneratorsAndUpdateCompilation(written, out Compilation generated, out ImmutableArray<Diagnostic> failures, Token);
         Assert.Empty(failures);
-        ImmutableArray<Diagnostic> all = await generated.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer(), .. MoreAnalyzers], _project.AnalyzerOptions)
+        ImmutableArray<Diagnostic> all = await generated.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(),
+            new ContractAnalyzer(), new HintAnalyzer(), .. MoreAnalyzers], _project.AnalyzerOptions)
             .GetAllDiagnosticsAsync(Token);
         return all.RemoveAll(diagnostic => diagnostic.Id.StartsWith("CS", StringComparison.Ordinal) && diagnostic.Severity < DiagnosticSeverity.Error);
     }

@@ -208,7 +208,8 @@ public sealed class OtherProjectTests
     [Fact]
     public void Register_AStub_IsRefused() => Assert.StartsWith(
         "M cannot be used: its class has faults",
-        Assert.Throws<DikeConfigurationException>(MachineProbe.Of(Consumer.Of("[StateMachine] public partial class M { public List<object> All = []; }").Load(), "M").Register).Message,
+        Assert.Throws<DikeConfigurationException>(MachineProbe.Of(Consumer.Of("[StateMachine] public partial class M { public List<object> All = "
+            + "[]; }").Load(), "M").Register).Message,
         StringComparison.Ordinal);
 
     private static string MachineOf(string value, string holds) => $"[StateMachine] public partial class M {{ public T t = {value}; public bool Holds() => {holds}; }}";

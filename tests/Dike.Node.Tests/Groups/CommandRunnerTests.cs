@@ -26,7 +26,8 @@ public sealed class CommandRunnerTests
         var runner = new CommandRunner(new GroupDescription(new GroupId(1), "rows", 0, [], new ReplicaId(1)), type, new StateTable(type), applier.Sessions, new TimerTable(), notes: null);
         object machine = new Rows();
 
-        CommandOutcome outcome = runner.RunOnCopy(ref machine, LogEntry.Command(new Caller(1, 1).Command(type.Contract.Methods[0].Tag, 0), default), default(Occasion) with { Slot = Slot.First }, log: null, out _);
+        CommandOutcome outcome = runner.RunOnCopy(ref machine, LogEntry.Command(new Caller(1, 1).Command(type.Contract.Methods[0].Tag, 0), default),
+            default(Occasion) with { Slot = Slot.First }, log: null, out _);
 
         Assert.Equal((CallStatus.Failed, typeof(InvalidOperationException).FullName), (outcome.Result.Status, outcome.Result.Code));
     }

@@ -54,7 +54,8 @@ public sealed class ProofTests
         }
 
         Assert.Equal(warnings, cluster.Logs[0].Count(Costly));
-        Assert.All(cluster.Logs[0].Lines.Where(line => line.EventId == Costly), line => Assert.Matches(@"Racks\.Add .* 327\d\d bytes on key 'k'.*StateDictionary", line.Text));
+        Assert.All(cluster.Logs[0].Lines.Where(line => line.EventId == Costly), line =>
+            Assert.Matches(@"Racks\.Add .* 327\d\d bytes on key 'k'.*StateDictionary", line.Text));
     }
 
     [Fact]

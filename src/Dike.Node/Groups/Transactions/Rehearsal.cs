@@ -36,7 +36,8 @@ internal sealed class Rehearsal(Applier applier, CommandRunner runner, Occasion 
     /// <param name="refusal">Otherwise what the first came to that did not, with its name as the value.</param>
     /// <param name="outputs">Takes the delegates of a rejection.</param>
     /// <exception cref="GroupHaltedException">As for any command.</exception>
-    public bool TryRun(TransactionMessage message, [NotNullWhen(true)] out TransactionEffects? effects, [NotNullWhen(false)] out StoredResult? refusal, GroupOutputs outputs)
+    public bool TryRun(TransactionMessage message, [NotNullWhen(true)] out TransactionEffects? effects,
+        [NotNullWhen(false)] out StoredResult? refusal, GroupOutputs outputs)
     {
         ImmutableArray<TransactionStep> steps = message.OwnSteps;
         _values = message.WantsValues ? new() : null;

@@ -22,7 +22,8 @@ internal static class TransactionCodec
     public static int CountOf(TransactionTable table) => table.Prepared.Count + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
 
     /// <summary>Each is valid until the next is asked for.</summary>
-    public static IEnumerable<ReadOnlyMemory<byte>> ItemsOf(TransactionTable table) => Items(ItemKind.Prepared, table.Prepared.Where(one => !HasValues(one)), Write)
+    public static IEnumerable<ReadOnlyMemory<byte>> ItemsOf(TransactionTable table) =>
+        Items(ItemKind.Prepared, table.Prepared.Where(one => !HasValues(one)), Write)
         .Concat(Items(ItemKind.PreparedWithValues, table.Prepared.Where(HasValues), Write))
         .Concat(Items(ItemKind.Waiter, table.Waiters, Write))
         .Concat(Items(ItemKind.DecidedBelow, table.Tombstones.DecidedBelow, static (writer, id) => id.Write(writer)))

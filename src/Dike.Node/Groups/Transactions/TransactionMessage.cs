@@ -26,7 +26,8 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
                 ? new BeginTransaction(parts) { Kind = (TransactionMessageKind)kind }
                 : throw new InvalidFrameException("a transaction has no part"),
             TransactionMessageKind.Prepare or TransactionMessageKind.PrepareWithValues => new PreparePart(
-                TransactionId.Read(ref reader), TransactionId.Read(ref reader), TransactionCodec.ReadCommandId(ref reader), GroupAddress.Read(ref reader), TransactionStep.ReadAll(ref reader))
+                TransactionId.Read(ref reader), TransactionId.Read(ref reader), TransactionCodec.ReadCommandId(ref reader),
+                    GroupAddress.Read(ref reader), TransactionStep.ReadAll(ref reader))
             {
                 Kind = (TransactionMessageKind)kind,
             },

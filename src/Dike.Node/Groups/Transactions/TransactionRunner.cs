@@ -110,7 +110,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
 
     private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        if (!new Rehearsal(applier, runner, at, entry.CommandId, entry.Holder == self).TryRun(begin, out TransactionEffects? effects, out StoredResult? refusal, outputs))
+        if (!new Rehearsal(applier, runner, at, entry.CommandId, entry.Holder == self).TryRun(begin, out TransactionEffects? effects,
+            out StoredResult? refusal, outputs))
         {
             return refusal;
         }
@@ -129,7 +130,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
     private StoredResult Prepare(PreparePart part, in LogEntry entry, in Occasion at, GroupOutputs outputs)
     {
         Table.Tombstones.Learn(part.DecidedBelow);
-        if (!new Rehearsal(applier, runner, at, part.CommandId, entry.Holder == self).TryRun(part, out TransactionEffects? effects, out StoredResult? refusal, outputs))
+        if (!new Rehearsal(applier, runner, at, part.CommandId, entry.Holder == self).TryRun(part, out TransactionEffects? effects,
+            out StoredResult? refusal, outputs))
         {
             // Asked again, it must not reject, and run the delegates of that, once more.
             Table.Tombstones.Add(part.Id);
