@@ -37,13 +37,16 @@ public sealed class QueryTests
         await using var cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions().AddStateMachine<Pantry>(ring => ring.Partitions = 2));
         await Task.WhenAll("abcdefgh".Select(key => cluster.Client.Pantry($"{key}").AddAsync()));
         await cluster.AdvanceTimeAsync(TimeSpan.FromHours(1));
-        DateTimeOffset before = cluster.Now;
+
+        // Cluster time is the median of readings that advance in whole milliseconds.
+        var precision = TimeSpan.FromMilliseconds(2);
+        DateTimeOffset before = cluster.Now - precision;
 
         var all = await cluster.Client.PantryPartitions().DescribeAsync().ToListAsync();
 
         Assert.All(all, one => Assert.Equal(one.Key, one.Result.Key));
         Assert.Equal([0, 1], all.Select(one => one.Result.Partition).Distinct().Order());
-        Assert.InRange(all[0].Result.Time, before, cluster.Now);
-        Assert.InRange((await cluster.Client.Pantry("new").DescribeAsync()).Time, before, cluster.Now);
+        Assert.InRange(all[0].Result.Time, before, cluster.Now + precision);
+        Assert.InRange((await cluster.Client.Pantry("new").DescribeAsync()).Time, before, cluster.Now + precision);
     }
 }

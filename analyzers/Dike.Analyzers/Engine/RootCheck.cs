@@ -62,8 +62,10 @@ internal sealed class RootCheck
 
     private static Finding InQuery(Finding finding) => finding.Fault switch
     {
-        Fault.Order => finding.AtMost(Verdict.Warning) with { Advice = "pages that two replicas cut miss some items and repeat others; OrderBy on "
-            + "the key first" },
+        Fault.Order => finding.AtMost(Verdict.Warning) with
+        {
+            Advice = "pages that two replicas cut miss some items and repeat others; OrderBy on the key first",
+        },
         Fault.Culture => finding.AtMost(Verdict.Info),
         Fault.Clock when finding.Advice == "use context.Time" => finding with { Advice = "take a 'QueryContext context' and use context.Time" },
         _ => finding,

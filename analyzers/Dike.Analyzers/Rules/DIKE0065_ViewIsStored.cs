@@ -55,9 +55,9 @@ internal static class DIKE0065_ViewIsStored
         IInvocationOperation { TargetMethod: { Name: "AsReadOnly" or "AsMemory" } method } when method.IsOfFramework() => view.Subject(),
         IObjectCreationOperation { Type: { Name: "ReadOnlyCollection" or "Memory" or "ReadOnlyMemory" } made } when made.IsOfFramework() => view.Subject(),
         IConversionOperation { Operand.Type: IArrayTypeSymbol, Type.Name: "Memory" or "ReadOnlyMemory" } conversion => conversion.Operand,
-        IConversionOperation { Operand.Type: IArrayTypeSymbol or { Name: "List" or "StateList" }, Type.Name: "IReadOnlyList"
-            or "IReadOnlyCollection" or "IEnumerable", Parent: not IArgumentOperation } conversion
-            when view.Root() is IConstructorBodyOperation or ISymbolInitializerOperation => conversion.Operand,
+        IConversionOperation { Operand.Type: IArrayTypeSymbol or { Name: "List" or "StateList" }, Parent: not IArgumentOperation } conversion
+            when conversion.Type?.Name is "IReadOnlyList" or "IReadOnlyCollection" or "IEnumerable"
+                && view.Root() is IConstructorBodyOperation or ISymbolInitializerOperation => conversion.Operand,
         _ => null,
     };
 

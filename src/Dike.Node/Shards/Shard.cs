@@ -249,7 +249,9 @@ internal sealed class Shard
         {
             Shortage? shortage = _space.Of(host) ?? _backups.Fences.Refuse(call, now.MonotonicMs);
             host.Step(
-                static (core, received, moment, outputs) => core.Submit(received.input.Ticket, received.input.Call, moment, outputs, received.shortage), (input, shortage), now);
+                static (core, received, moment, outputs) => core.Submit(received.input.Ticket, received.input.Call, moment, outputs, received.shortage),
+                (input, shortage),
+                now);
         }
     }
 

@@ -3,7 +3,6 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
-using Dike.Node.Network;
 using Dike.Node.Persistence;
 using Dike.Node.Runtime;
 using Dike.Node.Shards;

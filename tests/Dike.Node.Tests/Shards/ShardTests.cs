@@ -2,7 +2,6 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Liveness;
-using Dike.Node.Network;
 using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Dike.Testing.Membership;
 using Dike.Testing.Simulation;
 
 namespace Dike.Testing.Tests.Cli;
@@ -15,7 +16,7 @@ public sealed class ContractCommandTests : IDisposable
     public async Task Show_Assembly_PrintsAFileThatDoesNotDifferFromIt()
     {
         Assert.Equal(0, await _cli.RunAsync("contract", "show", Assembly));
-        Assert.Equal(ISimulatedMachine.Contract, _cli.Output);
+        Assert.Equal(ILogbook.Contract + ISimulatedMachine.Contract, _cli.Output);
 
         Assert.Equal(0, await _cli.RunAsync("contract", "diff", Write("shown.txt", _cli.Output), Assembly));
         Assert.EndsWith("\nNo changes.\n", _cli.Output, StringComparison.Ordinal);

@@ -127,7 +127,7 @@ public sealed class FrameInvalidTests
     [Theory]
     [InlineData(FrameKind.PeerMessages, "between nodes only")]
     [InlineData(FrameKind.BulkMessages, "between nodes only")]
-    [InlineData((FrameKind)16, "unknown")]
+    [InlineData((FrameKind)63, "unknown")]
     [InlineData((FrameKind)99, "unknown")]
     [InlineData((FrameKind)0, "unknown")]
     public void Read_KindOfOthers_IsRefused(object kind, string reason) =>
