@@ -20,7 +20,9 @@ internal static class AccessRules
         FrameKind.RingCreated or FrameKind.ReplicasCompared or FrameKind.SlotOrdered or FrameKind.StatusPage => DikeRole.Node,
 
         // Between nodes.
-        >= FrameKind.PeerMessages => DikeRole.Node,
+        FrameKind.PeerMessages or FrameKind.BulkMessages or FrameKind.Heartbeat => DikeRole.Node,
+        FrameKind.FoundingProbe or FrameKind.FoundingAnswer or FrameKind.ReadStateCheck or FrameKind.StateCheck => DikeRole.Node,
+        FrameKind.MapExchange or FrameKind.NodeNote or FrameKind.ClusterMap => DikeRole.Node,
         _ => null,
     };
 
@@ -28,7 +30,8 @@ internal static class AccessRules
     public static DikeRole RoleFor(Call call) =>
         call.Group == GroupId.Directory.Value
         || call.Machine == DirectoryMachine.WireName
-        || (IsTransaction(call) && call.Arguments.Span is not [(byte)TransactionMessageKind.Begin, ..])
+        || (IsTransaction(call)
+            && call.Arguments.Span is not [(byte)TransactionMessageKind.Begin or (byte)TransactionMessageKind.BeginWithValues, ..])
             ? DikeRole.Node
             : DikeRole.Client;
 

@@ -97,7 +97,9 @@ public sealed class AccessRulesTests : IDisposable
             transaction,
             transaction with { Group = 0, Method = 1 },
             transaction with { Machine = DirectoryMachine.WireName, Method = 1 },
-            .. Enum.GetValues<TransactionMessageKind>().Skip(1).Select(kind => transaction with { Arguments = new[] { (byte)kind } }),
+            .. Enum.GetValues<TransactionMessageKind>()
+                .Except([TransactionMessageKind.Begin, TransactionMessageKind.BeginWithValues])
+                .Select(kind => transaction with { Arguments = new[] { (byte)kind } }),
         ];
 
         foreach (Call call in calls)
@@ -149,10 +151,13 @@ public sealed class AccessRulesTests : IDisposable
                 both.Tally("shop/1").Add(1);
                 both.Tally(foreign).Add(1);
             }));
+            await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.TransactAsync(one => one.Tally(foreign).Add(1)));
             Assert.Equal(0, await cluster.Client.Tally(foreign).ReadAsync());
         }
 
         Assert.Equal(2, await shop.Tally("shop/1").AddAsync(1));
+        var (first, second) = await shop.TransactAsync(both => (both.Tally("shop/2").Add(3), both.Tally("shop/3").Add(4)));
+        Assert.Equal((3L, 4L), (first.Value, second.Value));
         Assert.Equal(new AccessRequest { Caller = "shop", Role = DikeRole.Client, Machine = "Tally", Method = "Add", Key = "shop/1" }, seen.First());
         Assert.Contains(seen, request => request is { Method: null, Key: null, IsQuery: true });
         Assert.IsType<FormatException>(cluster.Logs[0].Single(2714).Exception);
