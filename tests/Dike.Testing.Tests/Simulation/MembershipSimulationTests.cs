@@ -18,6 +18,16 @@ public sealed class MembershipSimulationTests
         Assert.Equal(first.Output, second.Output);
     }
 
+    [Theory]
+    [InlineData("2002202")]
+    [InlineData("2002748")]
+    public async Task RepeatedOrder_WhoseFirstAttemptCommitsLate_IsNotRefused(string seed)
+    {
+        using RecordedCommandLine line = new(_ => null);
+
+        Assert.True(await line.RunAsync("simulate", "membership", "--from", seed, "--seeds", "1") == 0, line.Output);
+    }
+
     [Fact]
     public async Task ManyNodesJoinAtOnce_AndConverge()
     {

@@ -65,13 +65,17 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
         ClusterFacts facts = gossip.Facts(map.Layout);
         ClusterLayout layout = GrowDeclared(ReplaceOverdue(AdmitClaims(NodeRules.Advance(TakeNotes(map, now.UtcTicks), facts), facts), facts));
         ClusterOrderReceived? order = NextOrder(now.MonotonicMs);
+        CallResult? refusal = null;
         if (order is not null)
         {
             Ruling ruling = Judge(order.Order, layout, facts, now.UtcTicks);
             layout = ruling.Layout ?? layout;
-            if (ruling.Layout is null)
+            refusal = ruling.Layout is null ? order.Refused(ruling.Code, ruling.Reason) : null;
+
+            // A repeat is refused only after a commit, which proves that the map is current and voids an earlier attempt's proposal.
+            if (refusal is not null && !order.Order.IsRepeat)
             {
-                order.Sink.Answer(order.Refused(ruling.Code, ruling.Reason));
+                order.Sink.Answer(refusal);
                 order = null;
             }
         }
@@ -90,19 +94,19 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
             IEnumerable<GroupPlacement> changed = layout.Groups.Where(group => group != map.Find(group.Group))
                 .OrderByDescending(group => (group.IsPinned, !group.Next.IsEmpty))
                 .Take(setup.TargetFrameBytes / PlacementBytes);
-            writer.Update(map.Version, layout with { Groups = [.. changed] }, result => Committed(result, order, map.Version + 1), now);
+            writer.Update(map.Version, layout with { Groups = [.. changed] }, result => Committed(result, order, refusal, map.Version + 1), now);
         }
     }
 
     private static string Signature(LayoutNode node, NodeFacts facts) =>
         $"{node.Name} {node.State} {node.Zone} {facts.CanReceive} {facts.Build?.Machines.Sum(machine => (long)machine.Version)}";
 
-    private void Committed(CallResult result, ClusterOrderReceived? order, long version)
+    private void Committed(CallResult result, ClusterOrderReceived? order, CallResult? refusal, long version)
     {
         _planned = result.Status == CallStatus.Done ? _planned : (0, "");
         order?.Sink.Answer(result.Status switch
         {
-            CallStatus.Done => order.Done(version),
+            CallStatus.Done => refusal ?? order.Done(version),
             CallStatus.Rejected or CallStatus.SessionExpired => Answer.NoQuorum(order.Ticket, "The directory has changed meanwhile."),
             _ => result with { Correlation = order.Order.Correlation },
         });
