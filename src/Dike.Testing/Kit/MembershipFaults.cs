@@ -186,6 +186,9 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
         }
 
         await cluster.WaitAsync($"{node.Name} to be removed", status => !Has(status, node)).ConfigureAwait(false);
+
+        // Every address that it knew may be gone by now, and then nobody could tell it.
+        node.Seeds = [.. cluster.Nodes.Select(one => one.Address)];
         await RestartAsync(node).ConfigureAwait(false);
         await cluster.UntilAsync($"{node.Name} to learn that it was removed", () => node.WasRefused).ConfigureAwait(false);
     }
