@@ -14,7 +14,13 @@ internal sealed class MapExchanger(
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
 
+    private volatile MapExchange? _joinRequest;
+    private volatile string? _lastCaller;
+
     public MapStore Maps => maps;
+
+    /// <summary>The address of the member that last dialed this node while it joins. It may be the only live one that the node knows.</summary>
+    public string[] Callers => _lastCaller is { } address ? [address] : [];
 
     public NodeClaim Claim()
     {
@@ -28,6 +34,7 @@ internal sealed class MapExchanger(
     {
         ClusterMap? own = maps.Of(clusterId);
         var question = new MapExchange(clusterId, Claim() with { IsJoining = isJoining }, own?.Version ?? 0) { Dialed = address };
+        _joinRequest = isJoining ? question : null;
         MapExchange? answer = await SendAsync(question, cancellationToken).ConfigureAwait(false);
         maps.Offer(answer?.Map, clusterId);
         return answer?.ClusterId == clusterId && answer.Version < question.Version
@@ -47,6 +54,12 @@ internal sealed class MapExchanger(
         }
 
         Guid cluster = local.DurableClusterId;
+        bool hasAskedToJoin = cluster == Guid.Empty && (_joinRequest?.ClusterId == question.ClusterId || maps.Of(question.ClusterId) is not null);
+        if (hasAskedToJoin && MemberAddresses.IsUsable(claim.Address))
+        {
+            _lastCaller = claim.Address;
+        }
+
         if (question.ClusterId != cluster || cluster == Guid.Empty)
         {
             return new MapExchange(cluster, Claim(), 0);

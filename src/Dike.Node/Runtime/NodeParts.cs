@@ -104,7 +104,7 @@ internal sealed class NodeParts
     public bool IsAlone => Local.NodeNames.Count() == 1;
 
     public SeedPoll PollSeeds(FoundingProbe probe = default) =>
-        new(Local, Limits, probe) { Learned = () => Inherited.Union(Addresses.Candidates(Files.Identity.Name)) };
+        new(Local, Limits, probe) { Learned = () => Inherited.Union(Addresses.Candidates(Files.Identity.Name)).Union(Local.Exchanger!.Callers) };
 
     public ScalingSetup MakeScaling() => new()
     {
