@@ -117,9 +117,9 @@ internal sealed class ClusterCommands(Terminal terminal)
                 parsed => Order.Transfer(parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetRequiredValue(_node))),
             Orders(
                 Destructive(new("reseed", "Deletes one replica and copies it again from the others.") { _ring, partition, _node }),
-                parsed => parsed.GetValue(_ring) == DirectoryMachine.WireName && parsed.GetValue(partition) != 0
+                (job, parsed, waits) => parsed.GetValue(_ring) == DirectoryMachine.WireName && parsed.GetValue(partition) != 0
                     ? throw new UsageException($"{DirectoryMachine.WireName} has only partition 0.")
-                    : Order.Reseed(parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetRequiredValue(_node))),
+                    : job.ReseedAsync(parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetRequiredValue(_node), waits)),
             Runs(new("snapshot", "Makes each replica save a snapshot.") { anyRing }, (job, parsed) => job.SnapshotAsync(parsed.GetValue(anyRing))),
             Runs(new("check", "Compares the replicas of each partition.") { anyRing }, (job, parsed) => job.CheckAsync(parsed.GetValue(anyRing))),
         ];
@@ -133,11 +133,14 @@ internal sealed class ClusterCommands(Terminal terminal)
         Runs(new("resume", "Ends a pause."), (job, _) => job.OrderAsync(Order.Resume, waits: true)),
     };
 
-    private Command Orders(Command command, Func<ParseResult, Order> order)
+    private Command Orders(Command command, Func<ParseResult, Order> order) =>
+        Orders(command, (job, parsed, waits) => job.OrderAsync(order(parsed), waits));
+
+    private Command Orders(Command command, Func<ClusterJob, ParseResult, bool, Task<int>> run)
     {
         var noWait = new Option<bool>("--no-wait") { Description = "Returns when the order is committed. The cluster carries it out by itself." };
         command.Add(noWait);
-        return Runs(command, (job, parsed) => job.OrderAsync(order(parsed), !parsed.GetValue(noWait)));
+        return Runs(command, (job, parsed) => run(job, parsed, !parsed.GetValue(noWait)));
     }
 
     private Command Runs(Command command, Func<ClusterJob, ParseResult, Task<int>> run)

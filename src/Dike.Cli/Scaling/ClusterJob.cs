@@ -36,6 +36,9 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         bool IsOver(ClusterStatus status) => order.IsDone(status) || order.IsSuperseded?.Invoke(status) == true;
     }
 
+    public async Task<int> ReseedAsync(string ring, int partition, string node, bool waits) =>
+        await OrderAsync(Order.Reseed(ring, partition, node, await admin.Cluster.GetStatusAsync(cancellationToken)), waits);
+
     public async Task<int> ListNodesAsync()
     {
         ClusterStatus status = await admin.Cluster.GetStatusAsync(cancellationToken);

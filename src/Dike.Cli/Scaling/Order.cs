@@ -58,11 +58,18 @@ internal sealed record Order(
         status => Find(status, ring, partition)?.Leader == node,
         status => Find(status, ring, partition)?.Desired[0] != node);
 
-    public static Order Reseed(string ring, int partition, string node) => new(
-        $"Node '{node}' is a member of partition {partition} of ring '{ring}' again.",
-        (admin, token) => admin.ReseedAsync(ring, partition, node, token),
-        status => Find(status, ring, partition) is { IsMoving: false } one && one.Members.Contains(node),
-        status => Find(status, ring, partition)?.Desired.Contains(node) != true);
+    /// <summary>A reseed changes the members twice. A cancelled one ends with the same members, so only that count tells them apart.</summary>
+    public static Order Reseed(string ring, int partition, string node, ClusterStatus before)
+    {
+        long rejoined = Find(before, ring, partition) is { } start ? start.Configuration + (start.Members.Contains(node) ? 2 : 1) : 0;
+        return new(
+            $"Node '{node}' is a member of partition {partition} of ring '{ring}' again.",
+            (admin, token) => admin.ReseedAsync(ring, partition, node, token),
+            status => Find(status, ring, partition) is { } one && IsSettled(one) && one.Configuration >= rejoined,
+            status => Find(status, ring, partition) is not { } one || !one.Desired.Contains(node) || IsSettled(one));
+
+        bool IsSettled(PartitionPlacement one) => !one.IsMoving && one.Members.Contains(node);
+    }
 
     private static NodeState? StateOf(ClusterStatus status, string node) => status.Nodes.FirstOrDefault(one => one.Name == node)?.State;
 

@@ -38,6 +38,7 @@ internal sealed class LayoutStatus(ClusterLayout layout, ClusterFacts facts)
         Ring = layout.RingOf(group.Group)?.Name ?? DirectoryMachine.WireName,
         Partition = group.Group - (layout.RingOf(group.Group)?.FirstGroup ?? 0),
         Group = group.Group,
+        Configuration = group.Configuration,
         Members = group.Nodes(),
         Desired = group.Desired,
         Leader = facts.LeaderOf(group.Group),
