@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 
 namespace Dike.Cli;
 
@@ -19,13 +20,17 @@ internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> ver
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken = default)
     {
-        var root = new RootCommand("Dike: replicated state machines for .NET.");
+        // A RootCommand is named after the assembly, which cannot be "dike" beside Dike.dll. Only it knows the [suggest] of shell completion.
+        Command root = arguments is [['[', ..], ..] ? new RootCommand() : new Command("dike") { new HelpOption(), new VersionOption() };
+        root.Description = "Dike: replicated state machines for .NET.";
         foreach (ICliVerb verb in verbs)
         {
             root.Subcommands.Add(verb.Command);
         }
 
-        ParseResult parsed = root.Parse(arguments);
+        // The keys and values of a call are data: "@alice" names no response file.
+        ParserConfiguration syntax = arguments is ["call", ..] ? new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false } : new();
+        ParseResult parsed = root.Parse(arguments, syntax);
         if (parsed.Errors.Count > 0)
         {
             return await RefuseAsync([.. parsed.Errors.Select(error => error.Message)]);

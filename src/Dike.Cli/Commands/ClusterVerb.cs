@@ -6,9 +6,19 @@ namespace Dike.Cli.Commands;
 internal static class ClusterVerb
 {
     public static Command Connected(
-        this Command command, Terminal terminal, int timeoutSeconds, Func<ParseResult, IDikeClient, CancellationToken, Task<int>> run)
+        this Command command,
+        Terminal terminal,
+        int timeoutSeconds,
+        Func<ParseResult, IDikeClient, CancellationToken, Task<int>> run,
+        string? defaultNodes = null)
     {
         Option<string[]> nodes = ConnectionOptions.Nodes();
+        if (defaultNodes is not null)
+        {
+            nodes.Required = false;
+            nodes.DefaultValueFactory = _ => [defaultNodes];
+        }
+
         Option<TimeSpan> timeout = ConnectionOptions.Timeout(timeoutSeconds);
         command.Add(nodes);
         command.Add(timeout);

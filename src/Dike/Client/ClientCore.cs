@@ -37,6 +37,10 @@ internal sealed class ClientCore
     /// <summary>A ring as the newest routing table has it, or null.</summary>
     public RingRoute? Ring(string name) => _routes.Ring(name);
 
+    /// <summary>A machine's contract as a connected node has published it, or null.</summary>
+    public Compatibility.ContractSheet? Contract(string machine) =>
+        _links.Ready.OrderBy(link => link.Id).Select(link => link.Contracts?.Find(machine)).FirstOrDefault(sheet => sheet is not null);
+
     /// <summary>Takes a call under an id that the shell has not used before. It may end before this returns.</summary>
     public void Begin(long id, CallRequest request, TimeSpan now) => _calls.Begin(id, request, now);
 

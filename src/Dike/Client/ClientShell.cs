@@ -107,6 +107,15 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="ClientCore.Contract"/>
+    public Compatibility.ContractSheet? Contract(string machine)
+    {
+        lock (_lock)
+        {
+            return _core.Contract(machine);
+        }
+    }
+
     /// <inheritdoc cref="ClientCore.Open"/>
     public void Open(IEnumerable<string> endpoints)
     {

@@ -23,6 +23,9 @@ internal sealed class ToolChannel(ClientShell shell, TimeProvider time)
     public static ToolChannel Of(IDikeAdmin admin) =>
         (admin as AdminClient)?.Tools ?? throw new ArgumentException("Use a client that Dike has made, not a substitute.", nameof(admin));
 
+    /// <inheritdoc cref="ClientCore.Contract"/>
+    public Compatibility.ContractSheet? Contract(string machine) => shell.Contract(machine);
+
     /// <summary>Random, and never 0.</summary>
     public ulong NewId() => shell.Platform.NextId() | 1;
 

@@ -10,6 +10,8 @@ internal sealed class BuildContracts(string node, string text)
     private readonly ContractSet _set = new(text);
     private readonly Dictionary<MethodContract, Judgement> _judged = new(ReferenceEqualityComparer.Instance);
 
+    public ContractSheet? Find(string machine) => _set.Find(machine);
+
     /// <summary>Why that node cannot take the call, naming both sides; null if it can, or says nothing of the machine.</summary>
     public string? Refuse(MachineContract machine, MethodContract method, ReadOnlySpan<byte> arguments)
     {

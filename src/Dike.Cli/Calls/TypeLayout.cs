@@ -1,0 +1,59 @@
+using Dike.Compatibility;
+
+namespace Dike.Cli.Calls;
+
+/// <summary>What a contract says about the bytes of one type; see docs/reference/types.md.</summary>
+internal sealed class TypeLayout
+{
+    public const byte NullHeader = 255;
+    public const byte WideTag = 250;
+    public const string CaseProperty = "$type";
+
+    public TypeLayout(ContractSheet sheet, string text)
+    {
+        var type = WireType.Parse(text);
+        string[] words = (type.IsOfUser ? sheet.Find(LineKind.Type, text)?.Fields[0] ?? "" : type.Name).Split(' ');
+        Name = text;
+        Form = words[0];
+        Scalar = WireType.SizeOf(words[^1]) is null ? null : words[^1];
+        Arguments = type.Arguments;
+        Members = sheet.MembersOf(text);
+        Cases = Form switch { "union" => Members, "class" => sheet.MembersOf(WireType.SubclassesOf(text)), _ => [] };
+        IsDictionary = Form is "map" or "ordered" && new TypeLayout(sheet, Arguments[0]).IsPlain;
+    }
+
+    public string Name { get; }
+
+    /// <summary>A scalar's name, a kind of collection, or the kind of a user's type.</summary>
+    public string Form { get; }
+
+    /// <summary>The name of a scalar, or of an enum's integer. Otherwise null.</summary>
+    public string? Scalar { get; }
+
+    public IReadOnlyList<string> Arguments { get; }
+
+    public IReadOnlyList<ContractPart> Members { get; }
+
+    /// <summary>The subclasses or implementations.</summary>
+    public IReadOnlyList<ContractPart> Cases { get; }
+
+    /// <summary>Whether it is a JSON object with its keys as names. Other dictionaries are arrays of pairs.</summary>
+    public bool IsDictionary { get; }
+
+    /// <summary>Whether a value can be typed without JSON.</summary>
+    public bool IsPlain => Scalar is not (null or "JsonElement");
+
+    public bool IsCollection => Form is "list" or "stack" or "memory" or "set" or "map" or "ordered" or "heap";
+
+    public bool IsBytes => Form is "list" or "memory" && Arguments is ["Byte"];
+
+    public string Item => Arguments is [string only] ? only : $"tuple<{string.Join(", ", Arguments)}>";
+
+    /// <summary>A case's class name, with its namespace only where two cases need it.</summary>
+    public string NameOf(ContractPart option) =>
+        Cases.Count(other => ShortName(other) == ShortName(option)) == 1 ? ShortName(option) : option.Type[1..^1];
+
+    public FormatException Undescribed() => new($"the contract does not describe this {Name}. Use the generated client.");
+
+    private static string ShortName(ContractPart option) => option.Type[1..^1].Split('<')[0].Split('.')[^1];
+}

@@ -1,0 +1,22 @@
+using Dike.Cli;
+using Dike.Cli.Commands;
+
+namespace Dike.EndToEnd.Tests;
+
+/// <summary>The <c>dike</c> tool in this process.</summary>
+internal static class Tool
+{
+    /// <summary>Asserts the exit code, and returns standard output after a success and standard error otherwise.</summary>
+    public static async Task<string> RunAsync(int exitCode, params string[] arguments)
+    {
+        await using StringWriter output = new(), error = new();
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var terminal = new Terminal(output, error, isOutputSeen: false, isErrorSeen: false);
+        var program = new CommandLine(terminal, [new CallCommand(terminal), new DevCommand(terminal), .. new ClusterCommands(terminal).Verbs]);
+
+        int actual = await program.RunAsync(arguments, deadline.Token);
+
+        Assert.True(actual == exitCode, $"dike {string.Join(' ', arguments)} exited with {actual}: {output}{error}");
+        return (exitCode == 0 ? output : error).ToString().TrimEnd();
+    }
+}
