@@ -40,7 +40,14 @@ internal sealed class FeatureGate(int? maxLevel = null)
         _offers = [.. builds.Select(one => (one.Node, one.Build?.Find(DirectoryMachine.WireName)?.Version))];
 
     /// <summary>Takes the applied version of the directory, which starts again from 0 when a replica is rebuilt.</summary>
-    public void Applied(int version) => _active = Math.Max(_active, version);
+    public void Applied(int version)
+    {
+        // Maps report their level from other threads, and must not undo a higher one.
+        for (int seen = _active; seen < version; seen = _active)
+        {
+            Interlocked.CompareExchange(ref _active, version, seen);
+        }
+    }
 
     private string PendingReason(int level)
     {

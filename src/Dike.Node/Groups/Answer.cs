@@ -67,6 +67,7 @@ internal static class Answer
         {
             Value = TimeAsBytes(nextStart),
         },
+        Admission.InProgress => LeadershipLost(ticket, null) with { Code = CallResult.InProgressCode },
         Admission.Execute or Admission.Known => throw new InvalidOperationException($"admission {admission} comes with a result"),
     };
 

@@ -4,6 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Divergence;
+using Dike.Node.Groups.Idempotency;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
@@ -307,7 +308,48 @@ internal sealed class Applier
             return;
         }
 
+        if (entry.Stamp is { } stamp && !IsClosed)
+        {
+            ApplyOnce(entry, stamp, at, applied, outputs);
+            return;
+        }
+
         Sessions.Store(entry.CommandId, Execute(entry, held: null, at, applied, outputs));
+    }
+
+    /// <summary>A command with an idempotency key runs only if the key is new.</summary>
+    private void ApplyOnce(in LogEntry entry, IdempotencyStamp stamp, in Occasion at, List<AppliedCommand> applied, GroupOutputs outputs)
+    {
+        StoredResult? first = Sessions.Idempotency.Find(stamp.Id)?.Result;
+        StoredResult? result;
+        if (first is null && !stamp.IsClaim)
+        {
+            result = Execute(entry, held: null, at, applied, outputs);
+        }
+        else
+        {
+            ulong print = CommandPrint.Of(entry);
+            result = first switch
+            {
+                null => StoredResult.Done(at.Slot, default) with { Print = print },
+                _ when first.Print != print => IdempotencyTable.Reused(at.Slot) with { Print = print },
+                _ => first.IsDeferred ? null : first,
+            };
+            Admission admission = result is null ? Admission.InProgress : Admission.Known;
+            _runner.Pass(at.Slot);
+            Chain.Advance(at.Slot, admission, result, []);
+            applied.Add(new AppliedCommand(entry.CommandId, admission, result));
+        }
+
+        if (result is not null)
+        {
+            Sessions.Store(entry.CommandId, result);
+        }
+
+        if (first is null)
+        {
+            Sessions.Idempotency.Put(new IdempotencyRecord(stamp.Id, LogTime + stamp.Retention, entry.CommandId, result!));
+        }
     }
 
     /// <summary>Runs the command of a timer, unless it has run before, or its key was forgotten or is locked. Its result is kept nowhere, because nobody can ask for it.</summary>

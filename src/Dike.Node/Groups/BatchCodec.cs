@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using Dike.Node.Groups.Backup;
+using Dike.Node.Groups.Idempotency;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
 using Dike.Wire;
@@ -26,6 +27,7 @@ namespace Dike.Node.Groups;
 ///   TakeSnapshot: Int64 payload bytes since a snapshot was due
 ///   Transaction: UInt64 holder's incarnation | UInt64 holder's boot | Bytes message
 ///   Restore: Bytes step, which is Byte action | UInt64 backup id | Int64 offset | payload to the end
+///   Kind 9: UInt64 high and UInt64 low half of the idempotency id | Int64 retention | Byte is a claim | the fields of Command
 /// </code>
 /// Integers are little-endian, String and Bytes have a UInt32 length, as in <see cref="WireWriter"/>.
 /// </remarks>
@@ -52,7 +54,8 @@ internal static class BatchCodec
     /// <summary>The bytes that an entry adds to a payload.</summary>
     public static int SizeOf(in LogEntry entry) => entry.Kind switch
     {
-        LogEntryKind.Command => CommandBytes + Encoding.UTF8.GetByteCount(entry.Key) + entry.Arguments.Length,
+        LogEntryKind.Command => CommandBytes + Encoding.UTF8.GetByteCount(entry.Key) + entry.Arguments.Length
+            + (entry.Stamp is null ? 0 : IdempotencyStamp.Bytes),
         LogEntryKind.StateCheck => StateCheckBytes,
         LogEntryKind.RaiseVersion => RaiseVersionBytes,
         LogEntryKind.SkipSlot => SkipSlotBytes,
@@ -93,7 +96,8 @@ internal static class BatchCodec
         writer.UInt32((uint)entries.Length);
         foreach (ref readonly LogEntry entry in entries)
         {
-            writer.Byte((byte)entry.Kind);
+            writer.Byte(entry.Stamp is null ? (byte)entry.Kind : IdempotencyStamp.EntryKind);
+            entry.Stamp?.Write(writer);
             _ = entry.Kind switch
             {
                 LogEntryKind.Command => WriteCommand(writer, entry),
@@ -145,6 +149,7 @@ internal static class BatchCodec
                 LogEntryKind.TakeSnapshot => ReadTakeSnapshot(ref reader),
                 LogEntryKind.Transaction => LogEntry.Transaction(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
                 LogEntryKind.Restore => ReadRestore(ref reader),
+                (LogEntryKind)IdempotencyStamp.EntryKind => ReadStamped(ref reader, payload),
                 _ => throw new InvalidFrameException($"entry {i} of the batch is of kind {kind}, which this build does not know"),
             };
         }
@@ -276,6 +281,12 @@ internal static class BatchCodec
     {
         var entry = LogEntry.TakeSnapshot(reader.Int64());
         return entry.BytesSinceDue >= 0 ? entry : throw new InvalidFrameException($"a snapshot is asked for {entry.BytesSinceDue} bytes behind the last one");
+    }
+
+    private static LogEntry ReadStamped(ref WireReader reader, ReadOnlyMemory<byte> payload)
+    {
+        var stamp = IdempotencyStamp.Read(ref reader);
+        return ReadCommand(ref reader, payload) with { Stamp = stamp };
     }
 
     private static LogEntry ReadCommand(ref WireReader reader, ReadOnlyMemory<byte> payload)

@@ -51,6 +51,7 @@ internal static class CallCheck
     /// <summary>The commands that a call has this group run: itself, or those of its part of a transaction.</summary>
     public static IEnumerable<Call> CommandsOf(Call call) => call.Method != TransactionPart.Tag
         ? [call]
+        : call.Extras is { IsClaim: true } ? []
         : TransactionMessage.Decode(call.Arguments.Span).OwnSteps.Select(step => call with { Method = step.Method, Key = step.Key, Arguments = step.Arguments });
 
     private static string? MismatchOfTransaction(Call call, MachineContract contract, GroupOptions options)
@@ -66,6 +67,12 @@ internal static class CallCheck
             if (call.IsQuery ? message is not AskCoordinator : message is not (BeginTransaction or PreparePart or FinishPart))
             {
                 return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
+            }
+
+            // The authorizer has judged the parts, so a caller can claim keys only where it may write.
+            if (call.Extras is { IsClaim: true } && (message as BeginTransaction)?.Parts.Any(part => part.Address.Machine == contract.Name) != true)
+            {
+                return $"The transaction claims an idempotency key at the machine '{call.Machine}', and has no command of it.";
             }
         }
         catch (InvalidFrameException error)

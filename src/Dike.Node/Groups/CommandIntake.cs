@@ -1,4 +1,5 @@
 using Dike.Node.Groups.Backup;
+using Dike.Node.Groups.Idempotency;
 using Dike.Node.Groups.Transactions;
 using Dike.Wire;
 
@@ -54,6 +55,10 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, shortage.IsPassing ? Answer.NoQuorum(ticket, shortage.Reason) : Answer.Overloaded(ticket, shortage.Reason));
         }
+        else if (call.Extras is not null && RefuseKey(ticket, call, Math.Max(now.UtcTicks, applier.LogTime)) is { } refusal)
+        {
+            Give(outputs, ticket, refusal);
+        }
         else if ((ticket.Budget?.Limit(call.Arguments.Length) ?? Limit(call)) is { } limit && !FreesKeys(call))
         {
             Give(outputs, ticket, Answer.Overloaded(ticket, limit));
@@ -73,6 +78,24 @@ internal sealed class CommandIntake(
         }
 
         return commands.Limit(call, reader.Waiting + deliveries.Waiting);
+    }
+
+    /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>
+    private CallResult? RefuseKey(CallTicket ticket, Call call, long time)
+    {
+        if (IdempotencyStamp.Of(call, options.IdempotencyRetention) is not { } stamp)
+        {
+            return null;
+        }
+
+        IdempotencyTable table = applier.Sessions.Idempotency;
+        if (table.Find(stamp.Id) is { } first && first.Expires > time)
+        {
+            return first.Result.IsDeferred && first.Result.Print == CommandPrint.Of(call) ? Answer.Of(ticket, Admission.InProgress) : null;
+        }
+
+        return table.Fits(options.MaxIdempotencyBytes - IdempotencyRecord.FixedBytes, time) ? null : Answer.Overloaded(
+            ticket, "This group has no room for another idempotency key until older ones expire. Raise Dike:Limits:MaxIdempotencyBytes.");
     }
 
     /// <summary>What fills the limits may be waiting for just this.</summary>

@@ -28,6 +28,12 @@ internal sealed record GroupOptions
     /// </summary>
     public int MaxTimers { get; init; } = 65_536;
 
+    /// <summary>How long, in log time, an idempotency key is kept. The proposer writes it into the entry.</summary>
+    public TimeSpan IdempotencyRetention { get; init; } = TimeSpan.FromHours(24);
+
+    /// <summary>The memory of idempotency keys at which a leader refuses new ones.</summary>
+    public int MaxIdempotencyBytes { get; init; } = 32 << 20;
+
     /// <summary>Every how many slots the replicas compare what the log came to. 1 or more. Default: 1,024.</summary>
     public int CheckpointEverySlots { get; init; } = 1_024;
 

@@ -1,3 +1,4 @@
+using Dike.Node.Groups.Idempotency;
 using Dike.Node.Groups.Timers;
 using Dike.Node.Groups.Transactions;
 using Dike.Paxos;
@@ -31,6 +32,8 @@ internal enum LogEntryKind : byte
 
     /// <summary>Its arguments are a <see cref="Backup.RestoreStep"/>. Needs <see cref="FeatureLevels.Restore"/>.</summary>
     Restore = 8,
+
+    // 9 is IdempotencyStamp.EntryKind, which is read as a command.
 }
 
 /// <summary>What one slot says. The fields behind <paramref name="Number"/> belong to <see cref="LogEntryKind.Command"/>.</summary>
@@ -54,6 +57,9 @@ internal readonly record struct LogEntry(
 {
     /// <summary>Where the fields of a command begin in the payload that it was read from; 0 if it was read from none.</summary>
     public int Offset => (int)Number;
+
+    /// <summary>Null unless the command has an idempotency key. Needs <see cref="FeatureLevels.Idempotency"/>.</summary>
+    public IdempotencyStamp? Stamp { get; init; }
 
     // Other kinds keep their numbers where a command has its own: each command would pay for copying more fields.
 

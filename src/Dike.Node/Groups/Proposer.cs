@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Dike.Node.Groups.Backup;
+using Dike.Node.Groups.Idempotency;
 using Dike.Node.Groups.Timers;
 using Dike.Node.Groups.Versions;
 using Dike.Paxos;
@@ -72,7 +73,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             }
             else
             {
-                Add(LogEntry.Command(pending.Call, self), pending, now, outputs);
+                var stamp = IdempotencyStamp.Of(pending.Call, options.IdempotencyRetention);
+                Add(LogEntry.Command(pending.Call, self) with { Stamp = stamp }, pending, now, outputs);
             }
         }
 

@@ -17,11 +17,15 @@ internal sealed class RunningReply
     /// <summary>Why it failed, or null.</summary>
     public string? Failure { get; private set; }
 
+    /// <summary>Lets an idempotency key count the value that it keeps alive.</summary>
+    public Action<RunningReply>? OnEnded { get; set; }
+
     public void End(ReadOnlyMemory<byte> value, string? failure)
     {
         Dike.Paxos.Invariant.Require(!HasEnded);
         HasEnded = true;
         Value = value;
         Failure = failure;
+        OnEnded?.Invoke(this);
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Dike.Node.Groups.Idempotency;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -18,6 +19,9 @@ internal enum Admission
 
     /// <summary>Its session was dropped, or starts in the future: whether it was executed before is not known, so it is not executed.</summary>
     Expired,
+
+    /// <summary>Not executed: an earlier command with its idempotency key has no result yet. The caller asks again.</summary>
+    InProgress,
 }
 
 /// <summary>
@@ -42,6 +46,9 @@ internal sealed class SessionTable
     public long Horizon { get; private set; }
 
     public int Count => _byId.Count;
+
+    /// <summary>Results and open tickets that outlive their sessions.</summary>
+    public IdempotencyTable Idempotency { get; } = new();
 
     /// <summary>Makes a table from what a snapshot says. Which of two sessions last used at one instant comes first makes no difference: they expire together.</summary>
     public static SessionTable Restore(long horizon, IEnumerable<Session> sessions)
@@ -71,6 +78,7 @@ internal sealed class SessionTable
     public void Expire(long logTime, long expiry)
     {
         Invariant.Require(expiry > 0);
+        Idempotency.Expire(logTime);
         while (_byUse.First is { } oldest && logTime - oldest.Value.LastUsed > expiry)
         {
             SessionId id = oldest.Value.Id;
@@ -107,15 +115,26 @@ internal sealed class SessionTable
     public void Store(CommandId commandId, StoredResult result) => Find(commandId)!.Store(commandId.Sequence, result);
 
     /// <summary>Whether the command has deferred its reply at <paramref name="slot"/> and nobody has given it yet.</summary>
-    public bool IsOpenTicket(long slot, CommandId commandId) =>
-        Find(commandId)?.Find(commandId.Sequence) is { Status: CallStatus.Deferred } ticket && ticket.Slot == slot;
+    public bool IsOpenTicket(long slot, CommandId commandId) => HoldsTicket(slot, commandId) || Idempotency.IsOpenTicket(slot, commandId);
 
     /// <summary>Answers an open ticket.</summary>
-    public void Complete(CommandId commandId, StoredResult result) => _byId[SessionId.Of(commandId)].Value.Complete(commandId.Sequence, result);
+    public void Complete(CommandId commandId, StoredResult result)
+    {
+        Invariant.Require(IsOpenTicket(result.Slot, commandId), $"ticket of {commandId} at slot {result.Slot}");
+        Idempotency.Advance(commandId, result);
+        if (HoldsTicket(result.Slot, commandId))
+        {
+            _byId[SessionId.Of(commandId)].Value.Complete(commandId.Sequence, result);
+        }
+    }
 
     /// <summary>Keeps what a command has come to that waited for a transaction, unless its session has expired meanwhile.</summary>
     /// <returns>What is kept now, or null.</returns>
-    public StoredResult? EndWait(CommandId commandId, StoredResult result) => Find(commandId)?.EndWait(commandId.Sequence, result);
+    public StoredResult? EndWait(CommandId commandId, StoredResult result)
+    {
+        Idempotency.Advance(commandId, result);
+        return Find(commandId)?.EndWait(commandId.Sequence, result);
+    }
 
     /// <summary>Takes over the computations of this process from a table that is thrown away.</summary>
     public void AdoptReplies(SessionTable other)
@@ -131,6 +150,9 @@ internal sealed class SessionTable
 
     /// <summary>The session as it is, without using it; for looking before anything is proposed.</summary>
     public Session? Find(CommandId commandId) => NodeOf(SessionId.Of(commandId))?.Value;
+
+    private bool HoldsTicket(long slot, CommandId commandId) =>
+        Find(commandId)?.Find(commandId.Sequence) is { Status: CallStatus.Deferred } ticket && ticket.Slot == slot;
 
     // Commands come in runs of one session.
     private LinkedListNode<Session>? NodeOf(SessionId id) => _byUse.Last is { } last && last.Value.Id == id ? last : _byId.GetValueOrDefault(id);

@@ -1,3 +1,4 @@
+using Dike.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -30,6 +31,12 @@ internal sealed class HostOptionsSetup(IServiceProvider services) : IConfigureOp
         if (services.GetService<IConfiguration>() is { } configuration)
         {
             ConfigurationReader.Read(configuration.GetSection("Dike"), options);
+        }
+
+        if (services.GetServices<ClientRegistration>().Any(client => client.Name is null))
+        {
+            const string Reason = "belongs to the node, which registers IDikeClient itself: remove AddDikeClient(), or give that client a name";
+            options.ReadProblems.Add(new SettingProblem("Dike:Client", Reason));
         }
     }
 }

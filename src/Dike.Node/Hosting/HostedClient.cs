@@ -8,16 +8,16 @@ internal sealed class HostedClient(HostedNode hosted) : IDikeClient
 
     /// <inheritdoc/>
     public TClient Get<TClient>(ClientContract<TClient> contract, string key, DikeCallOptions? options = null)
-        where TClient : class => ClientFor(options?.CommandId).Get(contract, key, options);
+        where TClient : class => ClientFor(options).Get(contract, key, options);
 
     /// <inheritdoc/>
     public Task TransactAsync(Action<IDikeTransaction> build, DikeCallOptions? options = null, CancellationToken cancellationToken = default) =>
-        ClientFor(options?.CommandId).TransactAsync(build, options, cancellationToken);
+        ClientFor(options).TransactAsync(build, options, cancellationToken);
 
-    private IDikeClient ClientFor(CommandId? suppliedId) => hosted.Client ?? throw new DikeUnavailableException(
+    private IDikeClient ClientFor(DikeCallOptions? options) => hosted.Client ?? throw new DikeUnavailableException(
         "The host has stopped, and its Dike node with it. This call was not sent.",
-        suppliedId ?? CommandId.None,
-        suppliedId is null ? Outcome.NotApplied : Outcome.Unknown)
+        options?.CommandId ?? CommandId.None,
+        options is null or { CommandId: null, IdempotencyKey: null } ? Outcome.NotApplied : Outcome.Unknown)
     {
         IsTransient = false,
     };

@@ -32,6 +32,15 @@ public sealed class LimitOptions
     /// </summary>
     public int MaxTimers { get; set; } = 65_536;
 
+    /// <summary>How long an idempotency key is kept after its first call. The leader's value applies. 1 min to 365 days. Default: 24 h.</summary>
+    public TimeSpan IdempotencyRetention { get; set; } = TimeSpan.FromHours(24);
+
+    /// <summary>
+    /// The memory for one group's idempotency keys, each counted as 320 bytes plus its result. Further keys are refused as overloaded.
+    /// The leader's value applies. 4 KiB to 1 GiB. Default: 32 MiB.
+    /// </summary>
+    public int MaxIdempotencyBytes { get; set; } = 32 << 20;
+
     /// <summary>The most client connections. Peers and authenticated admins do not count. 1 to 1,048,576. Default: 16,384.</summary>
     public int MaxConnections { get; set; } = 16_384;
 

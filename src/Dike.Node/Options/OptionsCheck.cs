@@ -132,6 +132,8 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         int frame = hasFrame ? limits.MaxFrameBytes : LargestFrame;
         Range("Dike:Limits:MaxCommandBytes", limits.MaxCommandBytes, 1 << 10, frame / 2, " (at most half of MaxFrameBytes)");
         Range("Dike:Limits:MaxTimers", limits.MaxTimers, 0, 1 << 20);
+        Range("Dike:Limits:IdempotencyRetention", limits.IdempotencyRetention, TimeSpan.FromMinutes(1), TimeSpan.FromDays(365));
+        Range("Dike:Limits:MaxIdempotencyBytes", limits.MaxIdempotencyBytes, 4 << 10, 1 << 30);
         Range("Dike:Limits:MaxConnections", limits.MaxConnections, 1, 1 << 20);
         Range("Dike:Limits:MaxPendingHandshakes", limits.MaxPendingHandshakes, 8, 1 << 16);
         Range("Dike:Limits:HandshakeTimeout", limits.HandshakeTimeout, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1));

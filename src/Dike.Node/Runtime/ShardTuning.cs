@@ -18,6 +18,8 @@ internal sealed record ShardTuning(GroupOptions Groups, int TargetFrameBytes, lo
         MaxInFlight = options.Limits.MaxInFlight,
         MaxCommandBytes = options.Limits.MaxCommandBytes,
         MaxTimers = options.Limits.MaxTimers,
+        IdempotencyRetention = options.Limits.IdempotencyRetention,
+        MaxIdempotencyBytes = options.Limits.MaxIdempotencyBytes,
         MaxBatchBytes = ChunkBytes(options),
         MoveBytesPerTick = (long)(options.Cluster.MoveBytesPerSecond * options.HeartbeatInterval.TotalSeconds),
         SnapshotEverySlots = options.SnapshotEverySlots,

@@ -75,8 +75,8 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
     {
         foreach ((int index, TransactionPart part) in ((BeginTransaction)TransactionMessage.Decode(call.Arguments.Span)).Parts.Index())
         {
-            // The first part runs in the called group, whatever its address says.
-            string machine = index == 0 ? call.Machine : part.Address.Machine;
+            // The first part runs in the called group, whatever its address says. A claim runs nothing.
+            string machine = index == 0 && call.Extras is not { IsClaim: true } ? call.Machine : part.Address.Machine;
             if (machine == DirectoryMachine.WireName)
             {
                 return "directory calls need the role Node";

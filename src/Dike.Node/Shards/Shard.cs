@@ -245,6 +245,10 @@ internal sealed class Shard
             // The client retries this answer, because a new cluster reaches the level within moments.
             Dispatch.Answer(input.Ticket, Answer.NoQuorum(input.Ticket, $"a transaction cannot return values yet. {pending}"));
         }
+        else if (call.Extras?.IdempotencyKey is not null && _setup.Features.Refuse(FeatureLevels.Idempotency) is { } held)
+        {
+            Dispatch.Answer(input.Ticket, Answer.NoQuorum(input.Ticket, $"idempotency keys cannot be used yet. {held}"));
+        }
         else
         {
             Shortage? shortage = _space.Of(host) ?? _backups.Fences.Refuse(call, now.MonotonicMs);

@@ -10,14 +10,18 @@ namespace Dike.Backup;
 /// </summary>
 internal sealed class BackupBlocks(Stream stream, CancellationToken cancellationToken)
 {
+    public const byte FormatWithKeys = 2;
+
     private const int FirstReadBytes = 4096;
 
-    /// <summary>The last byte is the version of the format.</summary>
-    private static readonly byte[] Magic = [.. "DIKEBAK\x01"u8];
+    /// <summary>The version of the format follows it.</summary>
+    private static readonly byte[] Magic = [.. "DIKEBAK"u8];
 
     private readonly XxHash128 _hash = new();
     private readonly byte[] _field = new byte[16];
     private byte[] _content = [];
+
+    public byte Format { get; set; } = 1;
 
     public long Position { get; private set; }
 
@@ -25,7 +29,7 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
     {
         if (Position == 0)
         {
-            await PutAsync(Magic).ConfigureAwait(false);
+            await PutAsync((byte[])[.. Magic, Format]).ConfigureAwait(false);
         }
 
         BinaryPrimitives.WriteInt32LittleEndian(_field, content.Length);
@@ -73,11 +77,12 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
 
     private async Task ReadMagicAsync()
     {
-        await TakeAsync(_field.AsMemory(0, Magic.Length)).ConfigureAwait(false);
-        if (!_field.AsSpan().StartsWith(Magic))
+        await TakeAsync(_field.AsMemory(0, Magic.Length + 1)).ConfigureAwait(false);
+        Format = _field[Magic.Length];
+        if (!_field.AsSpan().StartsWith(Magic) || Format is < 1 or > FormatWithKeys)
         {
-            throw new InvalidDataException(_field.AsSpan().StartsWith(Magic.AsSpan(..^1))
-                ? $"The backup has format {_field[Magic.Length - 1]}, and this release reads format {Magic[^1]}. Use the release that wrote it."
+            throw new InvalidDataException(_field.AsSpan().StartsWith(Magic)
+                ? $"The backup has format {Format}, and this release reads formats 1 to {FormatWithKeys}. Use the release that wrote it."
                 : "This is not a Dike backup. If it is compressed or encrypted, unpack it first.");
         }
     }

@@ -9,6 +9,9 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
 {
     public IEnumerable<PartitionSummary> Partitions => Rings.SelectMany(ring => ring.Partitions);
 
+    /// <summary>Whether it needs format 2, which ends the manifest with each partition's number of them.</summary>
+    public bool HasIdempotencyKeys => Partitions.Any(partition => partition.IdempotencyKeys > 0);
+
     public static string NameOf(ulong id) => id.ToString("x16", CultureInfo.InvariantCulture);
 
     public static BackupManifest Read(ref WireReader reader)
@@ -23,6 +26,24 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
         return isValid ? read : throw new InvalidFrameException("the manifest contradicts itself");
     }
 
+    public static BackupManifest ReadWithKeys(ref WireReader reader)
+    {
+        BackupManifest read = Read(ref reader);
+        List<ManifestRing> rings = [];
+        foreach (ManifestRing ring in read.Rings)
+        {
+            List<PartitionSummary> partitions = [];
+            foreach (PartitionSummary partition in ring.Partitions)
+            {
+                partitions.Add(partition.ReadIdempotencyKeys(ref reader));
+            }
+
+            rings.Add(ring with { Partitions = [.. partitions] });
+        }
+
+        return read with { Rings = [.. rings] };
+    }
+
     public void Write(WireWriter writer)
     {
         writer.UInt64(Id);
@@ -30,6 +51,10 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
         writer.Int64(Pause.Ticks);
         writer.List(Builds, build => build.Write(writer));
         writer.List(Rings, ring => ring.Write(writer));
+        foreach (PartitionSummary partition in HasIdempotencyKeys ? Partitions : [])
+        {
+            writer.Int32(partition.IdempotencyKeys);
+        }
     }
 
     public BackupInfo ToInfo(long bytes) =>

@@ -16,7 +16,9 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
         var blocks = new BackupBlocks(source, cancellationToken);
         try
         {
-            return new BackupReader(blocks, Payloads.Decode(await blocks.ReadAsync(MaxManifestBytes).ConfigureAwait(false), BackupManifest.Read));
+            ReadOnlyMemory<byte> first = await blocks.ReadAsync(MaxManifestBytes).ConfigureAwait(false);
+            ReadPayload<BackupManifest> read = blocks.Format == BackupBlocks.FormatWithKeys ? BackupManifest.ReadWithKeys : BackupManifest.Read;
+            return new BackupReader(blocks, Payloads.Decode(first, read));
         }
         catch (InvalidFrameException error)
         {

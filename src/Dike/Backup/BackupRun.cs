@@ -63,6 +63,7 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         try
         {
             BackupManifest manifest = await CaptureAsync(calls, table, fenceMs).ConfigureAwait(false);
+            blocks.Format = manifest.HasIdempotencyKeys ? BackupBlocks.FormatWithKeys : blocks.Format;
             await CopyAsync(calls, manifest, blocks).ConfigureAwait(false);
             return manifest.ToInfo(blocks.Position);
         }
@@ -96,7 +97,7 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
 
         // A new ring had no fence, and may have coordinated a transaction between the others.
         RoutingTable after = await calls.ReadRingsAsync().ConfigureAwait(false);
-        PartitionSummary[] summaries = [.. captured.Select(answer => Payloads.Decode(answer.Value, PartitionSummary.Read))];
+        PartitionSummary[] summaries = [.. captured.Select(answer => Payloads.Decode(answer.Value, PartitionSummary.ReadCaptured))];
         if (!GroupsOf(table).SequenceEqual(GroupsOf(after)) || !GroupsOf(table).SequenceEqual(summaries.Select(one => one.Group)))
         {
             throw Interrupted("a ring was created or deleted");

@@ -13,10 +13,12 @@ namespace Dike.Backup;
 /// <param name="Keys">The number of states.</param>
 /// <param name="Timers">The number of timers.</param>
 /// <param name="TimerCommands">The wire names of the commands that the timers run.</param>
+/// <param name="IdempotencyKeys">Their number. It follows the bytes of format 1 where it is needed, see <see cref="WriteCaptured"/>.</param>
 internal sealed record PartitionSummary(
-    int Group, string Node, long Index, long LogTime, long Horizon, int Version, int Keys, int Timers, ImmutableArray<string> TimerCommands)
+    int Group, string Node, long Index, long LogTime, long Horizon, int Version, int Keys, int Timers, ImmutableArray<string> TimerCommands,
+    int IdempotencyKeys = 0)
 {
-    public long Items => (long)Keys + Timers;
+    public long Items => (long)Keys + Timers + IdempotencyKeys;
 
     public static bool IsTime(long ticks) => ticks >= 0 && ticks <= DateTime.MaxValue.Ticks;
 
@@ -36,6 +38,26 @@ internal sealed record PartitionSummary(
             && IsTime(read.LogTime) && IsTime(read.Horizon)
             ? read
             : throw new InvalidFrameException($"a number of group {read.Group} is out of range");
+    }
+
+    public static PartitionSummary ReadCaptured(ref WireReader reader)
+    {
+        PartitionSummary read = Read(ref reader);
+        return reader.Remaining > 0 ? read.ReadIdempotencyKeys(ref reader) : read;
+    }
+
+    public PartitionSummary ReadIdempotencyKeys(ref WireReader reader) => reader.Int32() is >= 0 and int count
+        ? this with { IdempotencyKeys = count }
+        : throw new InvalidFrameException($"a number of group {Group} is out of range");
+
+    /// <summary>A node's answer to a capture. An older client refuses it only if it could not carry the data.</summary>
+    public void WriteCaptured(WireWriter writer)
+    {
+        Write(writer);
+        if (IdempotencyKeys > 0)
+        {
+            writer.Int32(IdempotencyKeys);
+        }
     }
 
     public void Write(WireWriter writer)

@@ -38,7 +38,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         await calls.UntilAsync(() => admin.GetRoutingTableAsync(calls.Token), routes => routes.Version > 0, "the cluster to start")
             .ConfigureAwait(false);
         RoutingTable table = await calls.ReadRingsAsync().ConfigureAwait(false);
-        NodeBuild[] builds = await calls.DescribeAsync(table.Nodes.Select(node => node.Name), FeatureLevels.Restore).ConfigureAwait(false);
+        int level = manifest.HasIdempotencyKeys ? FeatureLevels.Idempotency : FeatureLevels.Restore;
+        NodeBuild[] builds = await calls.DescribeAsync(table.Nodes.Select(node => node.Name), level).ConfigureAwait(false);
         _payloadBytes = Math.Clamp(builds.Min(build => build.MaxPayloadBytes), 1, calls.MaxPayloadBytes);
         RestoreCheck.RequireReadable(manifest, builds);
         Dictionary<string, RingRoute> existing = table.Rings.ToDictionary(ring => ring.Name);

@@ -94,6 +94,11 @@ internal static class AnswerJudge
             CallStatus.UnknownGroup => new Verdict(VerdictKind.TryElsewhere) { Note = "does not hold the group", WantsRoutes = true },
             CallStatus.LeadershipLost when code == CallResult.CongestedCode =>
                 new Verdict(VerdictKind.PauseHere) { Note = "has the result, and waits until earlier answers are read", MayBeApplied = true },
+            CallStatus.LeadershipLost when code == CallResult.InProgressCode => new Verdict(VerdictKind.PauseHere)
+            {
+                Note = "the first call with this idempotency key has no result yet",
+                MayBeApplied = true,
+            },
             CallStatus.LeadershipLost => new Verdict(VerdictKind.TryElsewhere) { Note = "lost the leadership while it had the command", MayBeApplied = true },
             CallStatus.ReplyElsewhere =>
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"applied it, says '{message}' has the reply", MayBeApplied = true, IsFromLeader = true },

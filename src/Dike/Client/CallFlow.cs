@@ -305,11 +305,23 @@ internal sealed class CallFlow(
             return true;
         }
 
+        if (link.Protocol < Protocols.Extras && call.Request.HasIdempotencyKey)
+        {
+            call.Tried(link.NodeName!, "its release has no idempotency keys, so upgrade it");
+            call.Hint = null;
+            return false;
+        }
+
         if (_placer.Unconfirmed(call.Request, link) is { } ring)
         {
             return TryAwaitTable(call, link, ring, now);
         }
 
+        return TrySendFrame(call, placement, link, now);
+    }
+
+    private bool TrySendFrame(PendingCall call, Placement placement, NodeLink link, TimeSpan now)
+    {
         if (call.IsCommand && call.CommandId == CommandId.None)
         {
             Session session = sessions.Current(placement.Group, now);
@@ -318,7 +330,7 @@ internal sealed class CallFlow(
 
         long correlation = correlations.Next();
         int timeoutMs = (int)Math.Max(1, (call.Deadline - now).TotalMilliseconds);
-        Frame frame = FrameOf(call, correlation, placement.Group, timeoutMs);
+        Frame frame = FrameOf(call, correlation, placement.Group, timeoutMs, link.Protocol);
         if (frame is Call large && Fail.IfTooLarge(large, link.MaxFrameBytes, nameof(Call.Arguments)) is Exception tooLarge)
         {
             End(call, null, tooLarge);
@@ -338,7 +350,7 @@ internal sealed class CallFlow(
         return true;
     }
 
-    private static Frame FrameOf(PendingCall call, long correlation, int group, int timeoutMs) => call.Request switch
+    private static Frame FrameOf(PendingCall call, long correlation, int group, int timeoutMs, ushort protocol) => call.Request switch
     {
         KeyedRequest keyed => new Call(
             correlation,
@@ -355,6 +367,7 @@ internal sealed class CallFlow(
             keyed.Arguments)
         {
             MaxStalenessMs = BoundOf(keyed),
+            Extras = protocol < Protocols.Extras ? null : keyed.Extras,
             Scan = keyed.Aim?.Scan,
         },
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),
@@ -391,7 +404,8 @@ internal sealed class CallFlow(
 
         if (call.Session is Session session)
         {
-            if (error is DikeException { Outcome: Outcome.Unknown } or DikeCanceledException { Outcome: Outcome.Unknown })
+            if (error is DikeException { Outcome: Outcome.Unknown } or DikeCanceledException { Outcome: Outcome.Unknown }
+                && !call.Request.HasIdempotencyKey)
             {
                 session.Retire();
             }

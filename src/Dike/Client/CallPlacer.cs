@@ -102,7 +102,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             }
         }
 
-        return gone is null ? null : Fail.NoRing(gone.Name, gone.Machine, settings.ClusterName, call.CommandId, call.OutcomeIfNotNow);
+        return gone is null ? null : Fail.NoRing(gone.Name, gone.Machine, settings.ClusterName, call.RetryId, call.OutcomeIfNotNow);
     }
 
     /// <summary>Makes sure that some node is connected; false until one is.</summary>
@@ -130,7 +130,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
 
         if (ring.Machine != request.Machine)
         {
-            return new Placement(PlacementKind.Fail, Error: Fail.RingOfOtherMachine(ring, request.Machine, call.CommandId, call.OutcomeIfNotNow));
+            return new Placement(PlacementKind.Fail, Error: Fail.RingOfOtherMachine(ring, request.Machine, call.RetryId, call.OutcomeIfNotNow));
         }
 
         if (request.Aim?.Partition >= ring.Partitions.Length || request.Layout?.Any(IsReplaced) == true)
@@ -186,7 +186,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         }
 
         return call.Missing.Times >= TablesToProveMissing && !settings.DeclaredRings.Contains(ring)
-            ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(ring, machine, settings.ClusterName, call.CommandId, call.OutcomeIfNotNow))
+            ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(ring, machine, settings.ClusterName, call.RetryId, call.OutcomeIfNotNow))
             : new Placement(PlacementKind.WantRoutes);
     }
 

@@ -14,8 +14,10 @@ internal abstract record CallRequest
     /// <summary>The command id that the caller supplied, or none.</summary>
     public virtual CommandId SuppliedId => CommandId.None;
 
-    /// <summary>The outcome if this call has no effect. An earlier call under a supplied id may have been applied.</summary>
-    public Outcome OutcomeIfUnsent => SuppliedId == CommandId.None ? Outcome.NotApplied : Outcome.Unknown;
+    public virtual bool HasIdempotencyKey => false;
+
+    /// <summary>The outcome if this call has no effect. An earlier call under a supplied id or key may have been applied.</summary>
+    public Outcome OutcomeIfUnsent => SuppliedId == CommandId.None && !HasIdempotencyKey ? Outcome.NotApplied : Outcome.Unknown;
 }
 
 /// <summary>A command or query for one key. <paramref name="UserId"/>: the id the caller chose, for commands only.</summary>
@@ -25,6 +27,12 @@ internal sealed record KeyedRequest(
     public override FrameKind AnswerKind => FrameKind.CallResult;
 
     public override CommandId SuppliedId => UserId ?? CommandId.None;
+
+    public override bool HasIdempotencyKey => Extras?.IdempotencyKey is not null;
+
+    public CallExtras? Extras { get; init; }
+
+    public TransactionPlan? Plan { get; init; }
 
     /// <summary>For a stale query, how old its answer may be; zero if there is no bound.</summary>
     public TimeSpan MaxStaleness { get; init; }
@@ -36,10 +44,10 @@ internal sealed record KeyedRequest(
     public Aim? Aim { get; init; }
 
     /// <summary>The commands that a transaction is made of; null for other calls.</summary>
-    public IReadOnlyList<KeyedRequest>? Commands { get; init; }
+    public IReadOnlyList<KeyedRequest>? Commands => Plan?.Commands;
 
     /// <summary>The rings by which those commands were divided among groups.</summary>
-    public IReadOnlyList<RingRoute>? Layout { get; init; }
+    public IReadOnlyList<RingRoute>? Layout => Plan?.Layout;
 
     /// <summary>Whether a refusal is an answer like any other, and no exception: one group hands on what another has said.</summary>
     public bool TakesRefusals { get; init; }
@@ -51,6 +59,8 @@ internal sealed record KeyedRequest(
     private string? MisfitOfCommands(BuildContracts other) => Commands?.Select(command => command.Misfit(other)).FirstOrDefault(reason => reason is not null);
 }
 
+internal sealed record TransactionPlan(IReadOnlyList<KeyedRequest> Commands, IReadOnlyList<RingRoute> Layout);
+
 /// <summary>Where one of the queries to all partitions or replicas goes, and what it wants there.</summary>
 /// <param name="Scan">Null for the query's plain value.</param>
 /// <param name="Partition">Null for that of the key.</param>
@@ -58,8 +68,10 @@ internal sealed record KeyedRequest(
 internal sealed record Aim(Scan? Scan, int? Partition, string? Node);
 
 /// <summary>The routing table, once the client knows a ring of a machine.</summary>
-internal sealed record RingRequest(string Ring, string Machine, CommandId? TransactionId = null) : CallRequest
+internal sealed record RingRequest(string Ring, string Machine, CommandId? TransactionId = null, bool IsForKey = false) : CallRequest
 {
+    public override bool HasIdempotencyKey => IsForKey;
+
     public override CommandId SuppliedId => TransactionId ?? CommandId.None;
 
     public override FrameKind AnswerKind => FrameKind.Routes;

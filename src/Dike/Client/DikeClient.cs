@@ -83,7 +83,7 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         options ??= new DikeClientOptions();
-        ClientSettings settings = ClientSettings.Check(endpoints, options);
+        ClientSettings settings = ClientSettings.Check([.. endpoints, .. options.Endpoints], options);
         var shell = new ClientShell(settings, options.LoggerFactory.CreateLogger<DikeClient>(), new ClientPlatform(options.TimeProvider));
         return new DikeClient(shell, options.TimeProvider);
     }

@@ -6,6 +6,9 @@ namespace Dike;
 /// <summary>What a client may be told. Checked once, when the client is made; later changes have no effect.</summary>
 public sealed class DikeClientOptions
 {
+    /// <summary>Addresses of some nodes as <c>host:port</c>. <see cref="DikeClient.ConnectAsync"/> adds them to its own. Default: none.</summary>
+    public IList<string> Endpoints { get; } = [];
+
     /// <summary>The longest a call may wait for its answer. Greater than zero, at most one hour. Default: 5 s.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(5);
 

@@ -32,7 +32,7 @@ internal static class Fail
 
     public static ArgumentException? IfTooLarge(Call call, int maxFrameBytes, string parameter)
     {
-        long names = Encoding.UTF8.GetByteCount(call.Machine) + Encoding.UTF8.GetByteCount(call.Key) + (call.Scan?.Bytes ?? 0);
+        long names = Encoding.UTF8.GetByteCount(call.Machine) + Encoding.UTF8.GetByteCount(call.Key) + (call.Extras?.Bytes ?? 0);
         long bytes = FrameHeader.Size + Call.FixedBodyBytes + names + call.Arguments.Length;
         return bytes <= maxFrameBytes
             ? null
@@ -51,27 +51,27 @@ internal static class Fail
 
     public static DikeOverloadedException NodeOverloaded(PendingCall call, string message, NodeLink link) => new(
         $"{Name(call)} was refused by node '{link.NodeName}', a limit on work in flight is reached{Detail(message)}. "
-        + $"{Fate(call.CommandId, call.OutcomeIfNotNow)} Try again after {RetryAfter.TotalMilliseconds} ms.",
-        call.CommandId,
+        + $"{Fate(call.RetryId, call.OutcomeIfNotNow)} Try again after {RetryAfter.TotalMilliseconds} ms.",
+        call.RetryId,
         RetryAfter,
         call.OutcomeIfNotNow);
 
     public static DikeAccessDeniedException Denied(PendingCall call, string reason, NodeLink link) => new(
-        $"{Name(call)} was denied by node '{link.NodeName}': {reason}. {Fate(call.CommandId, call.OutcomeIfNotNow)}",
-        call.CommandId,
+        $"{Name(call)} was denied by node '{link.NodeName}': {reason}. {Fate(call.RetryId, call.OutcomeIfNotNow)}",
+        call.RetryId,
         call.OutcomeIfNotNow);
 
     public static DikeException Unauthenticated(PendingCall call, LinkTable links)
     {
         string message = $"This client cannot connect: {Join(links.All.Select(link => $"{link.Address}: {link.Problem ?? link.Describe()}"))}. "
-            + Unsent(call.CommandId, call.OutcomeIfNotNow);
+            + Unsent(call.RetryId, call.OutcomeIfNotNow);
         return links.All.Any(LinkTable.IsDenied)
-            ? new DikeAccessDeniedException(message, call.CommandId, call.OutcomeIfNotNow)
-            : new DikeConfigurationException(message, call.CommandId, call.OutcomeIfNotNow);
+            ? new DikeAccessDeniedException(message, call.RetryId, call.OutcomeIfNotNow)
+            : new DikeConfigurationException(message, call.RetryId, call.OutcomeIfNotNow);
     }
 
     public static CommandRejectedException Rejected(PendingCall call, string code, string message, ReadOnlyMemory<byte> culprit) =>
-        new(code, message.Length == 0 ? null : message, call.CommandId, Subject(culprit) ?? (call.Request as ToolRequest)?.Name);
+        new(code, message.Length == 0 ? null : message, call.RetryId, Subject(culprit) ?? (call.Request as ToolRequest)?.Name);
 
     public static CommandFailedException Failed(PendingCall call, string type, string message, long slot, ReadOnlyMemory<byte> culprit)
     {
@@ -83,7 +83,7 @@ internal static class Fail
             KeyedRequest keyed => [keyed],
             _ => [],
         };
-        return new(type, message, slot, call.CommandId, Subject(culprit) ?? Name(call))
+        return new(type, message, slot, call.RetryId, Subject(culprit) ?? Name(call))
         {
             Machine = suspects.FirstOrDefault()?.Machine,
             Command = suspects.FirstOrDefault()?.Method.Name,
@@ -92,7 +92,7 @@ internal static class Fail
     }
 
     public static DikeAbortedException Aborted(PendingCall call, string message) =>
-        new($"{Name(call)} was aborted{Detail(message)}. {Words(Outcome.Refused)} Send it again as a new call.", call.CommandId)
+        new($"{Name(call)} was aborted{Detail(message)}. {Words(Outcome.Refused)} Send it again as a new call.", call.RetryId)
         {
             // Under the same id every retry gets this stored answer.
             IsTransient = call.Request.SuppliedId == CommandId.None,
@@ -109,7 +109,7 @@ internal static class Fail
             return new(
                 $"{Name(call)} was answered before under this id, with a result or a final error, and that answer is no longer kept. "
                 + "This call changed nothing. Reuse an id only after the outcome Unknown; read the state to see what the command did.",
-                call.CommandId,
+                call.RetryId,
                 outcome);
         }
 
@@ -119,14 +119,14 @@ internal static class Fail
                 ? $"{Name(call)} was applied, but its reply is lost{Detail(message)}. "
                     + "Do not send it again under a new id; read the state to see what it did."
                 : $"{Name(call)} changed nothing, and its answer cannot be delivered{Detail(message)}.",
-            call.CommandId,
+            call.RetryId,
             outcome);
     }
 
     public static ContractMismatchException Mismatch(PendingCall call, Outcome outcome, string message, NodeLink link) => new(
         $"{Name(call)} does not fit the machine on node '{link.NodeName}'{Detail(message)}. {Words(outcome)} "
         + "Build caller and nodes from the same version of the machine.",
-        call.CommandId,
+        call.RetryId,
         outcome);
 
     public static ContractMismatchException RingOfOtherMachine(RingRoute ring, string machine, CommandId id, Outcome outcome) => new(
@@ -146,8 +146,8 @@ internal static class Fail
     }
 
     public static DikeUnavailableException RingReplaced(PendingCall call) => new(
-        $"{Name(call)} was planned for a ring that has since been created anew. {Fate(call.CommandId, call.OutcomeIfNotNow)} Call again.",
-        call.CommandId,
+        $"{Name(call)} was planned for a ring that has since been created anew. {Fate(call.RetryId, call.OutcomeIfNotNow)} Call again.",
+        call.RetryId,
         call.OutcomeIfNotNow);
 
     /// <summary>A denial concerns the caller and not a partition, so it is thrown as it is.</summary>
@@ -185,10 +185,10 @@ internal static class Fail
         return new(
             $"{Name(call)}: the group no longer keeps its session. {Words(outcome)} It was not executed a second time. "
             + "Read the state before sending it under a new id.",
-            call.CommandId,
+            call.RetryId,
             outcome)
         {
-            IsTransient = outcome == Outcome.NotApplied,
+            IsTransient = outcome == Outcome.NotApplied || call.Request.HasIdempotencyKey,
         };
     }
 
@@ -197,13 +197,14 @@ internal static class Fail
         Outcome outcome = call.OutcomeIfNotNow;
         string advice = call.Request switch
         {
-            _ when call.CommandId != CommandId.None => Fate(call.CommandId, outcome),
+            { HasIdempotencyKey: true } => $"{Words(outcome)} A retry with the same idempotency key is safe.",
+            _ when call.RetryId != CommandId.None => Fate(call.RetryId, outcome),
             CreateRingRequest => $"{Words(outcome)} Creating it again is harmless.",
             SlotRequest or ToolRequest when call.ChangesState => $"{Words(outcome)} Ordering it again is harmless.",
             _ => "Nothing was changed by it; ask again.",
         };
         string message = $"{Name(call)} was not answered within {Seconds(call)} (attempts: {call.Attempts}{Notes(call)}). {advice}";
-        return new(message, call.CommandId, outcome) { IsTransient = isTransient };
+        return new(message, call.RetryId, outcome) { IsTransient = isTransient };
     }
 
     /// <summary>Why a node's greeting is not acceptable, for the log and for the message of a call that fails in the end.</summary>
@@ -218,7 +219,7 @@ internal static class Fail
     {
         if (call.Request is StatusRequest status)
         {
-            return new DikeUnavailableException($"No answer within {Seconds(call)} from {DescribeMember(status.Node).TrimEnd('.')}. See whether that node runs.", call.CommandId);
+            return new DikeUnavailableException($"No answer within {Seconds(call)} from {DescribeMember(status.Node).TrimEnd('.')}. See whether that node runs.", call.RetryId);
         }
 
         if (!links.HasReady && links.All.Any(link => LinkTable.IsDenied(link) || LinkTable.IsUntrusted(link)))
@@ -230,9 +231,9 @@ internal static class Fail
         if (members.Count == 0 && links.AreAllRefused)
         {
             return new DikeConfigurationException(
-                $"Every node refused this client: {Join(endpoints.Select(Describe))}. {Unsent(call.CommandId, call.OutcomeIfNotNow)} "
+                $"Every node refused this client: {Join(endpoints.Select(Describe))}. {Unsent(call.RetryId, call.OutcomeIfNotNow)} "
                 + "Correct the endpoints or the client option ClusterName.",
-                call.CommandId,
+                call.RetryId,
                 call.OutcomeIfNotNow);
         }
 
@@ -253,8 +254,8 @@ internal static class Fail
             _ => "Bring up nodes until a majority of the members is reachable, then call again.",
         };
         return new DikeUnavailableException(
-            $"{Name(call)} could not be served within {Seconds(call)}, {what.TrimEnd('.')}. {Fate(call.CommandId, call.OutcomeIfNotNow)} {advice}",
-            call.CommandId,
+            $"{Name(call)} could not be served within {Seconds(call)}, {what.TrimEnd('.')}. {Fate(call.RetryId, call.OutcomeIfNotNow)} {advice}",
+            call.RetryId,
             call.OutcomeIfNotNow)
         {
             IsTransient = isTransient,
@@ -271,7 +272,7 @@ internal static class Fail
     }
 
     public static DikeCanceledException Canceled(PendingCall call, CancellationToken cancellationToken) =>
-        new(call.CommandId, call.OutcomeIfNotNow, cancellationToken);
+        new(call.RetryId, call.OutcomeIfNotNow, cancellationToken);
 
     public static ContractMismatchException BadValue(MethodContract method, CommandId commandId, Outcome outcome, Exception cause) => new(
         $"The answer of {method.Name} cannot be read as {method.Signature}: {cause.Message} {Words(outcome)} "
@@ -291,6 +292,7 @@ internal static class Fail
     private static string Name(PendingCall call) => call.Request switch
     {
         KeyedRequest { Method.Tag: TransactionPart.Tag, Aim: null } keyed => $"The transaction with key '{ShownKey(keyed.Key)}' in ring '{keyed.Ring}'",
+        KeyedRequest { Extras.IsClaim: true } keyed => $"Reserving the idempotency key of a transaction in ring '{keyed.Ring}'",
         KeyedRequest { Aim.Partition: int partition } keyed => $"Query {keyed.Machine}.{keyed.Method.Name} of partition {partition} in ring '{keyed.Ring}'",
         KeyedRequest keyed =>
             $"{(keyed.Method.IsQuery ? "Query" : "Command")} {keyed.Machine}.{keyed.Method.Name} of key '{ShownKey(keyed.Key)}' in ring '{keyed.Ring}'",

@@ -14,8 +14,7 @@ internal sealed class KeyChannel : ICallChannel
     private readonly string _key;
     private readonly string _ring;
     private readonly TimeSpan _timeout;
-    private readonly Consistency? _consistency;
-    private readonly TimeSpan _maxStaleness;
+    private readonly DikeCallOptions? _options;
     private object? _nextCommandId;
 
     /// <exception cref="ArgumentException">The key or an option is not legal.</exception>
@@ -42,14 +41,18 @@ internal sealed class KeyChannel : ICallChannel
             throw new ArgumentOutOfRangeException(nameof(options), bound, "DikeCallOptions.MaxStaleness must be one millisecond or more.");
         }
 
+        if (options?.IdempotencyKey is { } idempotencyKey && KeyRing.Invalid(idempotencyKey) is { } fault)
+        {
+            throw Fail.BadKey($"DikeCallOptions.IdempotencyKey is not valid. {fault}", nameof(options));
+        }
+
         _shell = shell;
         _machine = machine;
         _key = key;
         _ring = options?.Ring ?? machine.Name;
         _timeout = options?.Timeout < shell.Settings.Timeout ? options.Timeout.Value : shell.Settings.Timeout;
-        _consistency = options?.Consistency;
-        _maxStaleness = options?.MaxStaleness ?? TimeSpan.Zero;
-        _nextCommandId = options?.CommandId;
+        _options = options;
+        _nextCommandId = options is { IdempotencyKey: null } ? options.CommandId : null;
     }
 
     /// <summary>Takes the commands that are not waited for, instead of their being sent; null outside a transaction.</summary>
@@ -93,10 +96,11 @@ internal sealed class KeyChannel : ICallChannel
     public KeyedRequest RequestOf(MethodContract method, byte[] arguments)
     {
         CommandId? userId = method.IsQuery || _nextCommandId is null ? null : (CommandId?)Interlocked.Exchange(ref _nextCommandId, null);
-        return new KeyedRequest(_ring, _machine.Name, method, _consistency ?? method.Consistency, _key, arguments, userId)
+        return new KeyedRequest(_ring, _machine.Name, method, _options?.Consistency ?? method.Consistency, _key, arguments, userId)
         {
             Timeout = _timeout,
-            MaxStaleness = _maxStaleness,
+            MaxStaleness = _options?.MaxStaleness ?? TimeSpan.Zero,
+            Extras = _options?.IdempotencyKey is { } key && !method.IsQuery ? new CallExtras { IdempotencyKey = key } : null,
             Contract = _machine,
         };
     }

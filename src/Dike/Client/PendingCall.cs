@@ -33,6 +33,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>Its command id; none for queries and until the first attempt of a command.</summary>
     public CommandId CommandId { get; private set; } = request.SuppliedId;
 
+    /// <summary>The id that errors offer for a retry. With an idempotency key there is none, because the first call may have had another.</summary>
+    public CommandId RetryId => Request.HasIdempotencyKey ? CommandId.None : CommandId;
+
     /// <summary>The session that gave the id out; null if the caller chose it.</summary>
     public Session? Session { get; private set; }
 

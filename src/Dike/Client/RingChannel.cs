@@ -19,7 +19,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
     /// <summary>The ring of a call, as a node sees it now.</summary>
     public static async Task<RingRoute> RingAsync(ClientShell shell, KeyedRequest request, CancellationToken cancellationToken)
     {
-        var lookup = new RingRequest(request.Ring, request.Machine, request.UserId) { Timeout = request.Timeout };
+        var lookup = new RingRequest(request.Ring, request.Machine, request.UserId, request.HasIdempotencyKey) { Timeout = request.Timeout };
         await shell.CallAsync(lookup, cancellationToken).ConfigureAwait(false);
         (CommandId id, Outcome outcome) = (request.SuppliedId, request.OutcomeIfUnsent);
         RingRoute ring = shell.Ring(request.Ring) ?? throw Fail.NoRing(request.Ring, request.Machine, shell.Settings.ClusterName, id, outcome);

@@ -18,7 +18,13 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         where TClient : class
     {
         ArgumentNullException.ThrowIfNull(contract);
-        var own = new DikeCallOptions { Timeout = options?.Timeout, CommandId = options?.CommandId, Ring = ring ?? options?.Ring };
+        var own = new DikeCallOptions
+        {
+            Timeout = options?.Timeout,
+            CommandId = options?.CommandId,
+            IdempotencyKey = options?.IdempotencyKey,
+            Ring = ring ?? options?.Ring,
+        };
         return contract.Create(new KeyChannel(shell, contract.Machine.UsableFor(typeof(TClient)), key, own) { Transaction = this });
     }
 
@@ -67,12 +73,46 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
 
         if (byGroup.Count > 0)
         {
-            Frame answer = await shell.CallAsync(RequestOf([.. byGroup.Values.Select(PartOf)]), cancellationToken).ConfigureAwait(false);
+            KeyedRequest request = RequestOf([.. byGroup.Values.Select(PartOf)]);
+            if (request.Extras is { } extras)
+            {
+                request = await ClaimAsync(request, extras, byGroup.Keys.First(), cancellationToken).ConfigureAwait(false);
+            }
+
+            Frame answer = await shell.CallAsync(request, cancellationToken).ConfigureAwait(false);
             if (_results.Count > 0)
             {
                 SetResults(byGroup.Values.SelectMany(part => part), ((CallResult)answer).Value.Span);
             }
         }
+    }
+
+    /// <summary>
+    /// The coordinator keeps the result, but other arguments may have another coordinator. So the key is first bound to the arguments in
+    /// a partition that depends on the key alone.
+    /// </summary>
+    /// <returns>The request with the time that is left.</returns>
+    private async Task<KeyedRequest> ClaimAsync(KeyedRequest request, CallExtras extras, int coordinator, CancellationToken cancellationToken)
+    {
+        RingRoute ring = _layout[0];
+        int home = ring.PartitionOf(extras.IdempotencyKey!);
+        if (ring.Partitions[home].Group == coordinator)
+        {
+            return request;
+        }
+
+        long start = shell.Platform.Time.GetTimestamp();
+        KeyedRequest claim = request with
+        {
+            Ring = ring.Name,
+            Machine = ring.Machine,
+            Key = _commands[0].Key,
+            Aim = new Aim(null, home, null),
+            Extras = extras with { IsClaim = true },
+        };
+        await shell.CallAsync(claim, cancellationToken).ConfigureAwait(false);
+        TimeSpan left = request.Timeout - shell.Platform.Time.GetElapsedTime(start);
+        return request with { Timeout = left > TimeSpan.Zero ? left : TimeSpan.Zero };
     }
 
     private void SetResults(IEnumerable<KeyedRequest> sent, ReadOnlySpan<byte> values)
@@ -95,11 +135,12 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         writer.Byte((byte)(_results.Count > 0 ? TransactionMessageKind.BeginWithValues : TransactionMessageKind.Begin));
         TransactionPart.WriteAll(writer, parts);
         GroupAddress first = parts[0].Address;
-        return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, output.WrittenMemory, options?.CommandId)
+        CommandId? id = options is { IdempotencyKey: null } ? options.CommandId : null;
+        return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, output.WrittenMemory, id)
         {
             Timeout = _commands[0].Timeout,
-            Commands = _commands,
-            Layout = _layout,
+            Extras = _commands[0].Extras,
+            Plan = new TransactionPlan(_commands, _layout),
         };
     }
 }

@@ -30,7 +30,13 @@ internal sealed record Call(
     public int MaxStalenessMs { get; init; }
 
     /// <summary>Null for commands and plain queries.</summary>
-    public Scan? Scan { get; init; }
+    public Scan? Scan
+    {
+        get => Extras?.Scan;
+        init => Extras = value == Scan ? Extras : (Extras ?? CallExtras.Empty) with { Scan = value };
+    }
+
+    public CallExtras? Extras { get; init; }
 
     public static Call Read(ref WireReader reader) => new(
         reader.Int64(),
@@ -47,7 +53,7 @@ internal sealed record Call(
         reader.Bytes(int.MaxValue))
     {
         MaxStalenessMs = reader.Int32(),
-        Scan = Scan.Read(ref reader),
+        Extras = CallExtras.Read(ref reader),
     };
 
     public override void Write(WireWriter writer)
@@ -65,6 +71,7 @@ internal sealed record Call(
         writer.Bytes(Arguments.Span);
         writer.Int32(MaxStalenessMs);
         Scan.Write(writer, Scan);
+        Extras?.WriteAfterScan(writer);
     }
 
     public override string? Invalid()
@@ -94,7 +101,7 @@ internal sealed record Call(
             return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
         }
 
-        return InvalidId() ?? FrameLimits.InvalidName(Machine, "machine name") ?? KeyRing.Invalid(Key);
+        return InvalidId() ?? FrameLimits.InvalidName(Machine, "machine name") ?? KeyRing.Invalid(Key) ?? Extras?.Invalid(this);
     }
 
     private string? InvalidId()

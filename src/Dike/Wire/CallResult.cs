@@ -65,6 +65,9 @@ internal sealed record CallResult(
     /// <summary>With <see cref="CallStatus.LeadershipLost"/>, which every client retries: the connection had no room for the result.</summary>
     public const string CongestedCode = "congested";
 
+    /// <summary>With <see cref="CallStatus.LeadershipLost"/>: the first call under this idempotency key has no result yet.</summary>
+    public const string InProgressCode = "in-progress";
+
     /// <summary>The message of a node that is shutting down. Nodes of 0.1 send it with <see cref="CallStatus.Overloaded"/>.</summary>
     public const string NodeStops = "This node stops.";
 

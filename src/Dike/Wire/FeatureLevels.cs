@@ -17,5 +17,8 @@ internal static class FeatureLevels
     /// <summary>The directory holds nodes and placement, and nodes delete replicas.</summary>
     public const int Layout = 2;
 
-    public const int Newest = Negotiation;
+    /// <summary>Logs, snapshots and backups may hold idempotency keys. Nodes tell each other the active level.</summary>
+    public const int Idempotency = 3;
+
+    public const int Newest = Idempotency;
 }

@@ -14,7 +14,10 @@ internal static class Protocols
     /// <summary>Nodes take a <see cref="ClusterOrder"/>, and exchange cluster maps.</summary>
     public const ushort Layout = 2;
 
-    public const ushort Newest = LevelsInStatus;
+    /// <summary>A <see cref="Call"/> may end with an idempotency key and a trace context.</summary>
+    public const ushort Extras = 3;
+
+    public const ushort Newest = Extras;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>
     public static ushort? Choose(Hello hello)

@@ -12,6 +12,9 @@ internal enum BackupItemKind : byte
 
     /// <summary>Key, due time, method, arguments.</summary>
     Timer = 2,
+
+    /// <summary>An empty key, then an idempotency record.</summary>
+    Idempotency = 3,
 }
 
 /// <summary>

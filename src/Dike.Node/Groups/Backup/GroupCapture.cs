@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Dike.Backup;
+using Dike.Node.Groups.Idempotency;
 using Dike.Node.Groups.Timers;
 using Dike.Wire;
 
@@ -23,6 +24,7 @@ internal sealed class GroupCapture
     private readonly GroupDescription _group;
     private readonly StateTable _states;
     private readonly Queue<PendingTimer> _timers;
+    private readonly Queue<IdempotencyRecord> _records;
     private readonly Queue<string> _next = new();
 
     // Keys after the cursor that have changed since the slot: each is exported already, or had no state then.
@@ -36,6 +38,7 @@ internal sealed class GroupCapture
     {
         (_spool, _group, _states) = (spool, applier.Description, applier.States);
         _timers = new Queue<PendingTimer>(applier.Timers.All);
+        _records = new Queue<IdempotencyRecord>(applier.Sessions.Idempotency.ForBackup);
         _writer = new WireWriter(_head);
         _keysLeft = _states.Count;
         _states.Changing += BeforeChange;
@@ -53,7 +56,8 @@ internal sealed class GroupCapture
         [
             .. applier.Timers.All.Select(timer => timer.Method).Distinct()
                 .Select(tag => applier.Contract.Find(tag)?.Name ?? tag.ToString("x8", CultureInfo.InvariantCulture)),
-        ]);
+        ],
+        applier.Sessions.Idempotency.ForBackup.Count());
 
     /// <summary>Moves on by one timer or key; false if none is left.</summary>
     public bool ExportNext()
@@ -64,6 +68,12 @@ internal sealed class GroupCapture
             _writer.Int64(timer.Id.Due);
             _writer.UInt32(timer.Method);
             End(timer.Arguments.Span);
+            return true;
+        }
+
+        if (_records.TryDequeue(out IdempotencyRecord? record))
+        {
+            Export(record);
             return true;
         }
 
@@ -110,6 +120,13 @@ internal sealed class GroupCapture
         }
 
         _spool.CheckLimit();
+    }
+
+    private void Export(IdempotencyRecord record)
+    {
+        ReadOnlySpan<byte> bytes = Payloads.Encode(writer => record.Write(writer, hasMessages: true)).Span;
+        Begin(BackupItemKind.Idempotency, "", bytes.Length);
+        End(bytes);
     }
 
     private void Export(string key)

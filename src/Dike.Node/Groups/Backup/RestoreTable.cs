@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Dike.Backup;
+using Dike.Node.Groups.Idempotency;
 using Dike.Node.Groups.Timers;
 using Dike.Paxos;
 using Dike.Wire;
@@ -99,6 +100,10 @@ internal sealed class RestoreTable
             var id = new TimerId(reader.Int64(), slot, applier.Timers.Count);
             var timer = new PendingTimer(id, key, reader.UInt32(), item[^reader.Remaining..].ToArray());
             applier.Timers.Add(id.Due >= 0 ? timer : throw new InvalidFrameException("a timer has no valid time"));
+        }
+        else if (kind == BackupItemKind.Idempotency)
+        {
+            applier.Sessions.Idempotency.Put(IdempotencyRecord.Read(ref reader));
         }
         else if (kind != BackupItemKind.State || applier.States.Find(key) is not null)
         {

@@ -9,7 +9,7 @@ internal abstract class ReplicatedPart
 {
     /// <summary>The order is part of the snapshot format and of the hash. States are last because they are saved over many turns.</summary>
     public static ImmutableArray<ReplicatedPart> All { get; } =
-        [new SessionsPart(), new TimersPart(), new TransactionsPart(), new RestorePart(), new StatesPart()];
+        [new SessionsPart(), new TimersPart(), new TransactionsPart(), new RestorePart(), new IdempotencyPart(), new StatesPart()];
 
     /// <summary>Adds the table to the hash alone.</summary>
     public virtual void Hash(ReplicatedTables tables, StateHash hash) => Save(tables, hash, new ContentWriter(cutter: null));

@@ -17,20 +17,33 @@ internal static class SessionCodec
         foreach ((ulong sequence, StoredResult result) in session.Open)
         {
             writer.UInt64(sequence);
-            writer.Byte((byte)result.Status);
-            writer.Int64(result.Slot);
-            writer.String(result.Code);
-            writer.String(hasMessages ? result.Message : "");
-            writer.Bool(result.IsComputedElsewhere);
-            if (result.IsComputedElsewhere)
-            {
-                writer.UInt64(result.Holder.Incarnation);
-                writer.UInt64(result.Holder.Boot);
-            }
-
-            writer.UInt64(result.Print);
-            writer.Bytes(result.Value.Span);
+            WriteResult(writer, result, hasMessages);
         }
+    }
+
+    public static void WriteResult(WireWriter writer, StoredResult result, bool hasMessages)
+    {
+        writer.Byte((byte)result.Status);
+        writer.Int64(result.Slot);
+        writer.String(result.Code);
+        writer.String(hasMessages ? result.Message : "");
+        writer.Bool(result.IsComputedElsewhere);
+        if (result.IsComputedElsewhere)
+        {
+            writer.UInt64(result.Holder.Incarnation);
+            writer.UInt64(result.Holder.Boot);
+        }
+
+        writer.UInt64(result.Print);
+        writer.Bytes(result.Value.Span);
+    }
+
+    public static StoredResult ReadResult(ref WireReader reader)
+    {
+        var status = (CallStatus)reader.Byte();
+        var result = new StoredResult(status, reader.Int64(), reader.String(int.MaxValue), reader.String(int.MaxValue), default, reader.Bool());
+        Holder holder = result.IsComputedElsewhere ? new Holder(reader.UInt64(), reader.UInt64()) : default;
+        return result with { Holder = holder, Print = reader.UInt64(), Value = reader.Bytes(int.MaxValue) };
     }
 
     /// <exception cref="InvalidFrameException">The bytes are no session.</exception>
@@ -52,15 +65,13 @@ internal static class SessionCodec
         for (int index = 0; index < count; index++)
         {
             ulong sequence = reader.UInt64();
-            var status = (CallStatus)reader.Byte();
+            var status = (CallStatus)reader.Peek();
             if (sequence <= previous || !Enum.IsDefined(status))
             {
                 throw new InvalidFrameException($"result {sequence} of status {(byte)status} behind {previous}");
             }
 
-            var result = new StoredResult(status, reader.Int64(), reader.String(int.MaxValue), reader.String(int.MaxValue), default, reader.Bool());
-            Holder holder = result.IsComputedElsewhere ? new Holder(reader.UInt64(), reader.UInt64()) : default;
-            session.Store(sequence, result with { Holder = holder, Print = reader.UInt64(), Value = reader.Bytes(int.MaxValue) });
+            session.Store(sequence, ReadResult(ref reader));
             previous = sequence;
         }
 

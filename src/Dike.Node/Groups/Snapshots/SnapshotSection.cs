@@ -33,6 +33,9 @@ internal enum SnapshotSection : ushort
     /// <summary>How far a backup is loaded. Left out of groups that were never restored.</summary>
     Restore = 10,
 
+    /// <summary>One item per idempotency key, in the order in which they expire. Left out where there are none.</summary>
+    Idempotency = 11,
+
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,
 }

@@ -35,7 +35,7 @@ internal sealed class RunningBackups(ShardSetup setup)
         spool.UsedAtMs = nowMs;
         return spool.Failure is { } failure
             ? request.Failed(failure)
-            : request.Done(Payloads.Encode(spool.Capture(applier, setup.Identity.Name).Write));
+            : request.Done(Payloads.Encode(spool.Capture(applier, setup.Identity.Name).WriteCaptured));
     }
 
     /// <summary>The answer must be sent before the next read, which reuses its buffer.</summary>

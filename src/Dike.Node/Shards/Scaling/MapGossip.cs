@@ -44,6 +44,7 @@ internal sealed class MapGossip(ShardSetup setup, ScalingSetup scaling, NodeCont
         if (Core.IsCurrent(input.Member, input.Link) && input.Note.Claim.Name == control.Places[input.Member])
         {
             _peers[input.Member].Note = input.Note;
+            setup.Features.Applied(input.Note.FeatureLevel);
             Changes++;
         }
     }
@@ -64,6 +65,7 @@ internal sealed class MapGossip(ShardSetup setup, ScalingSetup scaling, NodeCont
     /// <summary>Sets this node's note, which the next tick sends if it is new.</summary>
     public void Say(NodeNote note)
     {
+        note = note with { FeatureLevel = setup.Features.Active };
         _buffer.ResetWrittenCount();
         note.Write(new WireWriter(_buffer));
         if (!_buffer.WrittenSpan.SequenceEqual(_said))

@@ -13,11 +13,21 @@ namespace Dike.Node.Shards.Scaling;
 /// <param name="Groups">News of its replicas.</param>
 internal sealed record NodeNote(NodeClaim Claim, long MapVersion, bool IsCurrent, bool MayLead, GroupNews Groups)
 {
+    /// <summary>The active feature level, for nodes without a replica of the directory. Builds of level 2 do not know the field.</summary>
+    public int FeatureLevel { get; init; } = FeatureLevels.Layout;
+
     /// <exception cref="InvalidFrameException">The body is no note.</exception>
     public static NodeNote Read(ReadOnlySpan<byte> body)
     {
         var reader = new WireReader(body);
         var note = new NodeNote(NodeClaim.Read(ref reader), reader.Int64(), reader.Bool(), reader.Bool(), GroupNews.Read(ref reader));
+        if (reader.Remaining > 0)
+        {
+            note = reader.Int32() is > FeatureLevels.Layout and <= FeatureLevels.Newest and int level
+                ? note with { FeatureLevel = level }
+                : throw new InvalidFrameException("the feature level is out of range");
+        }
+
         reader.End();
         return note;
     }
@@ -29,6 +39,10 @@ internal sealed record NodeNote(NodeClaim Claim, long MapVersion, bool IsCurrent
         writer.Bool(IsCurrent);
         writer.Bool(MayLead);
         Groups.Write(writer);
+        if (FeatureLevel > FeatureLevels.Layout)
+        {
+            writer.Int32(FeatureLevel);
+        }
     }
 }
 

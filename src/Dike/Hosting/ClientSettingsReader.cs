@@ -1,0 +1,65 @@
+using Dike.Settings;
+using Microsoft.Extensions.Configuration;
+
+namespace Dike.Hosting;
+
+/// <summary>Reads a client's section, and then its connection string, which takes the same settings.</summary>
+internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionReader
+{
+    private readonly List<string> _problems = [];
+
+    /// <exception cref="DikeConfigurationException">Lists every setting that could not be read.</exception>
+    public void Read(IConfigurationSection section, IConfigurationSection connectionString)
+    {
+        ReadClient(section);
+        if (!string.IsNullOrWhiteSpace(connectionString.Value))
+        {
+            ReadConnectionString(connectionString, connectionString.Value);
+        }
+
+        if (_problems.Count > 0)
+        {
+            throw new DikeConfigurationException(string.Join(Environment.NewLine, _problems), CommandId.None);
+        }
+    }
+
+    protected override void Refuse(IConfigurationSection setting, string reason) => _problems.Add($"{setting.Path} {reason}.");
+
+    private void ReadConnectionString(IConfigurationSection setting, string text)
+    {
+        string[] parts = text.Contains('=', StringComparison.Ordinal)
+            ? text.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            : [text];
+        using var settings = new ConfigurationManager();
+        foreach ((int index, string part) in parts.Index())
+        {
+            string[] pair = part.Split('=', 2, StringSplitOptions.TrimEntries);
+            string path = $"{setting.Path}:{(pair.Length == 2 ? pair[0] : nameof(options.Endpoints))}";
+            if ((pair.Length == 1 && index > 0) || settings[path] is not null)
+            {
+                // The part is not shown: it may be a piece of a secret.
+                Refuse(setting, $"has no new NAME=VALUE in part {index + 1}: write it as Endpoints=a:7400,b:7400;Timeout=5s");
+                return;
+            }
+
+            settings[path] = pair[^1];
+        }
+
+        ReadClient(settings.GetSection(setting.Path));
+    }
+
+    private void ReadClient(IConfigurationSection section) => ReadSettings(section, new()
+    {
+        ["Endpoints"] = endpoints => ReadList(endpoints, options.Endpoints),
+        ["ClusterName"] = Text(value => options.ClusterName = value),
+        ["Timeout"] = Time(value => options.Timeout = value),
+        ["MaxInFlight"] = Number(value => options.MaxInFlight = value),
+        ["MaxFrameBytes"] = Size(value => options.MaxFrameBytes = value),
+        ["Token"] = Text(value => options.Token = value),
+        ["Tls"] = tls => ReadSettings(tls, new()
+        {
+            ["TrustedCa"] = Text(value => options.Tls.TrustedCa = value),
+            ["Certificate"] = Certificate(options.Tls.Certificate),
+        }),
+    });
+}

@@ -1,0 +1,110 @@
+using System.Diagnostics;
+using System.Text;
+
+namespace Dike.Wire;
+
+/// <summary>The optional end of a <see cref="Call"/>. One object holds all of it, so that a plain call pays for one null field.</summary>
+internal sealed record CallExtras
+{
+    private const byte KeyFlag = 1;
+    private const byte ClaimFlag = 2;
+    private const byte TraceFlag = 4;
+    private const int TraceIdBytes = 16;
+    private const int IdBytes = TraceIdBytes + 8;
+    private const int MaxTraceStateBytes = 512;
+
+    public static CallExtras Empty { get; } = new();
+
+    public Scan? Scan { get; init; }
+
+    /// <summary>Needs <see cref="Protocols.Extras"/>.</summary>
+    public string? IdempotencyKey { get; init; }
+
+    /// <summary>Whether the group only binds the key to this transaction's arguments, and runs nothing.</summary>
+    public bool IsClaim { get; init; }
+
+    /// <summary>The caller's span, or default. Needs <see cref="Protocols.Extras"/>.</summary>
+    public ActivityContext Trace { get; init; }
+
+    /// <summary>The most that it adds to a call.</summary>
+    public int Bytes => (Scan?.Bytes ?? 0)
+        + (IdempotencyKey is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(IdempotencyKey))
+        + (Trace == default ? 0 : (2 * sizeof(byte)) + IdBytes + sizeof(uint) + TraceState.Length);
+
+    // W3C Trace Context lets a sender drop a state that is too long.
+    private string TraceState => Trace.TraceState is { Length: <= MaxTraceStateBytes } state && Ascii.IsValid(state) ? state : "";
+
+    public static CallExtras? Read(ref WireReader reader)
+    {
+        var scan = Scan.Read(ref reader);
+        if (reader.Remaining == 0)
+        {
+            return scan is null ? null : new CallExtras { Scan = scan };
+        }
+
+        byte flags = reader.Byte();
+        if (flags is 0 or > (KeyFlag | ClaimFlag | TraceFlag))
+        {
+            throw new InvalidFrameException($"the flags {flags} at its end are unknown");
+        }
+
+        return new CallExtras
+        {
+            Scan = scan,
+            IdempotencyKey = (flags & KeyFlag) == 0 ? null : reader.String(KeyRing.MaxKeyBytes),
+            IsClaim = (flags & ClaimFlag) != 0,
+            Trace = (flags & TraceFlag) == 0 ? default : ReadTrace(ref reader),
+        };
+    }
+
+    public void WriteAfterScan(WireWriter writer)
+    {
+        int flags = (IdempotencyKey is null ? 0 : KeyFlag) | (IsClaim ? ClaimFlag : 0) | (Trace == default ? 0 : TraceFlag);
+        if (flags != 0)
+        {
+            writer.Byte((byte)flags);
+        }
+
+        if (IdempotencyKey is not null)
+        {
+            writer.String(IdempotencyKey);
+        }
+
+        if (Trace != default)
+        {
+            Span<byte> ids = stackalloc byte[IdBytes];
+            Trace.TraceId.CopyTo(ids[..TraceIdBytes]);
+            Trace.SpanId.CopyTo(ids[TraceIdBytes..]);
+            writer.Raw(ids);
+            writer.Byte((byte)Trace.TraceFlags);
+            writer.String(TraceState);
+        }
+    }
+
+    public string? Invalid(Call call)
+    {
+        bool isTransaction = call.Method == TransactionPart.Tag;
+        if (IsClaim && (IdempotencyKey is null || !isTransaction))
+        {
+            return "a claim needs a transaction and an idempotency key";
+        }
+
+        return IdempotencyKey is not null && (call.IsQuery || IdempotencyKey.Length == 0) ? "an idempotency key is empty, or part of a query" : null;
+    }
+
+    private static ActivityContext ReadTrace(ref WireReader reader)
+    {
+        Span<byte> ids = stackalloc byte[IdBytes];
+        foreach (ref byte next in ids)
+        {
+            next = reader.Byte();
+        }
+
+        return new ActivityContext(
+            ActivityTraceId.CreateFromBytes(ids[..TraceIdBytes]),
+            ActivitySpanId.CreateFromBytes(ids[TraceIdBytes..]),
+            (ActivityTraceFlags)reader.Byte(),
+            reader.String(MaxTraceStateBytes) is { Length: > 0 } state ? state : null,
+            isRemote: true);
+    }
+}
