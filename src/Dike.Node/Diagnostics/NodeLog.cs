@@ -136,7 +136,7 @@ internal static partial class NodeLog
     public static partial void GroupNotOpened(ILogger logger, string node, int group, string reason);
 
     [LoggerMessage(2407, LogLevel.Critical, "Node {Node}: {Machine}.{Method} on key '{Key}', at slot {Slot} of group {Group} (ring {Ring}, partition {Partition}), has not returned for {Duration}. "
-        + "Nothing else is done on this node meanwhile, and the other members take it for gone. If it never returns, kill the process: its next starts search for the slot")]
+        + "The groups of its shard stand still on this node. If it never returns, kill the process: its next starts search for the slot")]
     public static partial void HandlerHangs(ILogger logger, string node, string machine, string method, string key, Slot slot, int group, string ring, int partition, TimeSpan duration);
 
     [LoggerMessage(2401, LogLevel.Error, "Node {Node} does not open {Groups} groups of ring {Ring}: its machine '{Machine}' is not registered here (registered: {Known}). Register it and restart the node")]

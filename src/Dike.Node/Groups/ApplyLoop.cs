@@ -90,7 +90,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
             Slot limit = guard.Limit(next, applier.Skipped, outputs);
             limit = guard.AwaitsDisk && replica.LastOnDisk < limit ? replica.LastOnDisk : limit;
             FollowQuarantine(batch, outputs);
-            if (limit < next)
+            if (limit < next || outputs.Defer())
             {
                 break;
             }

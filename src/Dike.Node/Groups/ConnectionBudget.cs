@@ -23,7 +23,7 @@ internal sealed class ConnectionBudget(long maxBytes)
     /// <summary>The bytes in the connection's send queue.</summary>
     public Func<long> QueuedAnswerBytes { get; init; } = static () => 0;
 
-    /// <summary>The bytes of query results of this turn that are not in that queue yet. Owned by the shard.</summary>
+    /// <summary>An estimate of the query results that are not in that queue yet. Shards race on it, and every answer resets it.</summary>
     public long TurnAnswerBytes { get; set; }
 
     /// <summary>Whether the client must read some answers before more of its queries run.</summary>

@@ -375,13 +375,20 @@ internal sealed class GroupCore
         Leave();
     }
 
+    /// <summary>Ends a step that was left <see cref="GroupOutputs.IsSuspended"/>.</summary>
+    public void Resume(Moment now, GroupOutputs outputs)
+    {
+        Enter(now);
+        Leave(now, outputs);
+    }
+
     /// <summary>Proposes what was gathered and applies what was decided. Timers that are due run and transactions go on, or both wait for a later turn.</summary>
     public void EndTurn(Moment now, GroupOutputs outputs, bool runsTimers)
     {
         Enter(now);
         _referrals.Unproposed(_proposer.Propose(now, outputs, runsTimers), outputs);
         _progress.Absorb(now, outputs);
-        if (runsTimers && _transactions.Advance(now, outputs))
+        if (runsTimers && !outputs.IsSuspended && _transactions.Advance(now, outputs))
         {
             _progress.Absorb(now, outputs);
         }

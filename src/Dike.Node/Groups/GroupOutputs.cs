@@ -18,6 +18,15 @@ internal sealed class GroupOutputs
     /// </summary>
     public bool AppliesLater { get; set; }
 
+    /// <summary>Whether this step runs on the node's loop, and must leave handlers and exports to the group's apply shard.</summary>
+    public bool DefersUserCode { get; set; }
+
+    /// <summary>Whether a step has left such work. It outlasts <see cref="Clear"/>.</summary>
+    public bool NeedsShard { get; set; }
+
+    /// <summary>Whether a step cannot end without that work. Nothing may happen to the group before <see cref="GroupCore.Resume"/>.</summary>
+    public bool IsSuspended { get; set; }
+
     /// <summary>Records, messages.</summary>
     public Effects Paxos { get; } = new();
 
@@ -65,6 +74,13 @@ internal sealed class GroupOutputs
 
     /// <summary>Why a slot was put in quarantine in this turn, for the node's log, or null.</summary>
     public string? Quarantined { get; set; }
+
+    /// <summary>Asked before user code runs. True if it must wait for the shard.</summary>
+    public bool Defer()
+    {
+        NeedsShard |= DefersUserCode;
+        return DefersUserCode;
+    }
 
     public void Clear()
     {

@@ -35,9 +35,17 @@ internal sealed class Progress(
 
         effects.Decided.Clear();
         Invariant.Require(loop.Taken == replica.Decided, $"taken {loop.Taken}, decided {replica.Decided}");
-        if (!outputs.AppliesLater || wasReplaced || effects.ConfigurationChanged || leadership.HasChanged)
+        bool appliesFirst = wasReplaced || effects.ConfigurationChanged || leadership.HasChanged;
+        if (!outputs.AppliesLater || appliesFirst)
         {
             ApplyAndAnswer(outputs);
+        }
+
+        if (appliesFirst && outputs.NeedsShard && !loop.IsCurrent)
+        {
+            Invariant.Require(!wasReplaced, "the state was replaced outside its shard");
+            outputs.IsSuspended = true;
+            return;
         }
 
         Invariant.Require(loop.Applier.Applied == replica.Decided || !loop.IsCurrent, $"applied {loop.Applier.Applied}, decided {replica.Decided}");
@@ -58,6 +66,12 @@ internal sealed class Progress(
     /// <summary>A turn ends: snapshots go on. The one behind a new version is made up for if it was left out, since a quiet group has no next one.</summary>
     public void EndTurn(GroupOutputs outputs)
     {
+        if (outputs.NeedsShard)
+        {
+            // The shard ends the turn again, after it has applied and answered.
+            return;
+        }
+
         ActiveVersion version = loop.Applier.Version;
         if (!outputs.AppliesLater && version.OwesSnapshot(replica.Snapshot?.Slot ?? Slot.None) && snapshots.Obstacle(isForced: false) is null)
         {

@@ -34,7 +34,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         {
             outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, $"it has applied slot {applier.Applied}, and the read index is {call.Scan.ReadIndex}")));
         }
-        else if (isLocal && call.MaxStalenessMs == 0 && ticket.Budget?.IsCongested != true)
+        else if (isLocal && call.MaxStalenessMs == 0 && !outputs.DefersUserCode && ticket.Budget?.IsCongested != true)
         {
             Run(ticket, call, now, outputs);
         }
@@ -100,7 +100,8 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         }
 
         // A stopped replica answers nobody, not even who has waited since before: its state may hold a command that the group has skipped.
-        while (leadership.StoppedReason is null && _queries.TryFindReady(applier.Applied, out long readId, out PendingQuery query))
+        while (leadership.StoppedReason is null && _queries.TryFindReady(applier.Applied, out long readId, out PendingQuery query)
+            && !outputs.Defer())
         {
             Invariant.Require(query.Through <= applier.Applied, $"confirmed through {query.Through}, applied {applier.Applied}");
             if (query.DeadlineMs <= now.MonotonicMs)

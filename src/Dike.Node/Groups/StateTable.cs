@@ -28,7 +28,7 @@ internal sealed class StateTable(MachineType type)
     public SnapshotWriter? Capture { get; set; }
 
     /// <summary>The running backups: told before a key's state changes, goes or is created.</summary>
-    public Action<string>? Changing { get; set; }
+    public event Action<string>? Changing;
 
     /// <summary>Added to a slot to give <see cref="CommandContext.Index"/>, which so keeps growing after a backup is restored.</summary>
     public long IndexOffset { get; set; }

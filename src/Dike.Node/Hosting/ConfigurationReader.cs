@@ -38,6 +38,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             ["LeaseDriftPercent"] = Number(value => options.LeaseDriftPercent = value),
             ["Rehearse"] = Switch(value => options.Rehearse = value),
             ["Clients"] = static _ => { }, // AddDikeClient reads it.
+            ["Shards"] = Number(value => options.Shards = value),
         });
     }
 

@@ -70,6 +70,18 @@ public sealed class DikeNodeOptions
     public TimeSpan CollectionPause { get; set; } = TimeSpan.FromMilliseconds(12);
 
     /// <summary>
+    /// How many threads run handlers. Each has a share of the partitions, and a slow handler holds up only that share. It can change at any
+    /// restart. With 0, handlers run on the node's own loop: that saves a thread switch, but a slow one stalls the whole node. 0 to 64.
+    /// Default: half the cores, from 1 to 8.
+    /// </summary>
+    public int? Shards { get; set; }
+
+    internal int ShardCount => Shards ?? Math.Clamp(Environment.ProcessorCount / 2, 1, 8);
+
+    /// <summary>How long a shard's round takes on a platform without threads.</summary>
+    internal Func<TimeSpan>? SimulatedRoundTime { get; set; }
+
+    /// <summary>
     /// Whether some commands are run on a restored copy of their state first, to log what a restore would change (event 2415). A handler that never returns on such a copy then stops the node at once,
     /// instead of at its next restart. Default: true in a host whose environment is not <c>Production</c>, otherwise false.
     /// </summary>

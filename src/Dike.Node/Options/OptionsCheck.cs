@@ -79,6 +79,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         TimeSpan heartbeat = hasHeartbeat ? options.HeartbeatInterval : shortest;
         Range("Dike:ElectionTimeout", options.ElectionTimeout, 4 * heartbeat, TimeSpan.FromMinutes(1), " (at least 4 times HeartbeatInterval)");
         Range("Dike:Lease", options.Lease, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+        Range("Dike:Shards", options.ShardCount, 0, 64);
         Range("Dike:LeaseDriftPercent", options.LeaseDriftPercent, 1, 100);
         Range("Dike:Cluster:MaxFeatureLevel", options.Cluster.MaxFeatureLevel ?? 1, 1, int.MaxValue);
         Range("Dike:BufferedInterval", options.BufferedInterval, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1));

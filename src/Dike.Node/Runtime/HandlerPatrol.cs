@@ -1,13 +1,15 @@
 using Dike.Node.Diagnostics;
+using Dike.Node.Groups.Poison;
 using Dike.Node.Shards;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Runtime;
 
 /// <summary>Looks once per heartbeat interval whether a handler of this node does not return, and names it in the log when it has run for the election timeout.</summary>
-internal sealed class HandlerPatrol(string node, RunningHandler running, TimeSpan interval, TimeSpan electionTimeout, ILogger logger) : IAsyncDisposable
+internal sealed class HandlerPatrol(string node, RunningHandler[] running, TimeSpan interval, TimeSpan electionTimeout, ILogger logger)
+    : IAsyncDisposable
 {
-    private readonly HandlerWatch _watch = new(running, (int)Math.Ceiling(electionTimeout / interval));
+    private readonly HandlerWatch[] _watches = [.. running.Select(one => new HandlerWatch(one, (int)Math.Ceiling(electionTimeout / interval)))];
     private readonly ManualResetEvent _stop = new(false);
     private Task _looking = Task.CompletedTask;
 
@@ -26,7 +28,7 @@ internal sealed class HandlerPatrol(string node, RunningHandler running, TimeSpa
     {
         while (!_stop.WaitOne(interval))
         {
-            if (_watch.Look() is { } call)
+            foreach (HandlerCall call in _watches.Select(watch => watch.Look()).OfType<HandlerCall>())
             {
                 string method = call.Machine.Find(call.Method)?.Name ?? call.Method.ToString("x8", null);
                 NodeLog.HandlerHangs(

@@ -40,6 +40,9 @@ internal sealed class MemberEnvironment
     /// <inheritdoc cref="ShardSetup.RunAside"/>
     public required Action<Func<ShardInput>> RunAside { get; init; }
 
+    /// <inheritdoc cref="ShardSetup.RunShard"/>
+    public required Action<ApplyShard> RunShard { get; init; }
+
     /// <inheritdoc cref="ShardSetup.ProbeDisk"/>
     public required Action ProbeDisk { get; init; }
 

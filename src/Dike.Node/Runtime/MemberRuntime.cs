@@ -56,6 +56,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
     public required ReplyRunner Replies { get; init; }
 
+    public required ShardThreads Threads { get; init; }
+
     /// <summary>Opens the journal, recovers every group's state from it, and makes the shard; nothing runs yet.</summary>
     /// <exception cref="DikeStorageException">The journal is damaged, belongs to another node, or cannot be read.</exception>
     /// <exception cref="DikeConfigurationException">This build would misread the data, or change what its commands came to.</exception>
@@ -107,12 +109,13 @@ internal sealed class MemberRuntime : IAsyncDisposable
     /// <summary>Starts the shard and the links.</summary>
     public void Start(NodeParts parts)
     {
-        _loop.Start();
         if (_loop.Platform.HasThreads)
         {
+            Threads.Start(Shard.ApplyShards);
             _patrol.Start();
         }
 
+        _loop.Start();
         parts.Addresses.OnAnnounced = _dialers.Refresh;
         parts.Maps.Watch(_ => _dialers.Refresh());
         _dialers.Refresh();
@@ -131,6 +134,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     {
         await _replies.CancelAsync().ConfigureAwait(false);
         await _loop.EndAsync().ConfigureAwait(false);
+        await Threads.EndAsync().ConfigureAwait(false);
         try
         {
             await EndDataAsync().ConfigureAwait(false);
@@ -148,6 +152,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         await _replies.CancelAsync().ConfigureAwait(false);
         // The turn that runs may still append, but nothing of it leaves: the sockets are cut. What the journal has not begun to write is dropped.
         await _loop.EndAsync().ConfigureAwait(false);
+        await Threads.EndAsync().ConfigureAwait(false);
         await _snapshots.EndAsync().ConfigureAwait(false);
 
         // A disk that hangs may be the reason for the end.
@@ -212,6 +217,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         var reads = new EntryReads(parts.Queue, options.Platform.Scheduler, error => onFailed(error, false));
         files.Rest = snapshots.Rest;
         var caller = new GroupClient(options, parts.Addresses.Find(name), membership.ClusterId);
+        var threads = new ShardThreads(name, options, parts.Queue);
         (Shard shard, ReplyRunner runner, RunningHandler running) = NodeComposition.MakeMember(options, ShardTuning.Of(options), new MemberEnvironment
         {
             Identity = parts.Files.Identity,
@@ -225,6 +231,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Marks = marks,
             RetryMarks = marks.WriteLate,
             RunAside = reads.Run,
+            RunShard = threads.Post,
             ProbeDisk = probe.Write,
             BeginCall = caller.Begin,
             AddressOf = parts.Addresses.Find,
@@ -234,16 +241,19 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Stopping = replies.Token,
         });
         var pacer = new CollectionPacer(options.CollectionPause, new ProcessCollector());
-        var loop = new ShardLoop(name, shard, parts.Queue, options.HeartbeatInterval, pacer, store.Write, error => onFailed(error, error is IOException))
+        Func<bool, bool> write = threads.WakeBefore(store.Write);
+        var loop = new ShardLoop(name, shard, parts.Queue, options.HeartbeatInterval, pacer, write, error => onFailed(error, error is IOException))
         {
             Platform = options.Platform,
         };
         var dialers = new PeerDialers(
             parts.Local, parts.Addresses, seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger));
-        var patrol = new HandlerPatrol(name, running, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);
+        RunningHandler[] handlers = [running, .. shard.ApplyShards.Select(one => one.Running)];
+        var patrol = new HandlerPatrol(name, handlers, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);
         return new MemberRuntime(store, marks, checks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies)
         {
             Replies = runner,
+            Threads = threads,
         };
     }
 }

@@ -1,4 +1,7 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
+using Dike.Node.Groups.Poison;
 using Dike.Node.Network;
 using Dike.Node.Replies;
 using Dike.Node.Shards;
@@ -18,7 +21,9 @@ internal static class NodeComposition
     {
         string name = host.Identity.Name;
         ILogger logger = new Dike.Security.PlainTextLogger(host.Loggers.CreateLogger(NodeLog.Category));
-        RunningHandler running = WatchHandlers(options, name, logger);
+        Func<RunningHandler> watch = WatchHandlers(options, name, logger);
+        RunningHandler running = watch();
+        ImmutableArray<ApplyShard> shards = [.. Enumerable.Range(0, options.ShardCount).Select(index => new ApplyShard(index, watch()))];
         var replies = new ReplyRunner(name, options.Services, host.Loggers, logger, host.Queue, host.Stopping)
         {
             Platform = options.Platform,
@@ -44,6 +49,8 @@ internal static class NodeComposition
             ProbeDisk = host.ProbeDisk,
             Marks = host.Marks,
             Running = running,
+            Shards = shards,
+            RunShard = host.RunShard,
             Snapshots = host.Snapshots,
             Replies = replies,
             CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue).Call,
@@ -63,13 +70,28 @@ internal static class NodeComposition
         return new Shard(setup, groups, new NodeControl(setup, groups));
     }
 
-    private static RunningHandler WatchHandlers(DikeNodeOptions options, string name, ILogger logger) => new(
-        (call, bytes) => NodeLog.CheckIsCostly(logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key),
-        options.Rehearse
-            ? (call, difference) => NodeLog.RestoredCopyDiffers(
-                logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, call.Key, call.Slot, difference)
-            : null,
-        hasClock: options.Platform.HasThreads);
+    /// <summary>Each shard has its own watch, but a node reports each finding once.</summary>
+    private static Func<RunningHandler> WatchHandlers(DikeNodeOptions options, string name, ILogger logger)
+    {
+        ConcurrentDictionary<(string Machine, uint Method), bool> costly = [], different = [];
+        return () => new RunningHandler(OnCostly, options.Rehearse ? OnDifference : null, hasClock: options.Platform.HasThreads);
+
+        void OnCostly(HandlerCall call, int bytes)
+        {
+            if (costly.TryAdd((call.Machine.Name, call.Method), true))
+            {
+                NodeLog.CheckIsCostly(logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key);
+            }
+        }
+
+        void OnDifference(HandlerCall call, string difference)
+        {
+            if (different.TryAdd((call.Machine.Name, call.Method), true))
+            {
+                NodeLog.RestoredCopyDiffers(logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, call.Key, call.Slot, difference);
+            }
+        }
+    }
 }
 
 /// <summary>The parts of a member that its host drives or watches.</summary>

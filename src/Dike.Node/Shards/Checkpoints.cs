@@ -52,7 +52,7 @@ internal sealed class Checkpoints(ShardSetup setup, GroupTable groups)
             }
         }
 
-        if (_asked.Count > 0 && groups.All.Count(host => !host.IsHalted && host.Core.IsTakingSnapshot) >= MostAtOnce)
+        if (_asked.Count > 0 && groups.All.Count(host => !host.IsHalted && !host.IsBlocked && host.Summary.IsTakingSnapshot) >= MostAtOnce)
         {
             // Each has up to 4 MiB in memory that the disk has not taken yet.
             return;
@@ -142,12 +142,24 @@ internal sealed class Checkpoints(ShardSetup setup, GroupTable groups)
         }
     }
 
-    private static long SpareLogBytes(GroupHost host) => host.IsHalted ? 0 : host.Core.SpareLogBytes;
+    private static long SpareLogBytes(GroupHost host) => host.IsHalted || host.IsBlocked ? 0 : host.Summary.SpareLogBytes;
 
     /// <summary>A longer log gets a snapshot first, unless that would write more than it saves.</summary>
     /// <returns>How many bytes the checkpoint takes, about.</returns>
     private long Ask(GroupHost host, bool isFull, in Moment now)
     {
+        if (host.IsHalted || host.IsBlocked)
+        {
+            // The journal asks again.
+            return 0;
+        }
+
+        if (host.IsBusy)
+        {
+            host.WhenFree(later => Ask(host, isFull, later), now);
+            return Math.Min(setup.GroupOptions.MaxCheckpointLogBytes, host.Summary.LogBytesInMemory);
+        }
+
         long most = Math.Min(setup.GroupOptions.MaxCheckpointLogBytes, Math.Max(Share, host.Core.Snapshot?.Bytes ?? 0));
         (host.OwesCheckpoint, host.OwedLogBytes) = (true, most);
         host.Touch();

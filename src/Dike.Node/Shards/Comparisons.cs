@@ -39,7 +39,7 @@ internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> 
             GroupDescription group = host.Description with { Members = [.. host.Core.Members.Current.Select(GroupMember.Of)] };
             _open.Add(new ReplicaComparison(checkId, group, sink, request, now.MonotonicMs)
             {
-                IsOvertaken = () => host.IsHalted || (host.Core.Members.Configuration, host.Core.LeadsIn) != epoch,
+                IsOvertaken = () => host.IsHalted || (host.Summary.Configuration, host.Summary.LeadsIn) != epoch,
             });
         }
         else

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
 using Dike.Paxos;
@@ -18,27 +19,49 @@ internal sealed class GroupHost
     private readonly Func<string, int> _placeOf;
     private readonly SortedDictionary<ReplicaId, int> _places = [];
     private readonly Action<GroupHost, Exception> _onHalted;
+    private readonly GroupCore _core;
     private GroupTable? _table;
 
     /// <param name="core">The group.</param>
     /// <param name="records">Its way to the journal.</param>
     /// <param name="placeOf">The place in the membership of a node, or -1.</param>
     /// <param name="onHalted">Told once, with the evidence.</param>
-    public GroupHost(GroupCore core, GroupRecords records, Func<string, int> placeOf, Action<GroupHost, Exception> onHalted)
+    /// <param name="shard">Runs its user code; null if the loop does.</param>
+    public GroupHost(GroupCore core, GroupRecords records, Func<string, int> placeOf, Action<GroupHost, Exception> onHalted, ApplyShard? shard = null)
     {
-        Core = core;
+        _core = core;
+        Loan = shard is null ? null : new GroupLoan(shard, core, Outputs);
         Records = records;
         _placeOf = placeOf;
         _onHalted = onHalted;
     }
 
-    public GroupCore Core { get; }
+    /// <summary>Off limits while the group is lent: read <see cref="Summary"/>, or use <see cref="WhenFree"/>.</summary>
+    public GroupCore Core
+    {
+        get
+        {
+            // A simulation has one thread, and may look between turns.
+            Invariant.Require(Loan is not { IsOut: true } || !_table!.IsInTurn, "the group is on its shard");
+            return _core;
+        }
+    }
+
+    public GroupLoan? Loan { get; }
+
+    public GroupSummary Summary => Loan is { IsOut: true } ? Loan.Summary : new GroupSummary(_core);
+
+    /// <summary>Whether its inputs are held, and its outputs stay where they are.</summary>
+    public bool IsBusy => Loan is { } loan && (loan.IsOut || loan.Step is not null || loan.Shard.IsBlocked) && !IsHalted;
+
+    /// <inheritdoc cref="ApplyShard.IsBlocked"/>
+    public bool IsBlocked => Loan is { Shard.IsBlocked: true };
 
     public GroupRecords Records { get; }
 
     public GroupOutputs Outputs { get; } = new();
 
-    public GroupDescription Description => Core.Description;
+    public GroupDescription Description => _core.Description;
 
     public bool IsHalted => HaltedBy is not null;
 
@@ -150,21 +173,79 @@ internal sealed class GroupHost
             return;
         }
 
+        if (IsBusy)
+        {
+            Hold(step, input, now);
+            return;
+        }
+
         Touch();
         Outputs.AppliesLater = _table is { AppliesLater: true };
+        Outputs.DefersUserCode = Loan is not null;
         try
         {
-            step(Core, input, now, Outputs);
+            step(_core, input, now, Outputs);
+            if (Outputs.NeedsShard)
+            {
+                AwaitShard(Outputs.IsSuspended ? static (core, moment, outputs) => core.Resume(moment, outputs) : null);
+            }
         }
 #pragma warning disable CA1031 // Whatever a broken group throws (a failed invariant above all), the answer is the same and loud: it stops, the others go on.
         catch (Exception error) when (error is not OutOfMemoryException)
 #pragma warning restore CA1031
         {
-            HaltedBy = error;
-            // Nothing of the turn that broke may leave: neither records nor messages nor answers, but those that send the callers elsewhere.
-            Core.Halt(Outputs);
-            _waitingSends.Clear();
-            _onHalted(this, error);
+            Halt(error);
+        }
+    }
+
+    /// <summary>Gives the core an input that runs user code throughout.</summary>
+    public void StepOnShard(Action<GroupCore, Moment, GroupOutputs> step, in Moment now)
+    {
+        if (Loan is null)
+        {
+            Step(static (core, run, moment, outputs) => run(core, moment, outputs), step, now);
+        }
+        else
+        {
+            WhenFree(_ => AwaitShard(step), now);
+        }
+    }
+
+    /// <summary>Runs an action now, or after the inputs that are held, with the clocks of that time.</summary>
+    public void WhenFree(Action<Moment> action, in Moment now)
+    {
+        if (IsBusy)
+        {
+            Loan!.Held.Add(new HeldInput(null, action, now.MonotonicMs));
+        }
+        else
+        {
+            action(now);
+        }
+    }
+
+    /// <summary>A busy group gets one tick for all that it misses, as after a pause.</summary>
+    public void Tick(in Moment now)
+    {
+        Loan?.OwesTick = IsBusy;
+        if (!IsBusy && NeedsTick(now))
+        {
+            Step(static (core, _, moment, outputs) => core.Tick(moment, outputs), 0, now);
+        }
+    }
+
+    /// <summary>Its shard has ended the round.</summary>
+    public void TakeBack()
+    {
+        Exception? error = Loan!.TakeBack();
+        Touch();
+        if (error is OutOfMemoryException)
+        {
+            ExceptionDispatchInfo.Throw(error);
+        }
+        else if (error is not null)
+        {
+            Halt(error);
         }
     }
 
@@ -219,6 +300,27 @@ internal sealed class GroupHost
         {
             recent.Send(Core.Log, outboxes[place], envelope);
         }
+    }
+
+    private void Hold<T>(Action<GroupCore, T, Moment, GroupOutputs> step, T input, in Moment now) => WhenFree(later => Step(step, input, later), now);
+
+    private void AwaitShard(Action<GroupCore, Moment, GroupOutputs>? step)
+    {
+        Loan!.Step = step;
+        if (!Loan.IsWaiting)
+        {
+            Loan.IsWaiting = true;
+            Loan.Shard.Waiting.Add(this);
+        }
+    }
+
+    private void Halt(Exception error)
+    {
+        HaltedBy = error;
+        // Nothing of the turn that broke may leave: neither records nor messages nor answers, but those that send the callers elsewhere.
+        Core.Halt(Outputs);
+        _waitingSends.Clear();
+        _onHalted(this, error);
     }
 
     private void Remember(ReplicaId replica, int place)

@@ -163,17 +163,23 @@ internal sealed class GroupOpener
         GroupOptions options = description.Group == GroupId.Directory
             ? _setup.GroupOptions with { MaxCommandBytes = 2 * _setup.TargetFrameBytes }
             : _setup.GroupOptions;
+
+        // The directory has no user code, and admin calls must not wait for any.
+        ApplyShard? shard = description.Group == GroupId.Directory || _setup.Shards.IsEmpty
+            ? null
+            : _setup.Shards[description.Group.Value % _setup.Shards.Length];
+        RunningHandler running = shard?.Running ?? _setup.Running;
         try
         {
             RestoredState? state = _setup.Snapshots.Load(description.Group, recovered.Snapshot, machine);
             var core = new GroupCore(
-                description, machine, _holder, recovered, options, _setup.Marks.Read(description.Group), state, _setup.Running, InFlight,
+                description, machine, _holder, recovered, options, _setup.Marks.Read(description.Group), state, running, InFlight,
                 (first, last) => _setup.Store.Read(description.Group, first, last));
 
             // Or the log that it started with would stay in memory for as long as the process lives.
             _setup.Recovered.Remove(description.Group);
             Durability durability = description.Group == GroupId.Directory ? Durability.Synced : _setup.Machines.DurabilityOf(machine.Contract.Name);
-            return new GroupHost(core, new GroupRecords(core, durability, recovered), _places.IndexOf, _onHalted)
+            return new GroupHost(core, new GroupRecords(core, durability, recovered), _places.IndexOf, _onHalted, shard)
             {
                 // Its journal must say that there is nobody else, before there is anything to lose: a start that finds entries damaged goes on only if others can give them back.
                 OwesCheckpoint = description.Members.Length == 1 && recovered.Members.IsEmpty && _places.Count > 1,

@@ -26,6 +26,8 @@ internal sealed class GroupTable
     /// <summary>Whether the turn is not yet at the point at which groups apply what is decided.</summary>
     public bool AppliesLater { get; set; }
 
+    public bool IsInTurn { get; set; }
+
     public GroupHost? Find(int number) => _byNumber.GetValueOrDefault(number);
 
     public void Add(GroupHost host)
@@ -54,6 +56,12 @@ internal sealed class GroupTable
         return applied;
     }
 
+    /// <summary>An apply shard has applied so many slots.</summary>
+    public void CountApplied(long slots) => _applied += Math.Max(0, slots);
+
+    /// <summary>Takes groups out of the turn whose step is half done. They keep their outputs until their shards give them back.</summary>
+    public void DropBusy() => _touched.RemoveAll(static host => !(host.IsTouched = !host.IsBusy));
+
     /// <summary>The turn is over.</summary>
     public void Release()
     {
@@ -75,8 +83,19 @@ internal sealed class GroupTable
         }
     }
 
-    private long Backlog() =>
-        _touched.Sum(static host => host.IsHalted || host.Core.StalledReason is not null || host.Core.QuarantineReason is not null ? 0 : host.Core.Decided.Value - host.Core.Applied.Value);
+    private long Backlog()
+    {
+        long slots = 0;
+        foreach (GroupHost host in _touched)
+        {
+            if (host is { Loan: null, IsHalted: false, Core: { StalledReason: null, QuarantineReason: null } core })
+            {
+                slots += core.Decided.Value - core.Applied.Value;
+            }
+        }
+
+        return slots;
+    }
 
     /// <summary>Of as many groups as a stop has time for, those with small snapshots first. The directory has no code of the user's.</summary>
     public List<(string Machine, ReplayCheck Check)> MakeReplayChecks()

@@ -4,6 +4,7 @@ using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Paxos;
 using Dike.Storage;
+using Dike.Wire;
 
 namespace Dike.Node.Shards;
 
@@ -50,14 +51,21 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
     /// <summary>Tells the other nodes, with the next heartbeat, what this one leads, what it has halted or could not even open, and whether its disk is full.</summary>
     public void Report(IReadOnlyList<GroupHost> all, IReadOnlyCollection<int> notOpened, bool isFull)
     {
+        foreach (GroupHost host in all.Where(host => host.IsBlocked))
+        {
+            Note(Number(host), null);
+        }
+
+        // A released node would never count a halted replica again. Below this level the whole node falls silent instead.
+        bool namesBlocked = setup.Features.Active >= FeatureLevels.Negotiation;
         ImmutableArray<LedGroup> led =
         [
             .. all
-                .Where(host => !host.IsHalted && host.Core.IsLeader)
-                .Select(host => new LedGroup(Number(host), host.Core.Members.Configuration, host.Core.Members.Here.Id))
+                .Where(host => !host.IsHalted && !host.IsBlocked && host.Summary.IsLeader)
+                .Select(host => new LedGroup(Number(host), host.Summary.Configuration, host.Summary.Id))
                 .OrderBy(group => group.Group),
         ];
-        ImmutableArray<int> halted = [.. all.Where(host => host.IsHalted).Select(Number).Concat(notOpened).Order()];
+        ImmutableArray<int> halted = [.. all.Where(host => host.IsHalted || (host.IsBlocked && namesBlocked)).Select(Number).Concat(notOpened).Order()];
         node.SetReport(new GroupReport(led, halted) { IsFull = isFull });
     }
 
@@ -66,15 +74,15 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
         DirectoryLeader = LeaderOf(GroupId.Directory.Value);
         DirectoryMachine? machine = map?.Directory ?? groups.Directory?.Core.Peek("") as DirectoryMachine;
         return RoutingTables.Make(machine, _isComplete, places.Names, setup.AddressOf, LeaderOf, group =>
-            map?.Find(group) is { } placed && placed.Configuration >= (groups.Find(group)?.Core.Members.Configuration.Value ?? 0)
+            map?.Find(group) is { } placed && placed.Configuration >= (groups.Find(group)?.Summary.Configuration.Value ?? 0)
                 ? placed.Nodes()
                 : MembersOf(groups, group) ?? map?.Find(group)?.Nodes());
     }
 
     /// <summary>Who runs a group by its own log, if this node has a replica of it that has not left; otherwise null: the directory's word counts.</summary>
     private static ImmutableArray<string>? MembersOf(GroupTable groups, int group) =>
-        groups.Find(group) is { IsHalted: false } host && host.Core.Members is { Role: ReplicaRole.Voter } members
-            ? [.. members.Current.OrderByDescending(member => member.Priority).Select(member => member.Node)]
+        groups.Find(group) is { IsHalted: false } host && host.Summary is { Role: ReplicaRole.Voter } members
+            ? [.. members.Members.OrderByDescending(member => member.Priority).Select(member => member.Node)]
             : null;
 
     private static int Number(GroupHost host) => host.Description.Group.Value;

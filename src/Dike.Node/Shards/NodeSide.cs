@@ -25,6 +25,7 @@ internal sealed class NodeSide
     private readonly PeerBriefing _briefing;
     private readonly (LinkReader? Reader, long AwayMs)[] _readers;
     private readonly HashSet<int> _met = [];
+    private readonly Dictionary<int, ImmutableArray<int>> _halted = [];
     private bool _mayLead = true;
     private bool _mayBeSuperseded;
     private bool _isStopping;
@@ -160,7 +161,7 @@ internal sealed class NodeSide
             _readers[member].AwayMs = away;
         }
 
-        Core.Tick(now, Disk.OldestMs(oldestAppendMs), _outputs, unread);
+        Core.Tick(now, BlockedSinceMs() ?? Disk.OldestMs(oldestAppendMs), _outputs, unread);
         CarryOut(now);
         LogClock();
         TellMayLead(now);
@@ -202,6 +203,25 @@ internal sealed class NodeSide
     /// <summary>Tells a group about one node, because it has just met a replica there.</summary>
     public void BriefAbout(GroupHost host, int member, in Moment now) => _briefing.Tell(host, member, now);
 
+    /// <summary>A group's shard is no longer blocked. Messages to it were dropped, so it hears that every link broke and came back.</summary>
+    public void Reconnect(GroupHost host, in Moment now)
+    {
+        for (int member = 0; member < _places.Count; member++)
+        {
+            if (member != Core.Self)
+            {
+                _briefing.Tell(host, member, isNodeUp: false, now);
+            }
+        }
+
+        _briefing.TellAll(host, now);
+        host.WhenFree(_ => host.Touch(), now);
+    }
+
+    /// <summary>Where peers cannot be told of single blocked groups, a blocked shard silences the node as a hanging disk does.</summary>
+    private long? BlockedSinceMs() =>
+        _setup.Features.Active < FeatureLevels.Negotiation ? _setup.Shards.FirstOrDefault(shard => shard.IsBlocked)?.SinceMs : null;
+
     /// <summary>A clock that has jumped by less than a lease leaves for drift harms none.</summary>
     private static long JumpMs(PaxosOptions options) => options.LeaseMs == 0 ? ClusterClock.DefaultJumpMs : options.DriftMs;
 
@@ -242,6 +262,8 @@ internal sealed class NodeSide
                 _briefing.Tell(host, change.Member, change.IsUp, now);
             }
 
+            _halted[change.Member] = Core.ReportOf(change.Member).Halted;
+
             // What it leads may have come before it was up, and did not count then.
             TellLed(change.Member, now);
         }
@@ -251,10 +273,12 @@ internal sealed class NodeSide
             TellAbout(member, now);
         }
 
-        // A member that halted a group is as good as gone for that group alone.
+        // A member that halted a group is as good as gone for that group alone. A group that was only blocked comes back.
         foreach (int member in _outputs.Reports)
         {
-            foreach (int group in Core.ReportOf(member).Halted)
+            ImmutableArray<int> before = _halted.GetValueOrDefault(member, []);
+            _halted[member] = Core.ReportOf(member).Halted;
+            foreach (int group in _halted[member].Union(before))
             {
                 if (_groups.Find(group) is { } host)
                 {
@@ -273,6 +297,13 @@ internal sealed class NodeSide
             }
         }
 
+        SendAndCut();
+        IsChanged |= _outputs.Changes.Count + _outputs.Reports.Count > 0;
+        _outputs.Clear();
+    }
+
+    private void SendAndCut()
+    {
         foreach ((int member, Heartbeat heartbeat) in _outputs.Heartbeats)
         {
             _outboxes[member].Send(FrameKind.Heartbeat, heartbeat.Write);
@@ -285,9 +316,6 @@ internal sealed class NodeSide
                 _outboxes[cut.Member].Link?.Abort(cut.Reason);
             }
         }
-
-        IsChanged |= _outputs.Changes.Count + _outputs.Reports.Count > 0;
-        _outputs.Clear();
     }
 
     private void TellLed(int member, in Moment now)

@@ -51,6 +51,13 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
         string name = places[place];
         ulong linked = _linked[place];
         bool isUp = isNodeUp && !node.ReportOf(place).Halted.Contains(host.Description.Group.Value);
+
+        // By the time a busy group hears it, another node may have the place.
+        host.WhenFree(later => Tell(host, place, name, linked, isUp, later), now);
+    }
+
+    private void Tell(GroupHost host, int place, string name, ulong linked, bool isUp, in Moment now)
+    {
         if (linked != 0)
         {
             host.Step(static (core, at, _, _) => core.Members.Keeper.NodeIs(at.name, at.linked), (name, linked), now);
@@ -96,6 +103,12 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
     /// <param name="now">The clocks.</param>
     public static void TellSuperseded(GroupHost host, ImmutableSortedSet<ulong> superseded, in Moment now)
     {
+        if (host.IsBusy)
+        {
+            host.WhenFree(later => TellSuperseded(host, superseded, later), now);
+            return;
+        }
+
         foreach (Member member in host.Core.Members.Current)
         {
             if (member.Incarnation != ClusterMembership.Nobody && member.Id != host.Core.Members.Here.Id && superseded.Contains(member.Incarnation))
@@ -112,6 +125,12 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
     /// </summary>
     public void TellLed(GroupHost host, int place, in Moment now)
     {
+        if (host.IsBusy)
+        {
+            host.WhenFree(later => TellLed(host, place, later), now);
+            return;
+        }
+
         GroupMembers members = host.Core.Members;
         if (node.ReportOf(place).FindLed(host.Description.Group.Value) is { } led
             && members.Role != ReplicaRole.Retired
@@ -127,6 +146,12 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
     /// <summary>Tells one group what the builds of its members can apply, as they were last heard of, and whether all of them are there to say so.</summary>
     public void TellVersions(GroupHost host, in Moment now)
     {
+        if (host.IsBusy)
+        {
+            host.WhenFree(later => TellVersions(host, later), now);
+            return;
+        }
+
         int highestMin = 0;
         int lowest = int.MaxValue;
         bool isKnown = true;

@@ -35,14 +35,16 @@ internal sealed class RecentEntries(ShardSetup setup, GroupTable groups, TurnJou
             return;
         }
 
-        foreach (GroupHost host in _long.Values.Where(static host => !IsLong(host)).ToArray())
+        foreach (GroupHost host in _long.Values.Where(static host => !host.IsBusy && !IsLong(host)).ToArray())
         {
             _long.Remove(host.Description.Group.Value);
         }
 
-        if (_long.Values.Sum(static host => host.Core.Log.BytesInMemory) > setup.RecentLogBytes)
+        if (_long.Values.Sum(static host => host.Summary.LogBytesInMemory) > setup.RecentLogBytes)
         {
-            (GroupHost Host, Slot Applied)[] logs = [.. _long.Values.Select(static host => (host, host.Core.Applied))];
+            // A group in the middle of a step may have applied entries that the journal has not got.
+            (GroupHost Host, Slot Applied)[] logs =
+                [.. _long.Values.Where(static host => host.Loan?.Step is null).Select(static host => (host, host.Summary.Applied))];
             _isReleasing = true;
             journal.WhenSynced(() => Release(logs));
         }
@@ -80,7 +82,7 @@ internal sealed class RecentEntries(ShardSetup setup, GroupTable groups, TurnJou
                 read.Outbox.Add(read.Envelope);
             }
         }
-        else if (!host.Core.IsTakingSnapshot && read.Envelope.AskedEntries[0].First > (host.Core.Snapshot?.Slot ?? Slot.None))
+        else if (!host.Summary.IsTakingSnapshot && read.Envelope.AskedEntries[0].First > host.Summary.Snapshot)
         {
             // They are applied, so a snapshot stands for them: for who has asked, and for this node's next start.
             NodeLog.EntriesUnreadable(setup.Logger, setup.Identity.Name, host.Description.Group.Value, read.Fault);
@@ -100,9 +102,9 @@ internal sealed class RecentEntries(ShardSetup setup, GroupTable groups, TurnJou
     private void Release((GroupHost Host, Slot Applied)[] logs)
     {
         _isReleasing = false;
-        foreach ((GroupHost host, Slot applied) in logs.Where(static log => !log.Host.IsHalted))
+        foreach ((GroupHost host, Slot applied) in logs.Where(static log => !log.Host.IsHalted && !log.Host.IsBlocked))
         {
-            host.Core.Log.Release(applied, setup.RecentLogBytes / logs.Length);
+            host.WhenFree(_ => host.Core.Log.Release(applied, setup.RecentLogBytes / logs.Length), default);
         }
     }
 }

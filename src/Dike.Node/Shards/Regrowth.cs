@@ -72,12 +72,12 @@ internal sealed class Regrowth(ClusterMembership membership, NodeSide nodes)
 
     private void Grow(GroupHost host, List<string> wanted, in Moment now)
     {
-        if (host.IsHalted || !host.Core.IsLeader || host.Core.Members.Current.Length >= wanted.Count)
+        if (host.IsHalted || host.IsBlocked || !host.Summary.IsLeader || host.Summary.Members.Length >= wanted.Count)
         {
             return;
         }
 
-        ImmutableArray<MemberPlace> next = Next(host.Core.Members.Current, wanted, node => nodes.IncarnationOf(membership.IndexOf(node)));
+        ImmutableArray<MemberPlace> next = Next(host.Summary.Members, wanted, node => nodes.IncarnationOf(membership.IndexOf(node)));
         if (!next.IsEmpty)
         {
             host.Step(static (core, places, _, _) => core.Members.Keeper.Want(places), next, now);

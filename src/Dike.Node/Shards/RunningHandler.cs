@@ -34,8 +34,12 @@ internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null, 
     /// <summary>The coarse clock, which is several times as quick to read. Most batches take none of its ticks and a few a whole one, so their sum is about right.</summary>
     public TimeSpan Now => new(hasClock ? Environment.TickCount64 * TimeSpan.TicksPerMillisecond : 0);
 
+    /// <summary>False for an apply shard between its rounds: a handler would then run on the node's loop.</summary>
+    public bool IsAllowed { get; set; } = true;
+
     public void Enter(in HandlerCall call)
     {
+        Invariant.Require(IsAllowed, $"handler {call} outside its shard");
         Invariant.Require(_number % 2 == 0, $"handler {call} within {_call}");
         _call = call;
         Volatile.Write(ref _number, _number + 1);

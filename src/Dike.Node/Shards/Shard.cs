@@ -3,6 +3,7 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Shards.Backup;
 using Dike.Node.Shards.Scaling;
@@ -14,7 +15,7 @@ namespace Dike.Node.Shards;
 /// <summary>
 /// All groups of a node and what one turn does with them: steps every group that got an input, hands all records to the journal at once, sends one frame
 /// per member, keeps what depends on a sync until the journal reports it, and lets answers leave. Synchronous; called by <see cref="ShardLoop"/> on one
-/// thread, and by tests with a clock of their own.
+/// thread, and by tests with a clock of their own. User code runs between the turns, on an <see cref="ApplyShard"/>.
 /// </summary>
 internal sealed class Shard
 {
@@ -34,6 +35,7 @@ internal sealed class Shard
     private readonly BackupServer _backups;
     private readonly GroupOpener _opener;
     private readonly ClusterSide? _cluster;
+    private readonly ShardScheduler _scheduler;
     private Action? _onHandedOver;
     private bool _isWhole;
 
@@ -57,6 +59,7 @@ internal sealed class Shard
             ? null
             : new ClusterSide(setup, groups, control, new ReplicaReaper(setup, groups, _opener, _journal), (call, now) => OnCall(call, now));
         _backups = new BackupServer(setup, _groups, _space, (call, now) => OnCall(call, now));
+        _scheduler = new ShardScheduler(setup, groups, control, _space, (input, now) => Handle(input, now, now));
     }
 
     /// <inheritdoc cref="NodeControl.Routes"/>
@@ -73,6 +76,8 @@ internal sealed class Shard
 
     /// <summary>The groups, for whoever looks on from outside between turns, on the shard's thread.</summary>
     public GroupTable Groups => _groups;
+
+    public IReadOnlyList<ApplyShard> ApplyShards => _setup.Shards;
 
     /// <summary>What their commands hold, likewise.</summary>
     public InFlightBudget InFlight => _opener.InFlight;
@@ -100,6 +105,7 @@ internal sealed class Shard
     public void Turn(IReadOnlyList<ShardInput> inputs, bool isTick, in Moment now)
     {
         _isWhole = false;
+        _groups.IsInTurn = true;
         if (isTick && _cluster?.Reaper.Sweep() == true)
         {
             _control.MarkChanged();
@@ -130,6 +136,9 @@ internal sealed class Shard
     {
         if (_isWhole)
         {
+            _scheduler.End();
+            _journal.Append(_groups.Touched, 0);
+            _dispatch.Run(_groups.Touched);
             _journal.End(_groups.All, 0);
         }
     }
@@ -156,6 +165,9 @@ internal sealed class Shard
             case PeerMessagesReceived messages when _node.Core.IsCurrent(messages.Member, messages.Link):
                 OnPeerMessages(messages, shared);
                 break;
+            case RoundEnded round:
+                _scheduler.RoundEnded(round.Shard, shared);
+                break;
             case PositionSynced synced:
                 _node.Disk.Synced(now.MonotonicMs);
                 _journal.Synced(synced.Position, shared);
@@ -169,11 +181,24 @@ internal sealed class Shard
             case GroupInput about:
                 OnGroupInput(about is GroupCallEnded ended ? DeletedRings.Settle(_control.Map, ended) : about, shared);
                 break;
-            case ScalingInput scaling:
-                _cluster?.Handle(scaling, shared);
-                break;
             case OwnerGone gone:
                 Abandon(gone.Owner, shared);
+                break;
+            case var _ when GroupRequests.GroupOf(input) is { } group && _groups.Find(group) is { IsBusy: true } host:
+                _scheduler.Hold(host, input, shared);
+                break;
+            default:
+                OnRequest(input, shared);
+                break;
+        }
+    }
+
+    private void OnRequest(ShardInput input, in Moment shared)
+    {
+        switch (input)
+        {
+            case ScalingInput scaling:
+                _cluster?.Handle(scaling, shared);
                 break;
             case SlotOrderAsked asked:
                 _orders.Begin(asked.Sink, asked.Order, shared);
@@ -211,6 +236,10 @@ internal sealed class Shard
         {
             _cluster!.Reaper.Purged(input.Group, purged);
         }
+        else if (input is SnapshotAnswered { Answer: LoadedSnapshot or SavedSnapshot })
+        {
+            _groups.Find(input.Group.Value)?.StepOnShard(input.GiveTo, now);
+        }
         else if (_groups.Find(input.Group.Value) is { } host)
         {
             host.RunningReplies -= input is ReplyEnded ? 1 : 0;
@@ -220,7 +249,12 @@ internal sealed class Shard
 
     private void Abandon(object owner, in Moment now)
     {
-        _groups.StepAll(static (core, gone, _, _) => core.Abandon(gone), owner, now);
+        // A blocked group would keep every closed connection in memory. Its waits end by their deadlines.
+        foreach (GroupHost host in _groups.All.Where(host => !host.IsBlocked))
+        {
+            host.Step(static (core, gone, _, _) => core.Abandon(gone), owner, now);
+        }
+
         _comparisons.Abandon(owner);
         _orders.Abandon(owner);
     }
@@ -228,11 +262,16 @@ internal sealed class Shard
     private void OnCall(CallReceived input, in Moment now)
     {
         Call call = input.Call;
-        if (call.Group == 0 && _groups.Directory is null && _control.LeaderOf(0) is { } leader)
+        GroupHost? host = _groups.Find(call.Group);
+        if (host is { IsBusy: true })
+        {
+            _scheduler.Hold(host, input, now);
+        }
+        else if (call.Group == 0 && host is null && _control.LeaderOf(0) is { } leader)
         {
             Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, leader));
         }
-        else if (_groups.Find(call.Group) is not { Core.Members.Role: not ReplicaRole.Retired } host || DeletedRings.Refuses(_control.Map, call))
+        else if (host is not { Core.Members.Role: not ReplicaRole.Retired } || DeletedRings.Refuses(_control.Map, call))
         {
             Dispatch.Answer(input.Ticket, new CallResult(call.Correlation, CallStatus.UnknownGroup, Outcome.NotApplied, 0, "", $"Node '{_setup.Identity.Name}' runs no replica of group {call.Group}.", default));
         }
@@ -264,7 +303,11 @@ internal sealed class Shard
         foreach (PeerEnvelope envelope in input.Envelopes)
         {
             GroupHost? host = _groups.Find(envelope.Group.Value);
-            if (envelope.Own is Invite invite)
+            if (host is { IsBusy: true })
+            {
+                _scheduler.Hold(host, input with { Envelopes = [envelope] }, now);
+            }
+            else if (envelope.Own is Invite invite)
             {
                 OnInvited(envelope, invite, input.Member, host, now);
             }
@@ -321,14 +364,10 @@ internal sealed class Shard
         _node.Tick(now, _journal.OldestMs);
         foreach (GroupHost host in _groups.All)
         {
-            if (host.NeedsTick(shared))
-            {
-                host.Step(static (core, _, moment, outputs) => core.Tick(moment, outputs), 0, shared);
-            }
+            host.Tick(shared);
         }
 
         _comparisons.Tick(shared.MonotonicMs);
-        _orders.Tick(shared.MonotonicMs);
         _cluster?.Tick(shared);
         if (_setup.Scaling?.Maps.Current is null)
         {
@@ -355,18 +394,27 @@ internal sealed class Shard
         _groups.AppliesLater = false;
         Conclude(now);
         _groups.AppliesLater = true;
+        if (isTick)
+        {
+            _scheduler.Tick(now.MonotonicMs);
+        }
+
+        _orders.EndTurn(now.MonotonicMs);
         _control.Publish(_opener.NotOpened, _space.Reason is not null);
         _cluster?.EndTurn();
         _recent.EndTurn(isTick);
-        _backups.EndTurn(Routes, now.MonotonicMs);
+        _backups.EndTurn(Routes, now);
         _groups.Release();
         EndHandOver();
+        _scheduler.EndTurn(now);
+        _groups.IsInTurn = false;
         _isWhole = true;
     }
 
     /// <summary>Lets the groups do what they have to do, and brings what comes of it on its way.</summary>
     private void Conclude(in Moment now)
     {
+        _groups.DropBusy();
         foreach (GroupHost host in _groups.Touched)
         {
             host.Step(static (core, hasSpace, moment, outputs) => core.EndTurn(moment, outputs, runsTimers: hasSpace), _space.Of(host) is null, now);
@@ -380,6 +428,7 @@ internal sealed class Shard
 
         TurnJournal.Count(_groups.Touched, now);
         BriefChanged(now);
+        _groups.DropBusy();
         _journal.Append(_groups.Touched, now.MonotonicMs);
         _dispatch.Run(_groups.Touched);
     }
@@ -400,8 +449,8 @@ internal sealed class Shard
         NodeMetrics.Groups.Add(1, NodeMetrics.Of(host.Records.Durability));
         _control.MarkChanged();
         host.RememberMembers();
-        host.Step(static (core, _, moment, outputs) => core.Start(moment, outputs), 0, now);
-        _node.Brief(host, now);
+        host.StepOnShard(static (core, moment, outputs) => core.Start(moment, outputs), now);
+        host.WhenFree(later => _node.Brief(host, later), now);
     }
 
     /// <summary>Groups whose members changed in this turn are told about all nodes: for the new members it is the first time.</summary>
@@ -409,7 +458,7 @@ internal sealed class Shard
     {
         foreach (GroupHost host in _groups.Touched)
         {
-            if (host.Outputs.Paxos.ConfigurationChanged)
+            if (host.Outputs.Paxos.ConfigurationChanged && !host.IsBusy)
             {
                 host.Outputs.Paxos.ConfigurationChanged = false;
                 _control.MarkChanged();
@@ -422,12 +471,16 @@ internal sealed class Shard
 
     private void EndHandOver()
     {
-        if (_onHandedOver is { } done && !_groups.All.Any(host => host is { IsHalted: false, Core.IsTransferring: true }))
+        if (_onHandedOver is { } done && !_groups.All.Any(IsHandingOver))
         {
             _onHandedOver = null;
             done();
         }
     }
+
+    /// <summary>A leader with held inputs may not have heard of the stop yet.</summary>
+    private static bool IsHandingOver(GroupHost host) =>
+        !host.IsHalted && !host.IsBlocked && (host.Summary.IsTransferring || (host.Summary.IsLeader && host.Loan?.Held.Count > 0));
 
     private void OnHalted(GroupHost host, Exception error)
     {

@@ -64,6 +64,12 @@ internal sealed record ShardSetup
     /// <summary>Says which handler runs, for whoever looks on from another thread.</summary>
     public required RunningHandler Running { get; init; }
 
+    /// <summary>Where the user's code runs. With none, it runs within the turns.</summary>
+    public required ImmutableArray<ApplyShard> Shards { get; init; }
+
+    /// <summary>Has a shard run its round, and <see cref="RoundEnded"/> posted.</summary>
+    public required Action<ApplyShard> RunShard { get; init; }
+
     /// <summary>The node's snapshots.</summary>
     public required ISnapshotRunner Snapshots { get; init; }
 

@@ -41,7 +41,7 @@ internal sealed class SlotOrders(string node, GroupTable groups)
     }
 
     /// <summary>Answers what is decided by now, or can be decided only elsewhere, and forgets who has given up waiting.</summary>
-    public void Tick(long nowMs)
+    public void EndTurn(long nowMs)
     {
         for (int index = _open.Count - 1; index >= 0; index--)
         {
@@ -79,7 +79,11 @@ internal sealed class SlotOrders(string node, GroupTable groups)
 
     private SlotOrdered? Look(OrderSlot order)
     {
-        GroupHost host = groups.Find(order.Group)!;
+        if (groups.Find(order.Group) is not { IsBusy: false } host)
+        {
+            return null;
+        }
+
         if (host.IsHalted)
         {
             return new SlotOrdered(order.Correlation, CallStatus.Rejected, "halted", $"The replica on node '{node}' has halted: {host.HaltedBy!.Message}");

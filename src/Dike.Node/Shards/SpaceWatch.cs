@@ -85,7 +85,8 @@ internal sealed class SpaceWatch(ShardSetup setup, NodePlaces places, NodeCore n
 
     private void HandOver(GroupHost host, in Moment now)
     {
-        if (!host.IsHalted && host.Core.IsLeader && host.Core.Members.Current.FirstOrDefault(member => !IsFull(member) && IsUp(member)) is { Id.Value: > 0 } to)
+        if (!host.IsHalted && !host.IsBlocked && host.Summary.IsLeader
+            && host.Summary.Members.FirstOrDefault(member => !IsFull(member) && IsUp(member)) is { Id.Value: > 0 } to)
         {
             host.Step(static (core, name, moment, outputs) => core.Transfer(name, moment, outputs), to.Node, now);
         }

@@ -36,30 +36,30 @@ internal static class StatusPages
 
     private static GroupStatus Of(GroupHost host)
     {
-        GroupCore core = host.Core;
+        GroupSummary core = host.Summary;
         return new GroupStatus(
             host.Description.Group.Value,
             host.Description.Ring,
             host.Description.Partition,
             host.Records.Durability.ToString(),
             RoleOf(host),
-            host.IsHalted ? null : core.LeaderNode,
+            host.IsHalted || host.IsBlocked ? null : core.LeaderNode,
             core.Decided.Value,
             core.Applied.Value,
-            core.Snapshot?.Slot.Value ?? 0,
-            host.HaltedBy?.Message ?? core.QuarantineReason ?? core.StalledReason)
+            core.Snapshot.Value,
+            host.HaltedBy?.Message ?? core.Problem ?? (host.IsBlocked ? host.Loan!.Shard.BlockedReason : null))
         {
-            Version = core.Version.Number,
-            OldestVersion = core.Version.OldestBehind(core.Snapshot?.Slot ?? Slot.None),
+            Version = core.Version,
+            OldestVersion = core.OldestVersion,
         };
     }
 
     private static GroupRole RoleOf(GroupHost host) => host switch
     {
         { IsHalted: true } => GroupRole.Halted,
-        { Core.IsLeader: true } => GroupRole.Leader,
-        { Core.Members.Role: ReplicaRole.Learner } => GroupRole.Learner,
-        { Core.Members.Role: ReplicaRole.Retired } => GroupRole.Retired,
+        { Summary.IsLeader: true, IsBlocked: false } => GroupRole.Leader,
+        { Summary.Role: ReplicaRole.Learner } => GroupRole.Learner,
+        { Summary.Role: ReplicaRole.Retired } => GroupRole.Retired,
         _ => GroupRole.Follower,
     };
 

@@ -44,7 +44,7 @@ internal sealed class TurnJournal(ILogStore store, long holdMs)
         for (int index = 0; index < groups.Count; index++)
         {
             GroupHost host = groups[index];
-            while (!host.IsHalted && host.Records.TryCount(host.Outputs.Paxos.Writes, out long number))
+            while (!host.IsHalted && !host.IsBusy && host.Records.TryCount(host.Outputs.Paxos.Writes, out long number))
             {
                 host.Step(static (core, synced, moment, outputs) => core.Synced(synced, moment, outputs), number, now);
 

@@ -14,6 +14,7 @@ internal sealed class MembershipSimulation
     private readonly List<(int Entry, string[] Keys, Outcome Outcome, int? Position)> _writes = [];
     private readonly Dictionary<string, int> _seen = [];
     private int _lastEntry;
+    private bool _isWorking;
 
     /// <returns>The kind of each fault, and the number of writes that were acknowledged.</returns>
     /// <exception cref="DikeTestException">The seed has failed.</exception>
@@ -30,6 +31,12 @@ internal sealed class MembershipSimulation
             .Configure(node => node.HeartbeatInterval = heartbeat)
             .Configure(node => (node.Cluster.MaxMoves, node.SnapshotEverySlots, node.Rehearse) = (moves, snapshotEvery, false));
         var simulation = new MembershipSimulation();
+        if (seed % 2 == 1)
+        {
+            // Each start of a node draws its own number of shards.
+            options.Configure(node => (node.Shards, node.SimulatedRoundTime) = (random.Next(1, 4), () => simulation.DrawRoundTime(random)));
+        }
+
         IReadOnlyList<string> faults = await SeededRun.RunAsync(options, seed, simulation.WorkAsync, simulation.CheckAsync).ConfigureAwait(false);
         return (faults, simulation._writes.Count(write => write.Outcome == Outcome.Applied));
     }
@@ -42,8 +49,13 @@ internal sealed class MembershipSimulation
         }
     }
 
+    /// <summary>Now and then a handler takes long enough to block its shard.</summary>
+    private TimeSpan DrawRoundTime(DeterministicRandom random) =>
+        TimeSpan.FromMilliseconds(random.Next(_isWorking && random.Next(200) == 0 ? 2000 : 8));
+
     private Task WorkAsync(SimulationContext run)
     {
+        _isWorking = true;
         DateTimeOffset end = run.Time.GetUtcNow() + Length;
         return Task.WhenAll(Enumerable.Range(0, Callers).Select(_ => CallAsync()).Append(DeleteRingAsync(run)));
 
@@ -53,6 +65,8 @@ internal sealed class MembershipSimulation
             {
                 await WriteAsync(run, run.Random.Next(6)).ConfigureAwait(true);
             }
+
+            _isWorking = false;
         }
     }
 

@@ -45,7 +45,7 @@ internal enum FaultKind
     /// <summary>A node stops as planned (leadership handed over) and starts again.</summary>
     Restart = 13,
 
-    /// <summary>A node stands still; what arrives meanwhile is handled afterwards.</summary>
+    /// <summary>A node stands still, or one of its shards (at odd times); what arrives meanwhile is handled afterwards.</summary>
     Pause = 14,
 
     /// <summary>Every sync of a node takes Rate milliseconds longer.</summary>
@@ -158,4 +158,7 @@ internal sealed record FaultPlan(
 
     /// <summary>How many transactions run besides the <see cref="Commands"/>.</summary>
     public int Transactions { get; init; }
+
+    /// <summary>Apply shards per node: 2 or 3 for half of the seeds, and none for the others.</summary>
+    public int Shards => Seed % 4 >= 2 ? (int)(Seed % 4) : 0;
 }

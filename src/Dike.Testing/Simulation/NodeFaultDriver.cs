@@ -87,6 +87,9 @@ internal sealed class NodeFaultDriver(SimulatedWorld world, OpenFaults open, Gro
                 Down(fault, node);
                 node.Post(new HandOverAsked(() => world.Time.In(0, node.Stop)));
                 return true;
+            case FaultKind.Pause when world.Plan.Shards > 0 && fault.AtMs % 2 == 1:
+                node.ShardPausedUntil = Math.Max(node.ShardPausedUntil, world.Time.Now + (fault.LengthMs * 1_000));
+                return true;
             case FaultKind.Pause:
                 node.Pause(world.Time.Now + (fault.LengthMs * 1_000), fault.Kind);
                 return true;

@@ -92,6 +92,9 @@ internal sealed class SimulatedNode
     /// <summary>Until when it stands still, in virtual microseconds.</summary>
     public long PausedUntil { get; private set; }
 
+    /// <summary>Until when a handler blocks the apply shard of group 1, while the rest of the node works.</summary>
+    public long ShardPausedUntil { get; set; }
+
     /// <summary>The running shard.</summary>
     public Shard Shard => Process?.Shard ?? throw new InvalidOperationException($"{Name} does not run.");
 
@@ -114,7 +117,7 @@ internal sealed class SimulatedNode
         Boot++;
         StartId++;
         Peers.Started(StartId);
-        PausedUntil = 0;
+        (PausedUntil, ShardPausedUntil) = (0, 0);
         _world.Trace.Note(Index, TraceEvent.Started, (long)Incarnation, (long)Boot);
         _world.Observer.Starting(this, recovered);
         ulong start = StartId;
@@ -197,7 +200,7 @@ internal sealed class SimulatedNode
     /// <summary>The process goes on at once, however long its pause was meant to be.</summary>
     public void Resume()
     {
-        PausedUntil = 0;
+        (PausedUntil, ShardPausedUntil) = (0, 0);
         if (_isTurnDue)
         {
             _isTurnDue = false;

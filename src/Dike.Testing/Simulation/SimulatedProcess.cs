@@ -47,6 +47,7 @@ internal sealed class SimulatedProcess : IServiceProvider
             Marks = node.Marks,
             RetryMarks = static () => { }, // Simulated marks take no disk space, so none is ever late.
             RunAside = work => In(300 + world.Random.Next(3_000), () => Queue.Post(work())),
+            RunShard = shard => In(10 + world.Random.Next(400), () => EndRound(shard)),
 
             // As in production, the probe's sync causes no turn: the next tick notices it.
             ProbeDisk = () => In(ProbeUs + node.Store.Disk.SlownessUs, () => Queue.PostQuietly(new ProbeSynced())),
@@ -95,6 +96,7 @@ internal sealed class SimulatedProcess : IServiceProvider
             HeartbeatInterval = SimulatedWorld.HeartbeatInterval,
             Client = { Timeout = SimulatedClient.CallTimeout },
             Services = this,
+            Shards = _world.Plan.Shards,
             Platform = new SimulatedPlatform(_node.Clock, _world.Random, work => In(100 + _world.Random.Next(2_000), work)),
         };
         SimulatedBuild build = _world.BuildOf(_node);
@@ -106,6 +108,19 @@ internal sealed class SimulatedProcess : IServiceProvider
     {
         Client ??= new SimulatedClient(_world, -1, new DeterministicRandom((ulong)_world.Random.NextInt64(), 0), _node);
         Client.Begin(_world.SpoilGroupCall(request), end);
+    }
+
+    private void EndRound(ApplyShard shard)
+    {
+        if (shard.Index == 1 && _world.Time.Now < _node.ShardPausedUntil)
+        {
+            _world.Probes.Fired(FaultKind.Pause);
+            In(Math.Min(_node.ShardPausedUntil - _world.Time.Now, 10_000), () => EndRound(shard));
+        }
+        else
+        {
+            Queue.Post(new RoundEnded(shard));
+        }
     }
 
     private void In(long us, Action work) => _world.Time.In(us, () =>

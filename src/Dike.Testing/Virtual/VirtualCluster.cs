@@ -89,6 +89,9 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         var options = new DikeNodeOptions { Client = { Timeout = TimeSpan.FromSeconds(30) }, Rehearse = true, Services = this };
         _options.Apply(options);
 
+        // A seed must repeat on any number of cores.
+        options.Shards = options.SimulatedRoundTime is null ? 0 : options.Shards;
+
         // The virtual network has no TLS, so a host's production settings must not ask for it.
         (options.Tls, options.Access) = (new(), new());
         options.Node = new NodeOptions { Name = node.Name, Listen = node.Address, DataDirectory = "in-memory", Zone = node.Zone };

@@ -76,6 +76,7 @@ internal sealed class TestCluster : IAsyncDisposable
             Node = { Name = NameOf(index), Listen = Addresses[index], DataDirectory = DirectoryOf(index) },
             Client = { Timeout = Bound },
             LoggerFactory = Logs[index],
+            Shards = 2,
         };
         foreach (string address in Addresses)
         {

@@ -47,6 +47,18 @@ public sealed class InFlightBudgetTests
         Assert.False(budget.HasRoomFor(1));
     }
 
+    /// <summary>The end of a transaction is admitted when the budget is used up, and must not halt its group.</summary>
+    [Fact]
+    public void Take_BeyondTheBudget_IsCounted()
+    {
+        var budget = new InFlightBudget(4);
+
+        budget.Take(4);
+        budget.Take(3);
+
+        Assert.Equal(7, budget.Bytes);
+    }
+
     /// <summary>Nobody ever ends the commands that wait in a halted group.</summary>
     [Fact]
     public void Submit_AGroupThatHeldTheBudgetIsHalted_OthersHaveItAll()

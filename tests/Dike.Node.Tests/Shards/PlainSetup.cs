@@ -44,6 +44,8 @@ internal static class PlainSetup
             DiskProbeInterval = TimeSpan.Zero,
             ProbeDisk = static () => { },
             Running = new RunningHandler(),
+            Shards = [],
+            RunShard = static _ => { },
             CallGroup = static (_, _) => { },
             OnMembersDecided = static (_, _) => { },
             OnStalled = static _ => { },

@@ -29,6 +29,14 @@ public sealed class MembershipSimulationTests
     }
 
     [Fact]
+    public async Task Joiner_WhoseSeedsAllLeave_AsksTheMemberThatDialsIt()
+    {
+        using RecordedCommandLine line = new(_ => null);
+
+        Assert.True(await line.RunAsync("simulate", "membership", "--from", "3000556", "--seeds", "1") == 0, line.Output);
+    }
+
+    [Fact]
     public async Task ManyNodesJoinAtOnce_AndConverge()
     {
         (int nodes, int partitions) = Tier.Pick((8, 16), (32, 1024));

@@ -61,7 +61,12 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
     {
         Invariant.Require(_writer is not null && _turn is not null, "nothing waits to be written");
         _turn = null;
-        if (type.Contract.Scope == StateScope.Partition)
+        WritePartition(outputs);
+    }
+
+    private void WritePartition(GroupOutputs outputs)
+    {
+        if (type.Contract.Scope == StateScope.Partition && _writer is { IsDone: false, Failure: null } && !outputs.Defer())
         {
             // There is no smaller piece of it than the whole.
             _writer.Continue(int.MaxValue);
@@ -83,7 +88,8 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
             return;
         }
 
-        if (_feed.InMemory < DraftFeed.EnoughBlocks)
+        WritePartition(outputs);
+        if (_feed.InMemory < DraftFeed.EnoughBlocks && (_writer.IsDone || !outputs.Defer()))
         {
             _writer.Continue(options.SnapshotBytesPerTurn);
         }

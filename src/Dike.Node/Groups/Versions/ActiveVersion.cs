@@ -21,7 +21,18 @@ internal sealed class ActiveVersion(MachineContract contract)
     public string? StalledReason { get; private set; }
 
     /// <summary>The oldest version that a start needs if the log begins behind a snapshot of this slot; 0 while none is active.</summary>
-    public int OldestBehind(Slot snapshot) => _former.Where(former => former.Until > snapshot).Select(former => former.Number).FirstOrDefault(Number);
+    public int OldestBehind(Slot snapshot)
+    {
+        foreach (var former in _former)
+        {
+            if (former.Until > snapshot)
+            {
+                return former.Number;
+            }
+        }
+
+        return Number;
+    }
 
     /// <summary>Whether the log behind a snapshot of this slot holds a former version, and nothing has been done about it besides what was due.</summary>
     public bool OwesSnapshot(Slot snapshot) => _madeUpFor < Number && _former is [.., var last] && last.Until > snapshot;

@@ -17,17 +17,18 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     /// <summary>Asking after a future transaction runs no user code, waits for no lock, and is confirmed by a quorum instead of a lease.</summary>
     private static readonly ReadOnlyMemory<byte> BarrierQuery = new AskCoordinator(new TransactionId(0, 0, long.MaxValue)).Encode();
 
-    private readonly RunningBackups _running = new(setup);
+    private readonly RunningBackups _running = new(setup, groups);
     private readonly Queue<BackupRequest> _waiting = new();
 
     public BackupFences Fences { get; } = new();
 
     public void Begin(BackupRequest request, in Moment now)
     {
+        request.DeadlineMs = now.MonotonicMs + request.Call.TimeoutMs;
         CallResult? answer = request.Call.Action switch
         {
             BackupAction.Describe => Describe(request),
-            BackupAction.Read => _running.Read(request, now.MonotonicMs),
+            BackupAction.Read => null,
             BackupAction.Release => Release(request),
             _ => BeginAtGroup(request, now),
         };
@@ -35,13 +36,17 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     }
 
     /// <summary>Answers the steps whose wait is over.</summary>
-    public void EndTurn(RoutingTable routes, long nowMs)
+    public void EndTurn(RoutingTable routes, in Moment now)
     {
+        long nowMs = now.MonotonicMs;
         _running.Expire(nowMs);
         for (int left = _waiting.Count; left > 0; left--)
         {
             BackupRequest request = _waiting.Dequeue();
-            Settle(request, nowMs > request.DeadlineMs ? Answer.Expired(request.Ticket) : TryFinish(request, routes, nowMs));
+            CallResult? answer = nowMs > request.DeadlineMs ? Answer.Expired(request.Ticket)
+                : request.Call.Action == BackupAction.Read ? _running.Read(request, now)
+                : TryFinish(request, routes, nowMs);
+            Settle(request, answer);
         }
     }
 
@@ -91,7 +96,6 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             host.Step(static (core, next, moment, outputs) => core.ProposeRestore(next, moment, outputs), step, now);
         }
 
-        request.DeadlineMs = now.MonotonicMs + call.TimeoutMs;
         string machine = host?.Core.Machine ?? "";
         var barrier = new Call(
             call.Correlation, call.Group, machine, TransactionPart.Tag, IsQuery: true, Consistency.Linearizable,
@@ -107,7 +111,13 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             return refusal;
         }
 
-        if (groups.Find(request.Call.Group) is not { IsHalted: false, Core: { IsLeader: true } core })
+        GroupHost? host = groups.Find(request.Call.Group);
+        if (host is { IsBusy: true, IsBlocked: false })
+        {
+            return null;
+        }
+
+        if (host is not { IsHalted: false, IsBlocked: false, Core: { IsLeader: true } core })
         {
             return Answer.NotLeader(request.Ticket, null);
         }

@@ -1,13 +1,12 @@
 using System.Buffers.Binary;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Backup;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Backup;
 
 /// <summary>The spools of a node. One whose client has gone silent is dropped.</summary>
-internal sealed class RunningBackups(ShardSetup setup)
+internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
 {
     private const int MaxBackups = 4;
     private const int IdleMs = 60_000;
@@ -38,16 +37,33 @@ internal sealed class RunningBackups(ShardSetup setup)
             : request.Done(Payloads.Encode(spool.Capture(applier, setup.Identity.Name).WriteCaptured));
     }
 
-    /// <summary>The answer must be sent before the next read, which reuses its buffer.</summary>
-    public CallResult Read(BackupRequest request, long nowMs)
+    /// <summary>Null while a shard exports. The answer must be sent before the next read, which reuses its buffer.</summary>
+    public CallResult? Read(BackupRequest request, in Moment now)
     {
         if (!_spools.TryGetValue(request.Call.Id, out BackupSpool? spool))
         {
             return request.Interrupted($"the node has restarted, or dropped the backup after {IdleMs / 1000} s without a read");
         }
 
-        spool.UsedAtMs = nowMs;
-        bool isInOrder = spool.TryRead(request.Call.Number, out ReadOnlyMemory<byte> page);
+        spool.UsedAtMs = now.MonotonicMs;
+        bool isInOrder = spool.TrySeek(request.Call.Number);
+        while (spool.Wanted is { } capture)
+        {
+            if (groups.Find(capture.Group) is not { IsHalted: false, Loan: not null } host)
+            {
+                spool.Fill(capture);
+                continue;
+            }
+
+            if (!host.IsBusy)
+            {
+                host.StepOnShard((_, _, _) => spool.Fill(capture), now);
+            }
+
+            return null;
+        }
+
+        ReadOnlyMemory<byte> page = spool.Read();
         return spool.Failure is { } failure ? request.Failed(failure)
             : isInOrder ? request.Done(page)
             : request.Interrupted($"page {request.Call.Number} is not the next one");

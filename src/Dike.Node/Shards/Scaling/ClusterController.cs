@@ -51,7 +51,8 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
         if (control.Map is not { } map)
         {
             DirectoryMachine machine = core.Peek("") as DirectoryMachine ?? new();
-            writer.Update(machine.Version, NodeRules.Begin(machine, setup.Membership, MoveDriver.MembersOf(core), setup.Superseded()), _ => { }, now);
+            ClusterLayout first = NodeRules.Begin(machine, setup.Membership, MoveDriver.MembersOf(core.Members.Current), setup.Superseded());
+            writer.Update(machine.Version, first, _ => { }, now);
         }
         else if (_orders.Count + _claims.Count > 0 || _seen != (map.Version, gossip.Changes) || _ticks % IdleTicks == 0)
         {

@@ -24,8 +24,8 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
     /// <summary>Whether the last look found a move to drive.</summary>
     public bool IsBusy { get; private set; }
 
-    public static ImmutableArray<PlacedReplica> MembersOf(GroupCore core) =>
-        [.. core.Members.Current.OrderByDescending(member => member.Priority).Select(member => new PlacedReplica(member.Node, member.Incarnation))];
+    public static ImmutableArray<PlacedReplica> MembersOf(ImmutableArray<Member> members) =>
+        [.. members.OrderByDescending(member => member.Priority).Select(member => new PlacedReplica(member.Node, member.Incarnation))];
 
     public GroupNews Look(ClusterMap map, in Moment now)
     {
@@ -33,28 +33,28 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
         (_transfersLeft, IsBusy) = (MostTransfersInLook, false);
         foreach (GroupHost host in groups.All)
         {
-            (GroupCore core, int group) = (host.Core, host.Description.Group.Value);
-            if (host.IsHalted || !core.HasCaughtUp)
+            (GroupSummary core, int group) = (host.Summary, host.Description.Group.Value);
+            if (host.IsHalted || host.IsBlocked || !core.HasCaughtUp)
             {
                 unready.Add(group);
             }
 
-            if (host.IsHalted || !core.IsLeader || map.Find(group) is not { } placement)
+            if (host.IsHalted || host.IsBlocked || !core.IsLeader || map.Find(group) is not { } placement)
             {
                 continue;
             }
 
             // A quorum of this configuration has elected it, and that quorum holds the whole earlier log: replicas that left may be deleted.
-            if (core.Members.Configuration.Value > placement.Configuration && observed.Count < MostObservations)
+            if (core.Configuration.Value > placement.Configuration && observed.Count < MostObservations)
             {
-                observed.Add(new Observation(group, core.Members.Configuration.Value, MembersOf(core)));
+                observed.Add(new Observation(group, core.Configuration.Value, MembersOf(core.Members)));
             }
-            else if (core.Members.Configuration.Value == placement.Configuration)
+            else if (core.Configuration.Value == placement.Configuration)
             {
-                Drive(host, placement, map, now);
+                host.WhenFree(later => Drive(host, placement, map, later), now);
             }
 
-            if (map.IsDeleting(group) && !core.HasOpenTransactions && core.View.Commands == 0 && core.Applied == core.Last)
+            if (map.IsDeleting(group) && core.IsDrained && host.Loan is not { Held.Count: > 0 })
             {
                 quiesced.Add(group);
             }
@@ -65,6 +65,12 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
 
     private void Drive(GroupHost host, GroupPlacement placement, ClusterMap map, in Moment now)
     {
+        // The group may have been on its shard since the look.
+        if (map != control.Map || host.IsHalted || !host.Core.IsLeader || host.Core.Members.Configuration.Value != placement.Configuration)
+        {
+            return;
+        }
+
         string self = setup.Identity.Name;
         if (placement.Next.IsEmpty)
         {

@@ -30,7 +30,7 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
         {
             if (map.IsDeleted(group))
             {
-                _doomed[group] = StateOf(group).Configuration;
+                _doomed[group] = ConfigurationOf(group);
             }
             else if (map.Find(group) is { Configuration: > 0 } placement && !placement.Needs(setup.Identity.Name))
             {
@@ -88,7 +88,7 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
         }
 
         // Callers still wait for the values of running reply delegates.
-        int[] ready = [.. _doomed.Keys.Where(group => groups.Find(group) is not { RunningReplies: > 0 })];
+        int[] ready = [.. _doomed.Keys.Where(group => groups.Find(group) is not ({ RunningReplies: > 0 } or { IsBusy: true }))];
         Array.ForEach(ready, Delete);
         return ready.Length > 0;
     }
@@ -108,9 +108,11 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
     private RecoveredState StateOf(int group) =>
         groups.Find(group)?.Core.Checkpoint(0).State ?? setup.Recovered.GetValueOrDefault(new GroupId(group), RecoveredState.Empty);
 
+    private ConfigurationId ConfigurationOf(int group) => groups.Find(group)?.Summary.Configuration ?? StateOf(group).Configuration;
+
     private void Doom(int group, ConfigurationId without)
     {
-        if (StateOf(group).Configuration.CompareTo(without) <= 0)
+        if (ConfigurationOf(group).CompareTo(without) <= 0)
         {
             _doomed[group] = without;
         }

@@ -2,11 +2,13 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Dike.Backup;
+using Dike.Node.Groups;
+using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Idempotency;
 using Dike.Node.Groups.Timers;
 using Dike.Wire;
 
-namespace Dike.Node.Groups.Backup;
+namespace Dike.Node.Shards.Backup;
 
 /// <summary>
 /// Gives a spool the timers and states that a group had at one slot, while commands continue. It holds on to the table and not to the replica,
@@ -43,6 +45,8 @@ internal sealed class GroupCapture
         _keysLeft = _states.Count;
         _states.Changing += BeforeChange;
     }
+
+    public int Group => _group.Group.Value;
 
     public static PartitionSummary Summarize(Applier applier, string node) => new(
         applier.Description.Group.Value,
@@ -90,7 +94,7 @@ internal sealed class GroupCapture
         _cursor = key;
         if (_changed.Remove(key))
         {
-            _spool.OtherBytes -= BytesPerKey;
+            _spool.Count(-BytesPerKey);
         }
         else
         {
@@ -103,7 +107,7 @@ internal sealed class GroupCapture
     public void Detach()
     {
         _states.Changing -= BeforeChange;
-        _spool.OtherBytes -= (long)BytesPerKey * _changed.Count;
+        _spool.Count(-(long)BytesPerKey * _changed.Count);
     }
 
     private void BeforeChange(string key)
@@ -113,7 +117,7 @@ internal sealed class GroupCapture
             return;
         }
 
-        _spool.OtherBytes += BytesPerKey;
+        _spool.Count(BytesPerKey);
         if (_states.Find(key) is not null)
         {
             Export(key);
@@ -137,7 +141,7 @@ internal sealed class GroupCapture
             if (_states.TryCapture(key, out ReadOnlySpan<byte> state, out failure))
             {
                 // The first command on each partition-scoped state exports all of it, however fast the client reads.
-                _spool.OtherBytes -= key.Length == 0 ? state.Length : 0;
+                _spool.Count(key.Length == 0 ? -state.Length : 0);
                 _keysLeft--;
                 Begin(BackupItemKind.State, key, state.Length);
                 End(state);

@@ -1,0 +1,49 @@
+using System.Collections.Immutable;
+using Dike.Node.Groups;
+using Dike.Paxos;
+
+namespace Dike.Node.Shards;
+
+/// <summary>A copy of what routes, status and housekeeping read of a group. They use it while an apply shard has the group.</summary>
+internal readonly struct GroupSummary(GroupCore core)
+{
+    public ImmutableArray<Member> Members { get; } = core.Members.Current;
+
+    public ConfigurationId Configuration { get; } = core.Members.Configuration;
+
+    public ReplicaId Id { get; } = core.Members.Here.Id;
+
+    public ReplicaRole Role { get; } = core.Members.Role;
+
+    public Ballot? LeadsIn { get; } = core.LeadsIn;
+
+    public bool IsLeader => LeadsIn is not null;
+
+    public string? LeaderNode { get; } = core.LeaderNode;
+
+    public bool IsTransferring { get; } = core.IsTransferring;
+
+    public bool HasCaughtUp { get; } = core.HasCaughtUp;
+
+    /// <summary>Whether no command and no transaction is under way.</summary>
+    public bool IsDrained { get; } = core.Applied == core.Last && !core.HasOpenTransactions && core.View.Commands == 0;
+
+    public Slot Decided { get; } = core.Decided;
+
+    public Slot Applied { get; } = core.Applied;
+
+    public Slot Snapshot { get; } = core.Snapshot?.Slot ?? Slot.None;
+
+    public bool IsTakingSnapshot { get; } = core.IsTakingSnapshot;
+
+    public long SpareLogBytes { get; } = core.SpareLogBytes;
+
+    public long LogBytesInMemory { get; } = core.Log.BytesInMemory;
+
+    public int Version { get; } = core.Version.Number;
+
+    public int OldestVersion { get; } = core.Version.OldestBehind(core.Snapshot?.Slot ?? Slot.None);
+
+    /// <summary>Why it applies nothing, or null.</summary>
+    public string? Problem { get; } = core.QuarantineReason ?? core.StalledReason;
+}
