@@ -11,7 +11,8 @@ public sealed class RingTests
 
         RoutingTable second = await cluster.Nodes[2]!.Client.Admin.CreateRingAsync("Tally", 4, 3);
 
-        Assert.Equal(first.Version, second.Version);
+        // The version also counts the planner's updates, which go on meanwhile.
+        Assert.Single(second.Rings);
         Assert.Equal(Groups(first), Groups(second));
         Assert.All(second.Nodes, node => Assert.Contains(node.Address, cluster.Addresses));
     }
