@@ -8,7 +8,13 @@ namespace Dike.Node.Shards;
 /// </summary>
 internal sealed class ApplyShard(int index, RunningHandler running)
 {
+    /// <summary>In election timeouts. It bounds the inputs that are held for a shard that cannot keep up.</summary>
+    public const int LongestRound = 10;
+
     private Moment _now;
+    private long _handler;
+    private int _ticks;
+    private int _progressAt;
     private bool _isDue;
 
     public int Index => index;
@@ -24,10 +30,7 @@ internal sealed class ApplyShard(int index, RunningHandler running)
     /// <summary>When the current round began.</summary>
     public long SinceMs => _now.MonotonicMs;
 
-    /// <summary>How long it has run. Ticks are counted, so that a pause of the whole process is not blamed on a handler.</summary>
-    public int Ticks { get; set; }
-
-    /// <summary>Whether it has run for longer than the election timeout. All groups of the shard then count as down on this node.</summary>
+    /// <summary>Whether that round is overdue. All groups of the shard then count as down on this node.</summary>
     public bool IsBlocked { get; set; }
 
     /// <summary>The requests that its groups hold, and the bytes of their arguments.</summary>
@@ -35,7 +38,18 @@ internal sealed class ApplyShard(int index, RunningHandler running)
 
     public string BlockedReason { get; } = $"Shard {index} has been running handlers for longer than the election timeout.";
 
-    public void Begin(in Moment now) => (_now, _isDue, Ticks) = (now, true, 0);
+    public void Begin(in Moment now) => (_now, _isDue, _ticks, _progressAt) = (now, true, 0, 0);
+
+    /// <summary>Counts a tick of the round. A clock would blame a pause of the whole process on a handler.</summary>
+    /// <returns>Whether the round is overdue. One that gets from handler to handler is only busy, and another leader would be too.</returns>
+    public bool Tick(int timeoutTicks)
+    {
+        long handler = running.Number;
+        _progressAt = handler == _handler ? _progressAt : _ticks;
+        _handler = handler;
+        _ticks++;
+        return _ticks - _progressAt > timeoutTicks || _ticks > LongestRound * timeoutTicks;
+    }
 
     /// <summary>Runs the round, unless it has run.</summary>
     public void Run()

@@ -57,7 +57,7 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
         }
 
         // A released node would never count a halted replica again. Below this level the whole node falls silent instead.
-        bool namesBlocked = setup.Features.Active >= FeatureLevels.Negotiation;
+        bool namesBlocked = setup.Features.Active >= FeatureLevels.BlockedShards;
         ImmutableArray<LedGroup> led =
         [
             .. all

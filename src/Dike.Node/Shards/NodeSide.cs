@@ -220,7 +220,7 @@ internal sealed class NodeSide
 
     /// <summary>Where peers cannot be told of single blocked groups, a blocked shard silences the node as a hanging disk does.</summary>
     private long? BlockedSinceMs() =>
-        _setup.Features.Active < FeatureLevels.Negotiation ? _setup.Shards.FirstOrDefault(shard => shard.IsBlocked)?.SinceMs : null;
+        _setup.Features.Active < FeatureLevels.BlockedShards ? _setup.Shards.FirstOrDefault(shard => shard.IsBlocked)?.SinceMs : null;
 
     /// <summary>A clock that has jumped by less than a lease leaves for drift harms none.</summary>
     private static long JumpMs(PaxosOptions options) => options.LeaseMs == 0 ? ClusterClock.DefaultJumpMs : options.DriftMs;

@@ -18,7 +18,8 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
             return;
         }
 
-        if (request is CallReceived call && (shard.Held.Count >= setup.GroupOptions.MaxInFlight || shard.Held.Bytes >= ShardQueue.DefaultMaxCallBytes))
+        bool isFull = shard.Held.Count >= setup.GroupOptions.MaxInFlight || shard.Held.Bytes >= ShardQueue.DefaultMaxCallBytes;
+        if (isFull && request is CallReceived call)
         {
             string limit = $"{shard.Held.Count} calls with {shard.Held.Bytes} bytes wait for shard {shard.Index} of this node. "
                 + $"The limits are Dike:Limits:MaxInFlight and {ShardQueue.DefaultMaxCallBytes} bytes.";
@@ -63,7 +64,7 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
             {
                 Array.ForEach(GroupsOf(shard), host => Shed(host, nowMs));
             }
-            else if (shard.Lent.Count > 0 && ++shard.Ticks > setup.GroupOptions.Paxos.ElectionTimeoutTicks)
+            else if (shard.Lent.Count > 0 && shard.Tick(setup.GroupOptions.Paxos.ElectionTimeoutTicks))
             {
                 shard.IsBlocked = true;
                 control.MarkChanged();

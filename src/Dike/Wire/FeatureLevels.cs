@@ -20,5 +20,8 @@ internal static class FeatureLevels
     /// <summary>Logs, snapshots and backups may hold idempotency keys. Nodes tell each other the active level.</summary>
     public const int Idempotency = 3;
 
+    /// <summary>A replica that heartbeats listed as halted counts again when it leaves the list.</summary>
+    public const int BlockedShards = 3;
+
     public const int Newest = Idempotency;
 }

@@ -1,6 +1,6 @@
 namespace Dike.Node.Tests.Running;
 
-public sealed class ApplyShardTests
+public sealed class ShardIsolationTests
 {
     private const string Ring = nameof(Turnstile);
 
