@@ -1,7 +1,7 @@
 # Sourced by .ci/run and .ci/full. Builds a clean checkout with the linter on and warnings as errors, and runs the README's test command.
 # The caller adds its own checks and ends with `finish`.
 # Needs bash, git and the .NET SDK that global.json names, and on older systems a C compiler for the tests of LMDB.
-# Installs the last two where the system's package manager has them.
+# Installs the last two, and Chromium for the dashboard's test, where the system's package manager has them.
 set -euo pipefail
 
 # No build server may outlive the run: one that holds the output open would keep the caller waiting.
@@ -25,6 +25,11 @@ fi
 
 if ! command -v cc >/dev/null && command -v apt-get >/dev/null; then
     { apt-get update -qq && apt-get install -y -qq gcc libc6-dev; } >&2 || echo "No C compiler here: the tests of LMDB may be skipped." >&2
+fi
+
+if ! command -v chromium >/dev/null && command -v apt-get >/dev/null; then
+    { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends chromium; } >/dev/null ||
+        echo "No Chromium here: the dashboard's browser test may be skipped." >&2
 fi
 
 # A clean checkout: neither build output nor uncommitted files may help. An exported tree without history is its own checkout.

@@ -16,6 +16,8 @@ internal static class ProjectArrows
         ["Dike.Storage.Lmdb"] = ["Dike.Node", "Dike.Storage"],
         ["Dike.Testing"] = ["Dike.Node", "Dike.Generators"],
         ["Dike.Cli"] = ["Dike.Node", "Dike.Testing"],
+        ["Dike.AspNetCore"] = ["Dike"],
+        ["Dike.Templates"] = [],
         ["Dike.Generators"] = [],
         ["Dike.Analyzers"] = [],
         ["Dike.CodeFixes"] = ["Dike.Analyzers"],

@@ -9,7 +9,8 @@ namespace Dike.House.Tests;
 internal static class PublicSurface
 {
     private static readonly ImmutableHashSet<string> Namespaces =
-        ImmutableHashSet.Create(StringComparer.Ordinal, "Dike", "Dike.Paxos", "Dike.Storage", "Dike.Node", "Dike.Testing");
+        ImmutableHashSet.Create(
+            StringComparer.Ordinal, "Dike", "Dike.Paxos", "Dike.Storage", "Dike.Node", "Dike.Testing", "Microsoft.AspNetCore.Builder");
 
     /// <summary>Files whose public types are read together or not at all.</summary>
     private static readonly ImmutableHashSet<string> Together = ImmutableHashSet.Create(

@@ -20,7 +20,10 @@ internal static class Repository
 
     /// <summary>All files, relative to the root, with forward slashes, in ordinal order.</summary>
     public static ImmutableArray<string> Files { get; } =
-        [.. Enumerate(Root).Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/')).Order(StringComparer.Ordinal)];
+    [
+        .. Enumerate(Root).Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'))
+            .Where(path => !IsTemplateCode(path)).Order(StringComparer.Ordinal),
+    ];
 
     /// <summary>All C# files that people write.</summary>
     public static ImmutableArray<SourceFile> Sources => LazySources.Value;
@@ -32,6 +35,10 @@ internal static class Repository
     public static bool Exists(string path) => File.Exists(Path.Combine(Root, path));
 
     public static string Read(string path) => File.ReadAllText(Path.Combine(Root, path));
+
+    /// <summary>The template's projects become the user's, so the rules for Dike's projects and namespaces do not apply.</summary>
+    private static bool IsTemplateCode(string path) =>
+        path.StartsWith("src/Dike.Templates/content/", StringComparison.Ordinal) && Path.GetExtension(path) is ".cs" or ".csproj";
 
     private static string FindRoot()
     {

@@ -31,11 +31,13 @@ public sealed class LocalFeed : IAsyncLifetime
             """);
     }
 
+    public string MakeDirectory(string name) => Directory.CreateDirectory(Path.Combine(_root, name)).FullName;
+
     /// <summary>A project with one reference to Dike, and all the SDK's rules as errors.</summary>
     /// <returns>Its directory.</returns>
     public string MakeProject(string name, string package, string more, params string[] sources)
     {
-        string directory = Directory.CreateDirectory(Path.Combine(_root, name)).FullName;
+        string directory = MakeDirectory(name);
         File.WriteAllText(Path.Combine(directory, name + ".csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
@@ -75,9 +77,8 @@ public sealed class LocalFeed : IAsyncLifetime
     /// <inheritdoc cref="RunAsync"/>
     public Task<string> DotnetAsync(string directory, int exitCode, params string[] arguments) => RunAsync("dotnet", directory, exitCode, arguments);
 
-    /// <summary>Runs a program, which must end with this code.</summary>
-    /// <returns>Its standard output.</returns>
-    public async Task<string> RunAsync(string program, string directory, int exitCode, params string[] arguments)
+    /// <summary>Starts a program. The caller reads its output and ends it.</summary>
+    public Process Start(string program, string directory, params string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
@@ -92,8 +93,15 @@ public sealed class LocalFeed : IAsyncLifetime
             start.Environment["NUGET_PACKAGES"] = Path.Combine(_root, "restored");
         }
 
+        return Process.Start(start)!;
+    }
+
+    /// <summary>Runs a program, which must end with this code.</summary>
+    /// <returns>Its standard output.</returns>
+    public async Task<string> RunAsync(string program, string directory, int exitCode, params string[] arguments)
+    {
         using var deadline = new CancellationTokenSource(Bound);
-        using Process process = Process.Start(start)!;
+        using Process process = Start(program, directory, arguments);
         try
         {
             string[] said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(deadline.Token), process.StandardError.ReadToEndAsync(deadline.Token));

@@ -4,7 +4,8 @@ using System.Text;
 namespace Dike.Packages.Tests;
 
 /// <summary>The packages as a user gets them.</summary>
-public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
+[Collection<SharedFeed>]
+public sealed class PackageTests(LocalFeed feed)
 {
     private const string MemoryPackGenerator = """<ItemGroup><PackageReference Include="MemoryPack.Generator" Version="1.22.0" /></ItemGroup>""";
 
@@ -17,11 +18,17 @@ public sealed class PackageTests(LocalFeed feed) : IClassFixture<LocalFeed>
     public void Pack_EveryPackage_HasReadmeAndSymbols()
     {
         string[] packages = Directory.GetFiles(feed.Packages, "*.nupkg");
-        Assert.Equal(8, packages.Length);
+        Assert.Equal(10, packages.Length);
         foreach (string package in packages)
         {
             using ZipArchive content = ZipFile.OpenRead(package);
             Assert.NotNull(content.GetEntry("README.md"));
+            Assert.NotNull(content.GetEntry("NOTICE"));
+            if (content.GetEntry("Dike.Templates.nuspec") is not null)
+            {
+                continue;
+            }
+
             string[] compilerParts = [.. content.Entries.Where(entry => entry.FullName.StartsWith("analyzers/dotnet/cs/", StringComparison.Ordinal)).Select(entry => entry.Name).Order()];
             Assert.Equal(File.Exists(Path.ChangeExtension(package, "snupkg")) ? [] : ["Dike.Analyzers.dll", "Dike.CodeFixes.dll", "Dike.Generators.dll"], compilerParts);
         }

@@ -8,6 +8,7 @@ public sealed class PublicApiTests
 {
     [Theory]
     [InlineData("Dike")]
+    [InlineData("Dike.AspNetCore")]
     [InlineData("Dike.Node")]
     [InlineData("Dike.Paxos")]
     [InlineData("Dike.Storage")]
@@ -16,7 +17,7 @@ public sealed class PublicApiTests
     public void Package_HasTheRecordedApi(string name)
     {
         string path = Path.Combine(ThisBuild.Root, "src", name, "PublicApi.txt");
-        var options = new ApiGeneratorOptions { IncludeAssemblyAttributes = false, AllowNamespacePrefixes = ["Microsoft.Extensions"] };
+        var options = new ApiGeneratorOptions { IncludeAssemblyAttributes = false, AllowNamespacePrefixes = ["Microsoft"] };
         string api = Assembly.Load(name).GeneratePublicApi(options).ReplaceLineEndings("\n") + "\n";
         if (Environment.GetEnvironmentVariable("DIKE_WRITE_GOLDEN") == "1")
         {

@@ -3,13 +3,18 @@ using Dike.Wire;
 namespace Dike.Client;
 
 /// <summary>Administration over the client's connections. Each request goes through <see cref="ClientCore"/> like a query: it may be repeated freely.</summary>
-internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeAdmin
+internal sealed class AdminClient(ClientShell shell, TimeProvider time, TimeSpan? timeout = null) : IDikeAdmin
 {
     private static readonly TimeSpan LeaderPollPause = TimeSpan.FromMilliseconds(50);
 
     public ToolChannel Tools => new(shell, time);
 
     public IDikeClusterAdmin Cluster => LazyInitializer.EnsureInitialized(ref field, () => new ClusterAdminClient(shell, time, this));
+
+    public TimeSpan Timeout => timeout ?? shell.Settings.Timeout;
+
+    /// <summary>Shares the connections, but gives its requests another deadline.</summary>
+    public AdminClient WithTimeout(TimeSpan value) => new(shell, time, value);
 
     public async Task<RoutingTable> CreateRingAsync(
         string machine, int partitions, int replicas, string? name = null, CancellationToken cancellationToken = default)
@@ -28,7 +33,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
         string ring = name ?? machine;
         CheckName(machine, nameof(machine));
         CheckName(ring, nameof(name));
-        var request = new CreateRingRequest(ring, machine, partitions, replicas) { Timeout = shell.Settings.Timeout };
+        var request = new CreateRingRequest(ring, machine, partitions, replicas) { Timeout = Timeout };
         await shell.CallAsync(request, cancellationToken).ConfigureAwait(false);
         try
         {
@@ -47,7 +52,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
 
     public async Task<RoutingTable> GetRoutingTableAsync(CancellationToken cancellationToken = default)
     {
-        Frame answer = await shell.CallAsync(new RoutesRequest { Timeout = shell.Settings.Timeout }, cancellationToken).ConfigureAwait(false);
+        Frame answer = await shell.CallAsync(new RoutesRequest { Timeout = Timeout }, cancellationToken).ConfigureAwait(false);
         return ((Routes)answer).Table;
     }
 
@@ -61,7 +66,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
     {
         ArgumentException.ThrowIfNullOrEmpty(ring);
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
-        var request = new CompareRequest(ring, partition) { Timeout = shell.Settings.Timeout };
+        var request = new CompareRequest(ring, partition) { Timeout = Timeout };
         return ((ReplicasCompared)await shell.CallAsync(request, cancellationToken).ConfigureAwait(false)).Checks;
     }
 
@@ -83,7 +88,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
         {
             while (true)
             {
-                var request = new StatusRequest(node.Name, groups.Count == 0 ? 0 : groups[^1].Group + 1) { Timeout = shell.Settings.Timeout };
+                var request = new StatusRequest(node.Name, groups.Count == 0 ? 0 : groups[^1].Group + 1) { Timeout = Timeout };
                 var page = (StatusPage)await shell.CallAsync(request, cancellationToken).ConfigureAwait(false);
                 if (page.Groups is [var first, ..] && first.Group < request.FirstGroup)
                 {
@@ -109,7 +114,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
     {
         ArgumentOutOfRangeException.ThrowIfNegative(group);
         ArgumentOutOfRangeException.ThrowIfLessThan(slot, action >= SlotAction.Assess ? 0 : 1);
-        var request = new SlotRequest(group, slot, action) { Timeout = shell.Settings.Timeout };
+        var request = new SlotRequest(group, slot, action) { Timeout = Timeout };
         return ((SlotOrdered)await shell.CallAsync(request, cancellationToken).ConfigureAwait(false)).Message;
     }
 
@@ -134,9 +139,9 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time) : IDikeA
                 return table;
             }
 
-            if (time.GetElapsedTime(start) > shell.Settings.Timeout)
+            if (time.GetElapsedTime(start) > Timeout)
             {
-                throw Fail.NoLeaders(ring, route, shell.Settings.Timeout);
+                throw Fail.NoLeaders(ring, route, Timeout);
             }
 
             await Task.Delay(LeaderPollPause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

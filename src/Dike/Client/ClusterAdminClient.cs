@@ -5,7 +5,7 @@ using Dike.Wire;
 namespace Dike.Client;
 
 /// <summary>Sends <see cref="ClusterOrder"/> frames over the client's connections.</summary>
-internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, IDikeAdmin admin) : IDikeClusterAdmin
+internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, AdminClient admin) : IDikeClusterAdmin
 {
     private static readonly TimeSpan StatusPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SnapshotPause = TimeSpan.FromMilliseconds(10);
@@ -139,7 +139,7 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, I
             return [.. (await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false)).Rings];
         }
 
-        await shell.CallAsync(new RingRequest(name, name) { Timeout = shell.Settings.Timeout }, cancellationToken).ConfigureAwait(false);
+        await shell.CallAsync(new RingRequest(name, name) { Timeout = admin.Timeout }, cancellationToken).ConfigureAwait(false);
         return [shell.Ring(name) ?? throw Fail.NoRing(name, name, shell.Settings.ClusterName, CommandId.None, Outcome.NotApplied)];
     }
 
@@ -154,7 +154,7 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, I
 
     private async Task<CallResult> SendAsync(ClusterOrder order, CancellationToken cancellationToken) => order.Invalid() is { } reason
         ? throw new ArgumentException($"The order '{order}' is invalid: {reason}.")
-        : (CallResult)await shell.CallAsync(new ClusterRequest(order) { Timeout = shell.Settings.Timeout }, cancellationToken).ConfigureAwait(false);
+        : (CallResult)await shell.CallAsync(new ClusterRequest(order) { Timeout = admin.Timeout }, cancellationToken).ConfigureAwait(false);
 }
 
 /// <summary>An order for the directory's leader; or, for a snapshot, for the node that it names.</summary>

@@ -1,0 +1,41 @@
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.AspNetCore.Dashboard;
+
+/// <summary>Serves the page and its data, unless they would be public outside Development.</summary>
+internal sealed class DashboardEndpoints(StatusSampler sampler, IHostEnvironment environment, ILogger logger)
+{
+    private bool _hasLogged;
+
+    public Task PageAsync(HttpContext http) => ServeAsync(http, "text/html; charset=utf-8", () => Task.FromResult(DashboardPage.Html));
+
+    public Task StatusAsync(HttpContext http) => ServeAsync(http, "application/json", sampler.GetAsync);
+
+    /// <summary>ASP.NET Core runs such an endpoint only after the policy has passed. AllowAnonymous would override the policy.</summary>
+    private static bool IsProtected(Endpoint? endpoint) =>
+        endpoint?.Metadata.GetMetadata<IAuthorizeData>() is not null && endpoint.Metadata.GetMetadata<IAllowAnonymous>() is null;
+
+    private async Task ServeAsync(HttpContext http, string contentType, Func<Task<byte[]>> read)
+    {
+        http.Response.Headers.CacheControl = "no-store";
+        http.Response.Headers.XContentTypeOptions = "nosniff";
+        if (!environment.IsDevelopment() && !IsProtected(http.GetEndpoint()))
+        {
+            if (!Interlocked.Exchange(ref _hasLogged, true))
+            {
+                WebLog.DashboardUnprotected(logger);
+            }
+
+            await TypedResults.Text(WebLog.PolicyMissing, statusCode: StatusCodes.Status403Forbidden).ExecuteAsync(http).ConfigureAwait(false);
+            return;
+        }
+
+        byte[] body = await read().WaitAsync(http.RequestAborted).ConfigureAwait(false);
+        http.Response.Headers.ContentSecurityPolicy = DashboardPage.SecurityPolicy;
+        http.Response.ContentType = contentType;
+        await http.Response.Body.WriteAsync(body, http.RequestAborted).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,73 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Dike.AspNetCore.Dashboard;
+
+/// <summary>The JSON that the page polls. Only the page of the same build reads it.</summary>
+internal sealed record DashboardStatus(ClusterView Cluster, Problem[] Problems, Sample[] History);
+
+internal sealed record NodeView(string Name, string Address, string Zone, NodeState State, string? Error, string? Shortage);
+
+/// <summary>A partition or the directory. Decided is the highest slot that a replica reports, or null if none answered.</summary>
+internal sealed record GroupView(int Group, string Ring, int Partition, long? Decided, GroupState State, ReplicaView[] Replicas, Move? Move)
+{
+    public string Name => Group == 0 ? "directory" : FormattableString.Invariant($"{Ring}/{Partition}");
+}
+
+/// <summary>
+/// Nodes answer at different moments, so a busy replica always shows some lag. It is behind only if it has not applied what was decided
+/// at the previous poll.
+/// </summary>
+internal sealed record ReplicaView(string Node, ReplicaState State, long? Lag = null, bool IsBehind = false, string? Problem = null);
+
+internal sealed record Move(string[] From, string[] To, bool IsRunning);
+
+/// <summary>One kind of problem, with its first few cases and the number of further ones.</summary>
+internal sealed record Problem(Severity Severity, string Title, string Advice, string[] Cases, int More);
+
+/// <summary>One point of the charts: Unix seconds, rates per second, and latencies in seconds. Null is a gap.</summary>
+internal sealed record Sample(double Time)
+{
+    public double? Entries { get; init; }
+
+    public double? Calls { get; init; }
+
+    public double? Errors { get; init; }
+
+    public double? CallP50 { get; init; }
+
+    public double? CallP99 { get; init; }
+
+    public double? CommitP99 { get; init; }
+
+    public double? FsyncP99 { get; init; }
+}
+
+internal enum GroupState
+{
+    Available,
+    NoLeader,
+    NoQuorum,
+}
+
+internal enum ReplicaState
+{
+    Leader,
+    Follower,
+    Learner,
+    Isolated,
+    Halted,
+    Missing,
+    Down,
+}
+
+internal enum Severity
+{
+    Critical,
+    Warning,
+    Info,
+}
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(DashboardStatus))]
+internal sealed partial class DashboardJson : JsonSerializerContext;

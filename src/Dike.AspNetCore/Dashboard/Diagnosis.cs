@@ -1,0 +1,101 @@
+namespace Dike.AspNetCore.Dashboard;
+
+/// <summary>Lists what is wrong and what to do, worst first. A thousand groups with one fault make one problem. Pure.</summary>
+internal static class Diagnosis
+{
+    private const int ShownCases = 8;
+
+    public static Problem[] Of(ClusterReading reading, ClusterView view)
+    {
+        Problem[] all = reading.Error is { } error ? [OfError(error)] : [.. OfNodes(view), .. OfGroups(view), .. OfCluster(reading)];
+        return [.. all.Where(problem => problem.Cases.Length > 0).OrderBy(problem => problem.Severity)];
+    }
+
+    private static Problem OfError(Exception error) => error is DikeAccessDeniedException
+        ? Make(Severity.Critical, "Access denied", "Give this app's Dike client a certificate or token with the admin role.", [error.Message])
+        : Make(
+            Severity.Critical,
+            "Cluster unreachable",
+            "Start the nodes; a new cluster waits for all its seeds. If they run, check this app's endpoints and TLS settings.",
+            [error.Message]);
+
+    private static Problem[] OfNodes(ClusterView view) =>
+    [
+        Make(
+            Severity.Warning,
+            "Node down",
+            "Start the node, or check its network. If its disk is lost, follow the runbook 'Replace a node'.",
+            view.Nodes.Where(node => node is { Error: not null, State: not NodeState.Drained }).Select(node => $"{node.Name}: {node.Error}")),
+        Make(
+            Severity.Critical,
+            "Disk full",
+            "Free some space, and the node resumes. Do not delete journal segments or snapshots.",
+            view.Nodes.Where(node => node.Shortage is not null).Select(node => $"{node.Name}: {node.Shortage}")),
+    ];
+
+    private static Problem[] OfGroups(ClusterView view) =>
+    [
+        Make(
+            Severity.Critical,
+            "No quorum",
+            "Start the missing members; committed data is kept. If they cannot return, follow the runbook 'A majority is lost'.",
+            view.Groups.Where(group => group.State == GroupState.NoQuorum).Select(group => group.Name)),
+        Make(
+            Severity.Critical,
+            "No leader",
+            "An election takes a moment. If this lasts, start all members and check that they reach each other.",
+            view.Groups.Where(group => group.State == GroupState.NoLeader).Select(group => group.Name)),
+        Make(
+            Severity.Critical,
+            "Replica halted",
+            "Keep the data directory and read the node's log. The runbooks cover quarantined commands and diverged replicas.",
+            Replicas(view, (_, replica) => replica.State == ReplicaState.Halted)),
+        Make(
+            Severity.Warning,
+            "Replica not voting",
+            "A new or replaced node copies its replicas by itself. Wait for that before you stop another node.",
+            Replicas(view, (group, replica) =>
+                replica.State == ReplicaState.Missing || (replica.State == ReplicaState.Learner && group.Move is null))),
+        Make(
+            Severity.Warning,
+            "Replica cut off from its leader",
+            "If this lasts, check the network between the two nodes, and their logs for refused handshakes.",
+            Replicas(view, (_, replica) => replica.State == ReplicaState.Isolated)),
+        Make(
+            Severity.Warning,
+            "Replica lagging",
+            "A restarted node catches up by itself. If the lag grows, check the node's disk, CPU and network.",
+            Replicas(view, (_, replica) => replica is { IsBehind: true, State: ReplicaState.Leader or ReplicaState.Follower })),
+    ];
+
+    private static Problem[] OfCluster(ClusterReading reading) =>
+    [
+        Make(
+            Severity.Info,
+            "Rebalancing paused",
+            "Run 'dike rebalance resume' when you are ready.",
+            reading.Layout is { IsPaused: true } ? ["Drains and new nodes wait."] : []),
+        Make(
+            Severity.Info,
+            "Upgrade unfinished",
+            "Upgrade every node, and remove Dike:Cluster:MaxFeatureLevel once you need no downgrade.",
+            reading.Nodes.Select(node => node.FeatureLevel?.PendingReason).OfType<string>().Take(1)),
+        Make(
+            Severity.Info,
+            "Placement unknown",
+            "Restore the directory's quorum, or finish the upgrade.",
+            reading.Layout is null ? ["Zones, drains and moves are not shown."] : []),
+    ];
+
+    private static IEnumerable<string> Replicas(ClusterView view, Func<GroupView, ReplicaView, bool> matches) =>
+        from one in view.Groups
+        from replica in one.Replicas
+        where matches(one, replica)
+        select $"{one.Name} on {replica.Node}{(replica.Problem is null ? "" : ": ")}{replica.Problem}";
+
+    private static Problem Make(Severity severity, string title, string advice, IEnumerable<string> cases)
+    {
+        string[] all = [.. cases];
+        return new Problem(severity, title, advice, [.. all.Take(ShownCases)], Math.Max(0, all.Length - ShownCases));
+    }
+}

@@ -1,0 +1,33 @@
+using Dike;
+using Dike.AspNetCore.Errors;
+using Microsoft.AspNetCore.Diagnostics;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Turns Dike's exceptions into HTTP responses.</summary>
+public static class DikeProblemDetailsExtensions
+{
+    /// <summary>
+    /// Answers a request that throws one of Dike's exceptions with problem details: a fitting status, the command's outcome, and
+    /// <c>Retry-After</c> where a retry is safe. Also calls <c>AddProblemDetails</c>.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="configure">Sets the statuses of rejections.</param>
+    /// <returns>The services.</returns>
+    public static IServiceCollection AddDikeProblemDetails(this IServiceCollection services, Action<DikeProblemDetailsOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        services.AddProblemDetails();
+        services.AddOptions<DikeProblemDetailsOptions>()
+            .Configure(options => configure?.Invoke(options))
+            .Validate(
+                options => options.RejectionStatusCodes.Values.All(status => status is >= 400 and <= 599),
+                "DikeProblemDetailsOptions.RejectionStatusCodes has a status that is not an error. Use 400 to 599.");
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IExceptionHandler, DikeExceptionHandler>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IDeveloperPageExceptionFilter, DikeExceptionHandler>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, DikeExceptionHandler>());
+        return services;
+    }
+}

@@ -1,0 +1,74 @@
+using Microsoft.AspNetCore.Mvc;
+using static Microsoft.AspNetCore.Http.StatusCodes;
+
+namespace Dike.AspNetCore.Errors;
+
+/// <summary>What an HTTP caller learns about one of Dike's exceptions.</summary>
+internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeconds)
+{
+    /// <summary>Returns null for an exception that is not Dike's.</summary>
+    public static ErrorResponse? Of(Exception exception, DikeProblemDetailsOptions options, bool isDevelopment)
+    {
+        ErrorResponse? response = exception switch
+        {
+            DikeException error => new(Describe(error.Code, error.Outcome, error.IsTransient, error.CommandId), RetryAfter(error)),
+            DikeCanceledException error => new(Describe(DikeErrorCode.Canceled, error.Outcome, isTransient: false, error.CommandId), null),
+            _ => null,
+        };
+        if (response is not null && exception is CommandRejectedException rejection)
+        {
+            response.Problem.Detail = rejection.RejectionMessage ?? response.Problem.Detail;
+            response.Problem.Extensions["rejectionCode"] = rejection.RejectionCode;
+            if (options.RejectionStatusCodes.TryGetValue(rejection.RejectionCode, out int status))
+            {
+                response.Problem.Status = status;
+            }
+        }
+        else if (isDevelopment)
+        {
+            // Dike's messages name nodes, addresses, keys and the handler's exception.
+            response?.Problem.Detail = exception.Message;
+        }
+
+        return response;
+    }
+
+    private static ProblemDetails Describe(DikeErrorCode code, Outcome outcome, bool isTransient, CommandId commandId)
+    {
+        (int status, string title) = code switch
+        {
+            DikeErrorCode.CommandRejected => (Status422UnprocessableEntity, "The request was rejected."),
+            DikeErrorCode.Unavailable => (Status503ServiceUnavailable, "The service is unavailable."),
+            DikeErrorCode.Overloaded => (Status503ServiceUnavailable, "The service is overloaded."),
+            DikeErrorCode.PartitionsFailed when isTransient => (Status503ServiceUnavailable, "Some data is unavailable."),
+            DikeErrorCode.Aborted => (isTransient ? Status503ServiceUnavailable : Status409Conflict, "The request was aborted."),
+            DikeErrorCode.SessionExpired => (isTransient ? Status503ServiceUnavailable : Status409Conflict, "The command id has expired."),
+            DikeErrorCode.Timeout or DikeErrorCode.Canceled => (Status504GatewayTimeout, "No answer came in time."),
+
+            // Also NotFound and AccessDenied: a missing ring or a refused certificate is the app's fault, not its caller's.
+            _ => (Status500InternalServerError, "The request failed."),
+        };
+        var problem = new ProblemDetails
+        {
+            Status = status,
+            Title = title,
+            Detail = ErrorText.Words(outcome),
+            Extensions = { ["code"] = code.ToString(), ["outcome"] = outcome.ToString() },
+        };
+        if (commandId != CommandId.None)
+        {
+            problem.Extensions["commandId"] = commandId.ToString();
+        }
+
+        return problem;
+    }
+
+    private static int? RetryAfter(DikeException error) => error switch
+    {
+        // The header invites a plain retry, which could apply these commands twice.
+        { Outcome: Outcome.Applied } or DikeTimeoutException { Outcome: Outcome.Unknown } => null,
+        { IsTransient: false } => null,
+        DikeOverloadedException overloaded => Math.Max(1, (int)Math.Ceiling(overloaded.RetryAfter.TotalSeconds)),
+        _ => 1,
+    };
+}

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.Logging;
+
+namespace Dike.AspNetCore;
+
+internal static partial class WebLog
+{
+    public const string PolicyMissing =
+        "Outside the Development environment, the Dike dashboard needs an authorization policy and must not allow anonymous access. "
+        + "Call RequireAuthorization on the result of MapDikeDashboard.";
+
+    [LoggerMessage(EventId = 3010, Message = "A Dike call failed, and the request was answered with status {Status}: {Reason}")]
+    public static partial void CallFailed(ILogger logger, LogLevel level, int status, string reason);
+
+    [LoggerMessage(3011, LogLevel.Error, PolicyMissing)]
+    public static partial void DashboardUnprotected(ILogger logger);
+}

@@ -1,0 +1,48 @@
+using System.Net;
+using Dike.Testing;
+using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
+using Xunit;
+
+namespace DikeNamespace.Tests;
+
+public sealed class CounterTests
+{
+    [Fact]
+    public void Add_RejectsANegativeNumber()
+    {
+        var counter = new Counter();
+
+        Assert.Equal("negative", counter.Add(-1).Code);
+        Assert.Equal(0, counter.Read());
+    }
+
+    [Fact]
+    public async Task Count_SurvivesACrashOfTheLeader()
+    {
+        await using var cluster = await DikeTestCluster.StartAsync<Counter>(nodes: 3);
+        ICounter counter = cluster.Client.Counter("home");
+        await counter.AddAsync(15);
+
+        await cluster.LeaderOf<Counter>("home").KillAsync();
+
+        Assert.Equal(16, await counter.AddAsync(1));
+    }
+
+    [Fact]
+    public async Task Api_AddsAndRejects()
+    {
+        await using var cluster = await DikeTestCluster.StartAsync<Counter>(nodes: 3);
+        await using var app = new WebApplicationFactory<Program>()
+            .WithWebHostBuilder(host => host.ConfigureTestServices(services => services.UseDikeTestCluster(cluster)));
+        using HttpClient http = app.CreateClient();
+
+        using HttpResponseMessage added = await http.PostAsync("/counters/home/add/3", null);
+        using HttpResponseMessage rejected = await http.PostAsync("/counters/home/add/-1", null);
+
+        Assert.Equal(HttpStatusCode.OK, added.StatusCode);
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, rejected.StatusCode);
+        Assert.Equal("3", await http.GetStringAsync("/counters/home"));
+    }
+}

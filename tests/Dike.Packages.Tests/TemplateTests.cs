@@ -1,0 +1,77 @@
+using System.Diagnostics;
+using System.Net;
+using System.Text;
+
+namespace Dike.Packages.Tests;
+
+[Collection<SharedFeed>]
+public sealed class TemplateTests(LocalFeed feed)
+{
+    /// <summary>The name is valid for a file, but not for a namespace.</summary>
+    [Fact]
+    public async Task InstallNewRun_AnswersOverHttp()
+    {
+        string solution = await CreateAsync("my-shop", "--feed", feed.Packages);
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(10));
+        CancellationToken token = deadline.Token;
+        using Process app = feed.Start(
+            "dotnet", solution, "run", "--project", "my-shop.Web", "--", "--urls=http://127.0.0.1:0", "--Dike:Node:Listen=127.0.0.1:0",
+            "--Dike:Client:Timeout=60s");
+        try
+        {
+            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = await AddressAsync(app, token) };
+            using HttpResponseMessage added = await http.PostAsync("/counters/home/add/15", null, token);
+            using HttpResponseMessage rejected = await http.PostAsync("/counters/home/add/-1", null, token);
+
+            Assert.Equal("15", await added.Content.ReadAsStringAsync(token));
+            Assert.Equal(HttpStatusCode.UnprocessableEntity, rejected.StatusCode);
+            Assert.Equal("15", await http.GetStringAsync("/counters/home", token));
+            Assert.Contains("uPlot", await http.GetStringAsync("/dike", token), StringComparison.Ordinal);
+            Assert.Contains(feed.Packages, File.ReadAllText(Path.Combine(solution, "Directory.Build.props")), StringComparison.Ordinal);
+        }
+        finally
+        {
+            app.Kill(entireProcessTree: true);
+            await app.WaitForExitAsync(CancellationToken.None);
+        }
+    }
+
+    /// <summary>The name is also that of the template's machine.</summary>
+    [Fact]
+    public async Task GeneratedTests_Pass()
+    {
+        Tier.FullOnly();
+        string solution = await CreateAsync("Counter");
+
+        await feed.DotnetAsync(solution, 0, "build", "-warnaserror");
+
+        Assert.Contains("succeeded: 3", await feed.DotnetAsync(solution, 0, "test", "--no-build"), StringComparison.Ordinal);
+    }
+
+    private static async Task<Uri> AddressAsync(Process app, CancellationToken token)
+    {
+        var output = new StringBuilder();
+        while (await app.StandardOutput.ReadLineAsync(token) is { } line)
+        {
+            output.AppendLine(line);
+            if (line.Split("Now listening on: ") is [_, string address])
+            {
+                Assert.DoesNotContain(": warning ", output.ToString(), StringComparison.Ordinal);
+                return new Uri(address);
+            }
+        }
+
+        throw new InvalidOperationException($"The app ended before it listened:\n{output}{await app.StandardError.ReadToEndAsync(token)}");
+    }
+
+    private async Task<string> CreateAsync(string name, params string[] options)
+    {
+        string directory = feed.MakeDirectory("template-" + name);
+
+        // Leaves the developer's installed templates alone.
+        string[] hive = ["--debug:custom-hive", Path.Combine(directory, "hive")];
+        await feed.DotnetAsync(directory, 0, ["new", "install", Directory.GetFiles(feed.Packages, "Dike.Templates.*").Single(), .. hive]);
+        await feed.DotnetAsync(directory, 0, ["new", "dike", "-n", name, "--no-update-check", .. options, .. hive]);
+        return Path.Combine(directory, name);
+    }
+}

@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using PuppeteerSharp;
+
+namespace Dike.TestCluster.Tests.Web;
+
+public sealed class DashboardBrowserTests
+{
+    private const string Markup = "<b>bold</b>&amp;";
+
+    /// <summary>One story in one page load, because starting the browser is most of the cost.</summary>
+    [Fact]
+    public async Task Page_WithAThousandGroups_FollowsTheClusterAndShowsMarkupAsText()
+    {
+        await using IBrowser browser = await Chromium.LaunchAsync();
+        var cluster = new ScriptedCluster(Markup, 1000);
+        await using WebApplication app = await TestApp.StartAsync(
+            "Development", services => services.AddSingleton<IDikeClient>(cluster), web => web.MapGroup("/ops").MapDikeDashboard(), listens: true);
+        IPage page = await browser.NewPageAsync();
+        ConcurrentQueue<string> errors = [];
+        page.DefaultTimeout = Chromium.TimeoutMs;
+        page.PageError += (_, error) => errors.Enqueue(error.Message);
+        page.Console += (_, line) => errors.Enqueue(line.Message.Text);
+
+        await page.GoToAsync(app.Urls.Single() + "/ops/dike");
+        await ShowsAsync("#health", "Healthy");
+        await ShowsAsync("#map", Markup);
+        await ShowsAsync("#throughput", "Log entries0");
+        Assert.Equal((1001, 2002, 2), (await CountAsync("#map .Leader"), await CountAsync("#map .Follower"), await CountAsync("canvas")));
+        Assert.True(await page.EvaluateExpressionAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+
+        cluster.Placement = one => one.Partition == 5 ? one with { Desired = ["a", "b", "d"], IsPlaced = false, IsMoving = true } : one;
+        cluster.Replica = (node, one) => (node, one.Partition) is ("b", 7) ? one with { Applied = 58, Problem = Markup + "\u202e" } : one;
+        await ShowsAsync("#problems", $@"{Markup}/7 on b: {Markup}\u202e");
+        await ShowsAsync("#moves", $"{Markup}/5cdMoving");
+        await page.ClickAsync("#filter");
+        Assert.Equal(2, await CountAsync("#map .column"));
+        await page.HoverAsync("#map .Halted");
+        await ShowsAsync("#detail", "bHalted42");
+        Assert.Equal(0, await CountAsync("b"));
+
+        cluster.Node = node => node.Name == "c" ? node : node with { Error = "stopped", Groups = [] };
+        await ShowsAsync("#summary", "1 of 3Partitions available0 of 1,000");
+        await ShowsAsync("#problems", "No quorum Start the missing members");
+        await ShowsAsync("#problems", "and 993 more");
+        Assert.Empty(errors);
+
+        await app.StopAsync();
+        await ShowsAsync("#health", "The app does not answer");
+
+        Task<int> CountAsync(string selector) => page.EvaluateFunctionAsync<int>("all => document.querySelectorAll(all).length", selector);
+
+        Task ShowsAsync(string selector, string text) => page.EvaluateFunctionAsync(
+            """
+            async (selector, text, timeout) => {
+                const shown = () => document.querySelector(selector).textContent;
+                for (const start = Date.now(); !shown().includes(text); await new Promise(wake => setTimeout(wake, 50))) {
+                    if (Date.now() - start > timeout) throw new Error(`${selector} lacks '${text}': ${document.title}; ${shown()}`);
+                }
+            }
+            """,
+            selector, text, Chromium.TimeoutMs / 2);
+    }
+}

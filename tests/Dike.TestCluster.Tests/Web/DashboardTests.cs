@@ -1,0 +1,149 @@
+using System.Diagnostics.Metrics;
+using System.Text.Json.Nodes;
+using Dike.Testing;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dike.TestCluster.Tests.Web;
+
+/// <summary>The data behind the page. Metrics belong to the process, so no other test may run meanwhile.</summary>
+[CollectionDefinition(nameof(DashboardTests), DisableParallelization = true)]
+[Collection(nameof(DashboardTests))]
+public sealed class DashboardTests
+{
+    private readonly FakeTimeProvider _time = new();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Cluster_LosingNodeAfterNode_IsStillShown(bool isAtLevelOne)
+    {
+        var options = new DikeTestClusterOptions().AddStateMachine<Account>();
+        await using var cluster = await DikeTestCluster.StartAsync(
+            isAtLevelOne ? options.Configure(node => node.Cluster.MaxFeatureLevel = 1) : options);
+        await using WebApplication app = await StartAsync(cluster.Client);
+        string[] notes = isAtLevelOne ? ["Upgrade unfinished", "Placement unknown"] : [];
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+
+        JsonNode healthy = await PollAsync(app);
+        JsonNode degraded = await KillAsync(0);
+        JsonNode minority = await KillAsync(1);
+
+        Assert.Equal(notes, Titles(healthy));
+        Assert.Equal(Enumerable.Repeat("Follower Follower Leader", 4), Partitions(healthy));
+        Assert.Equal(["Node down", .. notes], Titles(degraded));
+        Assert.Equal(Enumerable.Repeat("Down Follower Leader", 4), Partitions(degraded));
+        Assert.Equal(["No quorum", .. isAtLevelOne ? ["No leader"] : Array.Empty<string>(), "Node down", .. notes], Titles(minority));
+        Assert.Equal(Enumerable.Repeat("Down Down Follower", 4), Partitions(minority));
+        Assert.Equal(["Cluster unreachable"], Titles(await KillAsync(2)));
+
+        async Task<JsonNode> KillAsync(int node)
+        {
+            await cluster.Nodes[node].KillAsync();
+            await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(10));
+            return await PollAsync(app);
+        }
+    }
+
+    [Fact]
+    public async Task Faults_AreListedByKind_WorstFirst()
+    {
+        var cluster = new ScriptedCluster("R", 5)
+        {
+            Node = node => node.Name == "c" ? node with { Shortage = "no space", Groups = node.Groups[..^1] } : node,
+            Replica = (node, replica) => (node, replica.Partition) switch
+            {
+                ("b", 1) => replica with { Problem = "quarantined" },
+                ("b", 2) => replica with { Leader = null },
+                (_, 3) => replica with { Role = GroupRole.Follower, Leader = null },
+                _ => replica,
+            },
+        };
+        await using WebApplication app = await StartAsync(cluster);
+
+        JsonNode status = await PollAsync(app);
+
+        Assert.Equal(["Disk full", "No leader", "Replica halted", "Replica not voting", "Replica cut off from its leader"], Titles(status));
+        Assert.Equal(
+            ["c: no space", "R/3", "R/1 on b: quarantined", "R/4 on c", "R/2 on b"],
+            status["problems"]!.AsArray().Select(problem => (string?)problem!["cases"]!.AsArray().Single()));
+    }
+
+    [Fact]
+    public async Task BusyReplica_IsLaggingOnlyWhenAPollBehind()
+    {
+        var cluster = new ScriptedCluster("R", 10);
+        await using WebApplication app = await StartAsync(cluster);
+        await PollAsync(app);
+        cluster.Replica = (node, replica) => replica with { Decided = 160, Applied = node == "c" ? 150 : 160 };
+
+        JsonNode busy = await PollAsync(app, seconds: 2);
+        JsonNode stuck = await PollAsync(app);
+
+        Assert.Empty(Titles(busy));
+        Assert.Equal(300, Latest(busy, "entries"));
+        Assert.Equal(["Replica lagging"], Titles(stuck));
+        Assert.Equal(0, Latest(stuck, "entries"));
+    }
+
+    [Fact]
+    public async Task Viewers_ShareOnePollASecond_AndFiveMinutesOfHistory()
+    {
+        var cluster = new ScriptedCluster("R", 1);
+        await using WebApplication app = await StartAsync(cluster);
+
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => PollAsync(app, seconds: 0)));
+
+        Assert.Equal(1, cluster.Polls);
+        Assert.Equal(2, (await PollAsync(app, seconds: 299))["history"]!.AsArray().Count);
+        Assert.Equal(2, (await PollAsync(app, seconds: 2))["history"]!.AsArray().Count);
+    }
+
+    [Fact]
+    public async Task Latency_IsMeasuredOnlyWhileAPageIsOpen()
+    {
+        using var meter = new Meter("Dike");
+        Histogram<double> calls = meter.CreateHistogram<double>("dike.client.call.duration");
+        await using WebApplication app = await StartAsync(new ScriptedCluster("R", 1));
+        Assert.False(calls.Enabled);
+        await PollAsync(app);
+
+        calls.Record(0, KeyValuePair.Create<string, object?>("error.type", "Overloaded"));
+        calls.Record(1e9);
+        for (int milliseconds = 2; milliseconds < 100; milliseconds++)
+        {
+            calls.Record(milliseconds / 1000.0);
+        }
+
+        JsonNode status = await PollAsync(app, seconds: 2);
+        Assert.Equal((50, 0.5), (Latest(status, "calls"), Latest(status, "errors")));
+        Assert.InRange(Latest(status, "callP50") / 0.050 ?? 0, 0.95, 1.05);
+        Assert.InRange(Latest(status, "callP99") / 0.099 ?? 0, 0.95, 1.05);
+        Assert.Null(Latest(await PollAsync(app), "callP50"));
+
+        _time.Advance(TimeSpan.FromMinutes(2));
+        Assert.False(calls.Enabled);
+        Assert.Null(Latest(await PollAsync(app), "calls"));
+        Assert.True(calls.Enabled);
+        await app.StopAsync();
+        Assert.False(calls.Enabled);
+    }
+
+    private static double? Latest(JsonNode status, string series) => (double?)status["history"]!.AsArray()[^1]![series];
+
+    private static string[] Titles(JsonNode status) => [.. status["problems"]!.AsArray().Select(problem => (string)problem!["title"]!)];
+
+    private static IEnumerable<string> Partitions(JsonNode status) => status["cluster"]!["groups"]!.AsArray().Skip(1)
+        .Select(group => string.Join(' ', group!["replicas"]!.AsArray().Select(replica => (string?)replica!["state"]).Order()));
+
+    private Task<WebApplication> StartAsync(IDikeClient client) =>
+        TestApp.StartAsync("Development", services => services.AddSingleton(client).AddSingleton<TimeProvider>(_time), app => app.MapDikeDashboard());
+
+    private async Task<JsonNode> PollAsync(WebApplication app, int seconds = 1)
+    {
+        _time.Advance(TimeSpan.FromSeconds(seconds));
+        return JsonNode.Parse(await app.GetTestClient().GetStringAsync("/dike/status"))!;
+    }
+}

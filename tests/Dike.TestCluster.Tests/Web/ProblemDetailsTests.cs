@@ -1,0 +1,119 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Dike.Node;
+using Dike.Testing;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using WebCounter;
+
+namespace Dike.TestCluster.Tests.Web;
+
+public sealed class ProblemDetailsTests
+{
+    private static readonly DikeCallOptions Brief = new() { Timeout = TimeSpan.FromMilliseconds(200) };
+
+    [Theory]
+    [InlineData("Production", true)]
+    [InlineData("Production", false)]
+    [InlineData("Development", true)]
+    [InlineData("Development", false)]
+    public async Task Rejection_InAnyPipeline_HasItsCodeAndStatus(string environment, bool usesHandler)
+    {
+        Answer plain = await AskAsync(() => Reject("sold-out"), environment, usesHandler);
+        Answer mapped = await AskAsync(() => Reject("unknown-item"), environment, usesHandler, accept: "text/html");
+
+        Assert.Equal((422, "CommandRejected", "Refused", null), plain.Summary);
+        Assert.Equal(("sold-out", "Try another."), (plain["rejectionCode"], plain["detail"]));
+        Assert.Equal((404, "CommandRejected", "Refused", null), mapped.Summary);
+
+        static Task<int> Reject(string code) => Task.FromResult(Reply.Reject<int>(code, "Try another.").Value);
+    }
+
+    [Fact]
+    public async Task FaultsOfTheApp_Are500_AndShowTheirMessageOnlyInDevelopment()
+    {
+        await using var cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions().AddStateMachine<Counter>().AddStateMachine<Account>());
+        ICounter full = cluster.Client.Counter("secret");
+        await full.AddAsync(long.MaxValue);
+
+        Answer failed = await AskAsync(() => full.AddAsync(1));
+        Answer noRing = await AskAsync(() => cluster.Client.Counter("a", new() { Ring = "missing" }).AddAsync(1));
+        Answer noReply = await AskAsync(() => cluster.Client.Account("a").StatementAsync());
+
+        Assert.Equal((500, "CommandFailed", "Refused", null), failed.Summary);
+        Assert.Equal((500, "NotFound", "NotApplied", null), noRing.Summary);
+        Assert.Equal((500, "ReplyFailed", "Applied", null), noReply.Summary);
+        Assert.DoesNotMatch("secret|Overflow", failed.Body.ToJsonString());
+        Assert.Matches("secret.*Overflow", (await AskAsync(() => full.AddAsync(1), "Development"))["detail"]);
+    }
+
+    [Fact]
+    public async Task RetryAfter_IsSentOnlyWhereAPlainRetryIsSafe()
+    {
+        await using var cluster = await DikeTestCluster.StartAsync<Account>(nodes: 1);
+        await cluster.Client.Account("a").DepositAsync(1);
+        IAccount account = cluster.Client.Account("a", Brief);
+
+        Answer timedOut = await AskAsync(() => account.WatchAsync());
+        Answer canceled = await AskAsync(() => account.DepositAsync(1, new CancellationToken(canceled: true)));
+        await cluster.Nodes[0].KillAsync();
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(10));
+        Answer unavailable = await AskAsync(() => account.DepositAsync(1));
+
+        Assert.Equal((504, "Timeout", "Unknown", null), timedOut.Summary);
+        Assert.NotEqual(CommandId.None, CommandId.Parse(timedOut["commandId"]));
+        Assert.Equal((504, "Canceled", "NotApplied", null), canceled.Summary);
+        Assert.Equal((503, "Unavailable", "NotApplied", "1"), unavailable.Summary);
+    }
+
+    [Fact]
+    public async Task Overload_RoundsRetryAfterUp()
+    {
+        // The node is never started, so the first call waits and takes the only place.
+        await using ServiceProvider services = new ServiceCollection().AddLogging().AddDikeNode(dike => dike.AddStateMachine<Account>())
+            .Configure<DikeNodeOptions>(options =>
+            {
+                options.Node.DataDirectory = "unused";
+                options.Client.MaxInFlight = 1;
+                options.Client.Timeout = TimeSpan.FromMinutes(1);
+            })
+            .BuildServiceProvider();
+        IAccount account = services.GetRequiredService<IDikeClient>().Account("a");
+        _ = account.DepositAsync(1);
+
+        Assert.Equal((503, "Overloaded", "NotApplied", "1"), (await AskAsync(() => account.DepositAsync(1))).Summary);
+    }
+
+    [Fact]
+    public async Task OtherExceptions_AreLeftAlone()
+    {
+        await Assert.ThrowsAsync<FormatException>(() => AskAsync(() => throw new FormatException(), usesHandler: false));
+        Assert.Equal((500, "", "", null), (await AskAsync(() => throw new FormatException())).Summary);
+    }
+
+    [Fact]
+    public Task StatusThatIsNoError_StopsTheStart() => Assert.ThrowsAsync<OptionsValidationException>(
+        () => TestApp.StartAsync("Production", services => services.AddDikeProblemDetails(one => one.RejectionStatusCodes["a"] = 200), _ => { }));
+
+    private static async Task<Answer> AskAsync(Func<Task> call, string environment = "Production", bool usesHandler = true, string accept = "*/*")
+    {
+        await using WebApplication app = await TestApp.StartAsync(
+            environment,
+            services => services.AddDikeProblemDetails(options => options.RejectionStatusCodes["unknown-item"] = 404),
+            web => (usesHandler ? web.UseExceptionHandler() : web).Run(_ => call()));
+        using HttpClient http = app.GetTestClient();
+        http.DefaultRequestHeaders.Accept.ParseAdd(accept);
+        using HttpResponseMessage response = await http.PostAsync("/", null);
+        Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
+        return new Answer(response.StatusCode, response.Headers.RetryAfter?.ToString(), JsonNode.Parse(await response.Content.ReadAsStringAsync())!);
+    }
+
+    private sealed record Answer(HttpStatusCode Status, string? RetryAfter, JsonNode Body)
+    {
+        public (int, string, string, string?) Summary => ((int)Status, this["code"], this["outcome"], RetryAfter);
+
+        public string this[string member] => (string?)Body[member] ?? "";
+    }
+}
