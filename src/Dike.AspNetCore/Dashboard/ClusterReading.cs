@@ -1,4 +1,5 @@
 using Dike.Client;
+using Dike.Wire;
 
 namespace Dike.AspNetCore.Dashboard;
 
@@ -40,13 +41,17 @@ internal sealed record ClusterReading(IReadOnlyList<NodeStatus> Nodes, Partition
         }
     }
 
-    /// <summary>The table lacks the directory, and on a node that has not caught up also the rings. Their members are unknown.</summary>
+    /// <summary>The table lacks the directory, and on a node that has not caught up also the rings.</summary>
     private static IEnumerable<PartitionPlacement> PlacementsOf(RoutingTable table, IReadOnlyList<NodeStatus> nodes)
     {
         IEnumerable<PartitionPlacement> routed = table.Rings.SelectMany(
             ring => ring.Partitions.Select((partition, index) => Place(partition.Group, ring.Name, index) with { Members = partition.Members }));
         IEnumerable<PartitionPlacement> reported = nodes.SelectMany(node => node.Groups).Select(one => Place(one.Group, one.Ring, one.Partition));
-        return routed.UnionBy(reported, one => one.Group).OrderBy(one => one.Group);
+
+        // At the first feature level every node is a member of the directory.
+        bool isFixed = !nodes.Any(node => node.FeatureLevel?.Active >= FeatureLevels.Layout);
+        return routed.UnionBy(reported, one => one.Group).OrderBy(one => one.Group)
+            .Select(one => isFixed && one.Group == 0 ? one with { Members = [.. nodes.Select(node => node.Name)] } : one);
 
         static PartitionPlacement Place(int group, string ring, int partition) =>
             new() { Group = group, Ring = ring, Partition = partition, Members = [], Desired = [], IsPlaced = true };

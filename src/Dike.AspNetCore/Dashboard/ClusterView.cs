@@ -56,15 +56,17 @@ internal sealed record ClusterView(NodeView[] Nodes, GroupView[] Groups, string?
     private static GroupState StateOf(PartitionPlacement placement, Report[] reports, HashSet<string> up)
     {
         // The directory learns the new members only after a move. Otherwise a replica elsewhere is a leftover.
-        int voters = reports.Where(report => placement.IsMoving || placement.Members.IsEmpty || placement.Members.Contains(report.Node))
-            .Count(report => report.Status.Role is GroupRole.Leader or GroupRole.Follower);
-        if (2 * voters <= placement.Members.Length)
-        {
-            return GroupState.NoQuorum;
-        }
+        GroupStatus[] voters =
+        [
+            .. reports.Where(report => placement.IsMoving || placement.Members.IsEmpty || placement.Members.Contains(report.Node))
+                .Select(report => report.Status).Where(status => status.Role is GroupRole.Leader or GroupRole.Follower),
+        ];
 
-        // During a transfer the old and the new leader can both answer as followers, each naming the other.
-        return reports.Any(report => report.Status.Leader is { } leader && up.Contains(leader)) ? GroupState.Available : GroupState.NoLeader;
+        // The leader's own role proves nothing: it keeps it when it is cut off, and during a transfer no answer may show it.
+        int led = voters.Count(voter => voter.Leader is { } leader && up.Contains(leader));
+        return 2 * voters.Length <= placement.Members.Length ? GroupState.NoQuorum
+            : 2 * led <= placement.Members.Length ? GroupState.NoLeader
+            : GroupState.Available;
     }
 
     private static ReplicaState StateOf(Report report, string? leader, PartitionPlacement placement) => report.Status switch

@@ -35,8 +35,8 @@ public sealed class DashboardTests
         Assert.Equal(Enumerable.Repeat("Follower Follower Leader", 4), Partitions(healthy));
         Assert.Equal(["Node down", .. notes], Titles(degraded));
         Assert.Equal(Enumerable.Repeat("Down Follower Leader", 4), Partitions(degraded));
-        Assert.Equal(["No quorum", .. isAtLevelOne ? ["No leader"] : Array.Empty<string>(), "Node down", .. notes], Titles(minority));
-        Assert.Equal(Enumerable.Repeat("Down Down Follower", 4), Partitions(minority));
+        Assert.Equal(["No quorum", "Node down", .. notes], Titles(minority));
+        Assert.Equal(Enumerable.Repeat("NoQuorum", 5), States(minority));
         Assert.Equal(["Cluster unreachable"], Titles(await KillAsync(2)));
 
         async Task<JsonNode> KillAsync(int node)
@@ -45,6 +45,31 @@ public sealed class DashboardTests
             await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(10));
             return await PollAsync(app);
         }
+    }
+
+    [Fact]
+    public async Task NodesCutOffFromEachOther_HaveNoLeader()
+    {
+        await using var cluster = await DikeTestCluster.StartAsync<Account>();
+        await using WebApplication app = await StartAsync(cluster.Client);
+        await cluster.Nodes[0].KillAsync();
+        await cluster.PartitionAsync(cluster.Nodes[1]);
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(Enumerable.Repeat("NoLeader", 5), States(await PollAsync(app)));
+    }
+
+    [Fact]
+    public async Task WithTls_ANodesClientSeesTheCluster_AndTheClientRoleIsToldWhyNot()
+    {
+        await using TlsNode node = await TlsNode.StartAsync();
+        await using DikeClient client = await node.ConnectWithClientRoleAsync();
+        await using WebApplication own = await StartAsync(node.Client);
+        await using WebApplication remote = await StartAsync(client);
+        await node.Client.Account("a").DepositAsync(1);
+
+        await PollUntilAsync(own, status => Partitions(status).SequenceEqual(["Leader"]));
+        await PollUntilAsync(remote, status => Titles(status) is ["Access denied"]);
     }
 
     [Fact]
@@ -135,11 +160,22 @@ public sealed class DashboardTests
 
     private static string[] Titles(JsonNode status) => [.. status["problems"]!.AsArray().Select(problem => (string)problem!["title"]!)];
 
+    private static IEnumerable<string> States(JsonNode status) => status["cluster"]!["groups"]!.AsArray().Select(group => (string)group!["state"]!);
+
     private static IEnumerable<string> Partitions(JsonNode status) => status["cluster"]!["groups"]!.AsArray().Skip(1)
         .Select(group => string.Join(' ', group!["replicas"]!.AsArray().Select(replica => (string?)replica!["state"]).Order()));
 
     private Task<WebApplication> StartAsync(IDikeClient client) =>
         TestApp.StartAsync("Development", services => services.AddSingleton(client).AddSingleton<TimeProvider>(_time), app => app.MapDikeDashboard());
+
+    /// <summary>On a busy machine, a real node can miss the deadline of a poll.</summary>
+    private async Task PollUntilAsync(WebApplication app, Func<JsonNode, bool> isExpected)
+    {
+        for (int polls = 1; await PollAsync(app) is var status && !isExpected(status); polls++)
+        {
+            Assert.True(polls < 20, status["problems"]!.ToJsonString());
+        }
+    }
 
     private async Task<JsonNode> PollAsync(WebApplication app, int seconds = 1)
     {

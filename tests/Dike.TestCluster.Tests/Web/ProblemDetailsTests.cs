@@ -5,6 +5,7 @@ using Dike.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using WebCounter;
 
@@ -34,7 +35,8 @@ public sealed class ProblemDetailsTests
     [Fact]
     public async Task FaultsOfTheApp_Are500_AndShowTheirMessageOnlyInDevelopment()
     {
-        await using var cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions().AddStateMachine<Counter>().AddStateMachine<Account>());
+        await using var cluster = await DikeTestCluster.StartAsync(
+            new DikeTestClusterOptions().AddStateMachine<Counter>().AddStateMachine<Account>());
         ICounter full = cluster.Client.Counter("secret");
         await full.AddAsync(long.MaxValue);
 
@@ -72,15 +74,16 @@ public sealed class ProblemDetailsTests
     public async Task Overload_RoundsRetryAfterUp()
     {
         // The node is never started, so the first call waits and takes the only place.
-        await using ServiceProvider services = new ServiceCollection().AddLogging().AddDikeNode(dike => dike.AddStateMachine<Account>())
-            .Configure<DikeNodeOptions>(options =>
-            {
-                options.Node.DataDirectory = "unused";
-                options.Client.MaxInFlight = 1;
-                options.Client.Timeout = TimeSpan.FromMinutes(1);
-            })
-            .BuildServiceProvider();
-        IAccount account = services.GetRequiredService<IDikeClient>().Account("a");
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.AddDike(dike => dike.AddStateMachine<Account>());
+        builder.Services.Configure<DikeNodeOptions>(options =>
+        {
+            options.Node.DataDirectory = "unused";
+            options.Client.MaxInFlight = 1;
+            options.Client.Timeout = TimeSpan.FromMinutes(1);
+        });
+        using IHost host = builder.Build();
+        IAccount account = host.Services.GetRequiredService<IDikeClient>().Account("a");
         _ = account.DepositAsync(1);
 
         Assert.Equal((503, "Overloaded", "NotApplied", "1"), (await AskAsync(() => account.DepositAsync(1))).Summary);
