@@ -65,9 +65,9 @@ public sealed class DikeNodeOptions
 
     /// <summary>
     /// How long the garbage collector should stop the process at most for its young generations. Where commands make these pauses longer, as those do that change a large state, the node asks for collections earlier
-    /// than the runtime would, which takes a quarter of the time at most. Zero: it never asks. 0 to 1 s. Default: 12 ms.
+    /// than the runtime would, which takes a quarter of the time at most. Zero: it never asks. 0 to 1 s. Default: 0.
     /// </summary>
-    public TimeSpan CollectionPause { get; set; } = TimeSpan.FromMilliseconds(12);
+    public TimeSpan CollectionPause { get; set; }
 
     /// <summary>
     /// How many threads run handlers. Each has a share of the partitions, and a slow handler holds up only that share. It can change at any

@@ -109,7 +109,7 @@ public sealed class OptionsCheckTests
     public void Invalid_CollectionPause_NamesPathAndRange()
     {
         DikeNodeOptions options = Good();
-        options.CollectionPause = TimeSpan.Zero;
+        Assert.Equal(TimeSpan.Zero, options.CollectionPause);
         Assert.Null(OptionsCheck.Invalid(options));
 
         options.CollectionPause = TimeSpan.FromSeconds(2);
