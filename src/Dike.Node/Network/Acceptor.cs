@@ -17,9 +17,6 @@ namespace Dike.Node.Network;
 /// </summary>
 internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queue, Router router, ILogger logger, Action<Exception> onFailed)
 {
-    /// <summary>So many connections are read by a thread each, the others by the pool. The members are among the first that connect.</summary>
-    private const int MostOwnThreads = 32;
-
     private readonly ConcurrentDictionary<IConnection, (long Number, InboundConnection Inbound)> _connections = new();
     private readonly OnceLog _refusals = new();
     private long _lastLink;
@@ -32,6 +29,8 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     public ShardQueue Queue => queue;
 
     public Router Router => router;
+
+    public ReaderThreads Readers { get; } = new();
 
     public required ConnectionGate Gate { get; init; }
 
@@ -50,7 +49,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         var inbound = new InboundConnection(connection, this);
         _connections.TryAdd(connection, (NextLink(), inbound));
         Gate.OnAccepted(connection);
-        connection.Start(inbound, hasOwnThread: _connections.Count <= MostOwnThreads);
+        connection.Start(inbound, hasOwnThread: true);
         _ = WatchAsync(connection, inbound);
         if (_isEnded)
         {

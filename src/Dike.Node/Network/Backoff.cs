@@ -1,3 +1,5 @@
+using Dike.Transport;
+
 namespace Dike.Node.Network;
 
 /// <summary>The pause between attempts: doubles from 25 ms to a longest one, with up to half of it at random, so that nodes that lost each other together do not return together.</summary>
@@ -13,6 +15,6 @@ internal sealed class Backoff(int longestMs, NodePlatform platform)
         _pauseMs = wasLinked ? FirstMs : Math.Min(longestMs, _pauseMs * 2);
         int jitterMs = (int)(platform.NextRandom() % (ulong)(_pauseMs / 2));
         TimeSpan pause = TimeSpan.FromMilliseconds(_pauseMs + jitterMs);
-        await Task.Delay(pause, platform.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await PinnedFlow.DelayAsync(pause, platform.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

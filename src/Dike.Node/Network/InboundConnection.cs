@@ -18,6 +18,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
 
     private readonly long _connected = acceptor.Moment;
     private readonly LinkReader _reader = new();
+    private ReaderLease _lease;
     private Principal? _caller;
     private ConnectionRole? _role;
     private int _member = -1;
@@ -39,6 +40,12 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     /// <inheritdoc/>
     public int? UnauthenticatedFrameBytes =>
         _caller is null && connection.RemoteIdentity is { Role: not DikeRole.Node } ? Authenticator.MaxHelloBytes : null;
+
+    /// <inheritdoc/>
+    public TimeSpan ThreadIdleTimeout => ReaderThreads.IdleTimeoutOf(_lease);
+
+    /// <inheritdoc/>
+    public void OnThreadReleased() => acceptor.Readers.Release(ref _lease);
 
     /// <inheritdoc/>
     public void OnOpened()
@@ -75,6 +82,11 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
                 OnHello((Hello)FrameCodec.Read(kind, body));
                 break;
             case ConnectionRole.Client:
+                if (_lease == ReaderLease.Spare && kind == FrameKind.Call)
+                {
+                    acceptor.Readers.Release(ref _lease);
+                }
+
                 if (acceptor.Gate.Authorizer.Admit(_caller!, connection, kind, body) is { } request)
                 {
                     acceptor.Router.OnFrame(this, request);
@@ -129,6 +141,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             acceptor.Local.Roster!.Close(link);
         }
 
+        acceptor.Readers.Release(ref _lease);
         acceptor.OnClosed(connection, reason, _hasSentFrame);
     }
 
@@ -170,6 +183,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
 
         _role = hello.Role;
         _asking = hello.NodeName;
+        _lease = IsClient ? acceptor.Readers.Take() : ReaderLease.Uncounted;
         if (hello.Role == ConnectionRole.Peer)
         {
             _member = _admitted!.Place;

@@ -98,9 +98,10 @@ internal sealed class MapExchanger(
             await using (connection.ConfigureAwait(false))
             {
                 var receiver = new OutboundConnection(local.Platform);
-                connection.Start(receiver);
+                connection.Start(receiver, hasOwnThread: true);
                 connection.Send(local.MakeHello(ConnectionRole.Founding));
-                Frame hello = await receiver.HelloAnswer.WaitAsync(AskTimeout, local.Platform.Time, cancellationToken).ConfigureAwait(false);
+                Frame hello = await receiver.HelloAnswer.WaitPinnedAsync(AskTimeout, local.Platform.Time, cancellationToken)
+                    .ConfigureAwait(false);
                 if (hello is not Welcome { Extensions.Protocol: >= Protocols.Layout })
                 {
                     string obstacle = (hello as Refused)?.Reason ?? $"the node at {question.Dialed} runs an older release of Dike; upgrade all nodes";
@@ -108,7 +109,8 @@ internal sealed class MapExchanger(
                 }
 
                 connection.Send(FrameKind.MapExchange, question.Write);
-                byte[] body = await receiver.FoundingAnswer.WaitAsync(AskTimeout, local.Platform.Time, cancellationToken).ConfigureAwait(false);
+                byte[] body = await receiver.FoundingAnswer.WaitPinnedAsync(AskTimeout, local.Platform.Time, cancellationToken)
+                    .ConfigureAwait(false);
                 return MapExchange.Read(body);
             }
         }

@@ -14,6 +14,7 @@ namespace Dike.Node.Network;
 /// Keeps the connection to one address on which this node sends: connects, says Hello, checks who answers, reports the link and its end to the
 /// shard, and begins anew. Ends for good when the seed turns out to be this node itself.
 /// </summary>
+/// <remarks>Runs as a <see cref="PinnedFlow"/>, so every wait here and in what it calls must be a pinned one.</remarks>
 internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses addresses, TransportLimits limits, PeerBoots boots, ILogger logger)
 {
     private const int LongestPauseMs = 1000;
@@ -130,9 +131,9 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
     private async Task<DialEnd> LinkAsync(IConnection connection, long connected)
     {
         var receiver = new OutboundConnection(_platform);
-        connection.Start(receiver);
+        connection.Start(receiver, hasOwnThread: true);
         connection.Send(acceptor.Local.MakeHello(ConnectionRole.Peer));
-        Frame answer = await receiver.HelloAnswer.WaitAsync(HelloTimeout, _platform.Time).ConfigureAwait(false);
+        Frame answer = await receiver.HelloAnswer.WaitPinnedAsync(HelloTimeout, _platform.Time).ConfigureAwait(false);
         ClusterMembership membership = acceptor.Local.Membership!;
         if (answer is not Welcome welcome)
         {
@@ -164,7 +165,7 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         acceptor.Queue.Post(new LinkOpened(member, welcome.Incarnation, LinkDirection.Outgoing, link, sender));
         try
         {
-            await connection.Completion.ConfigureAwait(false);
+            await connection.Completion.WaitPinnedAsync().ConfigureAwait(false);
         }
         finally
         {

@@ -20,7 +20,7 @@ internal sealed class PeerDialers(LocalNode local, MemberAddresses addresses, Fu
             foreach (string address in Wanted.Where(address => !_isEnded && !_dialers.ContainsKey(address)))
             {
                 PeerDialer dialer = _dialers[address] = make(address);
-                _running.Add(local.Platform.RunAsync(() => dialer.RunAsync(() => Keeps(address), _stop.Token)));
+                _running.Add(local.Platform.RunPinnedAsync(() => dialer.RunAsync(() => Keeps(address), _stop.Token)));
             }
         }
     }

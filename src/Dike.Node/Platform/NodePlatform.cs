@@ -22,6 +22,12 @@ internal class NodePlatform(TimeProvider time) : ClientPlatform(time)
     /// <summary>For tasks that a connection's reader completes: a real reader must not run what awaits them, a virtual one must.</summary>
     public TaskCreationOptions Completions => HasThreads ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None;
 
+    /// <summary>Where blocking disk work runs, so that it neither waits for the host's thread pool nor occupies it.</summary>
+    public TaskScheduler DiskScheduler => HasThreads ? OwnThreads.Scheduler : Scheduler;
+
+    /// <summary>Starts background work that must not depend on the host's thread pool. See <see cref="PinnedFlow"/>.</summary>
+    public Task RunPinnedAsync(Func<Task> work) => HasThreads ? PinnedFlow.RunAsync(work) : RunAsync(work);
+
     /// <summary>A cheap random number, for jitter and seeds.</summary>
     public virtual ulong NextRandom() => unchecked((ulong)Random.Shared.NextInt64(long.MinValue, long.MaxValue));
 

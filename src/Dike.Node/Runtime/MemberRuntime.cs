@@ -211,10 +211,10 @@ internal sealed class MemberRuntime : IAsyncDisposable
         var marks = new ApplyMarks(parts.Files.Directory, parts.Files.Identity, parts.Queue, file => NodeLog.DocumentIgnored(parts.Logger, name, file));
         var snapshots = new SnapshotRunner(name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException))
         {
-            Scheduler = options.Platform.Scheduler,
+            Scheduler = options.Platform.DiskScheduler,
         };
         var probe = new DiskProbe(name, parts.Files.Directory, parts.Queue, error => onFailed(error, error is IOException));
-        var reads = new EntryReads(parts.Queue, options.Platform.Scheduler, error => onFailed(error, false));
+        var reads = new EntryReads(parts.Queue, options.Platform.DiskScheduler, error => onFailed(error, false));
         files.Rest = snapshots.Rest;
         var caller = new GroupClient(options, parts.Addresses.Find(name), membership.ClusterId);
         var threads = new ShardThreads(name, options, parts.Queue);

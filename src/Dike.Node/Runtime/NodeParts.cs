@@ -37,6 +37,7 @@ internal sealed class NodeParts
             MaxFrameBytes = options.Limits.MaxFrameBytes,
             MaxQueuedBytes = Math.Max(LeastQueuedBytes, 4L * options.Limits.MaxFrameBytes),
             Tls = options.Certificates,
+            AvoidsPool = true,
         };
         ImmutableArray<string> seeds = [.. options.Cluster.Seeds.Order(StringComparer.Ordinal)];
         Local = new LocalNode(files.Identity, options.Cluster.Name, seeds, options.Limits.MaxFrameBytes, () => files.Membership)

@@ -5,7 +5,7 @@ namespace Dike.Transport;
 
 /// <summary>
 /// Listens at one address and hands over accepted connections, not yet started, until disposed. Owned by a node (and by tests that play one).
-/// The callback runs on the accepting task: it starts the connection and returns.
+/// The callback runs on the accepting thread: it starts the connection and returns.
 /// </summary>
 internal sealed class FrameListener : IAsyncDisposable
 {
@@ -26,7 +26,7 @@ internal sealed class FrameListener : IAsyncDisposable
         _onAccepted = onAccepted;
         _onTrouble = onTrouble ?? (static _ => { });
         Address = address;
-        _accepting = Task.Run(AcceptAsync);
+        _accepting = Task.Factory.StartNew(Accept, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     /// <summary>The bound address as <c>host:port</c>: the host as given, the port as bound.</summary>
@@ -110,21 +110,21 @@ internal sealed class FrameListener : IAsyncDisposable
             ?? (known.Length > 0 ? known[0] : throw new SocketException((int)SocketError.HostNotFound));
     }
 
-    private async Task AcceptAsync()
+    private void Accept()
     {
         while (!_stop.IsCancellationRequested)
         {
             try
             {
-                Socket accepted = await _socket.AcceptAsync(_stop.Token).ConfigureAwait(false);
+                Socket accepted = _socket.Accept();
                 TakeOver(accepted);
             }
             catch (SocketException e) when (!_stop.IsCancellationRequested)
             {
                 _onTrouble($"Accepting a connection at {Address} failed: {e.Message}");
-                await Task.Delay(AcceptPause, CancellationToken.None).ConfigureAwait(false);
+                _stop.Token.WaitHandle.WaitOne(AcceptPause);
             }
-            catch (Exception e) when (_stop.IsCancellationRequested && e is SocketException or OperationCanceledException or ObjectDisposedException)
+            catch (Exception e) when (_stop.IsCancellationRequested && e is SocketException or ObjectDisposedException)
             {
                 // Disposed while waiting: the regular end.
                 return;

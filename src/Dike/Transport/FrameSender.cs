@@ -5,15 +5,18 @@ namespace Dike.Transport;
 
 /// <summary>
 /// The sending half of a <see cref="TcpConnection"/>: senders append whole frames to one buffer under a lock, one flush task writes what has gathered
-/// in few socket writes, then looks again. So many small frames share a system call, and nobody waits for the socket. It runs on the pool, or at the end of the sender's
+/// in few socket writes, then looks again. So many small frames share a system call, and nobody waits for the socket. It runs in the background, or at the end of the sender's
 /// <see cref="SendTurn"/>. Heartbeats have a lane of their own and wait for
 /// one write at most: whether a node is alive must not depend on how much it has to say. Bulk has one, too, and leaves behind all that waits, one write at a time.
 /// </summary>
 /// <remarks>Always holds: at most one flush task runs; the frames of a lane leave in the order of <see cref="TrySend"/>; after the end nothing is queued.</remarks>
-internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<string> onBroken) : IThreadPoolWorkItem
+internal sealed class FrameSender(Socket socket, TransportLimits limits, Func<bool> avoidsPool, Action<string> onBroken) : IThreadPoolWorkItem
 {
-    /// <summary>About what a socket takes at once. More than that is left to the pool, because the other end may read as fast as it is written.</summary>
+    /// <summary>About what a socket takes at once. More goes to another thread, because the other end may read as fast as it is written.</summary>
     private const int MaxBytesInTurn = 256 << 10;
+
+    /// <summary>How often a thread that waits for a full socket checks whether the connection has moved to the pool.</summary>
+    private static readonly TimeSpan FullSocketWait = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -27,6 +30,19 @@ internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<
     private bool _isFlushTaskRunning;
     private bool _isStarted;
     private bool _isEnded;
+
+    // Where the flush task stands, so that another thread can continue it when the socket is full.
+    private ReadOnlyMemory<byte> _unsent;
+    private Step _step;
+    private bool _hasBulk;
+
+    private enum Step
+    {
+        Batch,
+        Urgent,
+        Ordinary,
+        Bulk,
+    }
 
     /// <summary>Bytes queued and not yet handed to the socket.</summary>
     public long QueuedBytes
@@ -139,17 +155,19 @@ internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<
     {
         if (QueuedBytes <= MaxBytesInTurn)
         {
-            _ = FlushAsync();
+            Write(mayBlock: false);
         }
         else
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            FlushInBackground();
         }
     }
 
     private bool HasWaiting => _ordinary.Filling.Count + _urgent.Filling.Count > 0 || _bulk is { Count: > 0 };
 
-    void IThreadPoolWorkItem.Execute() => _ = FlushAsync();
+    private Action BlockingWrite => field ??= () => Write(mayBlock: true);
+
+    void IThreadPoolWorkItem.Execute() => Write(mayBlock: false);
 
     private SendBuffer FillingOf(FrameKind kind) => kind switch
     {
@@ -173,7 +191,7 @@ internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<
             _isFlushTaskRunning = true;
             if (!SendTurn.TryGather(this))
             {
-                ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+                FlushInBackground();
             }
         }
     }
@@ -186,46 +204,116 @@ internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<
         }
     }
 
-    private async Task FlushAsync()
+    private void FlushInBackground()
     {
-        try
+        if (avoidsPool())
         {
-            while (TakeBatch(out bool hasBulk))
-            {
-                ReadOnlyMemory<byte> write;
-                do
-                {
-                    await WriteAsync(TakeUrgent()).ConfigureAwait(false);
-                    write = _cutter.Next();
-                    await WriteAsync(write).ConfigureAwait(false);
-                }
-                while (!write.IsEmpty);
-
-                // Also when there is always something else to send: what can wait must not wait for ever.
-                if (hasBulk)
-                {
-                    await WriteAsync(TakeBulk()).ConfigureAwait(false);
-                }
-            }
+            OwnThreads.Run(BlockingWrite);
         }
-        catch (Exception e) when (TlsChannel.IsFailure(e))
+        else
         {
-            EndFlushTask();
-            onBroken($"sending failed: {e.Message}");
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
     }
 
-    private async ValueTask WriteAsync(ReadOnlyMemory<byte> rest)
+    /// <summary>The flush task: writes until nothing is queued, or hands the rest to a thread or callback that can wait for the socket.</summary>
+    private void Write(bool mayBlock)
     {
-        if (_tls is not null && !rest.IsEmpty)
+        try
         {
-            await _tls.Stream.WriteAsync(rest).ConfigureAwait(false);
-            return;
+            while (!TryWriteAll())
+            {
+                if (!avoidsPool())
+                {
+                    _ = ContinueOnPoolAsync();
+                    return;
+                }
+
+                if (!mayBlock)
+                {
+                    OwnThreads.Run(BlockingWrite);
+                    return;
+                }
+
+                socket.Poll(FullSocketWait, SelectMode.SelectWrite);
+            }
+        }
+#pragma warning disable CA1031 // A failed write ends its connection, not the turn or the process that ran it.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            Break(e);
+        }
+    }
+
+    private async Task ContinueOnPoolAsync()
+    {
+        try
+        {
+            _unsent = _unsent[await socket.SendAsync(_unsent, SocketFlags.None).ConfigureAwait(false)..];
+            FlushInBackground();
+        }
+        catch (Exception e) when (TlsChannel.IsFailure(e))
+        {
+            Break(e);
+        }
+    }
+
+    private void Break(Exception error)
+    {
+        EndFlushTask();
+        onBroken($"sending failed: {error.Message}");
+    }
+
+    /// <returns>True if the flush task has ended, false if the socket is full.</returns>
+    private bool TryWriteAll()
+    {
+        // Not earlier, because the TLS handshake blocks.
+        if (socket.Blocking)
+        {
+            socket.Blocking = false;
         }
 
-        while (!rest.IsEmpty)
+        while (true)
         {
-            rest = rest[await socket.SendAsync(rest, SocketFlags.None).ConfigureAwait(false)..];
+            while (!_unsent.IsEmpty)
+            {
+                int sent = socket.Send(_unsent.Span, SocketFlags.None, out SocketError error);
+                if (error != SocketError.Success)
+                {
+                    return error == SocketError.WouldBlock ? false : throw new SocketException((int)error);
+                }
+
+                _unsent = _unsent[sent..];
+            }
+
+            // An empty slice would keep the buffer of a burst alive.
+            _unsent = default;
+            if (_step == Step.Batch && !TakeBatch(out _hasBulk))
+            {
+                return true;
+            }
+
+            ReadOnlyMemory<byte> write = NextWrite();
+            _unsent = _tls is null || write.IsEmpty ? write : _tls.Encrypt(write.Span);
+        }
+    }
+
+    /// <summary>Heartbeats go before each piece of a batch. Bulk gets one write after each batch, so that it cannot starve.</summary>
+    private ReadOnlyMemory<byte> NextWrite()
+    {
+        switch (_step)
+        {
+            case Step.Batch or Step.Urgent:
+                _step = Step.Ordinary;
+                return TakeUrgent();
+            case Step.Ordinary:
+                ReadOnlyMemory<byte> piece = _cutter.Next();
+                _step = piece.IsEmpty ? Step.Bulk : Step.Urgent;
+                return piece;
+            default:
+                _step = Step.Batch;
+                return _hasBulk ? TakeBulk() : default;
         }
     }
 
@@ -275,6 +363,7 @@ internal sealed class FrameSender(Socket socket, TransportLimits limits, Action<
             _ordinary.Clear();
             _urgent.Clear();
             _bulk = null;
+            _unsent = default;
             CompleteIfDrained();
         }
     }

@@ -8,6 +8,14 @@ internal interface IFrameReceiver
     /// <summary>A lower limit for the next frame while the sender is not authenticated. Such a frame may not come in pieces.</summary>
     int? UnauthenticatedFrameBytes => null;
 
+    /// <summary>How long the connection's reader thread, if any, waits for more bytes before the pool takes over for good.</summary>
+    TimeSpan ThreadIdleTimeout => Timeout.InfiniteTimeSpan;
+
+    /// <summary>The pool takes over, after <see cref="ThreadIdleTimeout"/>.</summary>
+    void OnThreadReleased()
+    {
+    }
+
     /// <summary>An accepted connection has completed its TLS handshake, or has begun in plaintext. Comes before the first frame.</summary>
     void OnOpened()
     {

@@ -19,6 +19,7 @@ internal sealed class TcpConnection : IConnection
 
     private readonly Socket _socket;
     private readonly TransportLimits _limits;
+    private readonly SocketReader _reader;
     private readonly FrameSender _sender;
     private readonly FrameJoiner _joiner;
     private FrameJoiner? _bulkJoiner;
@@ -28,7 +29,6 @@ internal sealed class TcpConnection : IConnection
     private bool _isAccepted;
     private string? _reason;
     private int _isStarted;
-    private bool _hasOwnThread;
     private volatile bool _isClosing;
 
     private TcpConnection(Socket socket, TransportLimits limits, string remoteAddress)
@@ -44,7 +44,8 @@ internal sealed class TcpConnection : IConnection
         _socket = socket;
         _limits = limits;
         RemoteAddress = remoteAddress;
-        _sender = new FrameSender(socket, limits, Cut);
+        _reader = new SocketReader(socket);
+        _sender = new FrameSender(socket, limits, () => limits.AvoidsPool && _reader.HasThread, Cut);
         _joiner = new FrameJoiner(limits.MaxFrameBytes);
     }
 
@@ -80,12 +81,13 @@ internal sealed class TcpConnection : IConnection
         Socket socket = await TcpConnector.Default.ConnectAsync(target, limits.ConnectTimeout, cancellationToken).ConfigureAwait(false);
         try
         {
-            return new TcpConnection(socket, limits, address)
+            var connection = new TcpConnection(socket, limits, address);
+            if (limits.Tls is { DialsTls: true } tls)
             {
-                _tls = limits.Tls is { DialsTls: true } tls
-                    ? await TlsChannel.ConnectAsync(socket, target, tls, cancellationToken).ConfigureAwait(false)
-                    : null,
-            };
+                connection._tls = await TlsChannel.ConnectAsync(connection._reader, target, tls, cancellationToken).ConfigureAwait(false);
+            }
+
+            return connection;
         }
         catch
         {
@@ -109,18 +111,15 @@ internal sealed class TcpConnection : IConnection
     {
         WireFormat.Require(Interlocked.Exchange(ref _isStarted, 1) == 0);
         _receiver = receiver;
-        _hasOwnThread = hasOwnThread;
+        _reader.ThreadOwner = hasOwnThread ? receiver : null;
         if (!_isAccepted || _limits.Tls is null)
         {
             _sender.Start(_tls);
         }
 
-        if (hasOwnThread)
+        if (!hasOwnThread || !OwnThreads.TryStart("Dike reader", () => _ = RunAsync()))
         {
-            new Thread(() => _ = RunAsync()) { IsBackground = true, Name = "Dike reader" }.Start();
-        }
-        else
-        {
+            _reader.ThreadOwner = null;
             _ = Task.Run(RunAsync);
         }
     }
@@ -231,7 +230,7 @@ internal sealed class TcpConnection : IConnection
     // Whether the task ended within the time of a close; its failure, if any, belongs to whoever awaits Completion.
     private async Task<bool> EndsInTimeAsync(Task task)
     {
-        await task.WaitAsync(_limits.CloseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await task.WaitPinnedAsync(_limits.CloseTimeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return task.IsCompleted;
     }
 
@@ -328,31 +327,16 @@ internal sealed class TcpConnection : IConnection
                 throw new InvalidFrameException(Reason);
             }
 
-            _tls = new TlsChannel(_socket, input.Waiting.ToArray());
+            _tls = new TlsChannel(_reader, input.Waiting.ToArray());
             input.Take(input.Waiting.Length);
-            await _tls.AcceptAsync(_limits.Tls.Refresh(), isBlocking: _hasOwnThread).ConfigureAwait(false);
+            await _tls.AcceptAsync(_limits.Tls.Refresh(), isBlocking: _reader.HasThread).ConfigureAwait(false);
         }
 
         _sender.Start(_tls);
         _receiver!.OnOpened();
     }
 
-    private ValueTask<int> ReceiveAsync(Memory<byte> room)
-    {
-        if (_tls is not null)
-        {
-            return _hasOwnThread ? new ValueTask<int>(_tls.Stream.Read(room.Span)) : _tls.Stream.ReadAsync(room);
-        }
-
-        if (!_hasOwnThread)
-        {
-            return _socket.ReceiveAsync(room, SocketFlags.None);
-        }
-
-        // Asked for before there is anything, a socket that also sends would hand the waiting over to the thread that watches all of them.
-        _socket.Poll(Timeout.InfiniteTimeSpan, SelectMode.SelectRead);
-        return new ValueTask<int>(_socket.Receive(room.Span, SocketFlags.None));
-    }
+    private ValueTask<int> ReceiveAsync(Memory<byte> room) => _tls is null ? _reader.ReadAsync(room) : _tls.Stream.ReadAsync(room);
 
     private bool TryReadFrame(ReceiveBuffer input)
     {

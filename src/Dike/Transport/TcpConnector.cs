@@ -58,10 +58,11 @@ internal sealed class TcpConnector(Func<string, Task<IPAddress[]>> resolve, Func
     private static async Task WaitAsync(Task attempt, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // An abandoned attempt fails later, which must not raise UnobservedTaskException.
-        _ = attempt.ContinueWith(static task => task.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        const TaskContinuationOptions OnFault = TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously;
+        _ = attempt.ContinueWith(static task => task.Exception, CancellationToken.None, OnFault, TaskScheduler.Default);
         try
         {
-            await attempt.WaitAsync(timeout, cancellationToken).ConfigureAwait(false);
+            await attempt.WaitPinnedAsync(timeout, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

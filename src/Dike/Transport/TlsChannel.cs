@@ -22,9 +22,9 @@ internal sealed class TlsChannel : IDisposable
 
     private readonly TlsSocketStream _ciphertext;
 
-    public TlsChannel(Socket socket, ReadOnlyMemory<byte> received)
+    public TlsChannel(SocketReader reader, ReadOnlyMemory<byte> received)
     {
-        _ciphertext = new TlsSocketStream(socket, received);
+        _ciphertext = new TlsSocketStream(reader, received);
         Stream = new SslStream(_ciphertext);
     }
 
@@ -37,18 +37,26 @@ internal sealed class TlsChannel : IDisposable
 
     /// <summary>Completes only with a node of a trusted CA. The caller closes the socket after a failure.</summary>
     /// <exception cref="IOException">The handshake failed; a <see cref="TlsException"/> if a retry cannot help.</exception>
-    public static async Task<TlsChannel> ConnectAsync(Socket socket, HostAndPort target, TlsContext context, CancellationToken cancellationToken)
+    public static async Task<TlsChannel> ConnectAsync(
+        SocketReader reader, HostAndPort target, TlsContext context, CancellationToken cancellationToken)
     {
-        var channel = new TlsChannel(socket, default);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(ConnectTimeout);
+        var channel = new TlsChannel(reader, default);
+
+        // Blocking, for the reason given at TcpConnector.Default.
+        Task handshake = Task.Factory.StartNew(
+            () => channel.Connect(target.Host, context.Refresh()), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await handshake.WaitPinnedAsync(ConnectTimeout, TimeProvider.System, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        bool isAborted = !handshake.IsCompleted;
+        if (isAborted)
+        {
+            reader.Socket.Dispose();
+        }
+
         try
         {
-            // Blocking, for the reason given at TcpConnector.Default.
-            using CancellationTokenRegistration abort = deadline.Token.Register(socket.Dispose);
-            await Task.Factory.StartNew(
-                () => channel.Connect(target.Host, context.Refresh()), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-                .ConfigureAwait(false);
+            await handshake.WaitPinnedAsync().ConfigureAwait(false);
+            ObjectDisposedException.ThrowIf(isAborted, reader.Socket);
             context.NoteDial(target.ToString(), null);
             return channel;
         }
@@ -56,7 +64,7 @@ internal sealed class TlsChannel : IDisposable
         {
             channel.Dispose();
             cancellationToken.ThrowIfCancellationRequested();
-            IOException failure = channel.Explain(error, deadline.IsCancellationRequested);
+            IOException failure = channel.Explain(error, isAborted);
             context.NoteDial(target.ToString(), failure.Message);
             throw failure;
         }
@@ -98,6 +106,13 @@ internal sealed class TlsChannel : IDisposable
         }
 
         _ciphertext.IsHandshaking = false;
+    }
+
+    /// <returns>The bytes for the socket, valid until the next call.</returns>
+    public ReadOnlyMemory<byte> Encrypt(ReadOnlySpan<byte> plaintext)
+    {
+        Stream.Write(plaintext);
+        return _ciphertext.TakeWritten();
     }
 
     public void Dispose() => Stream.Dispose();

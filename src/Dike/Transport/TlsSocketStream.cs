@@ -1,18 +1,23 @@
+using System.Buffers;
 using System.Net.Sockets;
 using Dike.Security;
 
 namespace Dike.Transport;
 
 /// <summary>The ciphertext under a <see cref="TlsChannel"/>. Bounds the bytes of the handshake.</summary>
-/// <param name="socket">Stays the connection's to close.</param>
+/// <remarks>After the handshake, writes are only collected. <see cref="FrameSender"/> sends them, so TLS never waits for a full socket.</remarks>
+/// <param name="reader">Its socket stays the connection's to close.</param>
 /// <param name="received">What was read from the socket to tell TLS from plaintext.</param>
-internal sealed class TlsSocketStream(Socket socket, ReadOnlyMemory<byte> received) : NetworkStream(socket, ownsSocket: false)
+internal sealed class TlsSocketStream(SocketReader reader, ReadOnlyMemory<byte> received) : NetworkStream(reader.Socket, ownsSocket: false)
 {
     public const int MaxHandshakeBytes = 64 << 10;
     public const byte HandshakeRecord = 22;
 
     private const byte AlertRecord = 21;
 
+    // TLS may also write while it reads, to answer a key update.
+    private readonly Lock _writing = new();
+    private readonly SendLane _written = new();
     private ReadOnlyMemory<byte> _received = received;
     private int _handshakeBytes;
 
@@ -34,7 +39,46 @@ internal sealed class TlsSocketStream(Socket socket, ReadOnlyMemory<byte> receiv
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         !_received.IsEmpty ? new ValueTask<int>(Replay(buffer.Span))
         : IsHandshaking ? ReadHandshakeAsync(buffer, cancellationToken)
-        : base.ReadAsync(buffer, cancellationToken);
+        : reader.ReadAsync(buffer);
+
+    public override void Write(ReadOnlySpan<byte> buffer)
+    {
+        if (IsHandshaking)
+        {
+            base.Write(buffer);
+            return;
+        }
+
+        Collect(buffer);
+    }
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        if (IsHandshaking)
+        {
+            return base.WriteAsync(buffer, cancellationToken);
+        }
+
+        Collect(buffer.Span);
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>What was written since the last call. Valid until the next one.</summary>
+    public ReadOnlyMemory<byte> TakeWritten()
+    {
+        lock (_writing)
+        {
+            return _written.Take().Written;
+        }
+    }
+
+    private void Collect(ReadOnlySpan<byte> ciphertext)
+    {
+        lock (_writing)
+        {
+            _written.Filling.Write(ciphertext);
+        }
+    }
 
     private async ValueTask<int> ReadHandshakeAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {

@@ -28,6 +28,9 @@ internal sealed record TransportLimits
     /// <summary>How long a closing connection may take to send what is queued and to hear that the other end closed too. Default: 1 s.</summary>
     public TimeSpan CloseTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>Whether a connection that has a reader thread also writes without the thread pool. Default: false.</summary>
+    public bool AvoidsPool { get; init; }
+
     /// <summary>The certificates for outgoing and accepted connections. Default: null, plaintext only.</summary>
     public TlsContext? Tls { get; init; }
 }

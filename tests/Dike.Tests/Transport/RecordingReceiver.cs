@@ -16,6 +16,12 @@ internal sealed class RecordingReceiver : IFrameReceiver
     /// <summary>What to do with each frame before it is kept.</summary>
     public Action<IConnection, FrameKind, byte[]> Inspect { get; init; } = static (_, _, _) => { };
 
+    public TimeSpan ThreadIdleTimeout { get; init; } = Timeout.InfiniteTimeSpan;
+
+    public TaskCompletionSource ThreadReleased { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public void OnThreadReleased() => ThreadReleased.SetResult();
+
     public void OnFrame(IConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
     {
         byte[] copy = body.ToArray();

@@ -20,7 +20,8 @@ internal sealed class SocketPair : IAsyncDisposable
 
     public RecordingReceiver Receiver { get; }
 
-    public static async Task<SocketPair> OpenAsync(TransportLimits? limits = null, RecordingReceiver? receiver = null, int? smallBuffers = null)
+    public static async Task<SocketPair> OpenAsync(
+        TransportLimits? limits = null, RecordingReceiver? receiver = null, int? smallBuffers = null, bool hasOwnThread = false)
     {
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -40,7 +41,7 @@ internal sealed class SocketPair : IAsyncDisposable
 
         receiver ??= new RecordingReceiver();
         TcpConnection connection = TcpConnection.FromAccepted(accepted, limits ?? new TransportLimits());
-        connection.Start(receiver);
+        connection.Start(receiver, hasOwnThread);
         return new SocketPair(connection, raw, receiver);
     }
 
