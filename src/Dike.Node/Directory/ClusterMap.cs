@@ -55,11 +55,12 @@ internal sealed class ClusterMap
     public bool IsDeleted(int group) => group <= Directory.LastGroup && Find(group) is null;
 
     /// <summary>Why a node that runs at this place does not belong to the cluster any more, or null.</summary>
-    public string? Dismissal(NodeIdentity self, int place) => (Layout.FindNode(self.Name), Layout.Retired.Contains(self.Incarnation)) switch
+    public DikeConfigurationException? Dismissal(NodeIdentity self, int place) => Layout.FindNode(self.Name) switch
     {
-        (null, _) => $"Node '{self.Name}' was removed from the cluster. To join again, start it with an empty data directory.",
-        (_, true) => $"Node '{self.Name}' was superseded by another node of that name. To join again, give it an empty data directory.",
-        ({ } node, _) when node.Place != place => $"Node '{self.Name}' started from an outdated list of nodes. Start it again.",
+        null => Refusal.Removal($"Node '{self.Name}' was removed from the cluster. To join again, start it with an empty data directory."),
+        _ when Layout.Retired.Contains(self.Incarnation) =>
+            Refusal.Removal($"Node '{self.Name}' was superseded by another node of that name. To join again, give it an empty data directory."),
+        { } node when node.Place != place => Refusal.Configuration($"Node '{self.Name}' started from an outdated list of nodes. Start it again."),
         _ => null,
     };
 

@@ -1,6 +1,9 @@
+using Dike.Node.Diagnostics;
 using Dike.Node.Runtime;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Dike.Node.Hosting;
@@ -11,6 +14,9 @@ namespace Dike.Node.Hosting;
 /// </summary>
 internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
+    // EX_CONFIG of sysexits.h. A supervisor can tell it from failures that a restart may cure.
+    private const int RemovedExitCode = 78;
+
     private readonly IOptions<DikeNodeOptions> _options;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly Lazy<DikeClient> _client;
@@ -53,7 +59,7 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
         await DisposeAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (_node is { Completion.IsFaulted: true } failed)
+        if (_node is { Completion.IsFaulted: true } failed && !IsRemoval(failed.Completion.Exception.InnerException))
         {
             // Thrown out of the host's Run, because a Main that returns a number overrides Environment.ExitCode.
             await failed.Completion.ConfigureAwait(false);
@@ -81,6 +87,8 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
 
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
+    private static bool IsRemoval(Exception? error) => error is DikeConfigurationException { IsRemoval: true };
+
     private DikeClient CreateClient()
     {
         DikeNodeOptions options = _options.Value;
@@ -91,14 +99,35 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     private async Task StartNodeAsync(CancellationToken cancellationToken)
     {
         DikeClient client = _client.Value;
-        DikeNode node = await DikeNode.StartAsync(_options.Value, cancellationToken).ConfigureAwait(false);
+        DikeNode node;
+        try
+        {
+            node = await DikeNode.StartAsync(_options.Value, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DikeConfigurationException error) when (error.IsRemoval)
+        {
+            ILogger logger = _options.Value.LoggerFactory?.CreateLogger(NodeLog.Category) ?? NullLogger.Instance;
+            ClusterLog.Dismissed(logger, _options.Value.Node.Name, error.Message);
+            FailHost(error);
+            return;
+        }
+
         _node = node;
         client.Open(OwnClients.EndpointsOf(_options.Value, node.AdvertisedAddress));
-        _ = node.Completion.ContinueWith(_ => FailHost(), CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        _ = node.Completion.ContinueWith(
+            failed => FailHost(failed.Exception!.InnerException), CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
     }
 
-    private void FailHost()
+    private void FailHost(Exception? error)
     {
+        if (IsRemoval(error))
+        {
+            // A stop during the host's start would make Run throw a cancellation.
+            Environment.ExitCode = RemovedExitCode;
+            _lifetime.ApplicationStarted.Register(_lifetime.StopApplication);
+            return;
+        }
+
         Environment.ExitCode = 1;
         _lifetime.StopApplication();
     }

@@ -6,6 +6,8 @@ internal static class Refusal
     public static DikeConfigurationException Configuration(string message, Exception? inner = null) =>
         new(message, CommandId.None, Outcome.NotApplied, inner);
 
+    public static DikeConfigurationException Removal(string message) => new(message, CommandId.None) { IsRemoval = true };
+
     public static DikeStorageException Storage(string message, Exception? inner = null) =>
         new(message, CommandId.None, Outcome.NotApplied, inner);
 }

@@ -222,9 +222,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private void Follow(ClusterMap map, int place)
     {
         _parts.Local.Roster!.Follow(map.Nodes);
-        if (map.Dismissal(_files.Identity, place) is { } reason && NoteFailure(Refusal.Configuration(reason)))
+        if (map.Dismissal(_files.Identity, place) is { } reason && NoteFailure(reason))
         {
-            ClusterLog.Dismissed(_parts.Logger, _files.Identity.Name, reason);
+            ClusterLog.Dismissed(_parts.Logger, _files.Identity.Name, reason.Message);
             _options.Platform.OnRefused(() => _ = EndAsync("it is no member any more", isPlanned: true));
         }
     }
@@ -247,7 +247,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         int place = _parts.FirstMap?.Nodes.Find(name)?.Place ?? membership.IndexOf(name);
         if (_parts.FirstMap?.Dismissal(_files.Identity, place) is { } dismissal)
         {
-            throw Refusal.Configuration(dismissal);
+            throw dismissal;
         }
 
         _parts.RequireWhole();

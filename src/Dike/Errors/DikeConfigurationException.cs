@@ -7,4 +7,7 @@ public sealed class DikeConfigurationException : DikeException
         : base(DikeErrorCode.Configuration, outcome, false, commandId, message, inner)
     {
     }
+
+    /// <summary>Whether the cluster has removed or replaced the node, so that no restart on the same data can succeed.</summary>
+    internal bool IsRemoval { get; init; }
 }
