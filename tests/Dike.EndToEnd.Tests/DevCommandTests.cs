@@ -16,8 +16,20 @@ public sealed class DevCommandTests : IDisposable
     private string[] Nodes => ["--node", $"{_host}:17400,{_host}:17401", "--timeout", "60"];
 
     [Fact]
+    public async Task Dev_OneNode_AnswersACall()
+    {
+        using WatchedProcess dev = Start("--project", Assembly, "--nodes", "1");
+        await dev.PrintsAsync("dike-0 | info: ");
+
+        Assert.Equal("15", await AddAsync());
+        await dev.Input.WriteLineAsync("kill 0\nquit");
+        Assert.Equal(0, await dev.ExitAsync());
+    }
+
+    [Fact]
     public async Task Dev_NodesAreKilledAndAdded_CallsContinue_AndQuitLeavesNothing()
     {
+        Tier.FullOnly();
         using WatchedProcess dev = Start("--project", Assembly);
         await ReadyAsync(dev, 0, 1, 2);
         Assert.Equal("15", await AddAsync());

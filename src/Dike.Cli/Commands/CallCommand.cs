@@ -18,10 +18,11 @@ internal sealed class CallCommand : ICliVerb
         var method = new Argument<string?>("METHOD") { Description = "A command or query. Omit it for a list.", Arity = ArgumentArity.ZeroOrOne };
         var values = new Argument<string[]>("VALUE") { Description = "One for each parameter: plain text, or JSON for records and collections." };
         var stale = new Option<bool>("--stale") { Description = "Lets any replica answer a query, even without a quorum." };
+        var once = new Option<string>("--idempotency-key") { HelpName = "TEXT", Description = "A repeat with this key gets the first result." };
         var json = new Option<bool>("--json") { Description = "Also writes a string or a missing result as JSON." };
         Command = new Command("call", "Calls a command or query, using the contract that the nodes publish.")
         {
-            ring, key, method, values, stale, json,
+            ring, key, method, values, stale, once, json,
         };
         Command.Connected(terminal, TimeoutSeconds, RunAsync, DevNodes);
 
@@ -31,6 +32,7 @@ internal sealed class CallCommand : ICliVerb
             var options = new DikeCallOptions
             {
                 Ring = parsed.GetRequiredValue(ring),
+                IdempotencyKey = parsed.GetValue(once),
                 Consistency = parsed.GetValue(stale) ? Consistency.Stale : Consistency.Linearizable,
             };
             return new CallJob(terminal, client, options, parsed.GetValue(json))
