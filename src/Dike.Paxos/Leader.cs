@@ -257,6 +257,19 @@ internal sealed class Leader
 
     public void OnLearn(ReplicaId from, Learn learn) => _learners.OnLearn(from, learn);
 
+    public long FollowerLag()
+    {
+        long lag = 0;
+        for (int member = 0; member < _streams.Length; member++)
+        {
+            // The log of a follower that has not voted in this epoch is unknown.
+            long reached = Math.Max(_streams[member].Accepted.Value, _epoch.AdoptedLast.Value);
+            lag = member == _members.Self ? lag : Math.Max(lag, _acceptor.Decided.Value - reached);
+        }
+
+        return lag;
+    }
+
     public bool IsCaughtUp(ReplicaId learner) => _learners.IsCaughtUp(learner);
 
     /// <summary>Seals the configuration with a stop-sign that names <paramref name="next"/>, in the order of their ids.</summary>

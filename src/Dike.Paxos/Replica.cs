@@ -280,6 +280,9 @@ internal sealed class Replica
         return refused;
     }
 
+    /// <summary>On a leader, how many decided slots of its epoch the slowest follower has not accepted. Otherwise 0.</summary>
+    public long FollowerLag => Roles?.FollowerLag ?? 0;
+
     /// <summary>Whether a learner has asked this leader within the last election timeout for what lies behind the decided slot.</summary>
     public bool IsCaughtUp(ReplicaId learner) => Roles?.IsCaughtUp(learner) ?? false;
 

@@ -75,6 +75,8 @@ internal sealed class Roles(Membership members, Acceptor acceptor, Outbox outbox
     public string? ChangeMembers(ImmutableArray<Member> next, bool mayRenew) =>
         _leader is null ? "This replica does not lead." : _leader.ChangeMembers(next, mayRenew);
 
+    public long FollowerLag => _leader?.FollowerLag() ?? 0;
+
     public bool IsCaughtUp(ReplicaId learner) => _leader?.IsCaughtUp(learner) ?? false;
 
     public void OnLearn(ReplicaId from, Learn learn) => _leader?.OnLearn(from, learn);

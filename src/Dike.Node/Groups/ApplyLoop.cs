@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Node.Diagnostics;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
@@ -21,6 +22,8 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     public Applier Applier => applier;
 
     public StoredLog Log => log;
+
+    public GroupTelemetry? Telemetry { get; set; }
 
     /// <summary>Takes snapshots at the ends of batches; set once, before anything is applied.</summary>
     public GroupSnapshots? Snapshots { get; set; }
@@ -95,7 +98,9 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
                 break;
             }
 
+            long? start = Telemetry?.BeginApply();
             applier.Apply(batch, limit < batch.Last ? limit : batch.Last, applied, outputs);
+            Telemetry?.EndApply(start);
             if (StalledReason is not null)
             {
                 // What it cannot follow may be the last entry of the batch: that one is applied, and counts for the next snapshot like any other.

@@ -1,3 +1,4 @@
+using Dike.Node.Diagnostics;
 using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Idempotency;
 using Dike.Node.Groups.Transactions;
@@ -66,6 +67,7 @@ internal sealed class CommandIntake(
         else
         {
             commands.Gather(ticket, call, deadlineMs);
+            Observe(call);
         }
     }
 
@@ -78,6 +80,24 @@ internal sealed class CommandIntake(
         }
 
         return commands.Limit(call, reader.Waiting + deliveries.Waiting);
+    }
+
+    private void Observe(Call call)
+    {
+        if (!GroupTelemetry.IsTraced(call))
+        {
+            commands.Telemetry?.Gathered(call.CommandId);
+            return;
+        }
+
+        (string operation, CommandId origin) = call switch
+        {
+            { Method: not TransactionPart.Tag } => (applier.Contract.Find(call.Method)!.Name, call.CommandId),
+            { Extras.IsClaim: true } => ("ReserveKey", call.CommandId),
+            _ when TransactionMessage.Decode(call.Arguments.Span) is PreparePart part => ("Prepare", part.CommandId),
+            _ => (TransactionPart.Command.Name, call.CommandId),
+        };
+        commands.Telemetry?.Gathered(call, operation, origin);
     }
 
     /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>

@@ -33,6 +33,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
             }
         }
 
+        commands.Telemetry?.Applied(applied.CommandId);
         if (commands.TryRemove(applied.CommandId, out PendingCommand? pending))
         {
             foreach (CallTicket ticket in pending.Tickets)

@@ -1,3 +1,4 @@
+using Dike.Node.Diagnostics;
 using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
@@ -33,6 +34,7 @@ internal sealed class GroupCore
     private readonly Progress _progress;
     private readonly GroupOrders _orders;
     private readonly TransactionDriver _transactions;
+    private readonly GroupTelemetry? _telemetry;
     private CallTicket? _submitting;
     private long _steppedAtMs;
     private bool _isInside;
@@ -75,6 +77,8 @@ internal sealed class GroupCore
         _progress = new Progress(_replica, _loop, Members, _leadership, _deliveries, _referrals, _versions, _snapshots, _reader);
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
         _transactions = new TransactionDriver(_replica, _applier, _proposer);
+        _loop.Telemetry = _commands.Telemetry = _telemetry =
+            options.Telemetry?.Open(description.Group.Value, description.Ring, description.Partition);
     }
 
     public GroupDescription Description => _applier.Description;
@@ -394,6 +398,11 @@ internal sealed class GroupCore
         }
 
         _progress.EndTurn(outputs);
+        if (!outputs.AppliesLater && !outputs.NeedsShard)
+        {
+            _telemetry?.Publish(IsLeader, _leadership.HasQuorum, Math.Max(_replica.FollowerLag, Decided.Value - Applied.Value));
+        }
+
         Leave();
     }
 
@@ -406,6 +415,7 @@ internal sealed class GroupCore
         _isInside = true;
         _referrals.Halted(_submitting, outputs);
         _snapshots.Drop(outputs);
+        _telemetry?.Halt();
     }
 
     private void Enter(in Moment now)

@@ -1,3 +1,4 @@
+using Dike.Node.Diagnostics;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups;
@@ -6,6 +7,9 @@ namespace Dike.Node.Groups;
 internal sealed record GroupOptions
 {
     public PaxosOptions Paxos { get; init; } = new();
+
+    /// <summary>Null where a group runs without a node.</summary>
+    public NodeTelemetry? Telemetry { get; init; }
 
     /// <summary>The most calls that may wait for a slot, a decision or a confirmed read at once. 1 or more. Default: 65,536.</summary>
     public int MaxInFlight { get; init; } = 65_536;

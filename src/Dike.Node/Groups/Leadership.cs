@@ -34,6 +34,9 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
     /// </summary>
     public bool CanServe => replica.IsLeader && _peers.HasQuorum && StoppedReason is null;
 
+    /// <summary>Whether this replica reaches a leader and a majority of the members.</summary>
+    public bool HasQuorum => _peers.IsUp(replica.Leader) && _peers.HasQuorum;
+
     /// <summary>Whether this replica leads without reaching a quorum: the other members may have elected a new leader.</summary>
     public bool IsCutOff => replica.IsLeader && !_peers.HasQuorum;
 

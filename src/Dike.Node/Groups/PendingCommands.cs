@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Dike.Node.Diagnostics;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -42,6 +43,8 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
 
     /// <summary>Bytes of arguments of all that wait.</summary>
     public long Bytes { get; private set; }
+
+    public GroupTelemetry? Telemetry { get; set; }
 
     /// <summary>Who waits, in the order of arrival of the commands.</summary>
     public IEnumerable<CallTicket> Tickets => _byId.Values.OrderBy(pending => pending.Number).SelectMany(pending => pending.Tickets.All);
@@ -115,6 +118,7 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
         }
 
         pending.HasEnded = true;
+        Telemetry?.Dropped(commandId);
         pending.Budget?.Commands.Give(pending.Call.Arguments.Length);
         node.Give(pending.Call.Arguments.Length);
         Bytes -= pending.Call.Arguments.Length;

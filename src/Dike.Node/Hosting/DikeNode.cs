@@ -1,3 +1,4 @@
+using Dike.Node.Hosting;
 using Dike.Node.Runtime;
 
 namespace Dike.Node;
@@ -16,6 +17,8 @@ public sealed class DikeNode : IAsyncDisposable
         _runtime = runtime;
         Name = options.Node.Name;
         _client = OwnClients.Create(options, runtime.AdvertisedAddress, () => runtime.ClusterId, options.Client.MaxInFlight);
+        Monitor = new NodeMonitor(runtime, Name);
+        NodeGauges.Add(Monitor, runtime.Completion);
     }
 
     /// <summary>The node's name.</summary>
@@ -38,6 +41,8 @@ public sealed class DikeNode : IAsyncDisposable
 
     /// <summary>Completes when the node has stopped; faults with the reason if it had to stop by itself, as after a failed write of its journal.</summary>
     public Task Completion => _runtime.Completion;
+
+    internal NodeMonitor Monitor { get; }
 
     internal string AdvertisedAddress => _runtime.AdvertisedAddress;
 

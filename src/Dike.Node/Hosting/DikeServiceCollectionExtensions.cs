@@ -9,7 +9,7 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class DikeServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds a node that starts and stops with the host, an <see cref="IDikeClient"/>, and the health checks <c>dike_live</c> and <c>dike_ready</c>.
+    /// Adds a node that starts and stops with the host, an <see cref="IDikeClient"/>, and the health checks with the tag <c>dike</c>.
     /// Settings come from the section <c>Dike</c> if the services have a configuration. A further call configures the same node.
     /// </summary>
     /// <param name="services">The host's services.</param>
@@ -35,6 +35,8 @@ public static class DikeServiceCollectionExtensions
         services.AddSingleton<IDikeClient, HostedClient>();
         services.AddHealthChecks()
             .AddCheck<LiveHealthCheck>(LiveHealthCheck.Name, tags: ["dike", "live"])
+            .AddCheck<StartedHealthCheck>(StartedHealthCheck.Name, tags: ["dike", "started"])
+            .AddCheck<QuorumHealthCheck>(QuorumHealthCheck.Name, tags: ["dike", "quorum"])
             .AddCheck<ReadyHealthCheck>(ReadyHealthCheck.Name, tags: ["dike", "ready"]);
         return services;
     }

@@ -28,3 +28,28 @@ internal sealed class ReadyHealthCheck(HostedNode hosted) : IHealthCheck
         _ => HealthCheckResult.Unhealthy("The Dike node does not belong to a cluster yet: it waits for its seeds, or was refused; its log says which."),
     });
 }
+
+/// <summary>Whether the host's node has loaded its data. For a startup probe, so it needs neither peers nor a quorum.</summary>
+internal sealed class StartedHealthCheck(HostedNode hosted) : IHealthCheck
+{
+    public const string Name = "dike_started";
+
+    public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        hosted.Node is { Completion.IsCompleted: false } node && await node.Monitor.HasStartedAsync(cancellationToken).ConfigureAwait(false)
+            ? HealthCheckResult.Healthy()
+            : HealthCheckResult.Unhealthy("The Dike node is still replaying its log, or does not run.");
+}
+
+/// <summary>
+/// Whether every group has a leader and a quorum, as this node sees it. A failure is only degraded: an application whose probe runs all checks
+/// must not be restarted, or hold up an ordered roll-out, because other nodes are down.
+/// </summary>
+internal sealed class QuorumHealthCheck(HostedNode hosted) : IHealthCheck
+{
+    public const string Name = "dike_quorum";
+
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(
+        hosted.Node is not { Completion.IsCompleted: false } node ? HealthCheckResult.Unhealthy("The Dike node does not run.")
+        : node.Monitor.QuorumProblem() is { } problem ? HealthCheckResult.Degraded($"{problem} Run 'dike status'.")
+        : HealthCheckResult.Healthy());
+}

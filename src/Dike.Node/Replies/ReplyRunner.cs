@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Shards;
@@ -24,6 +26,8 @@ internal sealed class ReplyRunner(
 
     public required NodePlatform Platform { get; init; }
 
+    public required NodeTelemetry Telemetry { get; init; }
+
     /// <summary>Whether any delegate is running.</summary>
     public bool IsBusy => Volatile.Read(ref _running) > 0;
 
@@ -47,6 +51,7 @@ internal sealed class ReplyRunner(
     private async Task RunAsync(GroupId group, ReplyWork work)
     {
         bool isReported = work.Computation is null;
+        using Activity? span = Telemetry.StartReply(group.Value, work.CommandId, work.Machine);
         try
         {
             AsyncServiceScope? scope = _services.GetService<IServiceScopeFactory>()?.CreateAsyncScope();
@@ -75,6 +80,7 @@ internal sealed class ReplyRunner(
         catch (Exception error)
 #pragma warning restore CA1031
         {
+            Instrumentation.SetError(span, error.GetType().FullName);
             NodeLog.ReplyFailed(logger, node, work.CommandId, work.Machine, error);
             if (!isReported)
             {

@@ -1,4 +1,5 @@
 using Dike.Client;
+using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Shards;
@@ -12,7 +13,7 @@ namespace Dike.Node.Runtime;
 internal delegate void BeginCall(KeyedRequest request, Action<Frame?, Exception?> end);
 
 /// <summary>Sends a group's transaction messages to other groups through a client, which finds leaders and retries.</summary>
-internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, ShardQueue queue)
+internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, ShardQueue queue, NodeTelemetry telemetry)
 {
     public void Call(GroupId from, GroupCall call)
     {
@@ -22,6 +23,7 @@ internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, Shard
             // Half of a caller's, who then hears that its transaction was aborted, and not that nobody knows.
             Timeout = callerTimeout / 2,
             TakesRefusals = true,
+            Extras = call.Message is PreparePart part && telemetry.TraceOf(from.Value, part.CommandId) is { } trace ? new() { Trace = trace } : null,
         };
         begin(request, (answer, error) =>
             queue.Post(new GroupCallEnded(from, call, error is null ? ResultOf((CallResult)answer!) : ResultOf(error, to))));

@@ -24,9 +24,11 @@ internal static class NodeComposition
         Func<RunningHandler> watch = WatchHandlers(options, name, logger);
         RunningHandler running = watch();
         ImmutableArray<ApplyShard> shards = [.. Enumerable.Range(0, options.ShardCount).Select(index => new ApplyShard(index, watch()))];
+        var telemetry = new NodeTelemetry(name, options.Platform.Time);
         var replies = new ReplyRunner(name, options.Services, host.Loggers, logger, host.Queue, host.Stopping)
         {
             Platform = options.Platform,
+            Telemetry = telemetry,
         };
         Shard shard = MakeShard(new ShardSetup
         {
@@ -37,7 +39,7 @@ internal static class NodeComposition
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,
-            GroupOptions = tuning.Groups,
+            GroupOptions = tuning.Groups with { Telemetry = telemetry },
             ElectionTimeout = options.ElectionTimeout,
             TargetFrameBytes = tuning.TargetFrameBytes,
             MaxInFlightBytes = options.Limits.MaxNodeInFlightBytes,
@@ -53,7 +55,7 @@ internal static class NodeComposition
             RunShard = host.RunShard,
             Snapshots = host.Snapshots,
             Replies = replies,
-            CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue).Call,
+            CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry).Call,
             AddressOf = host.AddressOf,
             OnMembersDecided = host.Roster.Decided,
             OnStalled = host.OnStalled,

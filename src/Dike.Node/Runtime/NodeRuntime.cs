@@ -64,6 +64,8 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     public ShardQueue Queue => Volatile.Read(ref _parts).Queue;
 
+    public NodeParts Parts => Volatile.Read(ref _parts);
+
     public Task Ready => _ready.Task;
 
     public Task Completion => _completion.Task;

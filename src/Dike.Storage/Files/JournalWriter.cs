@@ -111,7 +111,9 @@ internal sealed class JournalWriter : IDisposable
         ReadOnlySpan<byte> blocks = _buffer.Seal(header);
         Invariant.Require(_nextBlock >= 1, $"block {_nextBlock} of '{_segment.Path}'");
         Invariant.Require(_nextBlock + _buffer.Blocks <= _segment.Blocks, $"block {_nextBlock}, {_buffer.Blocks} of {_segment.Blocks} blocks");
+        long? start = JournalMetrics.Begin();
         _file.Write(blocks, (long)_nextBlock * BlockFormat.BlockBytes);
+        JournalMetrics.End(start, _segment.Header.Owner.NodeName);
         _index.Enter(_segment, _nextBlock, _nextLsn);
         _nextBlock += _buffer.Blocks;
         _nextLsn += _buffer.Blocks;

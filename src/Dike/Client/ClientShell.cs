@@ -78,6 +78,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
             return Caller<TResult>.Failed(new DikeCanceledException(request.SuppliedId, request.OutcomeIfUnsent, cancellationToken));
         }
 
+        ICaller waiting = ObservedCaller.IsWanted ? ObservedCaller.Wrap(caller, ref request, _time) : caller;
         lock (_lock)
         {
             if (_isDisposed)
@@ -85,7 +86,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
                 return Caller<TResult>.Failed(new ObjectDisposedException(typeof(DikeClient).FullName));
             }
 
-            long id = _pending.Add(caller);
+            long id = _pending.Add(waiting);
             _core.Begin(id, request, Now);
             ArmTimer();
             if (cancellationToken.CanBeCanceled && _pending.Contains(id))

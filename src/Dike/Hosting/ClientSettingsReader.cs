@@ -35,10 +35,12 @@ internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionR
         {
             string[] pair = part.Split('=', 2, StringSplitOptions.TrimEntries);
             string path = $"{setting.Path}:{(pair.Length == 2 ? pair[0] : nameof(options.Endpoints))}";
-            if ((pair.Length == 1 && index > 0) || settings[path] is not null)
+            bool lacksSemicolon = pair[^1].Contains("Token=", StringComparison.OrdinalIgnoreCase)
+                || pair[^1].Contains("Password=", StringComparison.OrdinalIgnoreCase);
+            if ((pair.Length == 1 && index > 0) || lacksSemicolon || settings[path] is not null)
             {
                 // The part is not shown: it may be a piece of a secret.
-                Refuse(setting, $"has no new NAME=VALUE in part {index + 1}: write it as Endpoints=a:7400,b:7400;Timeout=5s");
+                Refuse(setting, $"is malformed or repeats a name in part {index + 1}: write it as Endpoints=a:7400,b:7400;Timeout=5s");
                 return;
             }
 

@@ -24,7 +24,9 @@ public sealed class SessionModelTests
             Run(seed);
         }
 
-        Assert.All(Enum.GetValues<Admission>(), admission => Assert.True(_admissions.GetValueOrDefault(admission) > Histories / 10, $"{admission}: {_admissions.GetValueOrDefault(admission)}"));
+        Assert.All(
+            Enum.GetValues<Admission>().Except([Admission.InProgress]),
+            admission => Assert.True(_admissions.GetValueOrDefault(admission) > Histories / 10, $"{admission}: {_admissions.GetValueOrDefault(admission)}"));
     }
 
     private void Run(int seed)

@@ -20,11 +20,12 @@ public sealed class HostingTests
         var dike = host.Services.GetRequiredService<IDikeClient>();
         await dike.Admin.CreateRingAsync("Tally", 1, 1);
         Assert.Equal(2, await dike.Tally("k").AddAsync(2));
-        HealthReport healthy = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        HealthReport healthy = await Eventually.GetAsync(
+            () => host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(), all => all.Status == HealthStatus.Healthy, "health");
         await host.StopAsync();
 
         Assert.Equal(HealthStatus.Healthy, healthy.Status);
-        Assert.Equal(["dike_live", "dike_ready"], healthy.Entries.Keys.Order());
+        Assert.Equal(["dike_live", "dike_quorum", "dike_ready", "dike_started"], healthy.Entries.Keys.Order());
         HealthReport stopped = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Unhealthy, stopped.Status);
         Assert.Throws<DikeUnavailableException>(() => dike.Tally("k"));

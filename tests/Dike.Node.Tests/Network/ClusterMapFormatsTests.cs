@@ -28,6 +28,8 @@ public sealed class ClusterMapFormatsTests
         GoldenFile.Matches("Network/Golden/ClusterMap.hex", BytesOf(writer => writer.Bytes(Map.Bytes)));
         Assert.Equal(exchange, BytesOf(MapExchange.Read(exchange).Write));
         Assert.Equal(note, BytesOf(NodeNote.Read(note).Write));
+        Assert.Equal([.. note, 3, 0, 0, 0], BytesOf((NodeNote.Read(note) with { FeatureLevel = 3 }).Write));
+        Assert.Equal(3, NodeNote.Read([.. note, 3, 0, 0, 0]).FeatureLevel);
     }
 
     [Fact]

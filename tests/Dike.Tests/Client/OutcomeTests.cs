@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Dike.Client;
 using Dike.Wire;
 
@@ -22,6 +23,21 @@ public sealed class OutcomeTests
         Assert.IsType(expected, retry);
         AssertUnknown(retry);
         Assert.Equal(Outcome.NotApplied, AnswerAlways(FakeShell.Command(), Enum.Parse<CallStatus>(status)).Outcome);
+    }
+
+    [Fact]
+    public void OldNode_GetsNoCallWithAKey_AndNoTraceContext()
+    {
+        var shell = new FakeShell("a");
+        var trace = new ActivityContext(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded);
+        long keyed = shell.Begin(FakeShell.Command(seconds: 0.5) with { Extras = new() { IdempotencyKey = "k" } });
+        shell.Begin(FakeShell.Command() with { Extras = new() { Trace = trace } });
+        shell.Settle(One);
+        shell.Advance(TimeSpan.FromSeconds(0.6), One);
+
+        Assert.Null(Assert.Single(shell.Sent.Select(sent => sent.Frame).OfType<Call>()).Extras);
+        Assert.Matches("no idempotency keys", shell.Error<DikeUnavailableException>(keyed).Message);
+        Assert.Equal(Outcome.Unknown, shell.Error<DikeUnavailableException>(keyed).Outcome);
     }
 
     [Fact]

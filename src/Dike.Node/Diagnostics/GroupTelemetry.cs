@@ -1,0 +1,98 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using Dike.Client;
+using Dike.Wire;
+
+namespace Dike.Node.Diagnostics;
+
+/// <summary>
+/// Times one replica's work, so that its core needs no clock. Nothing here flows back into a decision. The group's thread calls the methods;
+/// any thread may read the properties.
+/// </summary>
+internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring, int partition)
+{
+    private static readonly Histogram<double> CommitDuration =
+        Instrumentation.Duration("dike.commit.duration", "From a command's arrival at its group's leader until that has applied it.");
+
+    private static readonly Histogram<double> ApplyDuration =
+        Instrumentation.Duration("dike.apply.duration", "Applying one batch of commands on one replica.");
+
+    private readonly Dictionary<CommandId, (long Start, Activity? Span)> _open = [];
+    private readonly KeyValuePair<string, object?> _ring = new(Instrumentation.RingTag, ring);
+    private volatile bool _hasStarted;
+    private volatile bool _isHalted;
+    private volatile bool _leads;
+    private volatile bool _hasQuorum;
+    private volatile int _lag;
+
+    /// <summary>Whether its first turn, which replays its log, is over.</summary>
+    public bool HasStarted => _hasStarted;
+
+    public bool IsHalted => _isHalted;
+
+    public bool Leads => _leads;
+
+    /// <summary>Whether it reaches a leader and a majority of the members.</summary>
+    public bool HasQuorum => _hasQuorum;
+
+    public int Lag => _lag;
+
+    public static bool IsTraced(Call call) => call.Extras is { } extras && extras.Trace != default && Instrumentation.Source.HasListeners();
+
+    public void Publish(bool leads, bool hasQuorum, long lag) =>
+        (_leads, _hasQuorum, _lag, _hasStarted) = (leads, hasQuorum, int.CreateSaturating(lag), true);
+
+    /// <summary>A command waits for its slot.</summary>
+    public void Gathered(CommandId command)
+    {
+        if (CommitDuration.Enabled)
+        {
+            _open[command] = (node.Time.GetTimestamp(), null);
+        }
+    }
+
+    /// <summary>Likewise for a call that <see cref="IsTraced"/>. Its delegates will run under the id <paramref name="origin"/>.</summary>
+    public void Gathered(Call call, string operation, CommandId origin)
+    {
+        ActivityContext parent = call.Extras!.Trace;
+        TagList tags = [node.Tag, _ring, new("dike.partition", partition)];
+        Activity? span = Instrumentation.StartDetached($"commit {ring}/{operation}", ActivityKind.Server, parent, tags);
+        _open[call.CommandId] = (node.Time.GetTimestamp(), span);
+        node.Remember(group, origin, span is { Recorded: true } ? span.Context : parent);
+    }
+
+    public void Applied(CommandId command)
+    {
+        if (_open.Count > 0 && _open.Remove(command, out (long Start, Activity? Span) open))
+        {
+            CommitDuration.Record(node.Time.GetElapsedTime(open.Start).TotalSeconds, node.Tag, _ring);
+            Instrumentation.StopDetached(open.Span, error: null);
+        }
+    }
+
+    /// <summary>The replica has stopped waiting for a command. Does nothing after <see cref="Applied"/>.</summary>
+    public void Dropped(CommandId command)
+    {
+        if (_open.Count > 0 && _open.Remove(command, out (long Start, Activity? Span) open))
+        {
+            Instrumentation.StopDetached(open.Span, "abandoned");
+        }
+    }
+
+    public long? BeginApply() => ApplyDuration.Enabled ? node.Time.GetTimestamp() : null;
+
+    public void EndApply(long? start)
+    {
+        if (start is { } timestamp)
+        {
+            ApplyDuration.Record(node.Time.GetElapsedTime(timestamp).TotalSeconds, node.Tag, _ring);
+        }
+    }
+
+    public void Halt()
+    {
+        _isHalted = true;
+        Publish(leads: false, hasQuorum: false, lag: 0);
+        Array.ForEach([.. _open.Keys], Dropped);
+    }
+}

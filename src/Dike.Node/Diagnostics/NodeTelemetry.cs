@@ -1,0 +1,46 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Dike.Client;
+
+namespace Dike.Node.Diagnostics;
+
+/// <summary>What a node's replicas have published, and the spans of its recent commands. Thread-safe.</summary>
+internal sealed class NodeTelemetry(string node, TimeProvider time)
+{
+    /// <summary>A command that waits for a lock while more traced commands than this arrive loses its later spans.</summary>
+    private const int MaxTraces = 16_384;
+
+    private readonly ConcurrentDictionary<int, GroupTelemetry> _groups = new();
+    private readonly ConcurrentDictionary<(int Group, CommandId Command), ActivityContext> _traces = new();
+    private readonly ConcurrentQueue<(int Group, CommandId Command)> _oldestFirst = new();
+
+    public KeyValuePair<string, object?> Tag { get; } = new(Instrumentation.NodeTag, node);
+
+    public TimeProvider Time => time;
+
+    public bool HaveAllStarted => _groups.Values.All(group => group.HasStarted);
+
+    /// <summary>Replaces what an earlier replica of the group has published.</summary>
+    public GroupTelemetry Open(int group, string ring, int partition) => _groups[group] = new GroupTelemetry(this, group, ring, partition);
+
+    /// <summary>The replica may have been deleted since.</summary>
+    public GroupTelemetry? Find(int group) => _groups.GetValueOrDefault(group);
+
+    /// <summary>The log holds no trace context, so work that follows from a command finds its parent here.</summary>
+    public void Remember(int group, CommandId command, ActivityContext trace)
+    {
+        _traces[(group, command)] = trace;
+        _oldestFirst.Enqueue((group, command));
+        if (_oldestFirst.Count > MaxTraces && _oldestFirst.TryDequeue(out (int, CommandId) oldest))
+        {
+            _traces.TryRemove(oldest, out _);
+        }
+    }
+
+    public ActivityContext? TraceOf(int group, CommandId command) => _traces.TryGetValue((group, command), out ActivityContext trace) ? trace : null;
+
+    /// <summary>Starts the current span of a command's reply delegates, if its caller is traced.</summary>
+    public Activity? StartReply(int group, CommandId command, string machine) => TraceOf(group, command) is { } parent
+        ? Instrumentation.Source.StartActivity($"reply {machine}", ActivityKind.Internal, parent, [Tag])
+        : null;
+}

@@ -1,0 +1,70 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using Dike.Wire;
+
+namespace Dike.Client;
+
+/// <summary>Gives a call its span and its measurement. Exists only while there is a listener, and runs none under the client's lock.</summary>
+internal sealed class ObservedCaller(ICaller caller, string ring, string operation, TimeProvider time) : ICaller
+{
+    private static readonly Histogram<double> Duration =
+        Instrumentation.Duration("dike.client.call.duration", "Commands, queries and transactions as their caller sees them, with retries.");
+
+    private readonly long _start = time.GetTimestamp();
+    private Activity? _span;
+    private Exception? _error;
+
+    public static bool IsWanted => Duration.Enabled || Instrumentation.Source.HasListeners();
+
+    public CancellationTokenRegistration Registration
+    {
+        set => caller.Registration = value;
+    }
+
+    private TagList Tags => new() { { Instrumentation.RingTag, ring }, { "dike.operation", operation } };
+
+    /// <summary>Leaves out administration and the calls between groups. Adds the span's context to the request.</summary>
+    public static ICaller Wrap(ICaller caller, ref CallRequest request, TimeProvider time)
+    {
+        if (request is not KeyedRequest { TakesRefusals: false } keyed)
+        {
+            return caller;
+        }
+
+        string operation = keyed.Extras is { IsClaim: true } ? "ReserveKey" : keyed.Method.Name;
+        var observed = new ObservedCaller(caller, keyed.Ring, operation, time);
+        if (Instrumentation.Source.HasListeners())
+        {
+            observed._span = Instrumentation.StartDetached($"{keyed.Ring}/{operation}", ActivityKind.Client, default, observed.Tags);
+
+            // The context of an unsampled caller travels too, or spans in its reply delegate would begin traces of their own.
+            if (!keyed.Method.IsQuery && (observed._span ?? Activity.Current) is { } parent)
+            {
+                request = keyed with { Extras = (keyed.Extras ?? CallExtras.Empty) with { Trace = parent.Context } };
+            }
+        }
+
+        return observed;
+    }
+
+    public void End(Frame? reply, Exception? error)
+    {
+        _error = error;
+        caller.End(reply, error);
+    }
+
+    public void Execute()
+    {
+        TagList tags = Tags;
+        string? error = _error?.GetType().FullName;
+        if (error is not null)
+        {
+            tags.Add(Instrumentation.ErrorTag, error);
+            _span?.SetTag("dike.outcome", ((_error as DikeException)?.Outcome ?? (_error as DikeCanceledException)?.Outcome)?.ToString());
+        }
+
+        Duration.Record(time.GetElapsedTime(_start).TotalSeconds, tags);
+        Instrumentation.StopDetached(_span, error);
+        caller.Execute();
+    }
+}
