@@ -1,5 +1,4 @@
 using Dike.Node.Directory;
-using Dike.Node.Groups;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
