@@ -2,6 +2,7 @@ using System.ComponentModel.DataAnnotations;
 using Bank;
 using Dike;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
@@ -22,7 +23,11 @@ app.MapDikeDashboard("/dike");
 
 foreach (string name in (string[])["started", "live", "ready", "quorum"])
 {
-    app.MapHealthChecks($"/health/{name}", new() { Predicate = check => check.Name == $"dike_{name}" });
+    app.MapHealthChecks($"/health/{name}", new()
+    {
+        Predicate = check => check.Name == $"dike_{name}",
+        ResultStatusCodes = { [HealthStatus.Degraded] = StatusCodes.Status503ServiceUnavailable },
+    });
 }
 
 app.Run();

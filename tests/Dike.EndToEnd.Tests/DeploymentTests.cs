@@ -42,6 +42,7 @@ public sealed class DeploymentTests
     {
         using LoopbackBank bank = Deploy(Pod, 5);
         bank.Start(0);
+        await bank.ServesAsync(PathOf("startupProbe"), 0);
         await bank.ServesAsync(PathOf("livenessProbe"), 0);
         Assert.Matches("^503", await bank.SendAsync(0, PathOf("readinessProbe")));
         Assert.Matches("^503", await bank.SendAsync(0, "/health/quorum"));

@@ -91,8 +91,8 @@ internal sealed class ResultReader(ContractSheet sheet, BinaryReader input)
         "BigInteger" => Number(new BigInteger(input.ReadBytes(input.ReadInt32()))),
         "DateTime" => new DateTime(input.ReadInt64(), (DateTimeKind)input.ReadByte()).ToString("O"),
         "DateTimeOffset" => new DateTimeOffset(input.ReadInt64(), TimeSpan.Zero).ToOffset(TimeSpan.FromMinutes(input.ReadInt16())).ToString("O"),
-        "DateOnly" => DateOnly.FromDayNumber(input.ReadInt32()).ToString("O"),
-        "TimeOnly" => new TimeOnly(input.ReadInt64()).ToString("O"),
+        "DateOnly" => DateOnly.FromDayNumber(input.ReadInt32()).ToString("O", Invariant),
+        "TimeOnly" => new TimeOnly(input.ReadInt64()).ToString("O", Invariant),
         "TimeSpan" => new TimeSpan(input.ReadInt64()).ToString(),
         _ => Number(Integer(scalar)),
     };
