@@ -137,8 +137,12 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
         }
 
         Note("crash", nodes);
+        VirtualNode[] empty = Array.FindAll(nodes, node => node.Runtime is { Member: null });
         Array.ForEach(nodes, node => node.Kill());
         await WaitAsync(length).ConfigureAwait(false);
+
+        // An empty node knows only its seeds, and they may all have left meanwhile.
+        Array.ForEach(empty, node => node.Seeds = [.. cluster.Nodes.Select(one => one.Address)]);
         foreach (VirtualNode node in nodes.Where(node => node.Runtime is null && cluster.Nodes.Contains(node)))
         {
             await RestartAsync(node).ConfigureAwait(false);

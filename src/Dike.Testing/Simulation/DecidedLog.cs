@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Globalization;
-using System.IO.Hashing;
 using Dike.Node.Groups;
 using Dike.Paxos;
 using Dike.Testing.Checkers;
@@ -22,7 +21,8 @@ internal sealed class DecidedLog(Action onRaised)
     /// <summary>The decided commands of all groups, in the order in which they became known.</summary>
     public IReadOnlyList<WitnessEntry> Commands => _commands;
 
-    public static ulong HashOf(EntryBatch batch) => XxHash3.HashToUInt64(batch.Payload.Span, ((long)batch.Kind << 32) | (uint)batch.Count);
+    /// <remarks>A restarted replica may release a payload in the turn that first shows it as decided. Its checksum stays.</remarks>
+    public static ulong HashOf(EntryBatch batch) => batch.Print.Checksum ^ (((ulong)batch.Kind << 32) | (uint)batch.Count);
 
     /// <summary>A replica has learned that a batch is decided.</summary>
     /// <returns>How it differs from what was known, or null.</returns>

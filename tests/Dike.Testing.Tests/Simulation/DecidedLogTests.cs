@@ -19,6 +19,16 @@ public sealed class DecidedLogTests
         Assert.Equal([900, 200], log.Commands.Select(entry => entry.LogTime));
     }
 
+    [Fact]
+    public void HashOf_DependsOnThePayload_AlsoAfterItsRelease()
+    {
+        var batch = new EntryBatch(Slot.First, 1, EntryKind.Commands, new byte[] { 1, 2 });
+        EntryBatch released = batch with { Payload = default, Released = batch.Print };
+
+        Assert.Equal(DecidedLog.HashOf(batch), DecidedLog.HashOf(released));
+        Assert.NotEqual(DecidedLog.HashOf(batch with { Payload = new byte[] { 1, 3 } }), DecidedLog.HashOf(released));
+    }
+
     private static void Decide(DecidedLog log, int group, long slot, long logTime, LogEntry entry)
     {
         var batch = new EntryBatch(new Slot(slot), 1, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, logTime, 0, 30, 0), [entry]));
