@@ -26,7 +26,8 @@ public sealed class SessionModelTests
 
         Assert.All(
             Enum.GetValues<Admission>().Except([Admission.InProgress]),
-            admission => Assert.True(_admissions.GetValueOrDefault(admission) > Histories / 10, $"{admission}: {_admissions.GetValueOrDefault(admission)}"));
+            admission => Assert.True(
+                _admissions.GetValueOrDefault(admission) > Histories / 10, $"{admission}: {_admissions.GetValueOrDefault(admission)}"));
     }
 
     private void Run(int seed)
