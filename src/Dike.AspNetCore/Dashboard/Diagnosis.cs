@@ -5,9 +5,9 @@ internal static class Diagnosis
 {
     private const int ShownCases = 8;
 
-    public static Problem[] Of(ClusterReading reading, ClusterView view)
+    public static Problem[] Of(ClusterReading reading, ClusterView view, ClusterView previous)
     {
-        Problem[] all = reading.Error is { } error ? [OfError(error)] : [.. OfNodes(view), .. OfGroups(view), .. OfCluster(reading)];
+        Problem[] all = reading.Error is { } error ? [OfError(error)] : [.. OfNodes(view), .. OfGroups(view, previous), .. OfCluster(reading)];
         return [.. all.Where(problem => problem.Cases.Length > 0).OrderBy(problem => problem.Severity)];
     }
 
@@ -33,7 +33,7 @@ internal static class Diagnosis
             view.Nodes.Where(node => node.Shortage is not null).Select(node => $"{node.Name}: {node.Shortage}")),
     ];
 
-    private static Problem[] OfGroups(ClusterView view) =>
+    private static Problem[] OfGroups(ClusterView view, ClusterView previous) =>
     [
         Make(
             Severity.Critical,
@@ -44,7 +44,7 @@ internal static class Diagnosis
             Severity.Critical,
             "No leader",
             "An election takes a moment. If this lasts, start all members and check that they reach each other.",
-            view.Groups.Where(group => group.State == GroupState.NoLeader).Select(group => group.Name)),
+            Lasting(view, previous, one => one.Groups.Where(group => group.State == GroupState.NoLeader).Select(group => group.Name))),
         Make(
             Severity.Critical,
             "Replica halted",
@@ -54,13 +54,13 @@ internal static class Diagnosis
             Severity.Warning,
             "Replica not voting",
             "A new or replaced node copies its replicas by itself. Wait for that before you stop another node.",
-            Replicas(view, (group, replica) =>
-                replica.State == ReplicaState.Missing || (replica.State == ReplicaState.Learner && group.Move is null))),
+            Lasting(view, previous, one => Replicas(one, (group, replica) =>
+                replica.State == ReplicaState.Missing || (replica.State == ReplicaState.Learner && group.Move is null)))),
         Make(
             Severity.Warning,
             "Replica cut off from its leader",
             "If this lasts, check the network between the two nodes, and their logs for refused handshakes.",
-            Replicas(view, (_, replica) => replica.State == ReplicaState.Isolated)),
+            Lasting(view, previous, one => Replicas(one, (_, replica) => replica.State == ReplicaState.Isolated))),
         Make(
             Severity.Warning,
             "Replica lagging",
@@ -79,13 +79,21 @@ internal static class Diagnosis
             Severity.Info,
             "Upgrade unfinished",
             "Upgrade every node, and remove Dike:Cluster:MaxFeatureLevel once you need no downgrade.",
-            reading.Nodes.Select(node => node.FeatureLevel?.PendingReason).OfType<string>().Take(1)),
+            NewestLevel(reading)?.PendingReason is { } reason ? [reason] : []),
         Make(
             Severity.Info,
             "Placement unknown",
             "Restore the directory's quorum, or finish the upgrade.",
             reading.Layout is null ? ["Zones, drains and moves are not shown."] : []),
     ];
+
+    /// <summary>A node that has just joined reports the first level until it has caught up.</summary>
+    private static FeatureLevelStatus? NewestLevel(ClusterReading reading) =>
+        reading.Nodes.Select(node => node.FeatureLevel).MaxBy(level => (level?.Active, level?.Supported));
+
+    /// <summary>Every move and leader transfer passes through some states. They count only if the previous poll, if any, saw them too.</summary>
+    private static IEnumerable<string> Lasting(ClusterView view, ClusterView previous, Func<ClusterView, IEnumerable<string>> cases) =>
+        previous.Groups.Length == 0 ? cases(view) : cases(view).Intersect(cases(previous));
 
     private static IEnumerable<string> Replicas(ClusterView view, Func<GroupView, ReplicaView, bool> matches) =>
         from one in view.Groups

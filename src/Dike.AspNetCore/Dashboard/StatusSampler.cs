@@ -56,7 +56,7 @@ internal sealed class StatusSampler(IDikeClient client, TimeProvider time) : IDi
         _view = ClusterView.Of(reading, previous);
         _history.RemoveAll(old => old.Time <= sample.Time - HistorySeconds || old.Time >= sample.Time);
         _history.Add(sample with { Entries = _view.EntriesSince(previous) / seconds });
-        var status = new DashboardStatus(_view, Diagnosis.Of(reading, _view), [.. _history]);
+        var status = new DashboardStatus(_view, Diagnosis.Of(reading, _view, previous), [.. _history]);
         return JsonSerializer.SerializeToUtf8Bytes(status, DashboardJson.Default.DashboardStatus);
     }
 

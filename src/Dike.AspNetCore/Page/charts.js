@@ -19,7 +19,7 @@ function createChart(id, format, emptyMax, lines) {
         series: [{}, ...series],
         cursor: { y: false, drag: { x: false } },
         scales: {
-            x: { range: (_, first, last) => last == null ? [null, null] : [Math.min(first, last - 60), last] },
+            x: { range: (_, first, last) => last == null ? [null, null] : [Math.min(first, last - 30), last] },
             y: { range: (_, min, max) => [0, max * 1.1 || emptyMax] },
         },
         axes: [

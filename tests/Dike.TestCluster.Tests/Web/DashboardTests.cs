@@ -97,6 +97,36 @@ public sealed class DashboardTests
     }
 
     [Fact]
+    public async Task StatesThatAJoinPassesThrough_AreProblemsOnlyIfTheyLast()
+    {
+        var cluster = new ScriptedCluster("R", 2);
+        await using WebApplication app = await StartAsync(cluster);
+        await PollAsync(app);
+        cluster.Replica = (node, replica) => node == "c" || replica.Partition == 1 ? replica with { Leader = null } : replica;
+        cluster.Node = node => node with { FeatureLevel = node.Name == "a" ? new(1, 2, "not caught up") : new(2, 2, null) };
+
+        Assert.Empty(Titles(await PollAsync(app)));
+        Assert.Equal(["No leader", "Replica cut off from its leader"], Titles(await PollAsync(app)));
+    }
+
+    [Fact]
+    public async Task Charts_GetTheMetricsOfARealNode()
+    {
+        await using TlsNode node = await TlsNode.StartAsync();
+        await using WebApplication app = await StartAsync(node.Client);
+        IAccount account = node.Client.Account("a");
+        await account.DepositAsync(1);
+        await PollAsync(app);
+
+        await account.DepositAsync(1);
+        await Assert.ThrowsAsync<CommandRejectedException>(() => account.WithdrawAsync(9));
+        await account.BalanceAsync();
+
+        JsonNode status = await PollAsync(app);
+        Assert.All(["calls", "errors", "callP99", "commitP99", "fsyncP99"], series => Assert.True(Latest(status, series) > 0));
+    }
+
+    [Fact]
     public async Task BusyReplica_IsLaggingOnlyWhenAPollBehind()
     {
         var cluster = new ScriptedCluster("R", 10);

@@ -8,7 +8,10 @@ builder.AddDike(dike => dike.AddStateMachine<DikeNamespace.Counter>(machine => m
 builder.Services.AddDikeProblemDetails();
 
 var app = builder.Build();
-app.UseExceptionHandler();
+if (!app.Environment.IsDevelopment())
+{
+    app.UseExceptionHandler();
+}
 
 var counter = app.MapGroup("/counters/{key:maxlength(128)}");
 counter.MapGet("/", (string key, IDikeClient dike) => dike.Counter(key).ReadAsync());
