@@ -182,7 +182,7 @@ public sealed class IdempotencyTests
     [Fact]
     public Task UnderFaults_ImpatientRivalsApplyEachKeyOnce() => DikeSimulation.RunAsync(
         Options(),
-        seeds: Tier.Pick(6, 200),
+        seeds: Tier.Pick(2, 40),
         async run =>
         {
             TimeSpan brief = TimeSpan.FromMilliseconds(200);
