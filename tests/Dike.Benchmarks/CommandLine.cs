@@ -23,6 +23,7 @@ internal static class CommandLine
     {
         var root = new RootCommand("Measures Dike on this machine, or kills it.") { Cluster(), JournalVerb.Make(), SpaceVerb.Make(), RestartVerb.Make(), PauseVerb.Make(), KillVerb.Make(), GeneratedVerbs.Generator(), GeneratedVerbs.Codec(), GeneratedVerbs.Analyzers() };
         root.Add(Backup.BackupVerb.Make());
+        root.Add(Compare.CompareVerb.Make());
         root.Add(ScaleVerb.Make());
         root.Add(LargeState.StateVerb.Make());
         foreach (Command verb in ChildVerbs.Make())

@@ -15,6 +15,9 @@ internal sealed class MeasuredSystem(string name, ChildProcess client, Immutable
 
     public string Name => name;
 
+    /// <summary>The same nodes, with the callers inside the first one.</summary>
+    public MeasuredSystem FromInside() => new(name, nodes[0], nodes[1..]);
+
     /// <summary>Repeats a load until the code for it is compiled: on a busy machine that takes many seconds, in which a cluster is several times slower.</summary>
     /// <exception cref="BenchmarkException">A process has ended.</exception>
     public async Task WarmUpAsync(Load load, CancellationToken cancellationToken)

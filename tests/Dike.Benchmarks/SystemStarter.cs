@@ -54,13 +54,13 @@ internal sealed class SystemStarter(RunOptions options, ProcessSet processes, st
         return new MeasuredSystem("skeleton", client, replicas);
     }
 
-    private static async Task<ImmutableArray<string>> ListenAsync(ImmutableArray<ChildProcess> nodes, CancellationToken cancellationToken)
+    public static async Task<ImmutableArray<string>> ListenAsync(ImmutableArray<ChildProcess> nodes, CancellationToken cancellationToken)
     {
         Answer[] answers = await Task.WhenAll(nodes.Select(node => node.AskAsync(new Order { Kind = OrderKind.Listen }, cancellationToken)));
         return [.. answers.Select(answer => answer.Address!)];
     }
 
-    private static Task<Answer> JoinAsync(ChildProcess process, ImmutableArray<string> addresses, CancellationToken cancellationToken) =>
+    public static Task<Answer> JoinAsync(ChildProcess process, ImmutableArray<string> addresses, CancellationToken cancellationToken) =>
         process.AskAsync(new Order { Kind = OrderKind.Join, Addresses = addresses }, cancellationToken);
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);

@@ -18,11 +18,14 @@ public sealed class ProjectArrowsTests
                 .Select(test => $"{test.Path}: does not reference {test.Tested}."));
 
     [Fact]
-    public void Solution_EveryProject_IsInIt()
+    public void Solution_EveryProjectButThePeers_IsInIt()
     {
         string solution = Repository.Read("Dike.sln").Replace('\\', '/');
 
-        Verdict.NoViolations(Projects.Where(path => !solution.Contains(path, StringComparison.Ordinal)).Select(path => $"{path}: not in Dike.sln."));
+        // The systems that Dike is compared with stay out of its build.
+        Assert.Equal(
+            ["tests/Dike.Benchmarks.Peers/Dike.Benchmarks.Peers.csproj"],
+            Projects.Where(path => !solution.Contains(path, StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -18,6 +18,7 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
 
     private DikeListener? _listener;
     private DikeNode? _node;
+    private RegisterLoad? _load;
     private WatchedJournal? _journal;
 
     public async Task<Answer> AnswerAsync(Order order)
@@ -29,7 +30,10 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
                 return new Answer { Address = _listener.Address };
             case OrderKind.Join:
                 await JoinAsync(order.Addresses, Enum.Parse<Durability>(order.Durability, ignoreCase: true), order.Certificates);
+                _load = new RegisterLoad(_node!.Client, Load.ComparedPayload, order.Addresses.Length);
                 return new Answer();
+            case OrderKind.Run:
+                return new Answer { Result = await _load!.RunAsync(order.Load!) };
             case OrderKind.Report when _node is { Completion.IsFaulted: true }:
                 await _node.Completion;
                 return new Answer();

@@ -30,7 +30,7 @@ internal sealed record Answer
     /// <summary>Methods compiled since the start of the process, again for each better version.</summary>
     public long CompiledMethods { get; init; }
 
-    /// <summary>Processor time since the start of the process.</summary>
+    /// <summary>Processor time since the start of the process, with that of any server it has started.</summary>
     public double CpuSeconds { get; init; }
 
     /// <summary>How often a thread that is still there has gone to sleep until another one, a disk or a socket had something for it; 0 where the system does not say.</summary>

@@ -8,9 +8,11 @@ internal sealed class ChildProcess : IAsyncDisposable
 {
     private readonly string _name;
     private readonly Process _process;
+    private readonly bool _hasChildren;
 
-    private ChildProcess(string name, Process process)
+    private ChildProcess(string name, Process process, bool hasChildren)
     {
+        _hasChildren = hasChildren;
         _name = name;
         _process = process;
     }
@@ -20,14 +22,20 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <summary>Starts it.</summary>
     /// <param name="name">How messages call it.</param>
     /// <param name="arguments">The verb and its arguments.</param>
-    public static ChildProcess Start(string name, IEnumerable<string> arguments)
+    /// <param name="otherLibrary">The program to run in place of this one. It may start processes of its own.</param>
+    public static ChildProcess Start(string name, IEnumerable<string> arguments, string? otherLibrary = null)
     {
         // Either the program was started by its own name, or as a library of "dotnet".
         string program = Environment.ProcessPath ?? throw new BenchmarkException("The path of this program is not known.");
         bool isLibrary = Path.GetFileNameWithoutExtension(program) == "dotnet";
         string[] library = isLibrary ? [Path.Combine(AppContext.BaseDirectory, "Dike.Benchmarks.dll")] : [];
+        if (otherLibrary is not null)
+        {
+            (program, library) = ("dotnet", [otherLibrary]);
+        }
+
         var start = new ProcessStartInfo(program, [.. library, .. arguments]) { RedirectStandardInput = true, RedirectStandardOutput = true };
-        return new ChildProcess(name, Process.Start(start) ?? throw new BenchmarkException($"{name} was not started."));
+        return new ChildProcess(name, Process.Start(start) ?? throw new BenchmarkException($"{name} was not started."), otherLibrary is not null);
     }
 
     /// <summary>Sends an order and waits for the answer.</summary>
@@ -52,7 +60,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     }
 
     /// <summary>Ends it at once, without waiting for that.</summary>
-    public void Kill() => _process.Kill();
+    public void Kill() => _process.Kill(entireProcessTree: _hasChildren);
 
     /// <summary>Ends it, and returns when it is gone.</summary>
     public async ValueTask DisposeAsync()

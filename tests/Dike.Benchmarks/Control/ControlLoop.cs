@@ -25,7 +25,7 @@ internal static class ControlLoop
             {
                 AllocatedBytes = GC.GetTotalAllocatedBytes(),
                 CompiledMethods = JitInfo.GetCompiledMethodCount(),
-                CpuSeconds = Environment.CpuUsage.TotalTime.TotalSeconds,
+                CpuSeconds = done.CpuSeconds + Environment.CpuUsage.TotalTime.TotalSeconds,
                 Sleeps = ThreadSleeps.Count(),
             };
             await Console.Out.WriteLineAsync(JsonSerializer.Serialize(full, ControlJson.Default.Answer));

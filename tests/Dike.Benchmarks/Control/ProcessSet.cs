@@ -10,9 +10,12 @@ internal sealed class ProcessSet(TimeSpan limit) : IAsyncDisposable
     /// <summary>Starts one.</summary>
     /// <param name="name">How messages call it.</param>
     /// <param name="arguments">The verb and its arguments.</param>
-    public ChildProcess Start(string name, params string[] arguments)
+    public ChildProcess Start(string name, params string[] arguments) => StartLibrary(null, name, arguments);
+
+    /// <summary>Starts one of another program, or of this one if <paramref name="library"/> is null.</summary>
+    public ChildProcess StartLibrary(string? library, string name, params string[] arguments)
     {
-        ChildProcess process = ChildProcess.Start(name, [.. arguments, .. ChildVerbs.Limit(limit)]);
+        ChildProcess process = ChildProcess.Start(name, [.. arguments, .. ChildVerbs.Limit(limit)], library);
         lock (_lock)
         {
             _processes.Add(process);

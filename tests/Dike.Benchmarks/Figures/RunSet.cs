@@ -23,5 +23,8 @@ internal sealed class RunSet(string system, int size)
     public Figure RatioTo(RunSet other, string metric, string? name = null) =>
         Figure.Of(null, "ratio_" + (name ?? metric[..metric.IndexOf('_', StringComparison.Ordinal)]), size, [.. ValuesOf(metric).Zip(other.ValuesOf(metric), (mine, others) => mine / others)]);
 
+    /// <summary>One measure over all runs.</summary>
+    public Figure FigureOf(string metric) => Figure.Of(system, metric, size, ValuesOf(metric));
+
     private ImmutableArray<double> ValuesOf(string metric) => [.. _runs.Select(run => run[metric])];
 }
