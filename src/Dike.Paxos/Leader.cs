@@ -16,6 +16,8 @@ internal sealed class Leader
     private readonly ReadRounds _reads;
     private readonly LearnerPolls _learners;
     private readonly LeaderTransfer _transfer;
+    private readonly ReplicaClock _clock;
+    private DecidePace _pace;
     private Ballot _rival;
 
     /// <summary>
@@ -29,6 +31,7 @@ internal sealed class Leader
         bool isSealed = adopted.Batches.IsEmpty ? acceptor.IsSealed && adopted.Keep == acceptor.Log.Last : adopted.Batches[^1].Kind == EntryKind.StopSign;
         _epoch = new LeaderEpoch(candidate.Ballot, adopted.Accepted, adopted.Batches.IsEmpty ? adopted.Keep : adopted.Batches[^1].Last, isSealed);
         _members = members;
+        _clock = clock;
         _acceptor = acceptor;
         _reads = new ReadRounds(Ballot, members, acceptor, outbox, clock, options);
         _learners = new LearnerPolls(acceptor, options);
@@ -136,6 +139,13 @@ internal sealed class Leader
     {
         if (ask.Ballot == Ballot)
         {
+            if (_pace.IsBusy)
+            {
+                // A read is about to wait on that follower for the decided slot, and must not wait for a tick.
+                _pace = default;
+                SendDecide();
+            }
+
             _reads.Ask(ask, sender);
         }
     }
@@ -397,13 +407,19 @@ internal sealed class Leader
             _reads.Open();
         }
 
-        // With more in flight the decided slot rides on the next Accept, or leaves with the next tick.
-        if (decided == _acceptor.Log.Last)
+        // With more in flight or likely to come, the decided slot rides on the next Accept, or leaves with the next tick.
+        _pace.OnDecided(_clock.NowMs);
+        if (decided == _acceptor.Log.Last && (!_pace.IsBusy || _acceptor.IsSealed || IsTransferring))
         {
-            foreach (FollowerStream stream in _streams)
-            {
-                stream.SendDecide();
-            }
+            SendDecide();
+        }
+    }
+
+    private void SendDecide()
+    {
+        foreach (FollowerStream stream in _streams)
+        {
+            stream.SendDecide();
         }
     }
 }

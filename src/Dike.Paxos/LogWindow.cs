@@ -19,7 +19,7 @@ internal sealed class LogWindow : ILogMemory
     public Slot Base { get; private set; }
 
     /// <summary>The last slot; the base if there is none behind it.</summary>
-    public Slot Last => _batches.Count == 0 ? Base : _batches[^1].Last;
+    public Slot Last { get; private set; }
 
     /// <summary>The last batch, or null.</summary>
     public EntryBatch? LastBatch => _batches.Count == 0 ? null : _batches[^1];
@@ -46,6 +46,7 @@ internal sealed class LogWindow : ILogMemory
         Invariant.Require(batch.Lost is null || batch.Kind == EntryKind.Commands, $"{batch}, which the log cannot do without");
         Invariant.Require(batch.Released is null, $"{batch} comes without its payload");
         _batches.Add(batch);
+        Last = batch.Last;
         Bytes += batch.Payload.Length;
         BytesInMemory += batch.Payload.Length;
         _faultyBatches += batch.Lost is null ? 0 : 1;
@@ -58,6 +59,7 @@ internal sealed class LogWindow : ILogMemory
         int index = IndexBehind(slot);
         Invariant.Require(index >= _released, $"cut behind slot {slot}, batch {index}, although {_released} are released and so decided");
         Remove(index, _batches.Count - index);
+        Last = LastBatch?.Last ?? Base;
         Invariant.Require(Last == slot, $"cut behind {slot}, the log ends at {Last}");
     }
 
@@ -67,6 +69,7 @@ internal sealed class LogWindow : ILogMemory
         Invariant.Require(slot > Base, $"to start behind {slot}, starts behind {Base}");
         Remove(0, EndsAt(slot) ? IndexBehind(slot) : _batches.Count);
         Base = slot;
+        Last = LastBatch?.Last ?? Base;
         Invariant.Require(_batches.Count == 0 || _batches[0].First == Base + 1, $"{LastBatch} in a log behind {Base}");
     }
 
@@ -215,8 +218,14 @@ internal sealed class LogWindow : ILogMemory
             return _batches.Count;
         }
 
-        int low = 0;
+        // Nearly every search ends among the last few batches, and each older one that it looks at is a cache miss.
         int high = _batches.Count - 1;
+        int low = Math.Max(0, high);
+        for (int step = 1; low > 0 && _batches[low].First > slot + 1; step *= 2)
+        {
+            (high, low) = (low - 1, Math.Max(0, low - step));
+        }
+
         while (low < high)
         {
             int middle = low + ((high - low) / 2);
