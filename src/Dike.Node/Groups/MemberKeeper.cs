@@ -101,6 +101,11 @@ internal sealed class MemberKeeper(Replica replica, Member self)
             _newcomers.Clear();
         }
 
+        if (!IsBusy)
+        {
+            return;
+        }
+
         ImmutableArray<Member> next = Next();
         if (next.SequenceEqual(replica.Members) && (_wanted.IsEmpty || !_renews))
         {

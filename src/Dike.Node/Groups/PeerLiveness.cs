@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups;
@@ -8,9 +9,15 @@ internal sealed class PeerLiveness(GroupMembers members)
     // Who was once reported, member or not any more: what counts is looked up among the present members.
     private readonly HashSet<ReplicaId> _up = [];
 
+    // Every call and every turn asks for the quorum, so it is counted only when something has changed.
+    private ImmutableArray<Member> _counted;
+    private ReplicaId _countedAs;
+    private bool _hasQuorum;
+
     /// <returns>Whether it has just come: it was not there before.</returns>
     public bool Set(ReplicaId peer, bool isUp)
     {
+        _counted = default;
         if (isUp)
         {
             return _up.Add(peer);
@@ -25,13 +32,13 @@ internal sealed class PeerLiveness(GroupMembers members)
     {
         get
         {
-            int count = 0;
-            foreach (Member member in members.Current)
+            if (_counted != members.Current || _countedAs != members.Here.Id)
             {
-                count += IsUp(member.Id) ? 1 : 0;
+                (_counted, _countedAs) = (members.Current, members.Here.Id);
+                _hasQuorum = 2 * _counted.Count(member => IsUp(member.Id)) > _counted.Length;
             }
 
-            return 2 * count > members.Current.Length;
+            return _hasQuorum;
         }
     }
 

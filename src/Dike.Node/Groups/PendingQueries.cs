@@ -16,8 +16,7 @@ internal readonly record struct PendingQuery(CallTicket Ticket, Call Call, long 
 /// </summary>
 internal sealed class PendingQueries
 {
-    // Sorted, so that answers leave in the order of arrival on every run.
-    private readonly SortedDictionary<long, PendingQuery> _byReadId = [];
+    private readonly Dictionary<long, PendingQuery> _byReadId = [];
     private readonly Queue<long> _confirmed = new();
     private readonly List<long> _heldBack = [];
     private long _lastReadId;
@@ -42,7 +41,7 @@ internal sealed class PendingQueries
     }
 
     /// <summary>The waiting queries, in the order of arrival.</summary>
-    public IEnumerable<PendingQuery> All => _byReadId.Values;
+    public IEnumerable<PendingQuery> All => _byReadId.OrderBy(pair => pair.Key).Select(pair => pair.Value);
 
     /// <summary>Finds the next query whose slot is confirmed and applied. It waits until it is removed, so that one whose handler stops the replica is not lost.</summary>
     public bool TryFindReady(Slot applied, out long readId, out PendingQuery query)
@@ -81,13 +80,13 @@ internal sealed class PendingQueries
     public bool TryRemove(long readId, out PendingQuery query) => _byReadId.Remove(readId, out query);
 
     /// <summary>Takes out all queries whose deadline has passed, in the order of arrival.</summary>
-    public IReadOnlyList<PendingQuery> RemoveExpired(long nowMs) => RemoveWhere(query => query.DeadlineMs <= nowMs);
+    public IReadOnlyList<PendingQuery> RemoveExpired(long nowMs) => Count == 0 ? [] : RemoveWhere(query => query.DeadlineMs <= nowMs);
 
     public void Abandon(object owner) => RemoveWhere(query => ReferenceEquals(query.Ticket.Owner, owner));
 
     private PendingQuery[] RemoveWhere(Func<PendingQuery, bool> condition)
     {
-        KeyValuePair<long, PendingQuery>[] removed = [.. _byReadId.Where(pair => condition(pair.Value))];
+        KeyValuePair<long, PendingQuery>[] removed = [.. _byReadId.Where(pair => condition(pair.Value)).OrderBy(pair => pair.Key)];
         foreach (KeyValuePair<long, PendingQuery> pair in removed)
         {
             _byReadId.Remove(pair.Key);

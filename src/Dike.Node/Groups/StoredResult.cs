@@ -14,6 +14,13 @@ namespace Dike.Node.Groups;
 /// <param name="IsComputedElsewhere">The command is done, but its value is computed by a delegate on the process that held the request, so only that process has it.</param>
 internal sealed record StoredResult(CallStatus Status, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value, bool IsComputedElsewhere)
 {
+    // Every replica allocates a result for every command, and nearly all have none of these.
+    private Details _details = Code.Length + Message.Length == 0 ? Details.None : new Details(Code, Message);
+
+    public string Code { get => _details.Code; init => _details = _details with { Code = value }; }
+
+    public string Message { get => _details.Message; init => _details = _details with { Message = value }; }
+
     /// <summary>Whether the caller waits for a later entry: the session holds an open ticket, or a command that waits for a transaction.</summary>
     public bool IsDeferred => Status is CallStatus.Deferred or CallStatus.Waiting;
 
@@ -21,18 +28,18 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     public bool KeepsChanges => Status is CallStatus.Done or CallStatus.Deferred;
 
     /// <summary>Which process computes the value, if it is <see cref="IsComputedElsewhere"/>.</summary>
-    public Holder Holder { get; init; }
+    public Holder Holder { get => _details.Holder; init => _details = value == Holder ? _details : _details with { Holder = value }; }
 
     /// <summary>What the command said, see <see cref="CommandPrint"/>.</summary>
     public ulong Print { get; set; }
 
     /// <summary>The computation of this very process, or null. Not replicated: it is in no hash, and gone after a restart.</summary>
-    public RunningReply? Reply { get; set; }
+    public RunningReply? Reply { get => _details.Reply; set => _details = value == Reply ? _details : _details with { Reply = value }; }
 
     /// <summary>What the handler's exception said here. Not replicated either: texts may depend on a replica's culture and build.</summary>
-    public string? LocalMessage { get; init; }
+    public string? LocalMessage { get => _details.LocalMessage; init => _details = _details with { LocalMessage = value }; }
 
-    private Exception? Error { get; set; }
+    private Exception? Error { get => _details.Error; set => _details = value == Error ? _details : _details with { Error = value }; }
 
     /// <summary>Takes what the handler threw here, or null. A session keeps a result for long, and must not keep the exception with it.</summary>
     public Exception? TakeError()
@@ -68,4 +75,10 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
     public static StoredResult ContractMismatch(Dike.Paxos.Slot slot, Exception exception) =>
         new(CallStatus.ContractMismatch, slot.Value, exception.GetType().ToString(), "", default, false) { LocalMessage = exception.Message };
+
+    private sealed record Details(
+        string Code, string Message, Holder Holder = default, RunningReply? Reply = null, string? LocalMessage = null, Exception? Error = null)
+    {
+        public static Details None { get; } = new("", "");
+    }
 }

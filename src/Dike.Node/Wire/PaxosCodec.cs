@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -352,13 +353,13 @@ internal static class PaxosCodec
     private static ImmutableArray<EntryBatch> Batches(ref WireReader reader)
     {
         int count = reader.Count(MinBatchBytes);
-        ImmutableArray<EntryBatch>.Builder batches = ImmutableArray.CreateBuilder<EntryBatch>(count);
+        var batches = new EntryBatch[count];
         for (int i = 0; i < count; i++)
         {
-            batches.Add(Batch(ref reader));
+            batches[i] = Batch(ref reader);
         }
 
-        return batches.MoveToImmutable();
+        return ImmutableCollectionsMarshal.AsImmutableArray(batches);
     }
 
     private static EntryBatch Batch(ref WireReader reader)
