@@ -42,6 +42,9 @@ internal sealed record RunOptions
     /// <summary>Whether the cluster uses TLS, and is compared with a plaintext one in place of the skeleton.</summary>
     public bool HasTls { get; init; }
 
+    /// <summary>The shards of each node, or null for the default.</summary>
+    public int? Shards { get; init; }
+
     /// <summary>When the processes of this benchmark end by themselves, whatever has become of it.</summary>
     [JsonIgnore]
     public TimeSpan Limit => Spare + TimeSpan.FromSeconds(2 * (Runs + (MaxWarmUps / 2)) * Seconds * (Callers.Length + 1) * (1 + (HasReads ? 1 : 0) + (HasSkeleton || HasTls ? 1 : 0)));

@@ -28,6 +28,7 @@ internal sealed class SystemStarter(RunOptions options, ProcessSet processes, st
             Kind = OrderKind.Join,
             Addresses = addresses,
             Durability = options.Durability,
+            Shards = options.Shards,
             Certificates = hasTls ? directory : null,
         };
         await Task.WhenAll(nodes.Select(node => node.AskAsync(join, cancellationToken)));

@@ -29,7 +29,7 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
                 _listener = DikeListener.Bind(order.Addresses is [string address] ? address : "127.0.0.1:0");
                 return new Answer { Address = _listener.Address };
             case OrderKind.Join:
-                await JoinAsync(order.Addresses, Enum.Parse<Durability>(order.Durability, ignoreCase: true), order.Certificates);
+                await JoinAsync(order.Addresses, Enum.Parse<Durability>(order.Durability, ignoreCase: true), order.Certificates, order.Shards);
                 _load = new RegisterLoad(_node!.Client, Load.ComparedPayload, order.Addresses.Length);
                 return new Answer();
             case OrderKind.Run:
@@ -47,12 +47,13 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
         }
     }
 
-    private async Task JoinAsync(ImmutableArray<string> seeds, Durability durability, string? certificates)
+    private async Task JoinAsync(ImmutableArray<string> seeds, Durability durability, string? certificates, int? shards)
     {
         var options = new DikeNodeOptions
         {
             Node = new NodeOptions { Name = name, Listener = _listener, DataDirectory = directory },
             Cluster = new ClusterOptions { Name = "benchmark" },
+            Shards = shards,
         };
         CertificateFiles.Use(options.Tls, certificates, name);
         foreach (string seed in seeds)
@@ -66,6 +67,8 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
         options.StateMachines.Add<Backup.BankAccount>();
         if (watch is not null)
         {
+            // These are the benchmarks with large states, for which the manual recommends pacing.
+            options.CollectionPause = TimeSpan.FromMilliseconds(12);
             options.UseLogStore((data, identity, logger) => _journal = watch(WriteAheadLog.Open(data, identity, new WriteAheadLogOptions(), logger)));
         }
 

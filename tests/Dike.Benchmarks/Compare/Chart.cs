@@ -31,7 +31,7 @@ internal static class Chart
             """);
         foreach ((int index, (Scenario scenario, double rate)) in bars.Index())
         {
-            string colour = scenario.Deployment is Deployment.Dike or Deployment.LargeDike ? "#2563eb" : "#9ca3af";
+            string colour = scenario.IsPeer || scenario.Deployment == Deployment.Skeleton ? "#9ca3af" : "#2563eb";
             int y = Top + (index * RowHeight);
             int width = (int)Math.Ceiling(LongestBar * rate / bars[0].Rate);
             svg.Append(CultureInfo.InvariantCulture, $"""

@@ -38,8 +38,9 @@ internal sealed class Deployments(ProcessSet processes, DirectoryInfo directory,
     private Task<MeasuredSystem> StartAsync(Deployment deployment, string path, CancellationToken token) => deployment switch
     {
         Deployment.Dike or Deployment.LargeDike => StartDikeAsync(ThreeNodes, path, token),
-        Deployment.OneShard => StartDikeAsync(ThreeNodes with { Nodes = 1 }, path, token),
-        Deployment.TwoShards => StartDikeAsync(ThreeNodes with { Nodes = 1 }, path, token),
+        Deployment.NoShards => StartDikeAsync(ThreeNodes with { Shards = 0 }, path, token),
+        Deployment.OneShard => StartDikeAsync(ThreeNodes with { Nodes = 1, Shards = 1 }, path, token),
+        Deployment.TwoShards => StartDikeAsync(ThreeNodes with { Nodes = 1, Shards = 2 }, path, token),
         Deployment.Skeleton => new SystemStarter(ThreeNodes, processes, path).StartSkeletonAsync(token),
         Deployment.Orleans => StartOrleansAsync(path, token),
         Deployment.Etcd => StartEtcdAsync(path, token),

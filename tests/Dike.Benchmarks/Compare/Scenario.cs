@@ -10,6 +10,7 @@ internal enum Deployment
 
     /// <summary>A separate cluster, or its idle groups would slow the other scenarios with their checkpoints.</summary>
     LargeDike,
+    NoShards,
     Skeleton,
     Orleans,
     Etcd,
@@ -35,6 +36,7 @@ internal sealed record Scenario(string Name, string Label, Deployment Deployment
         new("dike-16", "Dike, 16 groups", Deployment.Dike, Writes),
         new("dike-256", "Dike, 256 groups", Deployment.LargeDike, Writes with { Groups = 256 }),
         new("dike-inside", "Dike, 16 groups, callers in a node", Deployment.Dike, Writes, IsInside: true),
+        new("dike-inline", "Dike, 16 groups, Shards = 0", Deployment.NoShards, Writes),
         new("orleans", "Orleans, in memory, unreplicated", Deployment.Orleans, Writes),
         new("dotnext", ".NEXT Raft, callers in the leader", Deployment.DotNext, Writes),
         new("etcd", "etcd", Deployment.Etcd, Writes),

@@ -16,6 +16,9 @@ internal sealed record Order
     /// <summary>For <see cref="OrderKind.Join"/>: the directory of the certificates, or null for plaintext.</summary>
     public string? Certificates { get; init; }
 
+    /// <summary>For <see cref="OrderKind.Join"/>: the node's shards, or null for the default.</summary>
+    public int? Shards { get; init; }
+
     /// <summary>For <see cref="OrderKind.Run"/>: what to do.</summary>
     public Load? Load { get; init; }
 }
