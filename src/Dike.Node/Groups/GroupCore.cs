@@ -98,6 +98,9 @@ internal sealed class GroupCore
     public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
         && !_transactions.IsBusy;
 
+    /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
+    public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _deliveries.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp;
+
     /// <summary>Whether a transaction is prepared here, or a command waits for a lock.</summary>
     public bool HasOpenTransactions => !_applier.Transactions.IsIdle;
 

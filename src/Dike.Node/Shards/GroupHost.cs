@@ -22,6 +22,9 @@ internal sealed class GroupHost
     private readonly GroupCore _core;
     private GroupTable? _table;
 
+    // Quiet and without timers since its last input. Asking the core at each tick would cost dozens of cache misses per group.
+    private bool _isAtRest;
+
     /// <param name="core">The group.</param>
     /// <param name="records">Its way to the journal.</param>
     /// <param name="placeOf">The place in the membership of a node, or -1.</param>
@@ -80,6 +83,7 @@ internal sealed class GroupHost
     /// <summary>The group takes part in this turn.</summary>
     public void Touch()
     {
+        _isAtRest = false;
         if (!IsTouched)
         {
             IsTouched = true;
@@ -227,12 +231,40 @@ internal sealed class GroupHost
     /// <summary>A busy group gets one tick for all that it misses, as after a pause.</summary>
     public void Tick(in Moment now)
     {
+        if (_isAtRest)
+        {
+            return;
+        }
+
         Loan?.OwesTick = IsBusy;
-        if (!IsBusy && NeedsTick(now))
+        if (IsBusy || IsHalted)
+        {
+            return;
+        }
+
+        EndWaitForShard();
+        if (NeedsTick(now))
         {
             Step(static (core, _, moment, outputs) => core.Tick(moment, outputs), 0, now);
         }
+        else
+        {
+            _isAtRest = Core.NextTimerDue is null;
+        }
     }
+
+    /// <summary>Work that <see cref="FollowerPace"/> has put off goes into the shard's next round.</summary>
+    public void EndWaitForShard()
+    {
+        if (Loan is { IsOut: false } && Outputs.NeedsShard)
+        {
+            Loan.EndWait();
+            AwaitShard(Loan.Step);
+        }
+    }
+
+    /// <inheritdoc cref="GroupLoan.CanWait"/>
+    public bool CanWaitForShard(long nowMs) => Loan!.CanWait(_waitingSends.TryPeek(out SendAfterSync vote) ? vote.After : null, nowMs);
 
     /// <summary>Its shard has ended the round.</summary>
     public void TakeBack()

@@ -6,6 +6,7 @@ namespace Dike.Node.Shards;
 internal sealed class GroupLoan(ApplyShard shard, GroupCore core, GroupOutputs outputs)
 {
     private GroupSummary _summary;
+    private FollowerPace _pace;
     private bool _runsTimers;
     private Exception? _failure;
 
@@ -28,6 +29,12 @@ internal sealed class GroupLoan(ApplyShard shard, GroupCore core, GroupOutputs o
     /// <summary>The group as it was lent.</summary>
     public ref readonly GroupSummary Summary => ref _summary;
 
+    /// <summary>Whether the next round can do without the group. Its next step puts it in line again.</summary>
+    public bool CanWait(long? vote, long nowMs) =>
+        Step is null && core.IsPassiveFollower && _pace.CanWait(core.Decided, core.Applied, vote, nowMs);
+
+    public void EndWait() => _pace.IsOverdue = true;
+
     public void Lend(bool runsTimers)
     {
         _summary = new GroupSummary(core);
@@ -39,6 +46,7 @@ internal sealed class GroupLoan(ApplyShard shard, GroupCore core, GroupOutputs o
     public void Run(in Moment now)
     {
         (outputs.AppliesLater, outputs.DefersUserCode, outputs.NeedsShard, outputs.IsSuspended) = (false, false, false, false);
+        TimeSpan start = shard.Running.PreciseNow;
         try
         {
             if (Step is { } step)
@@ -49,6 +57,8 @@ internal sealed class GroupLoan(ApplyShard shard, GroupCore core, GroupOutputs o
             {
                 core.EndTurn(now, outputs, _runsTimers);
             }
+
+            _pace.OnApplied(core.Applied.Value - _summary.Applied.Value, shard.Running.PreciseNow - start);
         }
 #pragma warning disable CA1031 // The loop treats it like a failure of one of its own steps.
         catch (Exception error)

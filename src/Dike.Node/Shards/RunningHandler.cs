@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Dike.Node.Groups.Poison;
 using Dike.Paxos;
@@ -36,6 +37,8 @@ internal sealed class RunningHandler(Action<HandlerCall, int>? onCostly = null, 
 
     /// <summary>False for an apply shard between its rounds: a handler would then run on the node's loop.</summary>
     public bool IsAllowed { get; set; } = true;
+
+    public TimeSpan PreciseNow => hasClock ? Stopwatch.GetElapsedTime(0) : TimeSpan.Zero;
 
     public void Enter(in HandlerCall call)
     {

@@ -88,6 +88,11 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
     /// <summary>The shards' threads have ended. Finishes the steps that are half done, and drops what is held.</summary>
     public void End()
     {
+        foreach (GroupHost host in groups.All)
+        {
+            host.EndWaitForShard();
+        }
+
         foreach (ApplyShard shard in setup.Shards)
         {
             shard.IsBlocked = false;
@@ -115,7 +120,7 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
         foreach (GroupHost host in shard.Waiting)
         {
             host.Loan!.IsWaiting = false;
-            if (!host.IsHalted)
+            if (!host.IsHalted && !host.CanWaitForShard(_now.MonotonicMs))
             {
                 host.Loan.Lend(runsTimers: space.Of(host) is null);
                 shard.Lent.Add(host);
