@@ -183,7 +183,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
 
         _role = hello.Role;
         _asking = hello.NodeName;
-        _lease = IsClient ? acceptor.Readers.Take() : ReaderLease.Uncounted;
+        _lease = IsClient && connection is not InProcessConnection ? acceptor.Readers.Take() : ReaderLease.Uncounted;
         if (hello.Role == ConnectionRole.Peer)
         {
             _member = _admitted!.Place;

@@ -105,6 +105,9 @@ public sealed class DikeNodeOptions
     /// <summary>What <see cref="OptionsCheck.Validate"/> has loaded for <see cref="Tls"/>.</summary>
     internal TlsContext? Certificates { get; set; }
 
+    /// <summary>Set when the node starts, which may be after its clients were created.</summary>
+    internal InProcessPort? InProcessPort { get; set; }
+
     /// <summary>What the node runs on.</summary>
     internal NodePlatform Platform { get; set; } = NodePlatform.Default;
 

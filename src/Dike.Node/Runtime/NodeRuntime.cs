@@ -24,6 +24,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private readonly DikeNodeOptions _options;
     private readonly NodeFiles _files;
     private readonly IAsyncDisposable _listener;
+    private readonly InProcessPort _ownPort;
     private readonly CancellationTokenSource _founding = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -46,6 +47,8 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _parts = MakeParts();
         NodeLog.Started(_parts.Logger, files.Identity.Name, files.Identity.Incarnation, files.Identity.Boot, Address, files.Directory.Location);
         SecurityLog.WarnIfExposed(_parts.Logger, options, Address);
+        options.InProcessPort = _ownPort = new InProcessPort(
+            files.Identity.Name, AdvertisedAddress, _parts.Limits, connection => Volatile.Read(ref _parts).Acceptor.OnAccepted(connection));
         _listener = listener.Accept(
             _parts.Limits,
             connection => Volatile.Read(ref _parts).Acceptor.OnAccepted(connection),
@@ -306,6 +309,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         }
 
         // The port first: nobody new is let in.
+        _ownPort.Close();
         await _listener.DisposeAsync().ConfigureAwait(false);
         await _founding.CancelAsync().ConfigureAwait(false);
         if (!isPlanned)

@@ -1,4 +1,5 @@
 using Dike.Client;
+using Dike.Transport;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -28,9 +29,19 @@ internal static class OwnClients
             DeclaredRings = [.. RingDeclaration.AllOf(options.StateMachines).Select(ring => ring.Name)],
         };
         ILogger logger = (options.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger<DikeClient>();
-        return new DikeClient(new ClientShell(settings, logger, options.Platform), options.Platform.Time);
+        ClientPlatform platform = options.Platform == NodePlatform.Default ? new OwnPlatform(options) : options.Platform;
+        return new DikeClient(new ClientShell(settings, logger, platform), options.Platform.Time);
     }
 
     public static IEnumerable<string> EndpointsOf(DikeNodeOptions options, string address) =>
         options.Cluster.Seeds.Prepend(address).Distinct(StringComparer.Ordinal);
+
+    /// <summary>Reaches the client's own node through memory, and the others over TCP.</summary>
+    private sealed class OwnPlatform(DikeNodeOptions options) : ClientPlatform(options.Platform.Time)
+    {
+        public override Task<IConnection> ConnectAsync(string address, TransportLimits limits, CancellationToken cancellationToken) =>
+            options.InProcessPort?.TryConnect(address, limits) is { } connection
+                ? Task.FromResult(connection)
+                : base.ConnectAsync(address, limits, cancellationToken);
+    }
 }

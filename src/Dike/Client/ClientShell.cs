@@ -23,10 +23,12 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
     private readonly ClientPlatform _platform;
     private readonly Dictionary<long, IConnection> _connections = [];
     private readonly CancellationTokenSource _stop = new();
+    private readonly SendTurn _loneTurn = new();
     private readonly ITimer _timer;
     private readonly long _startedAt;
     private TimeSpan _timerDue = TimeSpan.MaxValue;
     private bool _isDisposed;
+    private bool _hasLoneCaller;
 
     public ClientShell(ClientSettings settings, ILogger logger, ClientPlatform platform)
     {
@@ -151,7 +153,21 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
     // Off the caller's thread and out of the core: the caller holds the lock.
     void IClientShell.Connect(long linkId, string address) => _ = _platform.RunAsync(() => ConnectAsync(linkId, address));
 
-    bool IClientShell.Send(long linkId, Frame frame) => _connections.TryGetValue(linkId, out IConnection? connection) && connection.Send(frame);
+    bool IClientShell.Send(long linkId, Frame frame)
+    {
+        // A write from the pool gathers the calls of many callers. For a lone caller it would only cost a thread switch.
+        SendTurn? turn = _hasLoneCaller && !SendTurn.IsOpen ? _loneTurn : null;
+        _hasLoneCaller = false;
+        turn?.Begin();
+        try
+        {
+            return _connections.TryGetValue(linkId, out IConnection? connection) && connection.Send(frame);
+        }
+        finally
+        {
+            turn?.End();
+        }
+    }
 
     void IClientShell.Disconnect(long linkId, string address, string reason)
     {
@@ -178,6 +194,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
                     _core.OnFrame(linkId, frame, now);
                 }
 
+                _hasLoneCaller = ended.Count == 1 && _core.Count == 0;
                 ArmTimer();
             }
             finally

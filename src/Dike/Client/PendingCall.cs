@@ -11,10 +11,7 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     private static readonly SortedDictionary<string, string> NoNotes = [];
 
     // Made when first needed: nearly every call is answered by the first node it asks.
-    private HashSet<string>? _tried;
-    private SortedDictionary<string, string>? _notes;
-
-    private (NodeLink Link, string Reason, bool IsLeader)? _unfit;
+    private Retries? _retries;
     private bool _wasSentInRound;
 
     public long Id { get; } = id;
@@ -48,7 +45,7 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     public int UnreadableAnswers { get; set; }
 
     /// <summary>The nodes whose replica serves no call until an operator acts; null while there is none.</summary>
-    public HashSet<string>? Halted { get; set; }
+    public HashSet<string>? Halted { get => _retries?.Halted; set => Retry.Halted = value; }
 
     public int SessionRestarts { get; private set; }
 
@@ -66,7 +63,7 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     public bool WaitsForRoutes { get; set; }
 
     /// <summary>The connection that is to confirm the call's route, and how many tables it had brought when it was asked.</summary>
-    public (LinkRoutes Routes, long Tables)? Confirming { get; set; }
+    public (LinkRoutes Routes, long Tables)? Confirming { get => _retries?.Confirming; set => Retry.Confirming = value; }
 
     /// <summary>The node named as leader by the last answer, not asked since.</summary>
     public string? Hint { get; set; }
@@ -78,13 +75,16 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     public int Rounds { get; private set; }
 
     /// <summary>How many complete routing tables had been received when the ring was last found missing, and in how many of them it was.</summary>
-    public (long Tables, int Times) Missing { get; set; } = (-1, 0);
+    public (long Tables, int Times) Missing { get => _retries?.Missing ?? (-1, 0); set => Retry.Missing = value; }
 
     /// <summary>What is known of each node from this call's attempts.</summary>
-    public IReadOnlyDictionary<string, string> Notes => _notes ?? NoNotes;
+    public IReadOnlyDictionary<string, string> Notes => _retries?.Notes ?? NoNotes;
 
     /// <summary>Why another round would be of no use: the contract of the leader does not fit, or that of every node that was reached. Otherwise null.</summary>
-    public (NodeLink Link, string Reason)? Mismatch => _unfit is var (link, reason, isLeader) && (isLeader || !_wasSentInRound) ? (link, reason) : null;
+    public (NodeLink Link, string Reason)? Mismatch =>
+        _retries?.Unfit is var (link, reason, isLeader) && (isLeader || !_wasSentInRound) ? (link, reason) : null;
+
+    private Retries Retry => _retries ??= new Retries();
 
     public void Identify(CommandId commandId, Session? session)
     {
@@ -103,12 +103,12 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         SessionRestarts++;
     }
 
-    public bool WasTried(string node) => _tried?.Contains(node) ?? false;
+    public bool WasTried(string node) => _retries?.Tried.Contains(node) ?? false;
 
     public void Tried(string node, string note)
     {
-        (_tried ??= new HashSet<string>(StringComparer.Ordinal)).Add(node);
-        (_notes ??= new SortedDictionary<string, string>(StringComparer.Ordinal))[node] = note;
+        Retry.Tried.Add(node);
+        Retry.Notes[node] = note;
     }
 
     /// <summary>A node was not asked, because its contract does not fit the call.</summary>
@@ -119,13 +119,13 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     {
         Tried(link.NodeName!, reason);
         Hint = null;
-        _unfit = _unfit is { IsLeader: true } ? _unfit : (link, reason, isLeader);
+        Retry.Unfit = Retry.Unfit is { IsLeader: true } ? Retry.Unfit : (link, reason, isLeader);
     }
 
     public void StartRound()
     {
-        (_unfit, _wasSentInRound) = (null, false);
-        _tried?.Clear();
+        (Retry.Unfit, _wasSentInRound) = (null, false);
+        Retry.Tried.Clear();
         HopsInRound = 0;
         Hint = null;
         Rounds++;
@@ -162,4 +162,19 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
 
     /// <summary>What to report where the last attempt was certainly not applied.</summary>
     public Outcome OutcomeIfNotNow => MayBeApplied ? Outcome.Unknown : Request.OutcomeIfUnsent;
+
+    private sealed class Retries
+    {
+        public HashSet<string> Tried => field ??= new(StringComparer.Ordinal);
+
+        public SortedDictionary<string, string> Notes => field ??= new(StringComparer.Ordinal);
+
+        public HashSet<string>? Halted { get; set; }
+
+        public (NodeLink Link, string Reason, bool IsLeader)? Unfit { get; set; }
+
+        public (LinkRoutes Routes, long Tables)? Confirming { get; set; }
+
+        public (long Tables, int Times)? Missing { get; set; }
+    }
 }

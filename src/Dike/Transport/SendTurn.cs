@@ -14,6 +14,8 @@ internal sealed class SendTurn
 
     private readonly List<FrameSender> _senders = [];
 
+    public static bool IsOpen => s_current is not null;
+
     /// <summary>From now on frames that this thread sends wait for <see cref="End"/>.</summary>
     public void Begin()
     {
