@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 
 namespace Dike.EndToEnd.Tests;
 
@@ -31,6 +32,23 @@ public sealed partial class BenchmarkTests
         ];
         Assert.All(positive, name => Assert.True(figures.GetValueOrDefault(name) > 0, $"{name} is {figures.GetValueOrDefault(name)}; {error}"));
         Assert.Equal(0, figures["dike errors"]);
+        Assert.Empty(Directory.EnumerateFileSystemEntries(directory.Path, "dike-benchmark-*"));
+    }
+
+    [Fact]
+    public async Task Compare_WithoutPeers_WritesTablesAndAChart()
+    {
+        Tier.FullOnly();
+        using var directory = new TemporaryDirectory();
+        string chart = Path.Combine(directory.Path, "chart.svg");
+        using Process process = BenchmarkProcess.Start(
+            directory, "compare", "--only", "skeleton", "dike-16", "dike-transactions", "--callers", "4", "--seconds", "0.1", "--chart", chart);
+
+        CancellationToken token = TestContext.Current.CancellationToken;
+        string tables = await process.StandardOutput.ReadToEndAsync(token).WaitAsync(Bound, token);
+
+        Assert.Matches(@"(?s)\| Dike, transactions \| [1-9].*\| `dike-16` / `skeleton` \| \d.*Failed calls: 0\.", tables);
+        Assert.Contains(XDocument.Load(chart).Descendants(), element => element.Value == "Dike, 16 groups");
         Assert.Empty(Directory.EnumerateFileSystemEntries(directory.Path, "dike-benchmark-*"));
     }
 

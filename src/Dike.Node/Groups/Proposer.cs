@@ -134,6 +134,12 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
     private void ProposeSkips(Moment now, GroupOutputs outputs)
     {
+        // Enumerating a sorted set allocates, even if it is empty.
+        if (_skips.Count == 0)
+        {
+            return;
+        }
+
         foreach (long slot in _skips)
         {
             // Alone in its batch: see BatchCodec.SkippedSlot.

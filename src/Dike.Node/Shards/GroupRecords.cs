@@ -80,7 +80,7 @@ internal sealed class GroupRecords
             }
             else
             {
-                _entries.Write(write, isKept: write.Number <= _kept, written => records.Add(new LogRecord(Group, written)));
+                _entries.Write(write, isKept: write.Number <= _kept, AddTo(records));
             }
         }
 
@@ -125,6 +125,9 @@ internal sealed class GroupRecords
             }
         }
     }
+
+    // A separate method, or every turn of every group would allocate the closure.
+    private Action<LogWrite> AddTo(List<LogRecord> records) => written => records.Add(new LogRecord(Group, written));
 
     private LogRecord Checkpoint(long logBytes, bool mayForget)
     {

@@ -15,7 +15,7 @@ internal static class CompareVerb
         only.AcceptOnlyFromAmong([.. Scenario.All.Select(scenario => scenario.Name)]);
         Option<DirectoryInfo> peers = new("--peers") { Description = "The build output of tests/Dike.Benchmarks.Peers. etcd must be on the PATH." };
         Option<int[]> callers = CommandLine.Numbers("--callers", "Concurrent callers, one table each", 4096, [256, 1]);
-        Option<double> seconds = CommandLine.Number("--seconds", "The length of a run; a third of it with one caller", 0.1, 60, normal: 2);
+        Option<double> seconds = CommandLine.Number("--seconds", "The length of a run; a third of it with one caller", 0.1, 60, normal: 1.5);
         Option<int> runs = CommandLine.Number("--runs", "Runs of each scenario, after the warm-up", 1, 100, normal: 5);
         Option<FileInfo> chart = new("--chart") { Description = "Where to write an SVG chart of the write throughput with the most callers." };
         var command = new Command("compare", "Runs Dike and other systems in turns, and prints Markdown tables.")

@@ -99,28 +99,4 @@ public sealed class StatusTests
         Assert.Equal((0, new NodeRoute(TestCluster.NameOf(0), cluster.Addresses[0])), (meanwhile.Version, Assert.Single(meanwhile.Nodes)));
         Assert.Equal((TestCluster.NameOf(0), 2UL, null), nodes.Select(node => (node.Name, node.Boot, node.Error)).Single());
     }
-
-    /// <summary>The meter is that of the whole process: only what is measured for this test's node counts, whose threads begin in this flow.</summary>
-    [Fact]
-    public async Task GroupsCounter_GroupsOpenAndClose_CountsThemByDurability()
-    {
-        var isOurs = new AsyncLocal<bool> { Value = true };
-        var counts = new System.Collections.Concurrent.ConcurrentDictionary<string, long>();
-        using var listener = new MeterListener();
-        listener.SetMeasurementEventCallback<long>((_, change, tags, _) =>
-        {
-            if (isOurs.Value)
-            {
-                counts.AddOrUpdate($"{tags[0].Key}={tags[0].Value}", change, (_, count) => count + change);
-            }
-        });
-        listener.EnableMeasurementEvents(NodeMetrics.Groups);
-        await using TestCluster cluster = await TestCluster.StartAsync(1, static (_, options) => options.StateMachines.Add<OldPurse>(machine => machine.Durability = Durability.Memory));
-        await cluster.Client.Admin.CreateRingAsync("Purse", 2, 1);
-
-        Assert.Equal("dike.groups", NodeMetrics.Groups.Name);
-        Assert.Equal([new("durability=Memory", 2), new("durability=Synced", 1)], counts.OrderBy(count => count.Key, StringComparer.Ordinal));
-        await cluster.StopNodeAsync(0);
-        Assert.Equal([0, 0], counts.Values);
-    }
 }

@@ -1,4 +1,5 @@
 using Dike.Node.Groups;
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Groups.Snapshots;
@@ -23,6 +24,8 @@ public sealed class OwnSnapshotTests
             Call(harness, caller, "Take", item % 3 == 0 ? item : 0);
         }
 
+        // The hash covers log time, so the first check must not wait for a tick, as it would in a busy group.
+        harness.NowMs += DecidePace.MaxGapMs + 1;
         long[] items = Items(harness);
         string before = harness.HashOfAll();
         HarnessNode restarted = harness.Nodes.First(node => !node.Core.IsLeader);
