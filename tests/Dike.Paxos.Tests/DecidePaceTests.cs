@@ -48,6 +48,18 @@ public sealed class DecidePaceTests
     }
 
     [Fact]
+    public void Commit_AfterShortStalls_StaysBusyUnlessTheyLast()
+    {
+        Commit();
+        Commit();
+
+        _cluster.Pass(DecidePace.MaxGapMs);
+        Assert.NotEqual(Commit(), KnownToFollower);
+        _cluster.Pass(DecidePace.MaxGapMs);
+        Assert.Equal(Commit(), KnownToFollower);
+    }
+
+    [Fact]
     public void ReadBounded_InABusyGroup_NeedsNoTick()
     {
         Slot last = Commit();
