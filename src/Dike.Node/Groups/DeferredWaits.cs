@@ -37,7 +37,8 @@ internal sealed class DeferredWaits
 
     /// <summary>Ends the waits whose deadline has passed.</summary>
     /// <returns>Who waited, in order.</returns>
-    public IReadOnlyList<CallTicket> RemoveExpired(long nowMs) => Count == 0 ? Array.Empty<CallTicket>() : RemoveAll(wait => wait.DeadlineMs <= nowMs);
+    public IReadOnlyList<CallTicket> RemoveExpired(long nowMs) =>
+        Count == 0 ? Array.Empty<CallTicket>() : RemoveAll(wait => wait.DeadlineMs <= nowMs);
 
     /// <summary>Ends all waits.</summary>
     /// <returns>Who waited, in order.</returns>

@@ -115,7 +115,8 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
         _node = node;
         client.Open(OwnClients.EndpointsOf(_options.Value, node.AdvertisedAddress));
         _ = node.Completion.ContinueWith(
-            failed => FailHost(failed.Exception!.InnerException), CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+            failed => FailHost(failed.Exception!.InnerException),
+            CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
     }
 
     private void FailHost(Exception? error)

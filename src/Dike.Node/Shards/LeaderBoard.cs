@@ -65,7 +65,8 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
                 .Select(host => new LedGroup(Number(host), host.Summary.Configuration, host.Summary.Id))
                 .OrderBy(group => group.Group),
         ];
-        ImmutableArray<int> halted = [.. all.Where(host => host.IsHalted || (host.IsBlocked && namesBlocked)).Select(Number).Concat(notOpened).Order()];
+        ImmutableArray<int> halted =
+            [.. all.Where(host => host.IsHalted || (host.IsBlocked && namesBlocked)).Select(Number).Concat(notOpened).Order()];
         node.SetReport(new GroupReport(led, halted) { IsFull = isFull });
     }
 

@@ -134,7 +134,8 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
 
     private bool IsSound(SimulatedNode node) =>
         node is { IsAlive: true, IsDoomed: false, RunsOldCopy: false } && Math.Max(node.PausedUntil, node.ShardPausedUntil) <= world.Time.Now
-        && node.Clock.IsRight && node.Store is { Disk: { SlownessUs: 0, IsFull: false, FailsAt: 0 }, Shortage: null, SpoiledBy: null, IsDamaged: false };
+        && node.Clock.IsRight
+        && node.Store is { Disk: { SlownessUs: 0, IsFull: false, FailsAt: 0 }, Shortage: null, SpoiledBy: null, IsDamaged: false };
 
     // Doubled and repeated frames are no excuse: nobody may take an old word for a new one.
     private static bool IsSound(LinkConditions line, long now) =>

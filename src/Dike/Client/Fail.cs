@@ -219,7 +219,8 @@ internal static class Fail
     {
         if (call.Request is StatusRequest status)
         {
-            return new DikeUnavailableException($"No answer within {Seconds(call)} from {DescribeMember(status.Node).TrimEnd('.')}. See whether that node runs.", call.RetryId);
+            return new DikeUnavailableException(
+                $"No answer within {Seconds(call)} from {DescribeMember(status.Node).TrimEnd('.')}. See whether that node runs.", call.RetryId);
         }
 
         if (!links.HasReady && links.All.Any(link => LinkTable.IsDenied(link) || LinkTable.IsUntrusted(link)))

@@ -5,7 +5,8 @@ namespace Dike.Transport;
 
 /// <summary>
 /// The sending half of a <see cref="TcpConnection"/>: senders append whole frames to one buffer under a lock, one flush task writes what has gathered
-/// in few socket writes, then looks again. So many small frames share a system call, and nobody waits for the socket. It runs in the background, or at the end of the sender's
+/// in few socket writes, then looks again. So many small frames share a system call, and nobody waits for the socket.
+/// It runs in the background, or at the end of the sender's
 /// <see cref="SendTurn"/>. Heartbeats have a lane of their own and wait for
 /// one write at most: whether a node is alive must not depend on how much it has to say. Bulk has one, too, and leaves behind all that waits, one write at a time.
 /// </summary>

@@ -3,10 +3,12 @@ using Dike.Wire;
 namespace Dike.Transport;
 
 /// <summary>
-/// What one thread sends within a turn of its work leaves at the end of the turn, on that thread, with one write per connection. Everywhere else another thread writes, which gathers
+/// What one thread sends within a turn of its work leaves at the end of the turn, on that thread, with one write per connection.
+/// Everywhere else another thread writes, which gathers
 /// what others send meanwhile but costs a switch of threads and its latency. For threads that send to few connections, much at a time.
 /// </summary>
-/// <remarks>Owned by its thread. Connections on which more has gathered than a socket takes at once are left to that thread, so that a turn does not last as long as a large transfer.</remarks>
+/// <remarks>Owned by its thread. Connections on which more has gathered than a socket takes at once are left to that thread,
+/// so that a turn does not last as long as a large transfer.</remarks>
 internal sealed class SendTurn
 {
     [ThreadStatic]

@@ -24,7 +24,8 @@ internal static class Chart
         ];
         var svg = new StringBuilder();
         svg.Append(CultureInfo.InvariantCulture, $"""
-            <svg xmlns="http://www.w3.org/2000/svg" width="760" height="{Top + (bars.Length * RowHeight) + 8}" font-family="sans-serif" font-size="13">
+            <svg xmlns="http://www.w3.org/2000/svg" width="760" height="{Top + (bars.Length * RowHeight) + 8}"
+                 font-family="sans-serif" font-size="13">
               <rect width="100%" height="100%" fill="white"/>
               <text x="{Left}" y="28" font-weight="bold">Writes per second, {Tables.Callers(callers)}</text>
 

@@ -16,7 +16,8 @@ public sealed class GroupsCounterTests
         listener.SetMeasurementEventCallback<long>((_, change, tags, _) =>
             counts.AddOrUpdate($"{tags[0].Key}={tags[0].Value}", change, (_, count) => count + change));
         listener.EnableMeasurementEvents(NodeMetrics.Groups);
-        await using TestCluster cluster = await TestCluster.StartAsync(1, static (_, options) => options.StateMachines.Add<OldPurse>(machine => machine.Durability = Durability.Memory));
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            1, static (_, options) => options.StateMachines.Add<OldPurse>(machine => machine.Durability = Durability.Memory));
         await cluster.Client.Admin.CreateRingAsync("Purse", 2, 1);
 
         Assert.Equal("dike.groups", NodeMetrics.Groups.Name);
