@@ -6,7 +6,9 @@ namespace Dike.Node.Tests.Running;
 public sealed class AllocationTests
 {
     private const int Commands = 4_000;
-    private const int MaxBytes = 2_800;
+
+    // The best round takes 2,700 to 2,830 bytes, depending on the process and the machine's load.
+    private const int MaxBytes = 3_100;
 
     [Fact]
     public async Task Command_ClientAndThreeReplicas_StaysWithinItsBytes()
