@@ -59,6 +59,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
         ["MaxMoves"] = Number(value => cluster.MaxMoves = value),
         ["MoveBytesPerSecond"] = Size(value => cluster.MoveBytesPerSecond = value),
         ["ReplaceAfter"] = Time(value => cluster.ReplaceAfter = value),
+        ["WaitForRestore"] = Switch(value => cluster.WaitForRestore = value),
     });
 
     private void ReadClient(IConfigurationSection section, NodeClientOptions client) => ReadSettings(section, new()

@@ -31,4 +31,7 @@ public sealed class ClusterOptions
     /// Default: never.
     /// </summary>
     public TimeSpan? ReplaceAfter { get; set; }
+
+    /// <summary>Whether a new cluster waits for the restore of a backup before it serves its rings. Default: false.</summary>
+    public bool WaitForRestore { get; set; }
 }
