@@ -132,6 +132,10 @@ internal sealed class NodeFiles : IDisposable
         {
             Compare(directory.Location, membership, options);
             RecoveryMark.RequireFinished(directory, membership);
+            if (Read(directory, CopyMark.DocumentName, CopyMark.Read) is { } copy && copy.ClusterId == membership.ClusterId)
+            {
+                throw copy.Refuse(directory);
+            }
         }
 
         NodeIdentity identity = known is null

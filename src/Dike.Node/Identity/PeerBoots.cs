@@ -7,9 +7,8 @@ using Dike.Wire;
 namespace Dike.Node.Identity;
 
 /// <summary>
-/// The highest boot seen of each incarnation, which start that was, and who is barred, kept durably. A member that comes back with a lower boot, or with the
-/// same one as another start, runs on an old copy of its data directory and has forgotten votes. It counts its starts on, so one day its boot would pass for
-/// new: it is barred for good instead. One that was started several times before it is seen again is known by the ids of those starts. Safe from any thread.
+/// The last start seen of each incarnation, kept durably. A start that does not descend from it runs on an old copy of the data directory, and
+/// has forgotten votes. Only the copy is fenced, never the original. Safe from any thread.
 /// </summary>
 internal sealed class PeerBoots
 {
@@ -72,45 +71,47 @@ internal sealed class PeerBoots
         lock (_gate)
         {
             bool isKnown = _seen.TryGetValue(incarnation, out Seen seen);
-            if (seen.IsBarred)
-            {
-                return Barred(name, seen.Boot);
-            }
-
             if (isKnown && boot == seen.Boot && startId == seen.StartId)
             {
                 return null;
             }
 
-            if (isKnown && boot <= seen.Boot)
+            // On a connection older than the higher boot the lower one is no proof: the member was restarted while its Hello waited to be read.
+            // Only what was said after the higher boot had been seen can have been said by a copy. Two starts of one number are proof at any time:
+            // a start is counted durably before it says a word.
+            if (isKnown && boot < seen.Boot && seen.Since > connected)
             {
-                // On a connection older than the higher boot the lower one is no proof: the member was restarted while its Hello waited to be read.
-                // Only what was said after the higher boot had been seen can have been said by a copy. Two starts of one number are proof at any time:
-                // a start is counted durably before it says a word.
-                if (boot < seen.Boot && seen.Since > connected)
+                return $"node '{name}' has been restarted since it made this connection: start {boot}, seen at start {seen.Boot}";
+            }
+
+            if (isKnown && !seen.Precedes(boot, earlier))
+            {
+                if (!seen.HasCopy)
                 {
-                    return $"node '{name}' has been restarted since it made this connection: start {boot}, seen at start {seen.Boot}";
+                    Remember(incarnation, seen with { HasCopy = true });
                 }
 
-                Remember(incarnation, seen with { IsBarred = true });
                 return Barred(name, seen.Boot);
             }
 
-            // The start that was seen must be among those that it names, in its place.
-            if (isKnown && seen.StartId != 0 && boot - seen.Boot <= (ulong)earlier.Length && earlier[(int)(boot - seen.Boot) - 1] != seen.StartId)
-            {
-                Remember(incarnation, seen with { IsBarred = true });
-                return Barred(name, seen.Boot);
-            }
-
-            Remember(incarnation, new Seen(boot, startId, Moment + 1, IsBarred: false));
+            Remember(incarnation, new Seen(boot, startId, Moment + 1, seen.HasCopy));
             return null;
+        }
+    }
+
+    /// <summary>Whether <see cref="Refuse"/> would refuse this start. Notes nothing.</summary>
+    public bool Contradicts(PeerStart peer)
+    {
+        lock (_gate)
+        {
+            return _seen.TryGetValue(peer.Incarnation, out Seen seen) && peer.StartId != seen.StartId && !seen.Precedes(peer.Boot, peer.Earlier);
         }
     }
 
     private static string Barred(string name, ulong highest) =>
         $"node '{name}' was seen at its {highest}. start, and then came one that does not follow it: its data directory is an old copy, "
-        + "what it voted since is lost, and it is barred for good. Start it with an empty data directory, or remove it with 'dike nodes remove'.";
+        + "which has lost votes and is barred for good. Start the node on its newest directory or with an empty data directory. "
+        + "To copy a cluster, use 'dike backup' and 'dike backup restore'";
 
     private void Remember(ulong incarnation, Seen seen)
     {
@@ -135,11 +136,11 @@ internal sealed class PeerBoots
         {
             ulong incarnation = reader.UInt64();
             ulong boot = reader.UInt64();
-            bool isBarred = format != 1 && reader.Byte() != 0;
+            bool hasCopy = format != 1 && reader.Byte() != 0;
             // Builds that wrote no start ids did not understand greetings with one: whoever they saw has been started anew since, with a higher boot.
             ulong startId = format is 1 or 2 ? 0 : reader.UInt64();
             // Seen by an earlier run of this node, so before every connection of this one.
-            _seen.Add(incarnation, new Seen(boot, startId, Since: 0, isBarred));
+            _seen.Add(incarnation, new Seen(boot, startId, Since: 0, hasCopy));
         }
 
         reader.End();
@@ -155,7 +156,7 @@ internal sealed class PeerBoots
         {
             writer.UInt64(incarnation);
             writer.UInt64(seen.Boot);
-            writer.Byte(seen.IsBarred ? (byte)1 : (byte)0);
+            writer.Byte(seen.HasCopy ? (byte)1 : (byte)0);
             writer.UInt64(seen.StartId);
         }
 
@@ -163,5 +164,10 @@ internal sealed class PeerBoots
     }
 
     /// <summary>What is known of one incarnation.</summary>
-    private readonly record struct Seen(ulong Boot, ulong StartId, long Since, bool IsBarred);
+    private readonly record struct Seen(ulong Boot, ulong StartId, long Since, bool HasCopy)
+    {
+        /// <summary>A copy that is restarted often enough outruns the list of starts. So once one was met, only a proof of descent counts.</summary>
+        public bool Precedes(ulong boot, ImmutableArray<ulong> earlier) =>
+            boot > Boot && (StartId != 0 && boot - Boot <= (ulong)earlier.Length ? earlier[(int)(boot - Boot) - 1] == StartId : !HasCopy);
+    }
 }

@@ -26,6 +26,8 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
 
     public Misfits Misfits { get; } = new(local);
 
+    public RunningPeers Running { get; } = new(local.Platform);
+
     public ShardQueue Queue => queue;
 
     public Router Router => router;
@@ -69,7 +71,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         Misfits.Note(hello, isRefused: refusal is not null);
         if (refusal is null && hello.Role == ConnectionRole.Peer && !HandshakeRule.IsOwn(hello, local))
         {
-            refusal = Open(hello.NodeName, hello.Incarnation, () => boots.Refuse(hello.NodeName, hello.Incarnation, hello.Boot, hello.StartId, connected, hello.EarlierStarts), cut, out link);
+            refusal = Open(hello.NodeName, hello.Incarnation, () => RefuseStart(PeerStart.Of(hello), connected), cut, out link);
         }
 
         // A cluster that is not founded yet refuses everybody for a moment: no news.
@@ -82,6 +84,12 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
 
         return refusal;
     }
+
+    /// <summary>Why this process of a member does not count, or null. One that counts is noted durably.</summary>
+    public string? RefuseStart(PeerStart peer, long connected) => (boots.Contradicts(peer) ? null : Running.Refuse(peer))
+        ?? boots.Refuse(peer.Name, peer.Incarnation, peer.Boot, peer.StartId, connected, peer.Earlier);
+
+    public bool MayBeCopy(PeerStart peer) => boots.Contradicts(peer) || Running.Refuse(peer) is not null;
 
     /// <summary>Lets a member in, as <see cref="Roster.Open"/> does. A full disk refuses it for now; one that fails ends the node, whichever side has connected.</summary>
     public string? Open(string name, ulong incarnation, Func<string?> refuse, Action<string> cut, out RosterLink? link)

@@ -22,7 +22,8 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     private Principal? _caller;
     private ConnectionRole? _role;
     private int _member = -1;
-    private string _asking = "";
+    private PeerStart? _asking;
+    private RunningPeers.Sender? _sender;
     private RosterLink? _admitted;
     private long _link;
     private ushort _protocol;
@@ -97,10 +98,10 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
                 acceptor.Queue.PostQuietly(ReadPeerFrame(kind, body));
                 break;
             case ConnectionRole.Founding when kind == FrameKind.MapExchange:
-                connection.Send(kind, acceptor.Local.Exchanger!.Answer(_asking, MapExchange.Read(body)).Write);
+                connection.Send(kind, acceptor.Local.Exchanger!.Answer(_asking!, MapExchange.Read(body)).Write);
                 break;
             case ConnectionRole.Founding when kind == FrameKind.FoundingProbe:
-                connection.Send(FrameKind.FoundingAnswer, acceptor.Local.MakeFoundingAnswer(_asking, FoundingProbe.Read(body)).Write);
+                connection.Send(FrameKind.FoundingAnswer, acceptor.Local.MakeFoundingAnswer(_asking!.Name, FoundingProbe.Read(body)).Write);
                 break;
             default:
                 string expected = _role is { } role ? $"the connection is of role {role}" : "a Hello comes first";
@@ -117,7 +118,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
         }
         else if (_link != 0)
         {
-            _reader.Leave(acceptor.Local.Platform.MonotonicMs);
+            _reader.Leave(_sender!.HeardMs = acceptor.Local.Platform.MonotonicMs);
             acceptor.Queue.Work();
             _reader.Return(acceptor.Local.Platform.MonotonicMs);
         }
@@ -128,6 +129,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     {
         if (_link != 0)
         {
+            acceptor.Running.Remove(_sender!);
             acceptor.Queue.Post(new LinkClosed(_member, LinkDirection.Incoming, _link, reason));
         }
         else if (_role == ConnectionRole.Client)
@@ -182,11 +184,12 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
         }
 
         _role = hello.Role;
-        _asking = hello.NodeName;
+        _asking = PeerStart.Of(hello);
         _lease = IsClient && connection is not InProcessConnection ? acceptor.Readers.Take() : ReaderLease.Uncounted;
         if (hello.Role == ConnectionRole.Peer)
         {
             _member = _admitted!.Place;
+            _sender = acceptor.Running.Add(_asking);
             _link = acceptor.NextLink();
             BuildContracts? contracts = hello.Contracts == acceptor.Local.Contracts ? null : new BuildContracts(hello.NodeName, hello.Contracts);
             acceptor.Queue.Post(new LinkOpened(_member, hello.Incarnation, LinkDirection.Incoming, _link, null) { Reader = _reader, Contracts = contracts });

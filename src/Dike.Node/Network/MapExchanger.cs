@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Dike.Node.Directory;
+using Dike.Node.Identity;
 using Dike.Node.Planning;
 using Dike.Node.Shards;
 using Dike.Node.Shards.Scaling;
@@ -19,6 +20,9 @@ internal sealed class MapExchanger(
 
     public MapStore Maps => maps;
 
+    /// <summary>Copies that ran by themselves have maps of a different history, and their addresses would draw clients to them.</summary>
+    public required Func<PeerStart, bool> MayBeCopy { get; init; }
+
     /// <summary>The address of the member that last dialed this node while it joins. It may be the only live one that the node knows.</summary>
     public string[] Callers => _lastCaller is { } address ? [address] : [];
 
@@ -37,6 +41,11 @@ internal sealed class MapExchanger(
         _joinRequest = isJoining ? question : null;
         MapExchange? answer = await SendAsync(question, cancellationToken).ConfigureAwait(false);
         maps.Offer(answer?.Map, clusterId);
+        if (answer?.ClusterId == clusterId)
+        {
+            addresses.Met(answer.Claim.Name, answer.Claim.Address);
+        }
+
         return answer?.ClusterId == clusterId && answer.Version < question.Version
             ? await SendAsync(question with { Map = IfItFits(own) }, cancellationToken).ConfigureAwait(false)
             : answer;
@@ -45,12 +54,12 @@ internal sealed class MapExchanger(
     /// <param name="asking">The node that the connection's Hello named.</param>
     /// <param name="question">What it asks.</param>
     /// <exception cref="InvalidFrameException">It speaks for another node.</exception>
-    public MapExchange Answer(string asking, MapExchange question)
+    public MapExchange Answer(PeerStart asking, MapExchange question)
     {
         NodeClaim claim = question.Claim;
-        if (claim.Name != asking || claim.Incarnation == 0)
+        if (claim.Name != asking.Name || claim.Incarnation == 0)
         {
-            throw new InvalidFrameException($"node '{asking}' makes a claim for another node, or without a data directory");
+            throw new InvalidFrameException($"node '{asking.Name}' makes a claim for another node, or without a data directory");
         }
 
         Guid cluster = local.DurableClusterId;
@@ -65,14 +74,31 @@ internal sealed class MapExchanger(
             return new MapExchange(cluster, Claim(), 0);
         }
 
+        bool isTwin = asking.Incarnation == local.Identity.Incarnation && asking.StartId != local.Identity.StartId;
+        if (!isTwin && !MayBeCopy(asking))
+        {
+            Take(question, cluster);
+        }
+
+        // An empty node would dial the map's addresses, and join the cluster that this one was copied from.
+        ClusterMap? map = question.Version > 0 || addresses.TrustsMap ? maps.Of(cluster) : null;
+        return new MapExchange(cluster, Claim(), map?.Version ?? 0)
+        {
+            Map = map?.Version > question.Version ? IfItFits(map) : null,
+            Obstacle = local.Features.Refuse(FeatureLevels.Layout) ?? "",
+        };
+    }
+
+    private void Take(MapExchange question, Guid cluster)
+    {
+        NodeClaim claim = question.Claim;
         maps.Offer(question.Map, cluster);
         if (Claim().Address.Length == 0)
         {
             addresses.Set(local.Identity.Name, question.Dialed);
         }
 
-        ClusterMap? map = maps.Of(cluster);
-        if (map?.Nodes.Find(claim.Name)?.Incarnation == claim.Incarnation)
+        if (maps.Of(cluster)?.Nodes.Find(claim.Name)?.Incarnation == claim.Incarnation)
         {
             addresses.Announce(claim.Name, claim.Address);
         }
@@ -80,12 +106,6 @@ internal sealed class MapExchanger(
         {
             queue.Post(new ClaimReceived(claim));
         }
-
-        return new MapExchange(cluster, Claim(), map?.Version ?? 0)
-        {
-            Map = map?.Version > question.Version ? IfItFits(map) : null,
-            Obstacle = local.Features.Refuse(FeatureLevels.Layout) ?? "",
-        };
     }
 
     private ClusterMap? IfItFits(ClusterMap? map) => map?.Bytes.Length <= limits.MaxFrameBytes - FrameLimits.MaxMessageBytes ? map : null;
@@ -102,7 +122,7 @@ internal sealed class MapExchanger(
                 connection.Send(local.MakeHello(ConnectionRole.Founding));
                 Frame hello = await receiver.HelloAnswer.WaitPinnedAsync(AskTimeout, local.Platform.Time, cancellationToken)
                     .ConfigureAwait(false);
-                if (hello is not Welcome { Extensions.Protocol: >= Protocols.Layout })
+                if (hello is not Welcome { Extensions.Protocol: >= Protocols.Layout } welcome)
                 {
                     string obstacle = (hello as Refused)?.Reason ?? $"the node at {question.Dialed} runs an older release of Dike; upgrade all nodes";
                     return new MapExchange(Guid.Empty, new NodeClaim("", 0, "", "", IsJoining: false), 0) { Obstacle = obstacle };
@@ -111,7 +131,8 @@ internal sealed class MapExchanger(
                 connection.Send(FrameKind.MapExchange, question.Write);
                 byte[] body = await receiver.FoundingAnswer.WaitPinnedAsync(AskTimeout, local.Platform.Time, cancellationToken)
                     .ConfigureAwait(false);
-                return MapExchange.Read(body);
+                MapExchange answer = MapExchange.Read(body);
+                return MayBeCopy(PeerStart.Of(welcome)) ? answer with { Map = null } : answer;
             }
         }
         catch (Exception error) when (error is SocketException or IOException or TimeoutException or InvalidFrameException)

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dike.Node.Directory;
-using Dike.Node.Identity;
 using Dike.Settings;
 
 namespace Dike.Node.Network;
@@ -9,13 +8,41 @@ namespace Dike.Node.Network;
 /// Where the members listen. The best source wins: where a node has answered, what it has announced, what the directory says. So addresses can
 /// change without a quorum. Safe from any thread.
 /// </summary>
-internal sealed class MemberAddresses(MapStore maps, ImmutableArray<string> seeds, ClusterMembership? founders)
+internal sealed class MemberAddresses(MapStore maps, ImmutableArray<string> seeds, string owner)
 {
     private readonly Lock _gate = new();
-    private readonly string[] _foreign = Foreign(maps.Current?.Layout.Nodes ?? [], seeds, founders);
     private readonly Dictionary<string, string> _answered = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _announced = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _dialed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _claimed = new(StringComparer.Ordinal);
+    private bool _trustsMap = IsVouchedFor(maps.Current?.Layout.Nodes ?? [], seeds, owner);
+
+    /// <summary>
+    /// Whether the map's addresses may be used. A node that starts at a new address may be a copy, and they would lead it to the original
+    /// cluster. So it uses only its seeds until it meets a node, which may be itself, at the address that the map has for it.
+    /// </summary>
+    public bool TrustsMap
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _trustsMap = _trustsMap || maps.Current!.Layout.Nodes.Any(node => _claimed.GetValueOrDefault(node.Name) == node.Address);
+            }
+        }
+    }
+
+    /// <summary>Whether some dialer holds a peer.</summary>
+    public bool HasPeer
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _dialed.Count > 0;
+            }
+        }
+    }
 
     /// <summary>Told when a node announces itself, which it does when it has lost its link or restarted.</summary>
     public Action? OnAnnounced { get; set; }
@@ -29,7 +56,7 @@ internal sealed class MemberAddresses(MapStore maps, ImmutableArray<string> seed
         lock (_gate)
         {
             string saved = maps.Current?.Layout.FindNode(node)?.Address ?? "";
-            return _answered.GetValueOrDefault(node) ?? _announced.GetValueOrDefault(node) ?? (_foreign.Contains(saved) ? "" : saved);
+            return _answered.GetValueOrDefault(node) ?? _announced.GetValueOrDefault(node) ?? (TrustsMap ? saved : "");
         }
     }
 
@@ -40,7 +67,7 @@ internal sealed class MemberAddresses(MapStore maps, ImmutableArray<string> seed
         {
             LayoutNode[] others = [.. (maps.Current?.Layout.Nodes ?? []).Where(node => node.Name != self)];
             IEnumerable<string> announced = others.Select(node => _announced.GetValueOrDefault(node.Name, ""));
-            return [.. others.Select(node => node.Address).Except(_foreign).Union(announced).Where(IsUsable)];
+            return [.. others.Select(node => TrustsMap ? node.Address : "").Union(announced).Where(IsUsable)];
         }
     }
 
@@ -68,6 +95,20 @@ internal sealed class MemberAddresses(MapStore maps, ImmutableArray<string> seed
             _announced[node] = address;
         }
 
+        Met(node, address);
+    }
+
+    /// <summary>A running node has named its own address.</summary>
+    public void Met(string node, string address)
+    {
+        lock (_gate)
+        {
+            if (address.Length > 0)
+            {
+                _claimed[node] = address;
+            }
+        }
+
         OnAnnounced?.Invoke();
     }
 
@@ -89,12 +130,6 @@ internal sealed class MemberAddresses(MapStore maps, ImmutableArray<string> seed
         }
     }
 
-    /// <summary>
-    /// Founders whose seeds are all new may be copies, started beside the cluster that they were taken from. Dialing the saved addresses
-    /// would get that cluster's nodes fenced.
-    /// </summary>
-    private static string[] Foreign(ImmutableArray<LayoutNode> nodes, ImmutableArray<string> seeds, ClusterMembership? founders) =>
-        seeds.Length == nodes.Length && nodes.All(node => founders?.IndexOf(node.Name) >= 0 && !seeds.Contains(node.Address))
-            ? [.. nodes.Select(node => node.Address)]
-            : [];
+    private static bool IsVouchedFor(ImmutableArray<LayoutNode> nodes, ImmutableArray<string> seeds, string self) =>
+        nodes.All(node => node.Name == self || node.Address.Length == 0) || nodes.Any(node => node.Name != self && seeds.Contains(node.Address));
 }

@@ -177,7 +177,7 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
     }
 
     private string? Refuse(Welcome welcome, long connected) =>
-        boots.Refuse(welcome.NodeName, welcome.Incarnation, welcome.Boot, welcome.StartId, connected, welcome.EarlierStarts)
+        acceptor.RefuseStart(PeerStart.Of(welcome), connected)
         ?? (addresses.Claim(welcome.NodeName, seed) is { } other
             ? $"node '{welcome.NodeName}' answers there and at {other}; list every node once in Dike:Cluster:Seeds"
             : null);

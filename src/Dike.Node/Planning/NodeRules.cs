@@ -71,6 +71,10 @@ internal static class NodeRules
         return layout with { LastNodeId = added.Id, Nodes = [.. layout.Nodes.Append(added).OrderBy(node => node.Name, StringComparer.Ordinal)] };
     }
 
+    public static ClusterLayout ForgetAddresses(ClusterLayout layout) => layout.Nodes.All(node => node.Address.Length == 0)
+        ? layout
+        : layout with { Nodes = [.. layout.Nodes.Select(node => node with { Address = "" })] };
+
     /// <summary>Activates joined nodes that are connected, and lets go of removed ones that no group needs.</summary>
     public static ClusterLayout Advance(ClusterLayout layout, ClusterFacts facts) => layout.Nodes.Aggregate(layout, (now, node) => node.State switch
     {

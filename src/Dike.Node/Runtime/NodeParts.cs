@@ -52,8 +52,7 @@ internal sealed class NodeParts
         Maps = new MapStore(files.Directory);
         Read(MapStore.DocumentName, () => Maps.Load(path => NodeLog.DocumentIgnored(Logger, files.Identity.Name, path)));
         Maps.Watch(_ => Local.Features.Applied(FeatureLevels.Layout));
-        Addresses = new MemberAddresses(Maps, seeds, files.Membership);
-        Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits);
+        Addresses = new MemberAddresses(Maps, seeds, files.Identity.Name);
         Boots = Read(PeerBoots.DocumentName, () => new PeerBoots(files.Directory)) ?? new PeerBoots(files.Directory, document: null);
         if (NodeFiles.MissingOf(files.Directory, files.Membership) is { } missing)
         {
@@ -66,6 +65,7 @@ internal sealed class NodeParts
             Gate = new(options, Logger),
             MaxConnectionInFlightBytes = options.Limits.MaxConnectionInFlightBytes,
         };
+        Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits) { MayBeCopy = Acceptor.MayBeCopy };
     }
 
     /// <summary>Told why a replica applies nothing any more with this build.</summary>
@@ -112,6 +112,7 @@ internal sealed class NodeParts
         Maps = Maps,
         FirstNodes = FirstMap?.Nodes,
         Claim = Local.Exchanger!.Claim,
+        TrustsAddresses = () => Addresses.TrustsMap,
         MaxMoves = Options.Cluster.MaxMoves,
         MaxFrameBytes = Options.Limits.MaxFrameBytes,
         ReplaceAfterTicks = (long?)(Options.Cluster.ReplaceAfter / Options.HeartbeatInterval),

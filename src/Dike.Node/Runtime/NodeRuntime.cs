@@ -33,6 +33,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private NodeParts _parts;
     private Task _creatingRings = Task.CompletedTask;
     private Task _joining = Task.CompletedTask;
+    private Task _guarding = Task.CompletedTask;
     private Task? _ending;
     private MemberRuntime? _member;
     private Exception? _failure;
@@ -92,6 +93,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         {
             files = NodeFiles.Open(options);
             runtime = new NodeRuntime(options, files, listener);
+            await runtime.MakeGuard().CheckAsync(cancellationToken).ConfigureAwait(false);
             await runtime.OutliveGrantsAsync(cancellationToken).ConfigureAwait(false);
             runtime.Begin(cancellationToken);
             return runtime;
@@ -242,8 +244,11 @@ internal sealed class NodeRuntime : IAsyncDisposable
             Inherited = _parts?.Addresses.Candidates(_files.Identity.Name) ?? [],
         };
         parts.Addresses.Set(_files.Identity.Name, AdvertisedAddress);
+        parts.Addresses.Met(_files.Identity.Name, AdvertisedAddress);
         return parts;
     }
+
+    private CopyGuard MakeGuard() => new(_parts.Local, _files, _parts.Addresses, _parts.Limits, Address);
 
     private void Join(ClusterMembership membership, CancellationToken cancellationToken)
     {
@@ -265,6 +270,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _parts.Local.NeedOf = member.Shard.NeedOf;
         member.Start(_parts);
         _creatingRings = JoinLaterAsync(() => _rings.CreateAsync(_parts, membership, _founding.Token));
+        _guarding = JoinLaterAsync(() => MakeGuard().WatchAsync(_founding.Token));
         _parts.Maps.Watch(NoteReady);
         NoteReady(_parts.Maps.Current);
     }
@@ -321,6 +327,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         {
             await _joining.ConfigureAwait(false);
             await _creatingRings.ConfigureAwait(false);
+            await _guarding.ConfigureAwait(false);
             if (_member is { } member)
             {
                 await (isPlanned ? member.DisposeAsync().AsTask() : member.AbortAsync(reason)).ConfigureAwait(false);

@@ -110,6 +110,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
             case 6 when hasSpare && !_hasMovedAddress:
                 Note("readdress", node!);
                 (_hasMovedAddress, node!.Port) = (true, node.Port + 1);
+                node.Seeds = [.. cluster.Nodes.Select(one => one.Address)];
                 await node.StartAsync().ConfigureAwait(false);
                 break;
             case var _ when cluster.Nodes.Length < MostNodes:

@@ -47,7 +47,13 @@ internal sealed class VirtualNode(string name, VirtualCluster cluster)
         DikeNodeOptions options = cluster.CreateOptions(this);
         options.Platform = _process = process;
         options.OpenStore = (_, _, _) => new NodeStore(new VirtualLog(process, _log), static () => { });
-        Runtime = await NodeRuntime.StartAsync(options, CancellationToken.None).ConfigureAwait(false);
+        Task<NodeRuntime> start = NodeRuntime.StartAsync(options, CancellationToken.None);
+
+        // A process that is killed while it starts never finishes.
+        if (await Task.WhenAny(start, process.Ended).ConfigureAwait(false) == start)
+        {
+            Runtime = await start.ConfigureAwait(false);
+        }
     }
 
     public void Kill()

@@ -7,7 +7,11 @@ namespace Dike.Testing.Virtual;
 /// <summary>The platform of one node's or client's process. Once it is killed, none of its events runs.</summary>
 internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork network) : NodePlatform(new VirtualClock(loop))
 {
+    private readonly TaskCompletionSource _ended = new();
+
     public string Host => host;
+
+    public Task Ended => _ended.Task;
 
     public EventLoop Loop => loop;
 
@@ -69,6 +73,7 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
     {
         ((VirtualClock)Time).IsStopped = true;
         network.Disconnect(this);
+        loop.Add(TimeSpan.Zero, () => _ended.TrySetResult());
     }
 
     private sealed class LoopScheduler(VirtualProcess process) : TaskScheduler

@@ -140,7 +140,10 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
     private ClusterLayout TakeNotes(ClusterMap map, long utcTicks)
     {
         NodeNote[] notes = [.. gossip.Notes];
-        ClusterLayout layout = notes.Aggregate(map.Layout, (now, note) => NodeRules.Admit(now, note.Claim, isNameUp: true));
+
+        // In the same update as the first new address, because nodes trust a map that has one.
+        ClusterLayout layout = scaling.TrustsAddresses() ? map.Layout : NodeRules.ForgetAddresses(map.Layout);
+        layout = notes.Aggregate(layout, (now, note) => NodeRules.Admit(now, note.Claim, isNameUp: true));
         ILookup<int, Observation> observed = notes.SelectMany(note => note.Groups.Observed).ToLookup(seen => seen.Group);
         if (observed.Count > 0)
         {

@@ -17,6 +17,9 @@ internal sealed record ScalingSetup
     /// <summary>This node, with the address that it has by now.</summary>
     public required Func<NodeClaim> Claim { get; init; }
 
+    /// <summary>False while the map's addresses may be those of a cluster that this one was copied from.</summary>
+    public required Func<bool> TrustsAddresses { get; init; }
+
     public required int MaxMoves { get; init; }
 
     public required int MaxFrameBytes { get; init; }
