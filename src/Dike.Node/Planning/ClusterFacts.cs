@@ -10,10 +10,17 @@ internal sealed record ClusterFacts(IReadOnlyDictionary<string, NodeFacts> Nodes
 {
     private static readonly NodeFacts Absent = new(IsUp: false, IsAway: true);
 
+    /// <summary>The rings that get more replicas as soon as the cluster has the nodes.</summary>
+    public IReadOnlyCollection<string> Growing { get; init; } = [];
+
     public NodeFacts this[string node] => Nodes.GetValueOrDefault(node, Absent);
 
     public bool Works(ClusterLayout layout, int group, PlacedReplica replica) =>
         layout.IsCurrent(replica) && this[replica.Node] is { IsUp: true } node && !node.Report.Halted.Contains(group);
+
+    /// <summary>The node whose new replica has halted, so that the group's move cannot finish; or null.</summary>
+    public string? HaltedLearner(GroupPlacement group) =>
+        group.Next.FirstOrDefault(node => !group.HasMember(node) && this[node].Report.Halted.Contains(group.Group));
 
     public bool HasMajority(IReadOnlyCollection<string> nodes) => 2 * nodes.Count(node => !this[node].IsAway) > nodes.Count;
 }

@@ -21,7 +21,8 @@ internal sealed class GroupDraft(GroupPlacement placement, RingDraft ring, uint 
     /// <summary>Whether too few nodes are available, so that the group stays as it is.</summary>
     public bool IsStuck { get; set; }
 
-    public bool IsFixed => IsStuck || placement.IsPinned;
+    /// <summary>Spreading only copies that should be replicated would make each further disk a single point of failure.</summary>
+    public bool IsFixed => IsStuck || placement.IsPinned || (Count == 1 && (ring.Replicas > 1 || ring.IsGrowing));
 
     public int Count => BitOperations.PopCount(Nodes);
 
@@ -39,4 +40,5 @@ internal sealed class GroupDraft(GroupPlacement placement, RingDraft ring, uint 
 /// <param name="Replicas">The size of its groups.</param>
 /// <param name="Receivers">The nodes that can take a new replica.</param>
 /// <param name="Load">Its replicas on each node.</param>
-internal sealed record RingDraft(int Replicas, uint Receivers, int[] Load);
+/// <param name="IsGrowing">Whether it is to get more replicas.</param>
+internal sealed record RingDraft(int Replicas, uint Receivers, int[] Load, bool IsGrowing = false);

@@ -43,9 +43,10 @@ internal static class NodeRules
             $"the cluster has {ClusterLayout.MaxNodes} nodes, which is the limit. Remove one with 'dike nodes remove' first",
         null => null,
         { State: NodeState.Removing } => $"a node named '{name}' is being removed",
-        _ when layout.Groups.FirstOrDefault(group => LosesMajority(layout, group, name)) is { } group =>
-            $"without the earlier data directory of '{name}', {layout.Describe(group.Group)} would lose its majority. "
-            + $"Start the node on that directory, or give its data up with 'dike nodes remove {name} --force --yes'",
+        _ when layout.Groups.FirstOrDefault(group => LosesMajority(layout, group, name)) is { } group => DescribeNeed(layout, group, name),
+        _ when layout.Groups.FirstOrDefault(group => MayDependOn(layout, group, name)) is { } group =>
+            $"{layout.Describe(group.Group)} is changing its members, and may depend on the earlier data directory of '{name}'. "
+            + "If this lasts, start the node on that directory, or see 'dike status'",
         _ => null,
     };
 
@@ -94,8 +95,29 @@ internal static class NodeRules
         Retired = node.Incarnation == ClusterMembership.Nobody ? layout.Retired : layout.Retired.Add(node.Incarnation),
     };
 
-    /// <summary>A volume that was not mounted looks like a lost disk. A group of one has accepted that risk; a replicated one has not.</summary>
-    private static bool LosesMajority(ClusterLayout layout, GroupPlacement group, string name) => group.Members.Length > 1
-        && group.Members.Any(member => member.Node == name && layout.IsCurrent(member))
+    /// <summary>A volume that was not mounted looks like a lost disk, and once the empty node is admitted the volume is refused.</summary>
+    private static bool LosesMajority(ClusterLayout layout, GroupPlacement group, string name) =>
+        group.Members.Any(member => member.Node == name && layout.IsCurrent(member))
         && 2 * (group.Members.Count(layout.IsCurrent) - 1) <= group.Members.Length;
+
+    /// <summary>The group may be in its next configuration already, which the map learns only from a leader.</summary>
+    private static bool MayDependOn(ClusterLayout layout, GroupPlacement group, string name) =>
+        (group.Next.Length <= 2 && group.Next.Contains(name))
+        || (!group.Next.IsEmpty && group.Needs(name) && layout.ReplicasOf(group.Group) == 1);
+
+    private static string DescribeNeed(ClusterLayout layout, GroupPlacement group, string name)
+    {
+        string what = layout.Describe(group.Group);
+        string need = group.Members.Length == 1
+            ? $"the earlier data directory of '{name}' holds the only copy of {what}"
+            : $"without the earlier data directory of '{name}', {what} would lose its majority";
+        string remedy = (layout.RingOf(group.Group), group.Members.Length) switch
+        {
+            (null, 1) => "restore a backup into a new cluster",
+            (null, _) => "see 'dike recover'",
+            (_, 1) => $"give its data up with 'dike nodes remove {name} --force --yes'",
+            ({ } ring, _) => $"run 'dike recover-partition {ring.Name} {group.Group - ring.FirstGroup}'",
+        };
+        return $"{need}. Start the node on that directory. If it is lost for good, {remedy}";
+    }
 }

@@ -55,7 +55,8 @@ internal sealed class Planner
         // An older build than the members' may be unable to apply the log.
         int least = _layout.Groups.Where(group => ring.Contains(group.Group)).SelectMany(group => group.Members).Select(member => member.Node)
             .Distinct().Select(VersionOn).Where(version => version > 0).DefaultIfEmpty(1).Min();
-        return new RingDraft(ring.Replicas, Mask(node => _facts[node.Name].CanReceive && VersionOn(node.Name) >= least), new int[_nodes.Length]);
+        uint receivers = Mask(node => _facts[node.Name].CanReceive && VersionOn(node.Name) >= least);
+        return new RingDraft(ring.Replicas, receivers, new int[_nodes.Length], _facts.Growing.Contains(ring.Name));
     }
 
     private GroupDraft DraftOf(GroupPlacement group, RingDraft ring, bool startsOver)

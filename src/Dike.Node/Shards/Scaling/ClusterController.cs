@@ -63,7 +63,7 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
 
     private void Round(ClusterMap map, in Moment now)
     {
-        ClusterFacts facts = gossip.Facts(map.Layout);
+        ClusterFacts facts = gossip.Facts(map.Layout) with { Growing = [.. Undersized(map.Layout).Select(ring => ring.Name)] };
         ClusterLayout layout = GrowDeclared(ReplaceOverdue(AdmitClaims(NodeRules.Advance(TakeNotes(map, now.UtcTicks), facts), facts), facts));
         ClusterOrderReceived? order = NextOrder(now.MonotonicMs);
         CallResult? refusal = null;
@@ -194,7 +194,7 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
     /// <summary>A cluster that began as one node gave its declared rings one replica. They get the declared count as nodes join.</summary>
     private ClusterLayout GrowDeclared(ClusterLayout layout)
     {
-        foreach (LayoutRing ring in layout.Rings.Where(ring => setup.Membership.Members.Length == 1 && !ring.IsResized))
+        foreach (LayoutRing ring in Undersized(layout))
         {
             int replicas = Math.Min(scaling.DeclaredReplicas.GetValueOrDefault(ring.Name), layout.ReplicasOf(0));
             layout = replicas > ring.Replicas ? layout with { Rings = layout.Rings.Replace(ring, ring with { Replicas = replicas }) } : layout;
@@ -202,4 +202,7 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
 
         return layout;
     }
+
+    private IEnumerable<LayoutRing> Undersized(ClusterLayout layout) => layout.Rings.Where(ring =>
+        setup.Membership.Members.Length == 1 && !ring.IsResized && scaling.DeclaredReplicas.GetValueOrDefault(ring.Name) > ring.Replicas);
 }
