@@ -170,6 +170,22 @@ internal sealed class Place
         Learner.OnInstalled();
     }
 
+    /// <inheritdoc cref="Replica.ForceAlone"/>
+    public void ForceAlone(ConfigurationId configuration)
+    {
+        Invariant.Require(_acceptor.Log.IsWhole, $"slot {_acceptor.Log.Faulty} is lost, and no other replica is left to give it back");
+        Invariant.Require(configuration.Value > _acceptor.Configuration.Value + 1, $"{configuration} may have been decided by the members");
+        Roles?.StepAside();
+        if (_acceptor.Log.Last > _acceptor.Decided)
+        {
+            // Any of it may have been acknowledged.
+            _acceptor.Decide(_acceptor.Log.Last);
+        }
+
+        var alone = new StopSign(configuration, [_self with { Priority = 1 }]);
+        _acceptor.Learn([new EntryBatch(_acceptor.Decided + 1, 1, EntryKind.StopSign, alone.ToPayload())]);
+    }
+
     public void OnTime() => _grant?.OnTime();
 
     public void SetMayLead(bool mayLead)

@@ -81,6 +81,9 @@ internal sealed class Replica
     /// <inheritdoc cref="Acceptor.IsInDoubt"/>
     public bool IsInDoubt => _acceptor.IsInDoubt;
 
+    /// <summary>False while other members must give back an entry that the disk has lost.</summary>
+    public bool IsWhole => _acceptor.Log.IsWhole;
+
     /// <summary>The snapshot behind which the log starts, or null.</summary>
     public SnapshotInfo? Snapshot => _acceptor.Snapshot;
 
@@ -247,6 +250,17 @@ internal sealed class Replica
             roles.Start(standsAtOnce: roles.Following is { HasLivingLeader: false });
         }
 
+        End();
+    }
+
+    /// <summary>
+    /// Decides the whole local log without a quorum, and enters a configuration of this replica alone. The caller must make sure that no other
+    /// replica does the same, and that the others' logs are discarded.
+    /// </summary>
+    public void ForceAlone(ConfigurationId configuration, Effects effects)
+    {
+        Begin(effects);
+        _place.ForceAlone(configuration);
         End();
     }
 

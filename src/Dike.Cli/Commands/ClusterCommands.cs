@@ -12,6 +12,9 @@ internal sealed class ClusterCommands(Terminal terminal)
 {
     private const int TimeoutSeconds = 30;
 
+    private const string ReseedHelp = "Deletes one replica and copies it again from the others. Meanwhile a group of three needs both others: "
+        + "it is unavailable while one is down, and needs a forced recovery if one loses its disk.";
+
     private readonly Argument<string> _node = Name("NODE", "A node's name, as 'nodes list' shows it.");
     private readonly Argument<string> _ring = Name("RING", "A ring's name, as 'rings list' shows it.");
 
@@ -116,13 +119,22 @@ internal sealed class ClusterCommands(Terminal terminal)
                 new("transfer", "Makes a member the leader of a partition.") { _ring, partition, _node },
                 parsed => Order.Transfer(parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetRequiredValue(_node))),
             Orders(
-                Destructive(new("reseed", "Deletes one replica and copies it again from the others.") { _ring, partition, _node }),
+                Destructive(new("reseed", ReseedHelp) { _ring, partition, _node }),
                 (job, parsed, waits) => parsed.GetValue(_ring) == DirectoryMachine.WireName && parsed.GetValue(partition) != 0
                     ? throw new UsageException($"{DirectoryMachine.WireName} has only partition 0.")
                     : job.ReseedAsync(parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetRequiredValue(_node), waits)),
+            RecoverPartition(partition),
             Runs(new("snapshot", "Makes each replica save a snapshot.") { anyRing }, (job, parsed) => job.SnapshotAsync(parsed.GetValue(anyRing))),
             Runs(new("check", "Compares the replicas of each partition.") { anyRing }, (job, parsed) => job.CheckAsync(parsed.GetValue(anyRing))),
         ];
+    }
+
+    private Command RecoverPartition(Argument<int> partition)
+    {
+        var yes = new Option<bool>("--yes") { Description = "Does it. Without this it only says what may be lost." };
+        return Orders(
+            new("recover-partition", "Makes a partition that has lost its quorum continue from its best replica.") { _ring, partition, yes },
+            (job, parsed, waits) => job.RecoverAsync(parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetValue(yes), waits));
     }
 
     private Command Rebalance() => new("rebalance", "Follows and pauses the automatic moves of replicas and leaders.")

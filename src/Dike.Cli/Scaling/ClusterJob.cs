@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Dike.Cli.Log;
 using Dike.Cli.Simulation;
+using Dike.Client;
+using Dike.Wire;
 
 namespace Dike.Cli.Scaling;
 
@@ -22,7 +24,7 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         try
         {
             var progress = new ThrottledProgress<ClusterStatus>(terminal.Error, status => IsOver(status) ? null : Summary(status));
-            result = order.IsDone(await admin.Cluster.WaitAsync(IsOver, progress, cancellationToken))
+            result = order.IsDone(await admin.Cluster.WaitAsync(IsOver, progress, cancellationToken)) && await order.ConfirmAsync()
                 ? new(true, order.Result)
                 : new(false, "Another order or a change of nodes has superseded this order. See 'dike rebalance status'.");
         }
@@ -36,8 +38,40 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         bool IsOver(ClusterStatus status) => order.IsDone(status) || order.IsSuperseded?.Invoke(status) == true;
     }
 
-    public async Task<int> ReseedAsync(string ring, int partition, string node, bool waits) =>
-        await OrderAsync(Order.Reseed(ring, partition, node, await admin.Cluster.GetStatusAsync(cancellationToken)), waits);
+    public async Task<int> ReseedAsync(string ring, int partition, string node, bool waits)
+    {
+        ClusterStatus status = await admin.Cluster.GetStatusAsync(cancellationToken);
+        var order = Order.Reseed(ring, partition, node, status);
+        if (Order.Find(status, ring, partition) is { } placed && placed.Members.Contains(node)
+            && status.Nodes.Any(one => one.Name == node && one.IsUp))
+        {
+            ReplicaPosition? before = await InspectAsync(node, placed.Group);
+            order = order with { ConfirmAsync = async () => IsNew(await InspectAsync(node, placed.Group), before) };
+        }
+
+        return await OrderAsync(order, waits);
+
+        // Other changes of members can follow a cancelled reseed, so only the replica's id proves that it was replaced.
+        static bool IsNew(ReplicaPosition? after, ReplicaPosition? before) => after is not null && (after.Id == 0 || after.Id != before?.Id);
+    }
+
+    public async Task<int> RecoverAsync(string ring, int partition, bool isConfirmed, bool waits)
+    {
+        PartitionRecovery recovery = await admin.Cluster.AssessRecoveryAsync(ring, partition, cancellationToken);
+        string plan = $"Partition {partition} of ring '{ring}' keeps the replica on '{recovery.Node}', through slot {recovery.LastSlot}. "
+            + $"Given up: {Join(recovery.Missing.DefaultIfEmpty("none"))}. "
+            + (recovery.MayLoseCommands
+                ? "Commands that only they had are lost, even acknowledged ones, and a transaction may stay applied only in part. "
+                    + "Make sure that they are stopped, not just cut off."
+                : "Every quorum included a running replica, so no acknowledged command is lost.");
+        if (!isConfirmed)
+        {
+            return Report(recovery, () => terminal.Output.WriteLine($"{plan} Nothing was changed: add --yes to do it."));
+        }
+
+        await terminal.Error.WriteLineAsync(plan);
+        return await OrderAsync(Order.Recover(recovery), waits);
+    }
 
     public async Task<int> ListNodesAsync()
     {
@@ -118,6 +152,19 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
     private static string Summary(ClusterStatus status) =>
         (status.IsBalanced ? Order.Balance.Result : $"Moves left: {status.MovesLeft}; {status.WaitsFor}.")
         + (status.IsPaused ? " 'dike rebalance resume' ends the pause." : "");
+
+    /// <summary>A node of release 0.2 cannot tell. Its replica gets the id 0.</summary>
+    private async Task<ReplicaPosition?> InspectAsync(string node, int group)
+    {
+        try
+        {
+            return await ((ClusterAdminClient)admin.Cluster).InspectAsync(node, group, cancellationToken);
+        }
+        catch (DikeConfigurationException)
+        {
+            return new ReplicaPosition { Node = node };
+        }
+    }
 
     /// <summary>An incomplete table would pass for a cluster without rings.</summary>
     private async Task<RoutingTable> RoutesAsync() => await admin.GetRoutingTableAsync(cancellationToken) is { Version: > 0 } table

@@ -18,6 +18,9 @@ internal sealed record Order(
 
     public static Order Resume { get; } = new("Rebalancing is on.", (admin, token) => admin.ResumeRebalancingAsync(token), _ => true);
 
+    /// <summary>A last check of a result that the status alone cannot prove.</summary>
+    public Func<Task<bool>> ConfirmAsync { get; init; } = () => Task.FromResult(true);
+
     public static Order Drain(string node) => new(
         $"Node '{node}' is drained and can be stopped.",
         (admin, token) => admin.DrainNodeAsync(node, token),
@@ -58,7 +61,7 @@ internal sealed record Order(
         status => Find(status, ring, partition)?.Leader == node,
         status => Find(status, ring, partition)?.Desired[0] != node);
 
-    /// <summary>A reseed changes the members twice. A cancelled one ends with the same members, so only that count tells them apart.</summary>
+    /// <summary>A reseed changes the members twice. A cancelled one ends with the same members after one change.</summary>
     public static Order Reseed(string ring, int partition, string node, ClusterStatus before)
     {
         long rejoined = Find(before, ring, partition) is { } start ? start.Configuration + (start.Members.Contains(node) ? 2 : 1) : 0;
@@ -71,10 +74,16 @@ internal sealed record Order(
         bool IsSettled(PartitionPlacement one) => !one.IsMoving && one.Members.Contains(node);
     }
 
+    public static Order Recover(PartitionRecovery recovery) => new(
+        $"Partition {recovery.Partition} of ring '{recovery.Ring}' serves again. It gets its other replicas back once there are enough nodes.",
+        (admin, token) => admin.RecoverPartitionAsync(recovery, token),
+        status => Find(status, recovery.Ring, recovery.Partition) is { IsMoving: false, Leader: not null },
+        status => Find(status, recovery.Ring, recovery.Partition)?.Members.Contains(recovery.Node) != true);
+
+    public static PartitionPlacement? Find(ClusterStatus status, string ring, int partition) =>
+        Groups(status).FirstOrDefault(one => one.Ring == ring && one.Partition == partition);
+
     private static NodeState? StateOf(ClusterStatus status, string node) => status.Nodes.FirstOrDefault(one => one.Name == node)?.State;
 
     private static IEnumerable<PartitionPlacement> Groups(ClusterStatus status) => status.Partitions.Append(status.Directory);
-
-    private static PartitionPlacement? Find(ClusterStatus status, string ring, int partition) =>
-        Groups(status).FirstOrDefault(one => one.Ring == ring && one.Partition == partition);
 }

@@ -26,6 +26,7 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(ClusterNode[]))]
 [JsonSerializable(typeof(RoutingTable))]
 [JsonSerializable(typeof(PartitionCheck[]))]
+[JsonSerializable(typeof(PartitionRecovery))]
 [JsonSerializable(typeof(OrderDocument))]
 [JsonSerializable(typeof(RingDocument[]))]
 [JsonSerializable(typeof(SnapshotDocument))]

@@ -22,4 +22,7 @@ internal static partial class ClusterLog
 
     [LoggerMessage(2605, LogLevel.Warning, "Node {Node} stops: {Reason}")]
     public static partial void Dismissed(ILogger logger, string node, string reason);
+
+    [LoggerMessage(2606, LogLevel.Warning, "Node {Node}: an operator has forced group {Group} to continue from its replica on {Survivor}")]
+    public static partial void Recovering(ILogger logger, string node, int group, string survivor);
 }

@@ -14,6 +14,7 @@ internal sealed class ClusterMap
     private static readonly MachineType<DirectoryMachine> Type = new();
 
     private readonly Dictionary<int, GroupPlacement> _groups;
+    private readonly bool _hasRecoveries;
 
     /// <exception cref="InvalidFrameException">The bytes are no directory with a layout.</exception>
     public ClusterMap(byte[] bytes)
@@ -27,6 +28,7 @@ internal sealed class ClusterMap
         _groups = layout.Groups.ToDictionary(group => group.Group);
         Nodes = new NodeTable([.. layout.Nodes.Select(node => new NodeEntry(node.Name, node.Incarnation, node.Place))], [.. layout.Retired]);
         HasDeletingRings = layout.Rings.Any(ring => ring.IsDeleting);
+        _hasRecoveries = layout.Groups.Any(group => group.WasRecoveredSince(0));
     }
 
     public byte[] Bytes { get; }
@@ -51,6 +53,10 @@ internal sealed class ClusterMap
     public GroupPlacement? Find(int group) => _groups.GetValueOrDefault(group);
 
     public bool IsDeleting(int group) => HasDeletingRings && Layout.RingOf(group) is { IsDeleting: true };
+
+    /// <summary>Whether a forced recovery has left out a node's replica, which is in this configuration.</summary>
+    public bool HasGivenUp(int group, string node, uint configuration) =>
+        _hasRecoveries && Find(group) is { } placement && placement.WasRecoveredSince(configuration) && !placement.HasMember(node);
 
     public bool IsDeleted(int group) => group <= Directory.LastGroup && Find(group) is null;
 

@@ -5,6 +5,9 @@ namespace Dike.Node.Directory;
 /// <summary>Where one group is and should be. The group's own log is the truth about its members; its leader reports them here.</summary>
 internal sealed record GroupPlacement(int Group)
 {
+    /// <summary>A forced recovery skips more configurations than the former members could pass through by themselves.</summary>
+    private const uint RecoveryGap = 1_000_000;
+
     /// <summary>The last configuration that a leader has reported; 0 if none has.</summary>
     public uint Configuration { get; init; }
 
@@ -44,6 +47,23 @@ internal sealed record GroupPlacement(int Group)
 
     public GroupPlacement MoveTo(ImmutableArray<string> nodes) =>
         this with { Next = nodes, Invited = [.. Invited.Union(nodes.Where(node => !HasMember(node)))] };
+
+    /// <summary>
+    /// Gives the group to one replica. It is a move to that replica, which alone among moves invites a member. The other nodes stay invited, and
+    /// so keep their replicas, until the survivor has led and ended this configuration.
+    /// </summary>
+    public GroupPlacement RecoverFrom(PlacedReplica survivor) => this with
+    {
+        Configuration = checked(Configuration + RecoveryGap),
+        Members = [survivor],
+        Next = [survivor.Node],
+        Invited = [.. Invited.Union(Nodes())],
+    };
+
+    public bool IsRecovering() => Members is [var survivor] && Invited.Contains(survivor.Node);
+
+    /// <summary>Whether a forced recovery came after a configuration, so that a log of that one may contradict the group's.</summary>
+    public bool WasRecoveredSince(long configuration) => Configuration - configuration > RecoveryGap / 2;
 
     /// <summary>Takes a leader's report. A later configuration ends the move, whether it did what was asked or not.</summary>
     public GroupPlacement Observe(uint configuration, ImmutableArray<PlacedReplica> members)

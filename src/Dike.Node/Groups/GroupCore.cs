@@ -316,6 +316,8 @@ internal sealed class GroupCore
     /// <inheritdoc cref="GroupOrders.SeeStandstill"/>
     public Standstill SeeStandstill() => _orders.SeeStandstill();
 
+    public ReplicaPosition SeePosition() => _orders.SeePosition();
+
     /// <summary>Carries out an order.</summary>
     /// <returns>Why that is not possible, or null: it has begun.</returns>
     public string? Obey<T>(Func<GroupOrders, T, GroupOutputs, string?> order, T what, Moment now, GroupOutputs outputs)

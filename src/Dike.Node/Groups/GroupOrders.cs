@@ -1,6 +1,7 @@
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
@@ -49,7 +50,7 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
         string[] missing = [.. members.Current.Where(member => !leadership.IsUp(member.Id)).Select(member => member.Node)];
         int there = members.Current.Length - missing.Length;
         string? obstacle = members.Role != ReplicaRole.Voter ? "This replica is no member."
-            : there < Quorum.Of(members.Current.Length) ? $"Only {there} of {members.Current.Length} members are there, a majority must be. If it is gone for good, 'dike recover' is the way out."
+            : there < Quorum.Of(members.Current.Length) ? $"Only {there} of {members.Current.Length} members are there, a majority must be. If it is gone for good, run 'dike recover-partition'."
             : leadership.LeaderNode is { } leader ? $"Node '{leader}' leads the group."
             : missing.Length == 0 ? "All members are there, the group is about to elect a leader."
             : null;
@@ -65,6 +66,36 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
         }
 
         replica.GoOn(outputs.Paxos);
+        return null;
+    }
+
+    public ReplicaPosition SeePosition()
+    {
+        Ballot accepted = replica.Checkpoint(0).State.Accepted;
+        return new ReplicaPosition
+        {
+            Node = members.Here.Node,
+            Id = members.Here.Id.Value,
+            Configuration = members.Configuration.Value,
+            Members = [.. members.Current.Select(member => member.Node)],
+            IsVoter = members.Role == ReplicaRole.Voter,
+            IsSound = replica.IsWhole,
+            MayLackEntries = replica.IsInDoubt || replica.IsChangingMembers,
+            Ballot = accepted.Number,
+            BallotRank = ((long)accepted.Priority << 32) | accepted.Owner.Value,
+            Decided = replica.Decided.Value,
+            Last = replica.Last.Value,
+        };
+    }
+
+    /// <inheritdoc cref="Replica.ForceAlone"/>
+    public string? ForceAlone(ConfigurationId configuration, GroupOutputs outputs)
+    {
+        if (replica.Configuration.CompareTo(configuration) < 0 && replica.IsWhole)
+        {
+            replica.ForceAlone(configuration, outputs.Paxos);
+        }
+
         return null;
     }
 

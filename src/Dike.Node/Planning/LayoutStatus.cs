@@ -57,6 +57,8 @@ internal sealed class LayoutStatus(ClusterLayout layout, ClusterFacts facts)
         {
             string what = layout.Describe(group.Group);
             yield return facts.LeaderOf(group.Group) is null ? $"{what} has no leader"
+                : facts.HaltedLearner(group) is { } learner ? $"the new replica of {what} on '{learner}' has halted, see 'dike status'"
+                : !facts.HasMajority(group.Nodes()) ? $"{what} has no quorum, see 'dike status'"
                 : !group.Next.IsEmpty ? $"{what} is moving to {string.Join(", ", group.Next)}"
                 : layout.IsPaused ? "rebalancing is paused"
                 : $"{what} needs {layout.ReplicasOf(group.Group)} replicas on active, running nodes that have its machine";

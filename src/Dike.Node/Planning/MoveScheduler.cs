@@ -11,7 +11,9 @@ internal static class MoveScheduler
     public static ClusterLayout Schedule(ClusterLayout layout, ClusterFacts facts, int maxMoves)
     {
         layout = layout.WithGroups(group => IsUnwanted(group, facts) ? group.MoveTo(group.Nodes()) : group);
-        Dictionary<string, int> busy = layout.Groups.Where(group => !group.Next.IsEmpty)
+
+        // A move whose learner has halted copies nothing, and waits for an operator.
+        Dictionary<string, int> busy = layout.Groups.Where(group => !group.Next.IsEmpty && facts.HaltedLearner(group) is null && !IsStuck(group))
             .SelectMany(group => Participants(group, group.Next, facts))
             .CountBy(node => node)
             .ToDictionary();
@@ -32,6 +34,9 @@ internal static class MoveScheduler
         }
 
         return layout.WithGroups(group => started.Contains(group.Group) ? group.MoveTo(group.Desired) : group);
+
+        // A leader keeps its role when it loses its quorum.
+        bool IsStuck(GroupPlacement group) => !facts.HasMajority(group.Nodes());
     }
 
     /// <summary>A group without a leader cannot move, and must not hold up others.</summary>

@@ -94,6 +94,8 @@ internal sealed class OrderRules(ClusterLayout layout, ClusterFacts facts, long 
         return order.Action switch
         {
             _ when layout.FindNode(target) is null => UnknownNode(target),
+            ClusterAction.Recover => Recover(group, layout.FindNode(target)!, order.Slot),
+            ClusterAction.Reseed when facts.HaltedLearner(group) == target => Reseed(group, target),
             ClusterAction.Move when nodes.Contains(target) && !nodes.Contains(order.Node) => new(layout),
             _ when !nodes.Contains(order.Node) => Refuse("no-replica", $"Node '{order.Node}' has no replica of {what}. It is on {Join(nodes)}."),
             _ when layout.FindNode(target)!.State != NodeState.Active || facts[target] is not { IsUp: true, CanReceive: true } =>
@@ -110,6 +112,12 @@ internal sealed class OrderRules(ClusterLayout layout, ClusterFacts facts, long 
     /// <summary>The replica leaves the group, which deletes it, and then joins again as a learner.</summary>
     private Ruling Reseed(GroupPlacement group, string node)
     {
+        if (facts.HaltedLearner(group) == node)
+        {
+            // Cancelling the move deletes the learner. The planner then starts the move again.
+            return Pin(group.MoveTo(group.Nodes()), group.Desired);
+        }
+
         ImmutableArray<string> others = group.Nodes().Remove(node);
         string what = layout.Describe(group.Group);
         int working = group.Members.Count(member => member.Node != node && facts.Works(layout, group.Group, member));
@@ -118,6 +126,23 @@ internal sealed class OrderRules(ClusterLayout layout, ClusterFacts facts, long 
             : 2 * working <= group.Members.Length ? Refuse("no-quorum", $"Without its replica on '{node}', {what} has no quorum. Fix the others.")
             : !group.Next.IsEmpty || !group.IsOn(group.Desired) || group.Configuration == 0 ? Refuse("busy", $"Wait until {what} has moved.")
             : Pin(group.MoveTo(others), group.Desired);
+    }
+
+    private Ruling Recover(GroupPlacement group, LayoutNode node, long assessed)
+    {
+        string what = layout.Describe(group.Group);
+        var survivor = new PlacedReplica(node.Name, node.Incarnation);
+        bool hasReplica = group.Members.Contains(survivor) || (group.Invited.Contains(node.Name) && !group.HasMember(node.Name));
+
+        // During a move the map may lag, so only a leader shows that its members are still the group's.
+        bool hasQuorum = 2 * group.Members.Count(member => facts.Works(layout, group.Group, member)) > group.Members.Length
+            && facts.LeaderOf(group.Group) is not null;
+        return group.WasRecoveredSince(assessed) && group.Members.Contains(survivor) ? new(layout)
+            : group.Configuration != assessed ? Refuse("stale", $"The members of {what} have changed. Assess the recovery again.")
+            : hasQuorum ? Refuse("has-quorum", $"A majority of the members of {what} is running, so it needs no recovery.")
+            : !hasReplica || !facts.Works(layout, group.Group, survivor)
+                ? Refuse("no-replica", $"Node '{node.Name}' has no working replica of {what}. Assess the recovery again.")
+            : Pin(group.RecoverFrom(survivor), [node.Name]);
     }
 
     private Ruling Pin(GroupPlacement group, ImmutableArray<string> desired) =>

@@ -40,6 +40,6 @@ internal static class AccessRules
     /// <summary>Status reads and the inner steps of a backup or restore, which come in great numbers. They are logged at Debug.</summary>
     public static bool IsRoutine(Frame request) => request is GetStatus
         or ListTransactions
-        or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Snapshot }
+        or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Snapshot or ClusterAction.Inspect }
         or BackupCall { Action: not (BackupAction.Describe or BackupAction.Capture or BackupAction.Close) };
 }

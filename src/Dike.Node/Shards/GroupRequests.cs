@@ -15,7 +15,7 @@ internal static class GroupRequests
         TransactionsAsked asked => asked.Question.Group,
         ComparisonAsked asked => asked.Request.Group,
         StateCheckAsked asked => asked.Question.Group,
-        ClusterOrderReceived { Order.Action: ClusterAction.Snapshot } asked => asked.Order.Number,
+        ClusterOrderReceived { Order.IsForReplica: true } asked => asked.Order.Number,
         BackupRequest { Call.Action: not (BackupAction.Describe or BackupAction.Read or BackupAction.Release) } asked => asked.Call.Group,
         _ => null,
     };

@@ -271,7 +271,7 @@ internal sealed class Shard
         {
             Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, leader));
         }
-        else if (host is not { Core.Members.Role: not ReplicaRole.Retired } || DeletedRings.Refuses(_control.Map, call))
+        else if (host is not { Core.Members.Role: not ReplicaRole.Retired } || DeletedRings.Refuses(_control.Map, call) || IsGivenUp(host))
         {
             Dispatch.Answer(input.Ticket, new CallResult(call.Correlation, CallStatus.UnknownGroup, Outcome.NotApplied, 0, "", $"Node '{_setup.Identity.Name}' runs no replica of group {call.Group}.", default));
         }
@@ -311,7 +311,7 @@ internal sealed class Shard
             {
                 OnInvited(envelope, invite, input.Member, host, now);
             }
-            else if (host is not null && host.Accepts(envelope.From, input.Member, out bool isNew))
+            else if (host is not null && !IsGivenUp(host) && host.Accepts(envelope.From, input.Member, out bool isNew))
             {
                 if (isNew)
                 {
@@ -322,6 +322,10 @@ internal sealed class Shard
             }
         }
     }
+
+    /// <summary>Such a replica must neither serve nor form a quorum with the other former members.</summary>
+    private bool IsGivenUp(GroupHost host) =>
+        _control.Map?.HasGivenUp(host.Description.Group.Value, _setup.Identity.Name, host.Core.Members.Configuration.Value) == true;
 
     private void Deliver(GroupHost host, in PeerEnvelope envelope, in Moment now)
     {

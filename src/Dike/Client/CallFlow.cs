@@ -299,7 +299,7 @@ internal sealed class CallFlow(
             return true;
         }
 
-        if (call.Request is ClusterRequest && link.Protocol < Protocols.Layout)
+        if (call.Request is ClusterRequest cluster && link.Protocol < cluster.Order.LeastProtocol)
         {
             End(call, null, ClusterRequest.TooOld(call, link));
             return true;

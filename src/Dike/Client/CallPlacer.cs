@@ -49,7 +49,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             ToolRequest { Ring: { } name } tool => PlaceAtPartition(call, name, tool.Partition, now),
             ToolRequest { Node: { } node } => PlaceAtMember(call, -1, [node], now),
             StatusRequest status => PlaceAtMember(call, -1, [status.Node], now),
-            ClusterRequest { Order: { Action: Wire.ClusterAction.Snapshot } order } => PlaceAtMember(call, -1, [order.Node], now),
+            ClusterRequest { Order: { IsForReplica: true } order } => PlaceAtMember(call, -1, [order.Node], now),
             RingRequest ring when routes.Ring(ring.Ring) is null => Missing(call, ring.Ring, ring.Machine),
             _ => PlaceAnywhere(call, now),
         };

@@ -62,6 +62,40 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
     public Task ReseedAsync(string ring, int partition, string node, CancellationToken cancellationToken = default) =>
         OrderAsync(new(ClusterAction.Reseed) { Ring = Name(ring), Number = partition, Node = Name(node) }, cancellationToken);
 
+    public async Task<PartitionRecovery> AssessRecoveryAsync(string ring, int partition, CancellationToken cancellationToken = default)
+    {
+        ClusterStatus status = await GetStatusAsync(cancellationToken).ConfigureAwait(false);
+        PartitionPlacement placement = status.Partitions.FirstOrDefault(one => one.Ring == ring && one.Partition == partition)
+            ?? throw RecoveryChoice.Refuse(
+                "unknown-partition",
+                Name(ring) == status.Directory.Ring
+                    ? "The directory orders recoveries, so it cannot be recovered alone. See 'dike recover'."
+                    : $"There is no partition {partition} of a ring '{ring}'. See 'dike routes'.");
+        ReplicaPosition?[] replicas = await Task.WhenAll(
+            status.Nodes.Where(node => node.IsUp).Select(node => InspectAsync(node.Name, placement.Group, cancellationToken))).ConfigureAwait(false);
+        return RecoveryChoice.Make(placement, replicas.OfType<ReplicaPosition>());
+    }
+
+    public Task RecoverPartitionAsync(PartitionRecovery recovery, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(recovery);
+        var order = new ClusterOrder(ClusterAction.Recover)
+        {
+            Ring = Name(recovery.Ring),
+            Number = recovery.Partition,
+            Node = Name(recovery.Node),
+            Slot = recovery.Configuration,
+        };
+        return OrderAsync(order, cancellationToken);
+    }
+
+    /// <returns>Null if the node has no replica of the group.</returns>
+    public async Task<ReplicaPosition?> InspectAsync(string node, int group, CancellationToken cancellationToken)
+    {
+        CallResult answer = await SendAsync(new(ClusterAction.Inspect) { Node = node, Number = group }, cancellationToken).ConfigureAwait(false);
+        return answer.Value.IsEmpty ? null : JsonSerializer.Deserialize(answer.Value.Span, ClusterJson.Default.ReplicaPosition);
+    }
+
     public Task PauseRebalancingAsync(CancellationToken cancellationToken = default) =>
         OrderAsync(new(ClusterAction.Pause), cancellationToken);
 
@@ -162,7 +196,7 @@ internal sealed record ClusterRequest(ClusterOrder Order) : CallRequest
 {
     public override FrameKind AnswerKind => FrameKind.CallResult;
 
-    public bool ChangesState => Order.Action is not (ClusterAction.Status or ClusterAction.Snapshot);
+    public bool ChangesState => Order.Action != ClusterAction.Status && !Order.IsForReplica;
 
     public static DikeConfigurationException TooOld(PendingCall call, NodeLink link) =>
         new($"Node '{link.NodeName}' runs a release of Dike without this feature. Upgrade all nodes first.", CommandId.None, call.OutcomeIfNotNow);

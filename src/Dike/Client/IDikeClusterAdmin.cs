@@ -69,13 +69,31 @@ public interface IDikeClusterAdmin
     /// <returns>A task that ends when the order is committed.</returns>
     Task TransferLeadershipAsync(string ring, int partition, string node, CancellationToken cancellationToken = default);
 
-    /// <summary>Deletes one replica and copies it again from the others. The node's other replicas keep running.</summary>
+    /// <summary>
+    /// Deletes one replica and copies it again from the others. The node's other replicas keep running. Meanwhile a partition of three replicas
+    /// needs both of the others: it is unavailable while one is down, and needs <see cref="RecoverPartitionAsync"/> if one loses its disk.
+    /// </summary>
     /// <param name="ring">The ring's name.</param>
     /// <param name="partition">The partition, from 0.</param>
     /// <param name="node">The node's name.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <returns>A task that ends when the order is committed.</returns>
     Task ReseedAsync(string ring, int partition, string node, CancellationToken cancellationToken = default);
+
+    /// <summary>Finds the best replica of a partition that has lost its quorum, and what a recovery may lose. Changes nothing.</summary>
+    /// <param name="ring">The ring's name.</param>
+    /// <param name="partition">The partition, from 0.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>What to pass to <see cref="RecoverPartitionAsync"/>.</returns>
+    Task<PartitionRecovery> AssessRecoveryAsync(string ring, int partition, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(AssessRecoveryAsync)}.");
+
+    /// <summary>Makes a partition continue from one replica. <b>Commands that only the missing members had are lost.</b></summary>
+    /// <param name="recovery">The result of <see cref="AssessRecoveryAsync"/>.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task RecoverPartitionAsync(PartitionRecovery recovery, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(RecoverPartitionAsync)}.");
 
     /// <summary>Starts no more moves or leader transfers, except manual ones. Moves under way finish.</summary>
     /// <param name="cancellationToken">Stops the waiting.</param>

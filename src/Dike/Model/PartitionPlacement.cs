@@ -14,7 +14,7 @@ public sealed record PartitionPlacement
     /// <summary>The group that replicates it.</summary>
     public int Group { get; init; }
 
-    /// <summary>Rises by one with each change of members, and with a cancelled move.</summary>
+    /// <summary>Rises by one with each change of members, and with a cancelled move. A forced recovery adds a million.</summary>
     public long Configuration { get; init; }
 
     /// <summary>The nodes that have a voting replica.</summary>

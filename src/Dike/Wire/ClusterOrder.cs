@@ -16,6 +16,8 @@ internal enum ClusterAction : byte
     Transfer = 10,
     Reseed = 11,
     Snapshot = 12,
+    Inspect = 13,
+    Recover = 14,
 }
 
 /// <summary>
@@ -36,11 +38,16 @@ internal sealed record ClusterOrder(ClusterAction Action) : Frame
 
     public string Ring { get; init; } = "";
 
-    /// <summary>A partition, a replica count, or for a snapshot the group.</summary>
+    /// <summary>A partition, a replica count, or for an order to one replica the group.</summary>
     public int Number { get; init; }
 
-    /// <summary>The slot that a snapshot must reach.</summary>
+    /// <summary>The slot that a snapshot must reach, or the configuration for which a recovery was assessed.</summary>
     public long Slot { get; init; }
+
+    /// <summary>Whether the named node answers it, and not the directory's leader.</summary>
+    public bool IsForReplica => Action is ClusterAction.Snapshot or ClusterAction.Inspect;
+
+    public ushort LeastProtocol => Action >= ClusterAction.Inspect ? Protocols.Findings : Protocols.Layout;
 
     public bool IsForced { get; init; }
 
@@ -92,4 +99,5 @@ internal sealed record ClusterOrder(ClusterAction Action) : Frame
 /// <summary>Readers skip unknown properties, so the status can grow without a new protocol.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ClusterStatus))]
+[JsonSerializable(typeof(ReplicaPosition))]
 internal sealed partial class ClusterJson : JsonSerializerContext;

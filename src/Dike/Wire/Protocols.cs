@@ -17,7 +17,10 @@ internal static class Protocols
     /// <summary>A <see cref="Call"/> may end with an idempotency key and a trace context.</summary>
     public const ushort Extras = 3;
 
-    public const ushort Newest = Extras;
+    /// <summary>A <see cref="StatusPage"/> ends with findings and warnings. Nodes take the orders to inspect and recover a group.</summary>
+    public const ushort Findings = 4;
+
+    public const ushort Newest = Findings;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>
     public static ushort? Choose(Hello hello)

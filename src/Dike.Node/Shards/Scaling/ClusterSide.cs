@@ -56,6 +56,13 @@ internal sealed class ClusterSide
         if (_control.Map is { } before)
         {
             NoteNodes(before.Layout, map.Layout);
+            foreach (GroupPlacement group in map.Layout.Groups.Where(one => one.IsRecovering()))
+            {
+                if (before.Find(group.Group)?.Configuration != group.Configuration)
+                {
+                    ClusterLog.Recovering(_setup.Logger, _setup.Identity.Name, group.Group, group.Members[0].Node);
+                }
+            }
         }
 
         _control.Follow(map, now);
@@ -151,6 +158,7 @@ internal sealed class ClusterSide
         return (input.Order, _control.Map) switch
         {
             ({ Action: ClusterAction.Snapshot }, _) => Snapshot(input, now),
+            ({ Action: ClusterAction.Inspect }, _) => Inspect(input),
             (_, null) when _setup.Features.IsHeldBelow(FeatureLevels.Layout) =>
                 input.Refused("feature-level", _setup.Features.Refuse(FeatureLevels.Layout) ?? ""),
             (_, null) => Answer.NoQuorum(input.Ticket, _setup.Features.Refuse(FeatureLevels.Layout) ?? "This node has no cluster map yet."),
@@ -162,6 +170,18 @@ internal sealed class ClusterSide
             _ when !_gossip.HasAllNotes => Answer.NoQuorum(input.Ticket, "A node that is connected has not fetched the cluster map yet."),
             _ => null,
         };
+    }
+
+    private CallResult Inspect(ClusterOrderReceived input)
+    {
+        if (_groups.Find(input.Order.Number) is not { } host)
+        {
+            return input.Done(0);
+        }
+
+        ReplicaPosition position = host.Core.SeePosition();
+        position = position with { IsSound = position.IsSound && !host.IsHalted };
+        return input.Done(0, JsonSerializer.SerializeToUtf8Bytes(position, ClusterJson.Default.ReplicaPosition));
     }
 
     private CallResult Snapshot(ClusterOrderReceived input, in Moment now)

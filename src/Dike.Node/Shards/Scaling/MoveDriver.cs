@@ -39,7 +39,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
                 unready.Add(group);
             }
 
-            if (host.IsHalted || host.IsBlocked || !core.IsLeader || map.Find(group) is not { } placement)
+            if (host.IsHalted || host.IsBlocked || map.Find(group) is not { } placement || TryRecover(host, placement, now) || !core.IsLeader)
             {
                 continue;
             }
@@ -61,6 +61,21 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
         }
 
         return new GroupNews([.. unready], [.. quiesced], [.. observed]);
+    }
+
+    private bool TryRecover(GroupHost host, GroupPlacement placement, in Moment now)
+    {
+        if (!placement.IsRecovering() || placement.Members[0] != new PlacedReplica(setup.Identity.Name, setup.Identity.Incarnation)
+            || !placement.WasRecoveredSince(host.Summary.Configuration.Value))
+        {
+            return false;
+        }
+
+        host.Step(
+            static (core, id, moment, outputs) => core.Obey(static (orders, next, does) => orders.ForceAlone(next, does), id, moment, outputs),
+            new ConfigurationId(placement.Configuration),
+            now);
+        return true;
     }
 
     private void Drive(GroupHost host, GroupPlacement placement, ClusterMap map, in Moment now)

@@ -32,7 +32,7 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
             {
                 _doomed[group] = ConfigurationOf(group);
             }
-            else if (map.Find(group) is { Configuration: > 0 } placement && !placement.Needs(setup.Identity.Name))
+            else if (map.Find(group) is { Configuration: > 0 } placement && !IsNeeded(map, placement))
             {
                 // A replica that is ahead of the map waits for a newer one.
                 Doom(group, new ConfigurationId(placement.Configuration));
@@ -104,6 +104,10 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
             setup.Snapshots.Run(group, new PurgeSnapshots(IsLast: true));
         }
     }
+
+    /// <summary>A node that is invited again after a forced recovery must not bring its former log.</summary>
+    private bool IsNeeded(ClusterMap map, GroupPlacement placement) => placement.Needs(setup.Identity.Name)
+        && (placement.IsRecovering() || !map.HasGivenUp(placement.Group, setup.Identity.Name, ConfigurationOf(placement.Group).Value));
 
     private RecoveredState StateOf(int group) =>
         groups.Find(group)?.Core.Checkpoint(0).State ?? setup.Recovered.GetValueOrDefault(new GroupId(group), RecoveredState.Empty);
