@@ -8,8 +8,8 @@ spec:
   serviceName: bank-nodes
   # Bootstrap needs all three seeds, so no pod may wait for another to be ready.
   podManagementPolicy: Parallel
-  # A ready node may still be catching up. Delete one pod at a time, and check "dike status" in between.
-  updateStrategy: { type: OnDelete }
+  # The next pod stops only after the last one has caught up, which is what the readiness probe checks.
+  updateStrategy: { type: RollingUpdate }
   selector:
     matchLabels: { app: bank }
   template:
@@ -59,9 +59,13 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: { path: /health/ready, port: http }
+            httpGet: { path: /health/caught-up, port: http }
             periodSeconds: 5
             timeoutSeconds: 5
+          # Services drop a pod while it is told to stop, not before. It keeps serving until they have.
+          lifecycle:
+            preStop:
+              sleep: { seconds: 5 }
           resources:
             requests: { cpu: 500m, memory: 1Gi }
             limits: { memory: 1Gi }

@@ -38,7 +38,7 @@ internal static class Diagnosis
         Make(
             Severity.Critical,
             "No quorum",
-            "Start the missing members; committed data is kept. If they cannot return, follow the runbook 'A majority is lost'.",
+            "Start the missing members; committed data is kept. If they cannot return, 'dike status' names the recovery.",
             view.Groups.Where(group => group.State == GroupState.NoQuorum).Select(group => group.Name)),
         Make(
             Severity.Critical,
@@ -70,6 +70,16 @@ internal static class Diagnosis
 
     private static Problem[] OfCluster(ClusterReading reading) =>
     [
+        Make(
+            Severity.Critical,
+            "Not serving",
+            "Each case names its remedy.",
+            reading.Nodes.SelectMany(node => node.Findings, (node, text) => $"{node.Name}: {text}")),
+        Make(
+            Severity.Warning,
+            "Needs attention",
+            "Each case names its remedy.",
+            reading.Nodes.SelectMany(node => node.Warnings, (node, text) => $"{node.Name}: {text}")),
         Make(
             Severity.Info,
             "Rebalancing paused",

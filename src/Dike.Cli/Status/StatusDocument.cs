@@ -10,6 +10,9 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
 {
     public bool IsHealthy => Findings.Count == 0;
 
+    /// <summary>They leave the cluster healthy, so that they hold up no rolling restart: that is often their remedy.</summary>
+    public IReadOnlyList<string> Warnings => [.. Nodes.SelectMany(node => node.Warnings, (node, text) => $"Node '{node.Name}': {text}")];
+
     /// <summary>The most advanced view of any node. A pending level is no finding: a rolling upgrade waits for health after each node.</summary>
     public FeatureLevelStatus? FeatureLevel =>
         Nodes.Select(node => node.FeatureLevel).OfType<FeatureLevelStatus>().MaxBy(level => (level.Active, level.Supported));
@@ -32,10 +35,10 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
         IEnumerable<string> missing =
             from one in groups.Values
             from member in one.Members.Except(silent).Except(holders[one.Group])
-            select $"{Name(one)} has no replica on node '{member}', which is a member.";
+            select $"{Name(one)} has no replica on node '{member}', which is a member. {Remedies.MissingReplica}";
         IEnumerable<string> undersized = groups.Values.Where(one => one.Members.Length < one.Desired.Length)
-            .Select(one => $"{Name(one)} has {one.Members.Length} of {one.Desired.Length} members.");
-        string[] findings = [.. Of(table, serving, isFixed: false).Findings, .. missing, .. undersized];
+            .Select(one => $"{Name(one)} has {one.Members.Length} of {one.Desired.Length} members. {Remedies.TooFewMembers}");
+        string[] findings = [.. WithoutQuorum(groups.Values, nodes), .. Of(table, serving, isFixed: false).Findings, .. missing, .. undersized];
         return new StatusDocument(findings, nodes) { MovesLeft = cluster.MovesLeft };
 
         bool Counts(NodeStatus node, GroupStatus replica) => replica is { Role: GroupRole.Leader } or { Problem: not null }
@@ -49,15 +52,19 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     {
         string[] ofTable = table.Version == RoutingTable.Empty.Version ? ["The node that was asked has not caught up with the directory, so it is not known which groups there should be."] : [];
         IEnumerable<string> ofNodes = nodes.Where(node => (node.Error ?? node.Shortage) is not null)
-            .Select(node => node.Error is null ? $"Node '{node.Name}' takes no commands: {node.Shortage}" : $"Node '{node.Name}' did not answer: {node.Error}");
+            .Select(node => node.Error is null
+                ? $"Node '{node.Name}' takes no commands: {node.Shortage!.TrimEnd('.')}. {Remedies.FullDisk}"
+                : $"Node '{node.Name}' did not answer: {node.Error}")
+            .Concat(nodes.SelectMany(node => node.Findings, (node, text) => $"Node '{node.Name}': {text}"));
         HashSet<int> led = [.. nodes.SelectMany(node => node.Groups).Where(replica => replica.Role == GroupRole.Leader).Select(replica => replica.Group)];
         IEnumerable<string> ofReplicas =
             from node in nodes
             from replica in node.Groups
             let problem = replica switch
             {
+                { Problem: { } own, Role: GroupRole.Halted } => $"{own.TrimEnd('.')}. {Remedies.Halted(replica, node.Name)}",
                 { Problem: { } own } => own,
-                { Role: GroupRole.Learner } => "It is catching up, and has no vote yet.",
+                { Role: GroupRole.Learner } => $"It is catching up, and has no vote yet. {Remedies.Learner}",
                 { Role: GroupRole.Follower, Leader: null } when led.Contains(replica.Group) => "It is cut off from its leader. If that lasts, the logs of both nodes say why, as for builds that refuse each other.",
                 _ => null,
             }
@@ -65,10 +72,23 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
             select $"{Name(replica)} on node '{node.Name}': {problem}";
         IEnumerable<string> ofGroups = nodes.SelectMany(node => node.Groups).GroupBy(replica => replica.Group).OrderBy(group => group.Key)
             .Where(group => !led.Contains(group.Key))
-            .Select(group => $"{Name(group.First())} has no leader among the nodes that answered.");
+            .Select(group => $"{Name(group.First())} has no leader among the nodes that answered. {Remedies.NoLeader(group.First())}");
         ILookup<int, GroupStatus> replicas = nodes.SelectMany(node => node.Groups).Where(replica => replica.Role != GroupRole.Retired).ToLookup(replica => replica.Group);
         IEnumerable<string> missing = nodes.Where(node => isFixed && node.Error is null).SelectMany(node => MissingOn(node, table, replicas));
         return new StatusDocument([.. ofTable, .. ofNodes, .. ofReplicas, .. missing, .. ofGroups], nodes);
+    }
+
+    /// <summary>A leader keeps its role when it loses its quorum, so the voters are counted.</summary>
+    private static IEnumerable<string> WithoutQuorum(IEnumerable<PartitionPlacement> groups, IReadOnlyList<NodeStatus> nodes)
+    {
+        HashSet<(int, string)> voters =
+        [
+            .. nodes.SelectMany(node => node.Groups.Where(one => one.Role <= GroupRole.Leader), (node, replica) => (replica.Group, node.Name)),
+        ];
+        return from one in groups
+               let count = one.Members.Union(one.IsMoving ? one.Desired : []).Count(node => voters.Contains((one.Group, node)))
+               where 2 * count <= one.Members.Length
+               select $"{Name(one)} has no quorum: {count} of its members {string.Join(", ", one.Members)} can vote. {Remedies.NoQuorum(one)}";
     }
 
     /// <summary>A node that has lost its data says nothing of its groups until it is invited to them again, and never of one that had no other replica.</summary>

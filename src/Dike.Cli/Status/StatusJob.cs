@@ -123,7 +123,7 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             terminal.Output.WriteLine($"Moves left: {Number(status.MovesLeft)}. 'dike rebalance status' lists them.");
         }
 
-        foreach (string finding in status.Findings.Take(rows))
+        foreach (string finding in status.Warnings.Select(text => $"Warning: {text}").Concat(status.Findings.Take(rows)))
         {
             terminal.Output.WriteLine(PlainText.Escape(finding));
         }

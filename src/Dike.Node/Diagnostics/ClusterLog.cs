@@ -25,4 +25,7 @@ internal static partial class ClusterLog
 
     [LoggerMessage(2606, LogLevel.Warning, "Node {Node}: an operator has forced group {Group} to continue from its replica on {Survivor}")]
     public static partial void Recovering(ILogger logger, string node, int group, string survivor);
+
+    [LoggerMessage(2607, LogLevel.Warning, "Node {Node}: {Notice}")]
+    public static partial void NeedsOperator(ILogger logger, string node, string notice);
 }

@@ -54,7 +54,7 @@ internal sealed class CopyGuard(LocalNode local, NodeFiles files, MemberAddresse
         while (true)
         {
             await Task.Delay(Pause, local.Platform.Time, cancellationToken).ConfigureAwait(false);
-            if (!addresses.TrustsMap || !addresses.HasPeer)
+            if (!addresses.TrustsMap || !local.HasPeer)
             {
                 await CheckAsync(cancellationToken).ConfigureAwait(false);
             }

@@ -36,6 +36,8 @@ internal sealed class DamagedMember(LocalNode local, ClusterMembership membershi
             if (need is not null)
             {
                 since = null;
+                need = seeds.Explain(need);
+                local.WaitsFor = $"its data is damaged, and the other nodes cannot do without it: {need}";
                 if (need != said)
                 {
                     NodeLog.DamagedWaiting(logger, local.Identity.Name, said = need);

@@ -58,9 +58,9 @@ internal sealed class Founder(LocalNode local, NodeFiles files, SeedPoll seeds, 
                     return membership;
                 case FoundingDecision.Refuse refuse:
                     throw Refusal.Configuration(refuse.Reason);
-                case FoundingDecision.Wait wait when (wait.Reason, level) != said:
-                    said = (wait.Reason, level);
-                    NodeLog.Waiting(logger, level, local.Identity.Name, wait.Reason);
+                case FoundingDecision.Wait wait when (seeds.Explain(wait.Reason), level) != said:
+                    said = (local.WaitsFor = seeds.Explain(wait.Reason), level);
+                    NodeLog.Waiting(logger, level, local.Identity.Name, said.Reason);
                     break;
                 default:
                     break; // Still waiting for the same: nothing new to say.

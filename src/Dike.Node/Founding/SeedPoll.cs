@@ -11,12 +11,18 @@ internal sealed class SeedPoll(LocalNode local, TransportLimits limits, Founding
 {
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
 
+    private readonly ConcurrentDictionary<string, string> _failures = new(StringComparer.Ordinal);
+
     public NodePlatform Platform => local.Platform;
 
     /// <summary>Addresses that the cluster has named. The seeds may all be gone.</summary>
     public required Func<IEnumerable<string>> Learned { get; init; }
 
     public IEnumerable<string> Addresses => local.Seeds.Union(Learned());
+
+    /// <summary>Adds to a reason for waiting why seeds did not answer in the last round.</summary>
+    public string Explain(string reason) =>
+        string.Join(". ", Addresses.Where(_failures.ContainsKey).Select(seed => $"No answer from {seed}: {_failures[seed]}").Prepend(reason));
 
     /// <summary>Asks all at once.</summary>
     /// <returns>The answers, by seed; a seed that did not answer is absent.</returns>
@@ -29,6 +35,7 @@ internal sealed class SeedPoll(LocalNode local, TransportLimits limits, Founding
             if (await AskAsync(seed, cancellationToken).ConfigureAwait(false) is { } answer)
             {
                 answers[seed] = answer;
+                _failures.TryRemove(seed, out _);
             }
         })).ConfigureAwait(false);
         return answers;
@@ -58,6 +65,7 @@ internal sealed class SeedPoll(LocalNode local, TransportLimits limits, Founding
         catch (Exception error) when (error is SocketException or IOException or TimeoutException or InvalidFrameException)
         {
             // No answer: that says nothing about the seed's data, so it counts neither as empty nor as anything else.
+            _failures[seed] = error.Message.TrimEnd('.');
             return null;
         }
     }

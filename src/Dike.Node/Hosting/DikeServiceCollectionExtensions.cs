@@ -37,6 +37,7 @@ public static class DikeServiceCollectionExtensions
             .AddCheck<LiveHealthCheck>(LiveHealthCheck.Name, tags: ["dike", "live"])
             .AddCheck<StartedHealthCheck>(StartedHealthCheck.Name, tags: ["dike", "started"])
             .AddCheck<QuorumHealthCheck>(QuorumHealthCheck.Name, tags: ["dike", "quorum"])
+            .AddCheck<CaughtUpHealthCheck>(CaughtUpHealthCheck.Name, tags: ["dike", "caught_up"])
             .AddCheck<ReadyHealthCheck>(ReadyHealthCheck.Name, tags: ["dike", "ready"]);
         return services;
     }

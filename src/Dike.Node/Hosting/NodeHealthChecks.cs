@@ -20,13 +20,37 @@ internal sealed class ReadyHealthCheck(HostedNode hosted) : IHealthCheck
     public const string Name = "dike_ready";
 
     /// <inheritdoc/>
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(hosted.Node switch
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Judge(hosted.Node));
+
+    public static HealthCheckResult Judge(DikeNode? node) => node switch
     {
         { StalledReason: { } reason } => HealthCheckResult.Unhealthy($"A replica of the Dike node serves nobody. {reason}"),
         { Isolation: { } reason } => HealthCheckResult.Unhealthy($"Most members refuse the Dike node, because {reason}."),
-        { Ready.IsCompletedSuccessfully: true, Completion.IsCompleted: false } => HealthCheckResult.Healthy(),
+        { Monitor.Exclusion: { } reason } => HealthCheckResult.Unhealthy($"The Dike node is outside its cluster. {reason}"),
+        { Monitor.WaitsFor: { } reason } => HealthCheckResult.Unhealthy($"The Dike node does not belong to a cluster yet: {reason}."),
+        { Ready.IsCompletedSuccessfully: true, Completion.IsCompleted: false } => node.Monitor.Replicas?.Outage is { } outage
+            ? new HealthCheckResult(outage.IsTotal ? HealthStatus.Unhealthy : HealthStatus.Degraded, outage.Description)
+            : HealthCheckResult.Healthy(),
         _ => HealthCheckResult.Unhealthy("The Dike node does not belong to a cluster yet: it waits for its seeds, or was refused; its log says which."),
-    });
+    };
+}
+
+/// <summary>
+/// Whether the node is ready and has caught up since it started, so that the next one may restart. Lag is only degraded, for the same
+/// reason as in <see cref="QuorumHealthCheck"/>.
+/// </summary>
+internal sealed class CaughtUpHealthCheck(HostedNode hosted) : IHealthCheck
+{
+    public const string Name = "dike_caught_up";
+
+    public static HealthCheckResult Judge(DikeNode? node) =>
+        ReadyHealthCheck.Judge(node) is { Status: HealthStatus.Unhealthy } unready ? unready
+        : node!.Monitor.Replicas!.Lag is { } lag ? HealthCheckResult.Degraded($"The Dike node has not caught up. {lag}")
+        : HealthCheckResult.Healthy();
+
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Judge(hosted.Node));
 }
 
 /// <summary>Whether the host's node has loaded its data. For a startup probe, so it needs neither peers nor a quorum.</summary>

@@ -17,6 +17,15 @@ internal sealed class NodeMonitor(NodeRuntime runtime, string name) : IAnswerSin
 
     public string Name => name;
 
+    /// <summary>Null before the node has joined.</summary>
+    public ReplicaHealth? Replicas => runtime.Member?.Shard.Health;
+
+    /// <inheritdoc cref="NodeDiagnosis.Exclusion"/>
+    public string? Exclusion => runtime.Parts.Diagnosis.Exclusion;
+
+    /// <inheritdoc cref="Network.LocalNode.WaitsFor"/>
+    public string? WaitsFor => runtime.Parts.Local.WaitsFor;
+
     public int Moves => runtime.Parts.Maps.Current?.Layout.Groups.Count(group => !group.Next.IsEmpty) ?? 0;
 
     /// <summary>Null if the volume does not answer.</summary>

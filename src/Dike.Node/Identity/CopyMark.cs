@@ -35,6 +35,6 @@ internal sealed record CopyMark(Guid ClusterId, string Original)
 
     public DikeConfigurationException Refuse(DataDirectory directory) => Refusal.Configuration(
         $"The data directory '{directory.Location}' is a copy: its original was found running at {Original}, and is unharmed. "
-        + "To copy a cluster, run 'dike backup' on it and 'dike backup restore' on a new, empty one. "
+        + "To copy a cluster, run 'dike backup create' on it and 'dike backup restore' on a new, empty one. "
         + $"Only if the whole original cluster is gone for good, delete '{directory.DocumentPath(DocumentName)}' and start again.");
 }

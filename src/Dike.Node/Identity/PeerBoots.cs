@@ -111,7 +111,7 @@ internal sealed class PeerBoots
     private static string Barred(string name, ulong highest) =>
         $"node '{name}' was seen at its {highest}. start, and then came one that does not follow it: its data directory is an old copy, "
         + "which has lost votes and is barred for good. Start the node on its newest directory or with an empty data directory. "
-        + "To copy a cluster, use 'dike backup' and 'dike backup restore'";
+        + "To copy a cluster, use 'dike backup create' and 'dike backup restore'";
 
     private void Remember(ulong incarnation, Seen seen)
     {

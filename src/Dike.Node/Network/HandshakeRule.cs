@@ -26,7 +26,7 @@ internal static class HandshakeRule
 
         return hello.ClusterName.Length > 0 && hello.ClusterName != local.ClusterName
             ? $"node '{self}' belongs to cluster '{local.ClusterName}', not to '{hello.ClusterName}'"
-            : RefuseByMembership(hello, local.Membership, self) ?? RefuseContracts(hello, local)
+            : RefuseByMembership(hello, local, self) ?? RefuseContracts(hello, local)
                 ?? (hello.Role == ConnectionRole.Peer && !IsOwn(hello, local) ? RefuseLevel(hello.NodeName, hello.Extensions, local) : null);
     }
 
@@ -56,11 +56,11 @@ internal static class HandshakeRule
         return null;
     }
 
-    private static string? RefuseByMembership(Hello hello, ClusterMembership? membership, string self)
+    private static string? RefuseByMembership(Hello hello, LocalNode local, string self)
     {
-        if (membership is null)
+        if (local.Membership is not { } membership)
         {
-            return $"node '{self}' belongs to no cluster yet{Refused.AskLater}";
+            return $"node '{self}' belongs to no cluster yet{(local.WaitsFor is { } reason ? $" ({reason})" : "")}{Refused.AskLater}";
         }
 
         bool mayBeUnknown = hello.Role == ConnectionRole.Client && hello.ClusterId == Guid.Empty;

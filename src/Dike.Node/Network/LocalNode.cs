@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Dike.Node.Directory;
 using Dike.Node.Identity;
@@ -18,6 +19,7 @@ internal sealed class LocalNode(
     NodeIdentity identity, string clusterName, ImmutableArray<string> seeds, int maxFrameBytes, Func<ClusterMembership?> durableMembership)
 {
     private ClusterMembership? _membership;
+    private int _links;
 
     public NodePlatform Platform { get; init; } = NodePlatform.Default;
 
@@ -53,6 +55,20 @@ internal sealed class LocalNode(
 
     /// <summary>Why the cluster needs what another node has on its disk, of some groups or of all, as far as this one knows, or null. Set when this node takes part.</summary>
     public Func<string, IReadOnlySet<int>?, string?> NeedOf { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = static (_, _) => "it does not take part itself yet";
+
+    /// <summary>What status pages say of the node as a whole.</summary>
+    public Func<NodeNotices> Diagnose { get; set; } = static () => NodeNotices.None;
+
+    /// <summary>Why the node does not take part in its cluster yet, or null.</summary>
+    public string? WaitsFor { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Why links fail again and again, by the address that is dialed.</summary>
+    public ConcurrentDictionary<string, string> RefusedLinks { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Whether some peer has welcomed this node on a connection that is still open.</summary>
+    public bool HasPeer => Volatile.Read(ref _links) > 0;
+
+    public void CountLinks(int change) => Interlocked.Add(ref _links, change);
 
     public Hello MakeHello(ConnectionRole role) => new(
         Protocols.Oldest, role, clusterName, Membership?.ClusterId ?? Guid.Empty,

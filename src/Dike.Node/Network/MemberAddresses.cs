@@ -32,18 +32,6 @@ internal sealed class MemberAddresses(MapStore maps, ImmutableArray<string> seed
         }
     }
 
-    /// <summary>Whether some dialer holds a peer.</summary>
-    public bool HasPeer
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _dialed.Count > 0;
-            }
-        }
-    }
-
     /// <summary>Told when a node announces itself, which it does when it has lost its link or restarted.</summary>
     public Action? OnAnnounced { get; set; }
 

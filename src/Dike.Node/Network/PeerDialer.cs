@@ -39,9 +39,15 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         var backoff = new Backoff(LongestPauseMs, _platform);
         for (bool isFirst = true; !cancellationToken.IsCancellationRequested && isWanted(); isFirst = false)
         {
+            (string, int) before = (_lastTrouble, _repeats);
             bool isSpare = !isFirst && addresses.AreAllDialed(acceptor.Local.Identity.Name);
             DialEnd end = isSpare ? DialEnd.Failed : await DialAsync(cancellationToken).ConfigureAwait(false);
             addresses.Release(seed);
+            if (before == (_lastTrouble, _repeats))
+            {
+                acceptor.Local.RefusedLinks.TryRemove(seed, out _);
+            }
+
             if (end == DialEnd.IsSelf)
             {
                 return;
@@ -49,6 +55,8 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
 
             await backoff.WaitAsync(wasLinked: end == DialEnd.WasLinked, cancellationToken).ConfigureAwait(false);
         }
+
+        acceptor.Local.RefusedLinks.TryRemove(seed, out _);
     }
 
     /// <summary>Cuts the connection, as a crash would.</summary>
@@ -159,16 +167,20 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         }
 
         int member = admitted!.Place;
+        _repeats = 0;
+        acceptor.Local.RefusedLinks.TryRemove(seed, out _);
         addresses.Set(welcome.NodeName, seed);
         var sender = new PeerLink(connection, welcome.Extensions.FeatureLevel, acceptor.Local.Features);
         long link = acceptor.NextLink();
         acceptor.Queue.Post(new LinkOpened(member, welcome.Incarnation, LinkDirection.Outgoing, link, sender));
+        acceptor.Local.CountLinks(1);
         try
         {
             await connection.Completion.WaitPinnedAsync().ConfigureAwait(false);
         }
         finally
         {
+            acceptor.Local.CountLinks(-1);
             acceptor.Queue.Post(new LinkClosed(member, LinkDirection.Outgoing, link, "the connection to it broke"));
             acceptor.Local.Roster!.Close(admitted);
         }
@@ -186,6 +198,11 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
     {
         _repeats = reason == _lastTrouble ? _repeats + 1 : 1;
         _lastTrouble = reason;
+        if (_repeats >= RepeatsWorthALine && !Refused.IsTransient(reason))
+        {
+            acceptor.Local.RefusedLinks[seed] = reason;
+        }
+
         if (_repeats == RepeatsWorthALine)
         {
             LogLevel level = Refused.IsTransient(reason) ? LogLevel.Debug : LogLevel.Warning;

@@ -8,7 +8,7 @@ using Dike.Wire;
 namespace Dike.Node.Network;
 
 /// <summary>Takes the frames of clients to where they are answered: calls, comparisons, orders and questions for the status to the shard, routes at once, rings to the directory's group.</summary>
-internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingTable> routes)
+internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingTable> routes, Func<NodeNotices> notices)
 {
     /// <exception cref="InvalidFrameException">Clients do not send this frame.</exception>
     public void OnFrame(IAnswerSink sink, Frame frame)
@@ -34,7 +34,7 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
                 queue.Post(new ClusterOrderReceived(sink, order));
                 break;
             case GetStatus status:
-                queue.Post(new StatusAsked(sink, status));
+                queue.Post(new StatusAsked(sink, status, notices()));
                 break;
             case BackupCall step:
                 queue.Post(new BackupRequest(sink, step));

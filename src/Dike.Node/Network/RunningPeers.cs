@@ -23,7 +23,7 @@ internal sealed class RunningPeers(NodePlatform platform)
         _senders.TryGetValue(peer.Incarnation, out Sender? other) && other.Start.StartId != peer.StartId
         && platform.MonotonicMs - other.HeardMs < SilenceMs
             ? $"node '{peer.Name}' is still connected from another process. If that lasts, this one runs on a copy of its data directory: "
-                + "stop it. To copy a cluster, use 'dike backup' and 'dike backup restore'"
+                + "stop it. To copy a cluster, use 'dike backup create' and 'dike backup restore'"
             : null;
 
     internal sealed class Sender(PeerStart start)

@@ -66,6 +66,8 @@ internal sealed class NodeParts
             MaxConnectionInFlightBytes = options.Limits.MaxConnectionInFlightBytes,
         };
         Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits) { MayBeCopy = Acceptor.MayBeCopy };
+        Diagnosis = new NodeDiagnosis(this);
+        Local.Diagnose = Diagnosis.Read;
     }
 
     /// <summary>Told why a replica applies nothing any more with this build.</summary>
@@ -90,6 +92,8 @@ internal sealed class NodeParts
     public Acceptor Acceptor { get; }
 
     public MemberAddresses Addresses { get; }
+
+    public NodeDiagnosis Diagnosis { get; }
 
     public MapStore Maps { get; }
 

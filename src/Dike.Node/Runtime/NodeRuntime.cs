@@ -267,10 +267,12 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _parts.Maps.Watch(map => Follow(map, place));
         // From here on members and clients are let in; what they send waits for the shard. Before the links are dialled, because their greetings name the cluster.
         _parts.Local.Membership = membership;
+        _parts.Local.WaitsFor = null;
         _parts.Local.NeedOf = member.Shard.NeedOf;
         member.Start(_parts);
         _creatingRings = JoinLaterAsync(() => _rings.CreateAsync(_parts, membership, _founding.Token));
-        _guarding = JoinLaterAsync(() => MakeGuard().WatchAsync(_founding.Token));
+        _guarding = Task.WhenAll(
+            JoinLaterAsync(() => MakeGuard().WatchAsync(_founding.Token)), JoinLaterAsync(() => _parts.Diagnosis.WatchAsync(_founding.Token)));
         _parts.Maps.Watch(NoteReady);
         NoteReady(_parts.Maps.Current);
     }

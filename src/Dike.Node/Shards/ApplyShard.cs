@@ -36,7 +36,8 @@ internal sealed class ApplyShard(int index, RunningHandler running)
     /// <summary>The requests that its groups hold, and the bytes of their arguments.</summary>
     public (int Count, long Bytes) Held { get; set; }
 
-    public string BlockedReason { get; } = $"Shard {index} has been running handlers for longer than the election timeout.";
+    public string BlockedReason { get; } =
+        $"Shard {index} has been running handlers for longer than the election timeout. If that lasts, event 2407 in the log names the handler.";
 
     public void Begin(in Moment now) => (_now, _isDue, _ticks, _progressAt) = (now, true, 0, 0);
 

@@ -21,7 +21,7 @@ internal sealed class GroupOpener
     private readonly Holder _holder;
     private readonly Action<GroupHost, Exception> _onHalted;
     private readonly DirectoryAgent _agent;
-    private readonly SortedSet<int> _notOpened = [];
+    private readonly SortedDictionary<int, string> _notOpened = [];
     private readonly NodePlaces _places;
 
     public GroupOpener(ShardSetup setup, NodePlaces places, Action<GroupHost, Exception> onHalted)
@@ -41,7 +41,9 @@ internal sealed class GroupOpener
     /// The groups that this process should run and cannot. They stay closed until its next start; the other members must hear of them as of halted ones, or
     /// they would count a replica that never answers.
     /// </summary>
-    public IReadOnlyCollection<int> NotOpened => _notOpened;
+    public IReadOnlyCollection<int> NotOpened => _notOpened.Keys;
+
+    public string WhyNotOpened(int group) => _notOpened[group];
 
     /// <summary>The directory's group if this node founded it or was admitted to it; null for one that came back empty: it waits to be invited.</summary>
     public GroupHost? OpenDirectory()
@@ -62,7 +64,7 @@ internal sealed class GroupOpener
     {
         (DirectoryRing Ring, int Partition)? place = directory is null ? null : DirectoryAgent.Find(directory, group);
         RecoveredState? recovered = _setup.Recovered.GetValueOrDefault(group);
-        if (_notOpened.Contains(group.Value) || (place is null && group != GroupId.Directory) || (journal is null && recovered?.IsTombstone == true))
+        if (_notOpened.ContainsKey(group.Value) || (place is null && group != GroupId.Directory) || (journal is null && recovered?.IsTombstone == true))
         {
             return null;
         }
@@ -149,7 +151,8 @@ internal sealed class GroupOpener
 
     private void NoteUnknownMachine(DirectoryRing ring, GroupId[] groups)
     {
-        _notOpened.UnionWith(groups.Select(group => group.Value));
+        string reason = $"Its machine '{ring.Machine}' is not registered here. Start a build that has it, or run 'dike rings delete {ring.Name}'.";
+        Array.ForEach(groups, group => _notOpened[group.Value] = reason);
         NodeLog.UnknownMachine(_setup.Logger, _setup.Identity.Name, ring.Name, ring.Machine, string.Join(", ", _setup.Machines.Names), groups.Length);
     }
 
@@ -187,7 +190,7 @@ internal sealed class GroupOpener
         }
         catch (Exception error) when (error is GroupHaltedException or LogDamagedException or InvalidFrameException)
         {
-            _notOpened.Add(description.Group.Value);
+            _notOpened[description.Group.Value] = error.Message;
             NodeLog.GroupNotOpened(_setup.Logger, _setup.Identity.Name, description.Group.Value, error.Message);
             return null;
         }

@@ -28,6 +28,9 @@ internal readonly struct GroupSummary(GroupCore core)
     /// <summary>Whether no command and no transaction is under way.</summary>
     public bool IsDrained { get; } = core.Applied == core.Last && !core.HasOpenTransactions && core.View.Commands == 0;
 
+    /// <summary>Whether a restore has begun and not ended.</summary>
+    public bool IsClosed { get; } = core.Applier.IsClosed;
+
     public Slot Decided { get; } = core.Decided;
 
     public Slot Applied { get; } = core.Applied;

@@ -60,7 +60,10 @@ internal sealed class Shard
             : new ClusterSide(setup, groups, control, new ReplicaReaper(setup, groups, _opener, _journal), (call, now) => OnCall(call, now));
         _backups = new BackupServer(setup, _groups, _space, (call, now) => OnCall(call, now));
         _scheduler = new ShardScheduler(setup, groups, control, _space, (input, now) => Handle(input, now, now));
+        Health = new ReplicaHealth(setup, groups, _opener, control);
     }
+
+    public ReplicaHealth Health { get; }
 
     /// <inheritdoc cref="NodeControl.Routes"/>
     public RoutingTable Routes => _control.Routes;
@@ -204,7 +207,8 @@ internal sealed class Shard
                 _orders.Begin(asked.Sink, asked.Order, shared);
                 break;
             case StatusAsked asked:
-                asked.Sink.Answer(StatusPages.Make(asked.Question, _setup, _groups, _opener.NotOpened, _space.Reason));
+                NodeNotices? notices = asked.Notices is { } own ? own with { Findings = [.. own.Findings, .. Health.Findings()] } : null;
+                asked.Sink.Answer(StatusPages.Make(asked.Question, _setup, _groups, _opener, _space.Reason) with { Notices = notices });
                 break;
             case BackupRequest request:
                 _backups.Begin(request, shared);
@@ -406,6 +410,7 @@ internal sealed class Shard
         _orders.EndTurn(now.MonotonicMs);
         _control.Publish(_opener.NotOpened, _space.Reason is not null);
         _cluster?.EndTurn();
+        Health.EndTurn(isTick);
         _recent.EndTurn(isTick);
         _backups.EndTurn(Routes, now);
         _groups.Release();
@@ -489,6 +494,7 @@ internal sealed class Shard
     private void OnHalted(GroupHost host, Exception error)
     {
         _errands.Halted(host, error);
+        Health.MarkChanged();
         _control.MarkChanged();
     }
 }

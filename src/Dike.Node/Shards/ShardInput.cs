@@ -40,7 +40,7 @@ internal sealed record ComparisonAsked(IAnswerSink Sink, CompareReplicas Request
 internal sealed record SlotOrderAsked(IAnswerSink Sink, OrderSlot Order) : ShardInput;
 
 /// <summary>Somebody wants to know how the node and its groups are.</summary>
-internal sealed record StatusAsked(IAnswerSink Sink, GetStatus Question) : ShardInput;
+internal sealed record StatusAsked(IAnswerSink Sink, GetStatus Question, NodeNotices? Notices = null) : ShardInput;
 
 /// <summary>Whoever waited for answers is gone.</summary>
 internal sealed record OwnerGone(object Owner) : ShardInput;

@@ -11,11 +11,12 @@ internal static class StatusPages
     /// <param name="question">From which group on.</param>
     /// <param name="setup">The node.</param>
     /// <param name="groups">Its groups.</param>
-    /// <param name="notOpened">Those that it should run and cannot.</param>
+    /// <param name="opener">Knows those that it should run and cannot.</param>
     /// <param name="shortage">Why it takes no entries, or null.</param>
-    public static StatusPage Make(GetStatus question, ShardSetup setup, GroupTable groups, IReadOnlyCollection<int> notOpened, string? shortage)
+    public static StatusPage Make(GetStatus question, ShardSetup setup, GroupTable groups, GroupOpener opener, string? shortage)
     {
-        IEnumerable<int> numbers = groups.All.Select(static host => host.Description.Group.Value).Union(notOpened).Where(number => number >= question.FirstGroup);
+        IEnumerable<int> numbers = groups.All.Select(static host => host.Description.Group.Value).Union(opener.NotOpened)
+            .Where(number => number >= question.FirstGroup);
         List<GroupStatus> page = [];
         FeatureLevelStatus level = setup.Features.Status;
         int bytes = 0;
@@ -26,7 +27,7 @@ internal static class StatusPages
                 return new StatusPage(question.Correlation, setup.Identity.Boot, shortage, [.. page], HasMore: true) { FeatureLevel = level };
             }
 
-            page.Add(groups.Find(number) is { } host ? Of(host) : OfClosed(number, setup, groups));
+            page.Add(groups.Find(number) is { } host ? Of(host) : OfClosed(number, setup, groups, opener.WhyNotOpened(number)));
             bytes += StatusPage.BytesOf(page[^1]);
         }
 
@@ -63,7 +64,7 @@ internal static class StatusPages
     };
 
     /// <summary>Of a group that is not open only the directory knows anything.</summary>
-    private static GroupStatus OfClosed(int number, ShardSetup setup, GroupTable groups)
+    private static GroupStatus OfClosed(int number, ShardSetup setup, GroupTable groups, string reason)
     {
         (DirectoryRing Ring, int Partition)? place =
             (setup.Scaling?.Maps.Current?.Directory ?? groups.Directory?.Core.Peek("")) is DirectoryMachine directory
@@ -72,6 +73,6 @@ internal static class StatusPages
         string ring = place?.Ring.Name ?? (number == GroupId.Directory.Value ? DirectoryMachine.WireName : "unknown");
         Durability durability = place is { Ring.Machine: var machine } ? setup.Machines.DurabilityOf(machine) : Durability.Synced;
         return new GroupStatus(
-            number, ring, place?.Partition ?? 0, durability.ToString(), GroupRole.Halted, null, 0, 0, 0, "It could not be opened; event 2401 or 2406 in the node's log says why.");
+            number, ring, place?.Partition ?? 0, durability.ToString(), GroupRole.Halted, null, 0, 0, 0, $"It could not be opened. {reason}");
     }
 }

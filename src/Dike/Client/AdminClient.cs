@@ -100,6 +100,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time, TimeSpan
                 if (!page.HasMore)
                 {
                     FeatureLevelStatus level = page.FeatureLevel ?? new(FeatureLevels.Initial, FeatureLevels.Initial, null);
+                    status = status with { Findings = page.Notices?.Findings ?? [], Warnings = page.Notices?.Warnings ?? [] };
                     return status with { Boot = page.Boot, Shortage = page.Shortage, FeatureLevel = level, Groups = [.. groups] };
                 }
             }

@@ -201,6 +201,7 @@ internal static class Fail
             _ when call.RetryId != CommandId.None => Fate(call.RetryId, outcome),
             CreateRingRequest => $"{Words(outcome)} Creating it again is harmless.",
             SlotRequest or ToolRequest when call.ChangesState => $"{Words(outcome)} Ordering it again is harmless.",
+            _ when call.ChangesState => $"{Words(outcome)} It may still be carried out: read the status before you order something else.",
             _ => "Nothing was changed by it; ask again.",
         };
         string message = $"{Name(call)} was not answered within {Seconds(call)} (attempts: {call.Attempts}{Notes(call)}). {advice}";

@@ -16,6 +16,12 @@ public sealed record NodeStatus(string Name, string Address)
     /// <summary>Why it takes no commands for want of space, or null.</summary>
     public string? Shortage { get; init; }
 
+    /// <summary>What keeps this node or a ring from serving, each with its remedy. A replica's own problem is in <see cref="Groups"/>.</summary>
+    public ImmutableArray<string> Findings { get; init; } = [];
+
+    /// <summary>What does no harm yet but needs an operator, each with its remedy.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
     /// <summary>The cluster's feature level as this node sees it; null if it did not answer.</summary>
     public FeatureLevelStatus? FeatureLevel { get; init; }
 

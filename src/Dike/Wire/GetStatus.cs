@@ -27,12 +27,18 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
     /// <summary>Longer reasons are cut; the node's log has them whole.</summary>
     public const int MaxReasonBytes = 1024;
 
+    /// <summary>For each of the two lists, so that a page fits the smallest frame.</summary>
+    private const int MaxNotices = 8;
+
     private const int MinGroupBytes = (4 * sizeof(int)) + (4 * sizeof(uint)) + sizeof(byte) + (3 * sizeof(long));
 
     public override FrameKind Kind => FrameKind.StatusPage;
 
     /// <summary>Null before <see cref="Protocols.LevelsInStatus"/>.</summary>
     public FeatureLevelStatus? FeatureLevel { get; init; }
+
+    /// <summary>Null before <see cref="Protocols.Findings"/>.</summary>
+    public NodeNotices? Notices { get; init; }
 
     /// <summary>How many bytes a group takes in a page, at most.</summary>
     public static int BytesOf(GroupStatus group) =>
@@ -64,10 +70,15 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
         return new StatusPage(correlation, boot, shortage, groups.MoveToImmutable(), reader.Bool())
         {
             FeatureLevel = reader.Remaining == 0 ? null : new(reader.Int32(), reader.Int32(), OrNull(reader.String(MaxReasonBytes))),
+            Notices = reader.Remaining == 0 ? null : new(ReadTexts(ref reader), ReadTexts(ref reader)),
         };
     }
 
-    public override Frame ForProtocol(ushort protocol) => protocol < Protocols.LevelsInStatus ? this with { FeatureLevel = null } : this;
+    public override Frame ForProtocol(ushort protocol) => this with
+    {
+        FeatureLevel = protocol < Protocols.LevelsInStatus ? null : FeatureLevel,
+        Notices = protocol < Protocols.Findings ? null : Notices,
+    };
 
     public override void Write(WireWriter writer)
     {
@@ -97,6 +108,11 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
             writer.Int32(level.Active);
             writer.Int32(level.Supported);
             writer.String(FrameLimits.Shorten(level.PendingReason ?? "", MaxReasonBytes));
+            if (Notices is { } notices)
+            {
+                WriteTexts(writer, notices.Findings);
+                WriteTexts(writer, notices.Warnings);
+            }
         }
     }
 
@@ -120,6 +136,26 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
         }
 
         return HasMore && last is (-1 or int.MaxValue) ? "more groups are announced, but not where they begin" : null;
+    }
+
+    private static ImmutableArray<string> ReadTexts(ref WireReader reader)
+    {
+        string[] texts = new string[reader.Count(sizeof(int), MaxNotices)];
+        for (int index = 0; index < texts.Length; index++)
+        {
+            texts[index] = reader.String(MaxReasonBytes);
+        }
+
+        return [.. texts];
+    }
+
+    private static void WriteTexts(WireWriter writer, ImmutableArray<string> texts)
+    {
+        writer.Int32(Math.Min(texts.Length, MaxNotices));
+        foreach (string text in texts.Take(MaxNotices))
+        {
+            writer.String(FrameLimits.Shorten(text, MaxReasonBytes));
+        }
     }
 
     private static string? OrNull(string text) => text.Length == 0 ? null : text;

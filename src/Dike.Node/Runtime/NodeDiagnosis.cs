@@ -1,0 +1,67 @@
+using Dike.Node.Diagnostics;
+using Dike.Node.Network;
+using Dike.Wire;
+
+namespace Dike.Node.Runtime;
+
+/// <summary>What is wrong with a node as a whole, and what to do, for its status, health checks and log. Safe from any thread.</summary>
+internal sealed class NodeDiagnosis(NodeParts parts)
+{
+    /// <summary>Longer than nodes need to find each other after a change of address.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    private readonly long _start = parts.Options.Platform.Time.GetTimestamp();
+
+    /// <summary>Why the node is outside its cluster until an operator acts, or null. That other nodes are down is no such reason.</summary>
+    public string? Exclusion => Local.HasPeer || parts.IsAlone ? null : Stranded ?? Refusals().FirstOrDefault();
+
+    private LocalNode Local => parts.Local;
+
+    private string? Stranded => parts.Addresses.TrustsMap || (!HasNoSeeds && parts.Options.Platform.Time.GetElapsedTime(_start) < Patience)
+        ? null
+        : "Its address has changed, and its seeds lead to no quorum of its cluster. If it has moved, list running members in Dike:Cluster:Seeds. "
+            + "If it runs on a copy of a data directory, stop it, and use 'dike backup create' and 'dike backup restore'.";
+
+    private bool HasNoSeeds => Local.Seeds.All(seed => seed == parts.Addresses.Find(Local.Identity.Name));
+
+    private string? Seedless => HasNoSeeds && Local.NodeNames.Count() > 1
+        ? "Dike:Cluster:Seeds names no other node, so with an empty data directory it would bootstrap a second cluster. Add the other nodes."
+        : null;
+
+    public NodeNotices Read()
+    {
+        string?[] findings = [Exclusion, MissingRings()];
+        string?[] warnings = [Seedless, .. Refusals()];
+        return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]);
+    }
+
+    /// <summary>Logs each state that no other event reports, when it begins.</summary>
+    public async Task WatchAsync(CancellationToken cancellationToken)
+    {
+        string?[] before = [];
+        while (true)
+        {
+            string?[] now = [Stranded, Seedless];
+            foreach (string notice in now.Except(before).OfType<string>())
+            {
+                ClusterLog.NeedsOperator(parts.Logger, Local.Identity.Name, notice);
+            }
+
+            before = now;
+            await Task.Delay(TimeSpan.FromSeconds(1), parts.Options.Platform.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private IEnumerable<string> Refusals() =>
+        Local.RefusedLinks.Select(link => $"It cannot link to {link.Key}: {link.Value.TrimEnd('.')}.").Order(StringComparer.Ordinal);
+
+    private string? MissingRings()
+    {
+        RoutingTable routes = parts.Routes();
+        string[] missing = [.. RingDeclaration.AllOf(parts.Options.StateMachines).Where(one => one.FindIn(routes) is null).Select(one => one.Name)];
+        return routes.Version != RoutingTable.Empty.Version || missing.Length == 0
+            ? null
+            : $"It declares rings that do not exist yet: {string.Join(", ", missing)}. "
+                + "They are created once the directory has a quorum, and its leader runs a build with their machines.";
+    }
+}

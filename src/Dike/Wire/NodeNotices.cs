@@ -1,0 +1,9 @@
+using System.Collections.Immutable;
+
+namespace Dike.Wire;
+
+/// <summary>A node's <see cref="NodeStatus.Findings"/> and <see cref="NodeStatus.Warnings"/>.</summary>
+internal sealed record NodeNotices(ImmutableArray<string> Findings, ImmutableArray<string> Warnings)
+{
+    public static NodeNotices None { get; } = new([], []);
+}
