@@ -32,6 +32,8 @@ public sealed class DeploymentTests
         var ports = Container["ports"]!.AsArray().ToDictionary(port => $"{port!["name"]}", port => $"{port!["containerPort"]}");
 
         Assert.Equal("3 Parallel 1", $"{StatefulSet["replicas"]} {StatefulSet["podManagementPolicy"]} {budget["maxUnavailable"]}");
+        Assert.Equal("RollingUpdate /health/caught-up", $"{StatefulSet["updateStrategy"]!["type"]} {PathOf("readinessProbe")}");
+        Assert.NotNull(Container["lifecycle"]!["preStop"]!["sleep"]);
         Assert.Equal("None true", $"{service["clusterIP"]} {service["publishNotReadyAddresses"]}");
         Assert.All(selectors, selector => Assert.True(JsonNode.DeepEquals(StatefulSet["template"]!["metadata"]!["labels"], selector)));
         Assert.All(Probes, probe => Assert.Equal(Pod(0).Settings["ASPNETCORE_HTTP_PORTS"], ports[$"{Container[probe]!["httpGet"]!["port"]}"]));
@@ -76,7 +78,8 @@ public sealed class DeploymentTests
         Assert.All(await Task.WhenAll(Enumerable.Range(0, 3).Select(index => bank[index].TerminateAsync())), code => Assert.Equal(0, code));
 
         bank.Start(0);
-        await Task.WhenAll(Probes.Select(probe => bank.ServesAsync(PathOf(probe), 0)));
+        await Task.WhenAll(Probes[..2].Select(PathOf).Append("/health/ready").Select(path => bank.ServesAsync(path, 0)));
+        Assert.Matches("^503", await bank.SendAsync(0, PathOf("readinessProbe")));
         bank.Start(1);
 
         Assert.Equal("200 70", await bank.SendAsync(0, "/accounts/alice"));
@@ -97,14 +100,14 @@ public sealed class DeploymentTests
         await AssertRemovedAsync(bank[3]);
     }
 
-    private static LoopbackBank Deploy(Func<int, DeployedNode> platform, int count)
+    internal static LoopbackBank Deploy(Func<int, DeployedNode> platform, int count)
     {
         Tier.FullOnly();
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs a loopback address for each node.");
         return new LoopbackBank([.. Enumerable.Range(0, count).Select(platform)]);
     }
 
-    private static string PathOf(string probe) => $"{Container[probe]!["httpGet"]!["path"]}";
+    internal static string PathOf(string probe) => $"{Container[probe]!["httpGet"]!["path"]}";
 
     private static async Task<IEnumerable<int>> ReplicasAsync(LoopbackBank bank) =>
         JsonNode.Parse(await bank.ToolAsync("nodes list --json"))!.AsArray().Select(node => (int)node!["replicas"]!).Order();

@@ -14,11 +14,16 @@ internal sealed class LoopbackBank(params DeployedNode[] nodes) : IDisposable
 
     public WatchedProcess this[int index] => _processes[index]!;
 
+    public string Volumes => _volumes.Path;
+
+    /// <summary>Generous by default, so that tests do not measure the machine.</summary>
+    public string ClientTimeout { get; set; } = "60s";
+
     /// <summary>Throws if a setting names an unknown host, or if the data lies outside the volume.</summary>
     public Dictionary<string, string> SettingsOf(int index)
     {
         (string own, string volume, Dictionary<string, string> deployed) = nodes[index];
-        Dictionary<string, string> settings = new(deployed) { ["Dike__Client__Timeout"] = "60s" };
+        Dictionary<string, string> settings = new(deployed) { ["Dike__Client__Timeout"] = ClientTimeout };
         if (settings.Remove("ASPNETCORE_HTTP_PORTS", out string? port))
         {
             settings["ASPNETCORE_URLS"] = $"http://0.0.0.0:{port}";

@@ -16,7 +16,7 @@ public sealed class ScalingTests
         foreach (int size in (int[])[1, 3, 3, 5])
         {
             await cluster.AddNodeAsync();
-            ClusterStatus status = await BalancedAsync(cluster);
+            ClusterStatus status = size == 1 ? await UntilAsync(cluster, now => now.IsBalanced) : await BalancedAsync(cluster);
             Assert.Equal((size, Math.Min(size, 3)), (status.Directory.Members.Length, status.Partitions[0].Members.Length));
         }
 
@@ -134,6 +134,41 @@ public sealed class ScalingTests
         Assert.Equal(3, (await BalancedAsync(cluster)).Nodes[0].Replicas);
         await cluster.Nodes[0].RestartAsync();
         await BalancedAsync(cluster);
+    }
+
+    [Theory]
+    [InlineData(Durability.Synced, false)]
+    [InlineData(Durability.Synced, true)]
+    [InlineData(Durability.Buffered, false)]
+    [InlineData(Durability.Memory, true)]
+    public async Task RecoverPartition_FromALaggingReplica_DiscardsTheLogsOfMembersThatReturn(Durability durability, bool returnAtOnce)
+    {
+        await using DikeTestCluster cluster = await StartAsync(5, 1, durability: durability);
+        IDikeClusterAdmin admin = cluster.Client.Admin.Cluster;
+        PartitionPlacement partition = (await BalancedAsync(cluster)).Partitions[0];
+        DikeTestNode[] members = [.. cluster.Nodes.Where(node => partition.Members.Contains(node.Name))];
+        await cluster.SnapshotAndRestoreAsync();
+        await members[0].KillAsync();
+        await cluster.Client.Account("late").DepositAsync(100);
+        await Task.WhenAll(members[1..].Select(node => node.KillAsync()));
+        await members[0].RestartAsync();
+
+        PartitionRecovery recovery = await admin.AssessRecoveryAsync(Ring, 0);
+        Assert.Equal((members[0].Name, true, 2), (recovery.Node, recovery.MayLoseCommands, recovery.Missing.Length));
+        await admin.RecoverPartitionAsync(recovery);
+        if (returnAtOnce)
+        {
+            await members[0].KillAsync();
+            await Task.WhenAll(members[1..].Select(node => node.RestartAsync()));
+            await members[0].RestartAsync();
+        }
+
+        await cluster.Client.Account("late").DepositAsync(1);
+        await Task.WhenAll(members.Where(node => !node.IsRunning).Select(node => node.RestartAsync()));
+
+        Assert.Equal(3, (await BalancedAsync(cluster)).Partitions[0].Members.Length);
+        await cluster.SnapshotAndRestoreAsync();
+        Assert.Equal(1, await cluster.Client.Account("late").BalanceAsync());
     }
 
     [Fact]

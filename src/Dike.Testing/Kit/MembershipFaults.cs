@@ -76,6 +76,11 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
                 break;
             case 3 when await TryAsync(cluster.Admin.ReseedAsync(partition.Ring, partition.Partition, Pick(partition.Members))).ConfigureAwait(false):
                 Note($"reseed group {partition.Group}");
+                if (isReplicated && node is not null)
+                {
+                    await HoldAsync(node, _ => LoseDiskInReseedAsync(node, partition)).ConfigureAwait(false);
+                }
+
                 break;
             case 4 when Pick([1, 3, 3, 5]) is int count
                 && await TryAsync(cluster.Admin.SetReplicasAsync(partition.Ring, count)).ConfigureAwait(false):
@@ -207,6 +212,40 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
         await node.StartAsync().ConfigureAwait(false);
         await cluster.WaitAsync($"{node.Name} to heal", now => now.MovesLeft == 0 && now.Nodes.Any(one => one.Name == node.Name && one.Id > id))
             .ConfigureAwait(false);
+    }
+
+    /// <summary>Both members of a group of two have all that it decided, so its forced recovery must lose nothing.</summary>
+    private async Task LoseDiskInReseedAsync(VirtualNode node, PartitionPlacement partition)
+    {
+        string? survivor = null;
+        for (int look = 0; look < 100 && survivor is null; look++)
+        {
+            await WaitAsync(Moment / 50).ConfigureAwait(false);
+            if (node.ReplicaOf(partition.Group) is { LeaderNode: not null, Members: { Current.Length: 2, IsChanging: false } members }
+                && members.Role == ReplicaRole.Voter)
+            {
+                survivor = members.Current.First(member => member.Node != node.Name).Node;
+            }
+        }
+
+        Task healed = survivor is null ? Task.CompletedTask : WipeAsync(node);
+        while (!healed.IsCompleted)
+        {
+            await WaitAsync(Moment).ConfigureAwait(false);
+            try
+            {
+                PartitionRecovery recovery = await cluster.Admin.AssessRecoveryAsync(partition.Ring, partition.Partition).ConfigureAwait(false);
+                await cluster.Admin.RecoverPartitionAsync(recovery with { Node = survivor! }).ConfigureAwait(false);
+                Note($"recover group {partition.Group} from {survivor}");
+                break;
+            }
+            catch (DikeException error) when (error.Outcome != Outcome.Unknown)
+            {
+                // The survivor is down, or a node left while it was asked.
+            }
+        }
+
+        await healed.ConfigureAwait(false);
     }
 
     private static async Task RestartAsync(VirtualNode node)

@@ -35,6 +35,7 @@ public sealed class DocumentFormatsTests : IDisposable
     [InlineData("diverged-7")]
     [InlineData("stopped")]
     [InlineData("recovering")]
+    [InlineData("copy")]
     [InlineData("log-store")]
     [InlineData("store")]
     [InlineData("contracts")]
@@ -66,6 +67,7 @@ public sealed class DocumentFormatsTests : IDisposable
         marks.SaveRefutation(Group, "slots 5 to 8");
         marks.Stopped();
         new RecoveryMark(new Guid("11121314-1516-4718-991a-1b1c1d1e1f20"), BeginsLostAnew: true).Write(_directory);
+        new CopyMark(Cluster.ClusterId, "a:1").Write(_directory);
         new StoreWitness(_directory).Recovered("MyStore", records: 1);
         StateMachineCollection machines = new StateMachineCollection().Add(new ContractAlone("Purse machine | key | 1 | 1\n"));
         new StoredContracts(_directory, "a", machines, _ => false, NullLogger.Instance).Admit();

@@ -34,8 +34,20 @@ public sealed class PeerBootsTests : IDisposable
         Assert.Null(Refuse(boots, 7));
         Assert.NotNull(Refuse(boots, 6));
 
-        Assert.Contains("barred for good", Refuse(boots, 7), StringComparison.Ordinal);
+        Assert.Contains("barred for good", Refuse(boots, 7, startId: 17), StringComparison.Ordinal);
         Assert.Contains("barred for good", Refuse(new PeerBoots(_open), 8), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Refuse_AfterACopyWasFenced_StillAdmitsTheOriginal()
+    {
+        var boots = new PeerBoots(_open);
+        Assert.Null(Refuse(boots, 7));
+        Assert.NotNull(Refuse(boots, 7, startId: 17));
+
+        Assert.Null(Refuse(boots, 7));
+        Assert.Null(boots.Refuse("b", 2, 9, 9, boots.Moment, [8, 7]));
+        Assert.NotNull(Refuse(new PeerBoots(_open), 99));
     }
 
     /// <summary>The copy was made during the start before the last one that was seen, so its next start has the number of that one.</summary>

@@ -1,4 +1,5 @@
 using Dike.Node.Directory;
+using Dike.Node.Liveness;
 using Dike.Node.Planning;
 using Dike.Wire;
 
@@ -50,5 +51,40 @@ public sealed class OrderRulesTests
         Assert.Equal((4, 77UL), (layout.Nodes[0].Id, layout.Nodes[0].Incarnation));
         Assert.Same(layout, NodeRules.Admit(layout, claim with { Incarnation = 1 }, false));
         Assert.Same(layout, NodeRules.Admit(layout, claim with { Name = "n1", Incarnation = 78 }, false));
+    }
+
+    [Fact]
+    public void HaltedLearner_FreesItsMoveSlot_AndAReseedCancelsItsMove()
+    {
+        ClusterLayout layout = Layouts.Of(3, 8).Join(3).Plan();
+        ClusterFacts facts = layout.Facts();
+        layout = MoveScheduler.Schedule(layout, facts, maxMoves: 1);
+        int group = Assert.Single(layout.Groups, one => !one.Next.IsEmpty).Group;
+        Assert.Same(layout, MoveScheduler.Schedule(layout, facts, maxMoves: 1));
+
+        NodeFacts halted = facts["n3"] with { Report = new GroupReport([], [group]) };
+        facts = facts with { Nodes = new Dictionary<string, NodeFacts>(facts.Nodes) { ["n3"] = halted } };
+
+        Assert.Equal(2, MoveScheduler.Schedule(layout, facts, maxMoves: 1).Groups.Count(one => !one.Next.IsEmpty));
+        Assert.Contains("on 'n3' has halted", new LayoutStatus(layout, facts).Make(1).WaitsFor, StringComparison.Ordinal);
+        Ruling reseed = new OrderRules(layout, facts, 0).Judge(new(ClusterAction.Reseed) { Ring = "r", Number = group - 1, Node = "n3" });
+        Assert.DoesNotContain("n3", reseed.Layout!.Groups[group].Next);
+    }
+
+    [Fact]
+    public void Recover_NeedsALostQuorum_MayBeRepeated_AndExcludesAnotherSurvivor()
+    {
+        ClusterLayout layout = Layouts.Of(3, 1);
+        var order = new ClusterOrder(ClusterAction.Recover) { Ring = "r", Node = "n0", Slot = layout.Groups[1].Configuration };
+        Assert.Equal("has-quorum", Judge(order, "n1").Code);
+        Assert.Equal("no-replica", Judge(order, "n0", "n1").Code);
+
+        layout = Judge(order, "n1", "n2").Layout!;
+
+        Assert.True(layout.Groups[1].IsRecovering() && layout.Groups[1].Needs("n1"));
+        Assert.Same(layout, Judge(order).Layout);
+        Assert.Equal("stale", Judge(order with { Node = "n1" }, "n0", "n2").Code);
+
+        Ruling Judge(ClusterOrder given, params string[] away) => new OrderRules(layout, layout.Facts(away), 0).Judge(given);
     }
 }

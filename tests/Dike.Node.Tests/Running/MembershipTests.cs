@@ -146,30 +146,7 @@ public sealed class MembershipTests
         Assert.Equal([3, 3, 3, 3], status.Nodes.Select(node => node.Replicas));
     }
 
-    [Fact]
-    public async Task CopiesOfAllFounders_WithNewSeeds_FindEachOther_AndLeaveTheOriginalsAlone()
-    {
-        await using TestCluster cluster = await StartAsync(founders: 3, nodes: 3);
-        await using TestCluster copy = TestCluster.Make(3);
-        await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.StopNodeAsync));
-        string root = Path.GetDirectoryName(cluster.DirectoryOf(0))!;
-        foreach (string file in System.IO.Directory.GetFiles(root, "*", SearchOption.AllDirectories))
-        {
-            string target = file.Replace(root, Path.GetDirectoryName(copy.DirectoryOf(0)), StringComparison.Ordinal);
-            System.IO.Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            File.Copy(file, target);
-        }
-
-        await cluster.StartAllAsync();
-        await copy.StartAllAsync();
-
-        await copy.Client.Tally("k1").AddAsync(5);
-        await copy.Client.Admin.Cluster.WaitAsync(status => status.Nodes.Select(node => node.Address).SequenceEqual(copy.Addresses))
-            .WaitAsync(TestCluster.Bound);
-        Assert.Equal(cluster.Addresses, (await BalancedAsync(cluster)).Nodes.Select(node => node.Address));
-    }
-
-    private static TestCluster Make(int founders, int nodes) => TestCluster.Make(nodes, (_, options) =>
+    internal static TestCluster Make(int founders, int nodes) => TestCluster.Make(nodes, (_, options) =>
     {
         while (options.Cluster.Seeds.Count > founders)
         {
@@ -177,7 +154,7 @@ public sealed class MembershipTests
         }
     });
 
-    private static async Task<TestCluster> StartAsync(int founders, int nodes)
+    internal static async Task<TestCluster> StartAsync(int founders, int nodes)
     {
         TestCluster cluster = Make(founders, nodes);
         await Task.WhenAll(Enumerable.Range(0, founders).Select(cluster.StartNodeAsync));
@@ -188,7 +165,7 @@ public sealed class MembershipTests
         return cluster;
     }
 
-    private static async Task<ClusterStatus> BalancedAsync(TestCluster cluster, IDikeClusterAdmin? admin = null)
+    internal static async Task<ClusterStatus> BalancedAsync(TestCluster cluster, IDikeClusterAdmin? admin = null)
     {
         admin ??= cluster.Client.Admin.Cluster;
         ClusterStatus status = await admin.WaitAsync().WaitAsync(TestCluster.Bound);

@@ -96,6 +96,27 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task RecoverPartition_SaysWhatMayBeLost_AndActsOnlyWhenConfirmed()
+    {
+        foreach (string name in (string[])["a", "b", "c", "d", "e"])
+        {
+            await StartAsync(name);
+        }
+
+        await RunAsync("rings create simulated r --partitions 1");
+        await RunAsync("rebalance wait");
+        await RunAsync("recover-partition r 0 --yes", "needs no recovery", ExitCode.Failed);
+        await RunAsync("recover-partition dike.directory 0", "dike recover'", ExitCode.Failed);
+        string[] lost = [.. (await StatusAsync()).Partitions[0].Members.Except(["a"]).Take(2)];
+        await Task.WhenAll(_nodes.Where(node => lost.Contains(node.Name)).Select(node => node.AbortAsync()));
+        await _nodes[0].Client.Admin.Cluster.WaitAsync(status => status.Nodes.Count(node => node.IsUp) == 3, null, Token).WaitAsync(Bound, Token);
+
+        await RunAsync("recover-partition r 0", "even acknowledged ones");
+        await RunAsync("recover-partition r 0 --json", "\"mayLoseCommands\": true");
+        await RunAsync("recover-partition r 0 --yes", "serves again");
+    }
+
+    [Fact]
     public async Task Lists_AtFeatureLevelOne_Work()
     {
         await StartAsync("a", maxFeatureLevel: 1);

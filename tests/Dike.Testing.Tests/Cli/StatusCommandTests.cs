@@ -43,7 +43,7 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
-    public async Task Status_NodeCameBackEmpty_FindsOnlyThePartitionThatWasNowhereElse()
+    public async Task Status_NodeWithAnOnlyCopyCameBackEmpty_SaysWhyItWaits()
     {
         using var cli = new RecordedCommandLine(_ => null);
         await using var nodes = new ThreeNodes(cli);
@@ -56,9 +56,9 @@ public sealed class StatusCommandTests
         await nodes.WipeAsync(2);
 
         await ThreeNodes.RunUntilAsync(
-            (code, output) => code == ExitCode.Failed && output.Contains("Findings: 1.", StringComparison.Ordinal)
-                && output.Split('\n').Any(line => line.Contains("ring 'alone'", StringComparison.Ordinal) && line.Contains("has no replica on node 'node-2'", StringComparison.Ordinal)),
-            status);
+            (code, output) => code == ExitCode.Failed && output.Contains("holds the only copy", StringComparison.Ordinal)
+                && output.Split('\n').Any(line => line.Contains("ring 'alone'", StringComparison.Ordinal) && line.Contains("has no quorum", StringComparison.Ordinal)),
+            [.. status, "--timeout", "1"]);
     }
 
     [Theory]
@@ -77,14 +77,15 @@ public sealed class StatusCommandTests
             TableOf(["a", "b", "c"], ["a", "c"]),
             [
                 new NodeStatus("a", "a:1") { Shortage = "full", Groups = [Directory, led, led with { Group = 2, Partition = 1, Role = GroupRole.Follower }] },
-                new NodeStatus("b", "b:1") { Groups = [Directory, led with { Role = GroupRole.Halted, Problem = "differs" }] },
+                new NodeStatus("b", "b:1") { Groups = [Directory, led with { Role = GroupRole.Halted, Problem = "differs" }], Findings = ["clock"] },
                 new NodeStatus("c", "c:1") { Error = "refused" },
             ]);
 
         Assert.Equal(
             [
-                "Node 'a' takes no commands: full", "Node 'c' did not answer: refused", "Group 1 (ring 'r', partition 0) on node 'b': differs",
-                "Group 2 (ring 'r', partition 1) has no leader among the nodes that answered.",
+                $"Node 'a' takes no commands: full. {Remedies.FullDisk}", "Node 'c' did not answer: refused", "Node 'b': clock",
+                "Group 1 (ring 'r', partition 0) on node 'b': differs. Start a build that can run it, or copy it again with 'dike reseed r 0 b'.",
+                $"Group 2 (ring 'r', partition 1) has no leader among the nodes that answered. {Remedies.NoLeader(led)}",
             ],
             status.Findings);
         Assert.False(status.IsHealthy);
@@ -118,7 +119,8 @@ public sealed class StatusCommandTests
 
         Assert.Equal(
             [
-                "Group 1 (ring 'r', partition 0) on node 'b': It is catching up, and has no vote yet.", "Group 2 (ring 'r', partition 1) has no replica on node 'b', which is a member.",
+                $"Group 1 (ring 'r', partition 0) on node 'b': It is catching up, and has no vote yet. {Remedies.Learner}",
+                "Group 2 (ring 'r', partition 1) has no replica on node 'b', which is a member.",
                 "The directory has no replica on node 'c', which is a member.", "Group 1 (ring 'r', partition 0) has no replica on node 'c', which is a member.",
             ],
             status.Findings);
@@ -163,8 +165,9 @@ public sealed class StatusCommandTests
 
         IReadOnlyList<string> findings = StatusDocument.Of(TableOf(), nodes, cluster).Findings;
 
-        Assert.Equal(finding is null ? 0 : 1, findings.Count);
-        Assert.All(findings, text => Assert.Contains(finding!, text, StringComparison.Ordinal));
+        int withoutQuorum = findings.Count(text => text.Contains("dike recover-partition r 0", StringComparison.Ordinal));
+        Assert.Equal((finding is null ? 0 : 1, members == "a" ? 0 : 1), (findings.Count - withoutQuorum, withoutQuorum));
+        Assert.All(findings.Skip(withoutQuorum), text => Assert.Contains(finding!, text, StringComparison.Ordinal));
     }
 
     private static RoutingTable TableOf(params ImmutableArray<string>[] members) =>

@@ -53,6 +53,16 @@ public sealed class FrameCodecGoldenTests
     }
 
     [Fact]
+    public void StatusPage_OfProtocol4_EndsWithFindingsAndWarnings()
+    {
+        StatusPage page = (StatusPage)SampleFrames.Of(FrameKind.StatusPage) with { FeatureLevel = new(1, 2, "old"), Notices = new(["f"], ["w"]) };
+
+        Assert.Equal(Golden("StatusPage4"), Convert.ToHexStringLower(Encode(page.ForProtocol(4))));
+        Assert.Equal(Golden("StatusPage2"), Convert.ToHexStringLower(Encode(page.ForProtocol(3))));
+        Assert.Equal(Encode(page), Encode(FrameCodec.Read(page.Kind, Convert.FromHexString(Golden("StatusPage4")))));
+    }
+
+    [Fact]
     public void Kinds_EveryKindBetweenClientsAndNodes_HasASample() =>
         Assert.Equal(Enum.GetValues<FrameKind>().Where(kind => kind < FrameKind.PeerMessages), SampleFrames.All.Select(frame => frame.Kind));
 
