@@ -15,6 +15,7 @@ public sealed class SingleNodeGrowthTests : IAsyncDisposable
 
     [Theory]
     [InlineData("46062e8-single.zip")]
+    [InlineData("502be2a-single.zip")]
     public async Task Grow_ToThreeAndFiveNodes_KeepsTheDataWithoutTheFirstNode(string archive)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);

@@ -3,7 +3,7 @@ using Dike.Node;
 
 namespace Dike.Release.Tests;
 
-/// <summary>Opens what <see cref="StoredData"/> wrote when a release ran it.</summary>
+/// <summary>Opens what <see cref="StoredData"/> and <see cref="GrownData"/> wrote when a release ran them.</summary>
 public sealed class StoredDataTests : IAsyncDisposable
 {
     private static readonly DikeCallOptions Remote = new() { Ring = StoredKeys.RemoteRing };
@@ -16,7 +16,22 @@ public sealed class StoredDataTests : IAsyncDisposable
     [Theory]
     [InlineData("46062e8-stopped.zip")]
     [InlineData("46062e8-killed.zip")]
-    public async Task Start_DataOfARelease_OpensWhole(string archive)
+    [InlineData("502be2a-stopped.zip")]
+    [InlineData("502be2a-killed.zip")]
+    public Task Start_DataOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertDataAsync);
+
+    [Theory]
+    [InlineData("502be2a-grown-stopped.zip")]
+    [InlineData("502be2a-grown-killed.zip")]
+    public Task Start_GrownClusterOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertGrownAsync);
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    private async Task OpenTwiceAsync(string archive, Func<IDikeClient, int, Task> assert)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);
         var problem = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -25,15 +40,25 @@ public sealed class StoredDataTests : IAsyncDisposable
         // The second start reads the release's records followed by this build's.
         for (int start = 1; start <= 2; start++)
         {
-            await await Task.WhenAny(problem.Task, AssertDataAsync(await StartAsync(log), start));
+            await await Task.WhenAny(problem.Task, assert(await StartAsync(log), start));
             await StopAsync();
         }
     }
 
-    public async ValueTask DisposeAsync()
+    private static async Task AssertGrownAsync(IDikeClient client, int start)
     {
-        await StopAsync();
-        Directory.Delete(_directory, recursive: true);
+        foreach (string key in Enumerable.Range(0, GrownData.Accounts).Select(GrownData.KeyOf))
+        {
+            await Expect.EventuallyAsync(async () => await client.Account(key).DepositedByAsync("timer", Token) > 0, "the pending timer");
+            Assert.Equal(70 + GrownData.TimerAmount + start, await client.Account(key).DepositAsync(1, "caller", Token));
+            Assert.Equal(30 + start, await client.Account(key, new() { Ring = GrownData.FirstRing }).DepositAsync(1, "caller", Token));
+        }
+
+        ClusterStatus status = await client.Admin.Cluster.WaitAsync(cancellationToken: Token).WaitAsync(Expect.Timeout, Token);
+        Assert.Equal([4, 4, 4], status.Nodes.Select(node => node.Replicas));
+        RoutingTable table = await client.Admin.GetRoutingTableAsync(Token);
+        Assert.Equal(["Account", GrownData.FirstRing], table.Rings.Select(ring => ring.Name));
+        await Task.WhenAll(table.Rings.Select(ring => Expect.EqualReplicasAsync(client, ring)));
     }
 
     private static async Task AssertDataAsync(IDikeClient client, int start)

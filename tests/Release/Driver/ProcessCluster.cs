@@ -29,10 +29,10 @@ internal sealed class ProcessCluster(string directory) : IDisposable
 
     public Task<DikeClient> ConnectAsync(TimeSpan timeout) => DikeClient.ConnectAsync(_seeds, new DikeClientOptions { Timeout = timeout });
 
-    public async Task StartAsync(int node, string build)
+    public async Task StartAsync(int node, string build, int seeds = Size)
     {
         string program = Path.Combine(build, "Dike.Release.Driver.dll");
-        var start = new ProcessStartInfo("dotnet", [program, "node", Path.Combine(directory, NameOf(node)), _seeds[node], .. _seeds])
+        var start = new ProcessStartInfo("dotnet", [program, "node", Path.Combine(directory, NameOf(node)), _seeds[node], .. _seeds[..seeds]])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

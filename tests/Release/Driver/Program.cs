@@ -7,9 +7,14 @@ try
         ["node", string directory, string address, .. string[] seeds] => NodeHost.RunAsync(directory, address, seeds),
         ["write", "stopped" or "killed", string directory, string archive] => StoredData.WriteAsync(directory, archive, kill: args[1] == "killed"),
         ["write", "single", string directory, string archive] => SingleNodeData.WriteAsync(directory, archive),
+#if !FIRST_RELEASE
+        ["write", "grown-stopped" or "grown-killed", string directory, string archive] =>
+            GrownData.WriteAsync(directory, archive, kill: args[1] == "grown-killed"),
+        ["write", "backup", string directory, string file] => GrownData.WriteBackupAsync(directory, file),
+#endif
         ["upgrade", string directory, string first, .. { Length: > 0 } later] => RollingUpgrade.RunAsync(directory, first, later),
         _ => throw new ArgumentException(
-            "Usage: node DIR ADDRESS SEED... | write stopped|killed|single DIR ZIP | upgrade DIR OLD_BUILD NEW_BUILD..."),
+            "Usage: node DIR ADDRESS SEED... | write [grown-]stopped|[grown-]killed|single|backup DIR FILE | upgrade DIR OLD_BUILD NEW_BUILD..."),
     });
     return 0;
 }
