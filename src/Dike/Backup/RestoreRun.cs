@@ -55,7 +55,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
             throw RestoreCheck.Refusal(obstacle);
         }
 
-        foreach (ManifestRing ring in manifest.Rings.Where(ring => !existing.ContainsKey(ring.Name)))
+        // In their first order, so that a repeated transaction finds its coordinator at once, also from a client of release 0.2.
+        foreach (ManifestRing ring in manifest.Rings.Where(ring => !existing.ContainsKey(ring.Name)).OrderBy(ring => ring.Partitions[0].Group))
         {
             int count = replicas ?? ManifestRing.LegalReplicas(Math.Min(ring.Replicas, table.Nodes.Length));
             await admin.CreateRingAsync(ring.Machine, ring.Partitions.Length, count, ring.Name, calls.Token).ConfigureAwait(false);
@@ -68,7 +69,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         {
             return used.Status.IsClosed
                 ? $"The restore of backup {BackupManifest.NameOf(used.Status.Id)} into {used.At} is unfinished. Finish it, or start a new cluster."
-                : $"There is data in {used.At}, and a restore never overwrites data. Start a new cluster, and keep clients away from it.";
+                : $"There is data in {used.At}, and a restore never overwrites data. Start a new cluster with Dike:Cluster:WaitForRestore.";
         }
 
         // Once open, a partition changes. Beside it, only the last step of an interrupted run may be repeated.

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Dike.Wire;
+using Part = System.Collections.Generic.KeyValuePair<int, System.Collections.Generic.List<Dike.Client.KeyedRequest>>;
 
 namespace Dike.Client;
 
@@ -71,37 +72,70 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             byGroup[group].Add(command);
         }
 
-        if (byGroup.Count > 0)
+        if (byGroup.Count == 0)
         {
-            KeyedRequest request = RequestOf([.. byGroup.Values.Select(PartOf)]);
-            if (request.Extras is { } extras)
-            {
-                request = await ClaimAsync(request, extras, byGroup.Keys.First(), cancellationToken).ConfigureAwait(false);
-            }
+            return;
+        }
 
-            Frame answer = await shell.CallAsync(request, cancellationToken).ConfigureAwait(false);
-            if (_results.Count > 0)
+        (Frame answer, Part[] sent) = _commands[0].Extras is { } extras
+            ? await SendOnceAsync([.. byGroup], extras, cancellationToken).ConfigureAwait(false)
+            : (await shell.CallAsync(RequestOf([.. byGroup.Values.Select(PartOf)]), cancellationToken).ConfigureAwait(false), [.. byGroup]);
+        if (_results.Count > 0)
+        {
+            SetResults(sent.SelectMany(part => part.Value), ((CallResult)answer).Value.Span);
+        }
+    }
+
+    /// <summary>
+    /// An idempotency key is bound to the parts in their order, and a restore may number the rings differently. So a refused call tries the other
+    /// orders. The claim lets only the first call's order through, which leads to the coordinator that has its result.
+    /// </summary>
+    private async Task<(Frame Answer, Part[] Sent)> SendOnceAsync(Part[] parts, CallExtras extras, CancellationToken cancellationToken)
+    {
+        long start = shell.Platform.Time.GetTimestamp();
+        IEnumerable<Part>[] rings = [.. parts.GroupBy(part => part.Value[0].Ring)];
+        CommandRejectedException? refusal = null;
+        foreach (IEnumerable<Part>[] order in rings.Length <= RingOrders.MaxRings ? RingOrders.Of(rings) : [rings])
+        {
+            Part[] sent = [.. order.SelectMany(ring => ring)];
+            KeyedRequest request = RequestOf([.. sent.Select(part => PartOf(part.Value))]);
+            try
             {
-                SetResults(byGroup.Values.SelectMany(part => part), ((CallResult)answer).Value.Span);
+                await ClaimAsync(WithTimeLeft(request, start), extras, sent[0].Key, cancellationToken).ConfigureAwait(false);
+                return (await shell.CallAsync(WithTimeLeft(request, start), cancellationToken).ConfigureAwait(false), sent);
+            }
+            catch (CommandRejectedException error) when (error.RejectionCode == CallExtras.ReusedCode)
+            {
+                refusal ??= error;
             }
         }
+
+        throw rings.Length <= RingOrders.MaxRings ? refusal! : new CommandRejectedException(
+            CallExtras.ReusedCode,
+            $"The idempotency key was used before. This call was not applied. It spans more than {RingOrders.MaxRings} rings, so after a restore "
+            + "it may be a repeat that Dike cannot recognize. Check whether the first call took effect before you send it with another key.",
+            refusal!.CommandId);
+    }
+
+    private KeyedRequest WithTimeLeft(KeyedRequest request, long start)
+    {
+        TimeSpan left = request.Timeout - shell.Platform.Time.GetElapsedTime(start);
+        return request with { Timeout = left > TimeSpan.Zero ? left : TimeSpan.Zero };
     }
 
     /// <summary>
     /// The coordinator keeps the result, but other arguments may have another coordinator. So the key is first bound to the arguments in
     /// a partition that depends on the key alone.
     /// </summary>
-    /// <returns>The request with the time that is left.</returns>
-    private async Task<KeyedRequest> ClaimAsync(KeyedRequest request, CallExtras extras, int coordinator, CancellationToken cancellationToken)
+    private async Task ClaimAsync(KeyedRequest request, CallExtras extras, int coordinator, CancellationToken cancellationToken)
     {
         RingRoute ring = _layout[0];
         int home = ring.PartitionOf(extras.IdempotencyKey!);
         if (ring.Partitions[home].Group == coordinator)
         {
-            return request;
+            return;
         }
 
-        long start = shell.Platform.Time.GetTimestamp();
         KeyedRequest claim = request with
         {
             Ring = ring.Name,
@@ -111,8 +145,6 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             Extras = extras with { IsClaim = true },
         };
         await shell.CallAsync(claim, cancellationToken).ConfigureAwait(false);
-        TimeSpan left = request.Timeout - shell.Platform.Time.GetElapsedTime(start);
-        return request with { Timeout = left > TimeSpan.Zero ? left : TimeSpan.Zero };
     }
 
     private void SetResults(IEnumerable<KeyedRequest> sent, ReadOnlySpan<byte> values)

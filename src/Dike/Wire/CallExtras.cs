@@ -6,6 +6,9 @@ namespace Dike.Wire;
 /// <summary>The optional end of a <see cref="Call"/>. One object holds all of it, so that a plain call pays for one null field.</summary>
 internal sealed record CallExtras
 {
+    /// <summary>The rejection code for an idempotency key that is bound to another call.</summary>
+    public const string ReusedCode = "idempotency-key-reused";
+
     private const byte KeyFlag = 1;
     private const byte ClaimFlag = 2;
     private const byte TraceFlag = 4;

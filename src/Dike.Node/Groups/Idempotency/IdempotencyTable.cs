@@ -25,7 +25,7 @@ internal sealed class IdempotencyTable
 
     public static StoredResult Reused(Slot slot) => StoredResult.Rejected(
         slot,
-        "idempotency-key-reused",
+        CallExtras.ReusedCode,
         "The idempotency key was used before with another command or other arguments. This call was not applied. Use a new key.");
 
     public IdempotencyRecord? Find(UInt128 id) => _byId.GetValueOrDefault(id);

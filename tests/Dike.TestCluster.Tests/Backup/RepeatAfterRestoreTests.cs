@@ -1,0 +1,90 @@
+using Dike.Testing;
+using static Dike.TestCluster.Tests.Backup.Backups;
+
+namespace Dike.TestCluster.Tests.Backup;
+
+/// <summary>Each letter is a ring. The target creates its rings before the restore, as nodes do with declared ones.</summary>
+public sealed class RepeatAfterRestoreTests
+{
+    [Theory]
+    [InlineData("ba", "")]
+    [InlineData("ba", "ab")]
+    [InlineData("ab", "b")]
+    [InlineData("bca", "cab")]
+    [InlineData("abcde", "edcba")]
+    [InlineData("fedcba", "")]
+    public async Task Repeat_InAnyOrderOfRings_GetsTheFirstResult_AndOtherArgumentsAreRefused(string created, string declared)
+    {
+        await using DikeTestCluster source = await StartWithAsync(created), target = await StartWithAsync(declared);
+        long[][] first = await StampAllAsync(source);
+
+        await target.Client.RestoreAsync(await source.Client.BackUpAsync());
+
+        Assert.Equal(first, await StampAllAsync(target));
+        var error = await Assert.ThrowsAsync<CommandRejectedException>(() => StampAsync(target, created, "other", "once0"));
+        Assert.Equal("idempotency-key-reused", error.RejectionCode);
+        foreach (char ring in created)
+        {
+            List<string> notes = await target.Client.NotePartitions(new() { Ring = $"{ring}" }).ReadAsync().Select(note => note.Result).ToListAsync();
+            Assert.Equal(Enumerable.Repeat("!", 16), notes);
+        }
+
+        Task<long[][]> StampAllAsync(DikeTestCluster cluster) =>
+            Task.WhenAll(Enumerable.Range(0, 8).Select(number => StampAsync(cluster, created, $"k{number}", $"once{number}")));
+    }
+
+    [Fact]
+    public async Task FirstCallOnlyClaimedItsKey_ConcurrentRepeatsRunOnce()
+    {
+        await using DikeTestCluster source = await StartWithAsync("b", nodes: 3), target = await StartWithAsync("ab");
+        await source.Client.Admin.CreateRingAsync("Note", 2, 3, "a");
+        await source.Client.Note("k", new() { Ring = "b" }).ReadAsync();
+        DikeTestNode holder = source.LeaderOf<Note>("k", "b");
+        await holder.KillAsync();
+        await Assert.ThrowsAnyAsync<DikeException>(() => StampAsync(source, "ab", "k", "once"));
+        await holder.RestartAsync();
+        await target.Client.RestoreAsync(await source.Client.BackUpAsync());
+        await Assert.ThrowsAsync<CommandRejectedException>(() => StampAsync(target, "ab", "other", "once"));
+        Assert.Empty(await target.Client.Note("k", new() { Ring = "a" }).ReadAsync());
+
+        long[][] results = await Task.WhenAll(StampAsync(target, "ab", "k", "once"), StampAsync(target, "ab", "k", "once"));
+
+        Assert.Equal(results[0], results[1]);
+        Assert.Equal("!", await target.Client.Note("k", new() { Ring = "a" }).ReadAsync());
+    }
+
+    [Fact]
+    public async Task Repeat_OverTooManyReorderedRings_IsNotToldToUseANewKey()
+    {
+        await using DikeTestCluster source = await StartWithAsync("abcdef"), target = await StartWithAsync("f");
+        await StampAsync(source, "abcdef", "k", "once");
+        await target.Client.RestoreAsync(await source.Client.BackUpAsync());
+
+        var error = await Assert.ThrowsAsync<CommandRejectedException>(() => StampAsync(target, "abcdef", "k", "once"));
+
+        Assert.Matches("Check whether the first call took effect", error.Message);
+    }
+
+    private static async Task<DikeTestCluster> StartWithAsync(string rings, int nodes = 1)
+    {
+        DikeTestCluster cluster = await StartAsync(nodes);
+        foreach (char ring in rings)
+        {
+            await cluster.Client.Admin.CreateRingAsync("Note", 2, 1, $"{ring}");
+        }
+
+        return cluster;
+    }
+
+    private static async Task<long[]> StampAsync(DikeTestCluster cluster, string rings, string key, string idempotencyKey)
+    {
+        string[] keys = [key, $"{key}+"];
+        TransactionResult<(long Index, DateTimeOffset Time)>[] results = await cluster.Client.TransactAsync(
+            transaction =>
+            {
+                return rings.Order().SelectMany(ring => keys.Select(one => transaction.Note(one, $"{ring}").Stamp())).ToArray();
+            },
+            new DikeCallOptions { IdempotencyKey = idempotencyKey });
+        return [.. results.Select(result => result.Value.Index + result.Value.Time.UtcTicks)];
+    }
+}
