@@ -46,15 +46,21 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
         }
     }
 
-    /// <summary>The declared count is not binding in a cluster that grows from one node, nor after an operator has set another.</summary>
-    private static RingDeclaration Adapt(RingDeclaration ring, NodeParts parts)
+    /// <summary>A cluster that grows from one node creates a ring with as many replicas as it can.</summary>
+    private static RingDeclaration Adapt(RingDeclaration ring, NodeParts parts) => parts.Files.Membership!.Members.Length == 1 || parts.IsAlone
+        ? ring with { Replicas = Math.Min(ring.Replicas ?? RingDeclaration.DefaultReplicas, parts.Maps.Current?.Layout.ReplicasOf(0) ?? 1) }
+        : ring;
+
+    /// <summary>Nodes differ during a rollout, so a setting does not resize a ring, except to grow one that began on a single node.</summary>
+    private static void WarnOfOtherCount(RingDeclaration declared, RingRoute existing, NodeParts parts)
     {
-        ClusterLayout? layout = parts.Maps.Current?.Layout;
-        LayoutRing? known = layout?.FindRing(ring.Name);
-        int possible = Math.Min(ring.Replicas ?? RingDeclaration.DefaultReplicas, layout?.ReplicasOf(0) ?? 1);
-        return known?.IsResized == true || parts.Files.Membership!.Members.Length == 1 || parts.IsAlone
-            ? ring with { Replicas = known is null ? possible : null }
-            : ring;
+        LayoutRing? known = parts.Maps.Current?.Layout.FindRing(declared.Name);
+        int replicas = known?.Replicas ?? existing.Partitions.Max(partition => partition.Members.Length);
+        bool growsByItself = parts.Files.Membership!.Members.Length == 1 && known?.IsResized != true;
+        if (declared.Replicas < replicas || (declared.Replicas > replicas && !growsByItself))
+        {
+            DeclarationLog.ReplicasIgnored(parts.Logger, parts.Files.Identity.Name, declared.Name, replicas, declared.Replicas.Value);
+        }
     }
 
     private async Task CreateAsync(RingDeclaration declared, DikeClient client, NodeParts parts, CancellationToken cancellationToken)
@@ -67,6 +73,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
             RingRoute? existing = ring.FindIn(table);
             if (existing is not null && ring.IsMetBy(existing))
             {
+                WarnOfOtherCount(declared, existing, parts);
                 return;
             }
 

@@ -18,8 +18,6 @@ internal sealed record RingDeclaration(string Name, int? Partitions, int? Replic
 
     public RingRoute? FindIn(RoutingTable table) => table.Rings.FirstOrDefault(ring => ring.Name == Name);
 
-    /// <summary>Whether the ring is as declared. A group that is changing members may show more or fewer, so one group is enough.</summary>
-    public bool IsMetBy(RingRoute ring) => ring.Machine == Name
-        && (Partitions is null || Partitions == ring.Partitions.Length)
-        && (Replicas is null || ring.Partitions.Any(partition => partition.Members.Length == Replicas));
+    /// <summary>Whether the ring is as declared in all that can never change.</summary>
+    public bool IsMetBy(RingRoute ring) => ring.Machine == Name && (Partitions is null || Partitions == ring.Partitions.Length);
 }

@@ -44,6 +44,26 @@ public sealed class DeclaredRingTests
         Assert.Equal(2, await cluster.Client.Tally("k").AddAsync(1));
     }
 
+    [Theory]
+    [InlineData(1, 3)]
+    [InlineData(3, 5)]
+    [InlineData(3, 1)]
+    public async Task ChangedReplicas_NodeRuns_AndNamesTheCommand(int before, int after)
+    {
+        int replicas = before;
+        await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => Declare(options, 2, replicas));
+        await cluster.Client.Tally("k").AddAsync(1);
+        await cluster.StopNodeAsync(0);
+
+        replicas = after;
+        DikeNode node = await cluster.StartNodeAsync(0);
+
+        await Eventually.TrueAsync(() => cluster.Logs[0].Count(2430) > 0, "the warning");
+        Assert.Matches($"count of {before}.*dike rings set-replicas Tally {after}", cluster.Logs[0].Single(2430).ToString());
+        Assert.Equal(2, await node.Client.Tally("k").AddAsync(1));
+        Assert.False(node.Completion.IsCompleted);
+    }
+
     [Fact]
     public async Task NewMachine_RolledOutNodeByNode_GetsItsRing()
     {
