@@ -13,4 +13,7 @@ internal static partial class BackupLog
 
     [LoggerMessage(2802, LogLevel.Information, "Node {Node}: partition {Partition} of ring {Ring} is restored from backup {Backup:x16}")]
     public static partial void Restored(ILogger logger, string node, int partition, string ring, ulong backup);
+
+    [LoggerMessage(2803, LogLevel.Warning, "Node {Node} serves no ring: {Reason}")]
+    public static partial void Waiting(ILogger logger, string node, string reason);
 }

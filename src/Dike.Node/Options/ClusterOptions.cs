@@ -32,6 +32,9 @@ public sealed class ClusterOptions
     /// </summary>
     public TimeSpan? ReplaceAfter { get; set; }
 
-    /// <summary>Whether a new cluster waits for the restore of a backup before it serves its rings. Default: false.</summary>
+    /// <summary>
+    /// Whether a new cluster waits for the restore of a backup before it serves its rings. Set it on all nodes. A cluster that is restored or
+    /// holds data does not wait. Default: false.
+    /// </summary>
     public bool WaitForRestore { get; set; }
 }

@@ -36,6 +36,7 @@ internal static class NodeComposition
             Membership = host.Membership,
             Scaling = host.Scaling,
             Features = host.Features,
+            RestoreGate = new(options.Cluster.WaitForRestore),
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,

@@ -270,9 +270,11 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _parts.Local.WaitsFor = null;
         _parts.Local.NeedOf = member.Shard.NeedOf;
         member.Start(_parts);
-        _creatingRings = JoinLaterAsync(() => _rings.CreateAsync(_parts, membership, _founding.Token));
         _guarding = Task.WhenAll(
             JoinLaterAsync(() => MakeGuard().WatchAsync(_founding.Token)), JoinLaterAsync(() => _parts.Diagnosis.WatchAsync(_founding.Token)));
+        _creatingRings = Task.WhenAll(
+            JoinLaterAsync(() => _rings.CreateAsync(_parts, membership, _founding.Token)),
+            JoinLaterAsync(() => RestoreWatch.RunAsync(member.Shard.RestoreGate, _parts, membership.ClusterId, _founding.Token)));
         _parts.Maps.Watch(NoteReady);
         NoteReady(_parts.Maps.Current);
     }

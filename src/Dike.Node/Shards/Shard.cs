@@ -80,6 +80,8 @@ internal sealed class Shard
     /// <summary>The groups, for whoever looks on from outside between turns, on the shard's thread.</summary>
     public GroupTable Groups => _groups;
 
+    public RestoreGate RestoreGate => _setup.RestoreGate;
+
     public IReadOnlyList<ApplyShard> ApplyShards => _setup.Shards;
 
     /// <summary>What their commands hold, likewise.</summary>
@@ -282,6 +284,10 @@ internal sealed class Shard
         else if (host.IsHalted)
         {
             Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, null) with { Code = CallResult.HaltedCode });
+        }
+        else if (RestoreGate.Refuses(call, host.Core.Applier))
+        {
+            Dispatch.Answer(input.Ticket, Answer.NoQuorum(input.Ticket, RestoreGate.Reason));
         }
         else if (TransactionValues.AreAskedBy(call) && _setup.Features.Refuse(FeatureLevels.Negotiation) is { } pending)
         {

@@ -3,6 +3,7 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Identity;
+using Dike.Node.Shards.Backup;
 using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Storage;
@@ -29,6 +30,8 @@ internal sealed record ShardSetup
     public required ScalingSetup? Scaling { get; init; }
 
     public required FeatureGate Features { get; init; }
+
+    public required RestoreGate RestoreGate { get; init; }
 
     public required GroupOptions GroupOptions { get; init; }
 

@@ -10,13 +10,16 @@ namespace Dike.Client;
 /// <summary>The options and endpoints of a client after their check, as <see cref="ClientCore"/> and its shell use them.</summary>
 internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan Timeout, int MaxInFlight, int MaxFrameBytes, string ClusterName)
 {
-    private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
+    public static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
     /// <summary>The only cluster to talk to; empty as long as it is not known, and then the first node that answers decides.</summary>
     public Func<Guid> ClusterId { get; init; } = static () => Guid.Empty;
 
     /// <summary>Rings that the client's own node is about to create: a call waits for one that is missing.</summary>
     public ImmutableArray<string> DeclaredRings { get; init; } = [];
+
+    /// <summary>Whether a call that begins now, and has no timeout of its own, gets <see cref="MaxTimeout"/>.</summary>
+    public Func<bool>? WaitsLong { get; init; }
 
     /// <summary>The certificates for the next connection, or null for plaintext. A node's own clients share the node's.</summary>
     public Func<TlsContext?> Tls { get; init; } = static () => null;

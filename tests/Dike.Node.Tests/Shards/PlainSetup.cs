@@ -26,6 +26,7 @@ internal static class PlainSetup
             Identity = new NodeIdentity(cluster.Members[self].Node, cluster.Members[self].Incarnation, 1),
             Membership = cluster,
             Scaling = null,
+            RestoreGate = new(waits: false),
             Features = new(),
             Store = store,
             Recovered = new Dictionary<GroupId, RecoveredState>(),
