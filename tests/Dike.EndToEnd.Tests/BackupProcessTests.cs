@@ -45,6 +45,10 @@ public sealed class BackupProcessTests
         Assert.Equal([file], Directory.GetFiles(directory.Path));
         Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(file) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
         Assert.Matches("not a Dike backup", await RunAsync(1, "backup", "verify", directory.Write("other", "some other file")));
+
+        await source.Client.Admin.CreateRingAsync(nameof(BankAccount), 1, 1, "second", Token);
+        Assert.Matches("(?s)ring in the backup.*second", await RunAsync(0, "backup", "create", "--ring", "second", file + 2, "--node", from.Address));
+        Assert.Matches("no ring 'x'", await RunAsync(1, "backup", "create", file + 3, "--ring", "second", "--ring", "x", "--node", from.Address));
     }
 
     [Fact]
@@ -62,6 +66,23 @@ public sealed class BackupProcessTests
 
         var error = await Assert.ThrowsAsync<CommandRejectedException>(() => calls.ToLeaderAsync(coordinator, BackupAction.Unfence, drained));
         Assert.Equal(BackupCall.InterruptedCode, error.RejectionCode);
+    }
+
+    [Fact]
+    public async Task ChosenRing_TakesPartInATransactionAfterItsFence_ItsCaptureIsRefused()
+    {
+        using var directory = new TemporaryDirectory();
+        using DikeListener listener = DikeListener.Bind("127.0.0.1:0");
+        await using DikeNode node = await StartAsync(directory, "node", listener);
+        await node.Client.Admin.CreateRingAsync(nameof(BankAccount), 1, 1, "other", Token);
+        await node.Client.Admin.CreateRingAsync(nameof(BankAccount), 1, 1, "chosen", Token);
+        var cut = new BackupCut(new BackupCalls(ToolChannel.Of(node.Client.Admin), "The backup", 1, Token), ["chosen"]);
+        await cut.SurveyAsync();
+        await cut.FenceAsync(300);
+
+        await node.Client.TransactAsync(all => Array.ForEach(["other", "chosen"], ring => all.BankAccount("a", ring).Book(1)), null, Token);
+
+        Assert.Equal(BackupCall.InterruptedCode, (await Assert.ThrowsAsync<CommandRejectedException>(cut.UnfenceAsync)).RejectionCode);
     }
 
     private static Task<DikeNode> StartAsync(TemporaryDirectory directory, string name, DikeListener listener)

@@ -9,10 +9,11 @@ namespace Dike.Cli.Backup;
 /// <summary>Runs <see cref="DikeBackup"/> on a file, and reports.</summary>
 internal sealed class BackupJob(Terminal terminal, string path, bool json)
 {
-    public async Task<int> CreateAsync(IDikeClient client, long? maxNodeMemory, CancellationToken cancellationToken)
+    public async Task<int> CreateAsync(IDikeClient client, string[] rings, long? maxNodeMemory, CancellationToken cancellationToken)
     {
         var options = new BackupOptions { Progress = new ProgressLines(terminal.Error) };
         options.MaxNodeMemoryBytes = maxNodeMemory ?? options.MaxNodeMemoryBytes;
+        Array.ForEach(rings, options.Rings.Add);
         string partial = $"{path}.{Path.GetRandomFileName()[..8]}.partial";
         FileStream file = CreatePrivate(partial);
         BackupInfo info;

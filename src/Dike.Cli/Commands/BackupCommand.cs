@@ -54,9 +54,18 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
             },
         };
         Option<bool> json = NewJson();
-        var command = new Command("create", "Writes the states and timers of all rings to a file, while the cluster serves.") { file, memory, json };
+        var rings = new Option<string[]>("--ring")
+        {
+            HelpName = "NAME",
+            Description = "Backs up only this ring, even if others are unavailable. Repeat it for more rings. By default all rings.",
+        };
+        var command = new Command("create", "Writes the rings' states and timers to a file, while the cluster serves.")
+        {
+            file, rings, memory, json,
+        };
         return command.Connected(terminal, TimeoutSeconds, (parsed, client, token) =>
-            new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).CreateAsync(client, parsed.GetValue(memory), token));
+            new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json))
+                .CreateAsync(client, parsed.GetValue(rings) ?? [], parsed.GetValue(memory), token));
     }
 
     private static Command Verify(Terminal terminal)

@@ -5,6 +5,12 @@ public sealed class BackupOptions
 {
     internal const long MinNodeMemoryBytes = 4 << 20;
 
+    /// <summary>
+    /// The names of the rings to back up; the others need not be available. Of a transaction that also spans other rings, the backup holds only
+    /// the chosen rings' part. Default: empty, for all rings.
+    /// </summary>
+    public IList<string> Rings { get; } = [];
+
     /// <summary>Told after each block.</summary>
     public IProgress<BackupProgress>? Progress { get; set; }
 

@@ -24,10 +24,11 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         {
             var calls = new BackupCalls(_tools, "The backup", _tools.NewId(), cancellationToken);
             var blocks = new BackupBlocks(destination, cancellationToken);
-            RoutingTable table = await SurveyAsync(calls).ConfigureAwait(false);
+            var cut = new BackupCut(calls, [.. options.Rings]);
+            RoutingTable table = await cut.SurveyAsync().ConfigureAwait(false);
             try
             {
-                return await AttemptAsync(calls, table, blocks, FenceMsByAttempt[attempt]).ConfigureAwait(false);
+                return await AttemptAsync(calls, cut, table, blocks, FenceMsByAttempt[attempt]).ConfigureAwait(false);
             }
             catch (DikeException error) when (error is { IsTransient: true } or DikeNotFoundException
                 or CommandRejectedException { RejectionCode: BackupCall.InterruptedCode })
@@ -50,19 +51,11 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
 
     private static DikeUnavailableException Interrupted(string reason) => new($"The backup was interrupted: {reason}. Run it again.", CommandId.None);
 
-    /// <summary>Finds every leader first, so that transactions do not wait for a backup that cannot succeed.</summary>
-    private async Task<RoutingTable> SurveyAsync(BackupCalls calls)
-    {
-        RoutingTable table = await calls.ReadRingsAsync().ConfigureAwait(false);
-        await _tools.ForEachAsync(RingPartition.AllOf(table.Rings), at => calls.ToLeaderAsync(at, BackupAction.Inspect)).ConfigureAwait(false);
-        return table;
-    }
-
-    private async Task<BackupInfo> AttemptAsync(BackupCalls calls, RoutingTable table, BackupBlocks blocks, int fenceMs)
+    private async Task<BackupInfo> AttemptAsync(BackupCalls calls, BackupCut cut, RoutingTable table, BackupBlocks blocks, int fenceMs)
     {
         try
         {
-            BackupManifest manifest = await CaptureAsync(calls, table, fenceMs).ConfigureAwait(false);
+            BackupManifest manifest = await CaptureAsync(calls, cut, table, fenceMs).ConfigureAwait(false);
             blocks.Format = manifest.HasIdempotencyKeys ? BackupBlocks.FormatWithKeys : blocks.Format;
             await CopyAsync(calls, manifest, blocks).ConfigureAwait(false);
             return manifest.ToInfo(blocks.Position);
@@ -80,23 +73,20 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         }
     }
 
-    private async Task<BackupManifest> CaptureAsync(BackupCalls calls, RoutingTable table, int fenceMs)
+    private async Task<BackupManifest> CaptureAsync(BackupCalls calls, BackupCut cut, RoutingTable table, int fenceMs)
     {
         RingPartition[] partitions = RingPartition.AllOf(table.Rings);
         ReadOnlyMemory<byte> pageSize = Payloads.Encode(writer => writer.Int32(calls.MaxPayloadBytes));
         (long createdAt, long start) = (_tools.Time.GetUtcNow().UtcTicks, _tools.Time.GetTimestamp());
-        CallResult[] drained = await _tools.ForEachAsync(partitions, at => calls.ToLeaderAsync(at, BackupAction.Fence, fenceMs))
-            .ConfigureAwait(false);
+        await cut.FenceAsync(fenceMs).ConfigureAwait(false);
         CallResult[] captured = await _tools
             .ForEachAsync(partitions, at => calls.ToLeaderAsync(at, BackupAction.Capture, options.MaxNodeMemoryBytes, pageSize))
             .ConfigureAwait(false);
-        await _tools
-            .ForEachAsync(partitions.Zip(drained).ToArray(), pair => calls.ToLeaderAsync(pair.First, BackupAction.Unfence, pair.Second.Slot))
-            .ConfigureAwait(false);
+        await cut.UnfenceAsync().ConfigureAwait(false);
         TimeSpan pause = _tools.Time.GetElapsedTime(start);
 
         // A new ring had no fence, and may have coordinated a transaction between the others.
-        RoutingTable after = await calls.ReadRingsAsync().ConfigureAwait(false);
+        RoutingTable after = cut.Narrow(await calls.ReadRingsAsync().ConfigureAwait(false));
         PartitionSummary[] summaries = [.. captured.Select(answer => Payloads.Decode(answer.Value, PartitionSummary.ReadCaptured))];
         if (!GroupsOf(table).SequenceEqual(GroupsOf(after)) || !GroupsOf(table).SequenceEqual(summaries.Select(one => one.Group)))
         {

@@ -6,7 +6,8 @@ namespace Dike;
 public static class DikeBackup
 {
     /// <summary>
-    /// Writes the states and timers of all rings. The backup holds every command that was acknowledged before this call, and splits no transaction.
+    /// Writes the states and timers of all rings, or of <see cref="BackupOptions.Rings"/>.
+    /// The backup holds every command that was acknowledged before this call, and splits no transaction.
     /// </summary>
     /// <param name="client">A client of the cluster.</param>
     /// <param name="destination">Stays open. If it can seek, the backup starts over when a node fails midway.</param>

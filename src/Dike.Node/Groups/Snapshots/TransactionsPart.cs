@@ -25,6 +25,7 @@ internal sealed class TransactionsPart : ReplicatedPart
     public override ReplicatedTables Load(ReplicatedTables tables, StateHash hash, ContentReader content, Slot applied, MachineType type)
     {
         tables.Transactions.LastCoordinated = applied.Value;
+        tables.Transactions.LastParticipated = applied.Value;
         if (!content.IsNext(SnapshotSection.Transactions))
         {
             return tables;

@@ -40,6 +40,9 @@ internal sealed class TransactionTable(StateScope scope)
     /// <summary>The group has begun no two-phase commit after this slot. Not replicated: a loaded snapshot gives its own slot.</summary>
     public long LastCoordinated { get; set; }
 
+    /// <summary>Likewise, it has prepared no part of another group's transaction after this slot.</summary>
+    public long LastParticipated { get; set; }
+
     /// <summary>Whether a leader has nothing to do about it.</summary>
     public bool IsIdle => _prepared.Count == 0 && _waiters.Count == 0;
 
@@ -83,6 +86,7 @@ internal sealed class TransactionTable(StateScope scope)
     public void Add(PreparedTransaction transaction)
     {
         LastCoordinated = Math.Max(LastCoordinated, transaction.IsCoordinatedHere ? transaction.Slot.Value : 0);
+        LastParticipated = Math.Max(LastParticipated, transaction.IsCoordinatedHere ? 0 : transaction.Slot.Value);
         bool isNew = _prepared.TryAdd(transaction.Id, transaction);
         foreach (KeyChange change in transaction.Effects?.Changes ?? [])
         {

@@ -1,3 +1,4 @@
+using Dike.Backup;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
 using Dike.Wire;
@@ -16,6 +17,18 @@ internal sealed class BackupFences
     /// <summary>Whether the group coordinates no transaction, and has none in its queue.</summary>
     public static bool IsDrained(TransactionTable table) => !table.Prepared.Any(transaction => transaction.IsCoordinatedHere)
         && !table.Waiters.Any(waiter => waiter.Message is BeginTransaction { Parts.Length: > 1 });
+
+    /// <summary>Whether the group has no transaction that could reach a chosen ring during the captures.</summary>
+    public static bool IsDrained(TransactionTable table, FenceScope? scope) => scope switch
+    {
+        null => IsDrained(table),
+        { AsParticipant: true } => table.Prepared.All(transaction => transaction.IsCoordinatedHere),
+
+        // A committed one may wait for a stuck ring forever. Its participants in the chosen rings are asked next.
+        _ => !table.Prepared.Where(transaction => transaction.Effects is not null).SelectMany(transaction => transaction.Others)
+            .Concat(table.Waiters.Select(waiter => waiter.Message).OfType<BeginTransaction>().SelectMany(begin => begin.Parts.Skip(1)))
+            .Any(part => scope.Rings.Contains(part.Address.Ring)),
+    };
 
     public void Raise(BackupCall call, long nowMs) => _fences[call.Group] = (call.Id, nowMs + Math.Min(call.Number, LongestMs));
 

@@ -1,3 +1,4 @@
+using Dike.Backup;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Backup;
 using Dike.Paxos;
@@ -11,6 +12,12 @@ internal sealed record BackupRequest(IAnswerSink Client, BackupCall Call) : Shar
 {
     /// <summary>Null unless the request writes to the log.</summary>
     public RestoreStep? Step { get; } = Call.Action >= BackupAction.Close ? new(Call.Action, Call.Id, Call.Number, Call.Payload) : null;
+
+    /// <summary>Null unless the request raises or lifts a fence for a backup of chosen rings.</summary>
+    public FenceScope? Scope { get; } =
+        Call is { Action: BackupAction.Fence or BackupAction.Unfence, Payload.IsEmpty: false }
+            ? Payloads.Decode(Call.Payload, FenceScope.Read)
+            : null;
 
     public CallTicket Ticket => new(Client, Call.Correlation);
 

@@ -77,7 +77,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     {
         BackupCall call = request.Call;
         GroupHost? host = groups.Find(call.Group);
-        if (host is { Core.IsLeader: true } && call.Action == BackupAction.Fence)
+        if (host is { Core.IsLeader: true } && call.Action == BackupAction.Fence && request.Scope is not { AsParticipant: true })
         {
             Fences.Raise(call, now.MonotonicMs);
         }
@@ -132,9 +132,11 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         return request.Call.Action switch
         {
             BackupAction.Rings => routes.Version > 0 ? request.Done(Payloads.Encode(new Routes(0, routes).Write)) : null,
-            BackupAction.Fence when isApplied && BackupFences.IsDrained(core.Applier.Transactions) =>
-                request.Done() with { Slot = core.Applied.Value },
+            BackupAction.Fence when isApplied && BackupFences.IsDrained(core.Applier.Transactions, request.Scope) =>
+                request.Done(request.Call.Payload) with { Slot = core.Applied.Value },
             BackupAction.Fence when Fences.Holds(request.Call.Group, nowMs) => null,
+            BackupAction.Fence when request.Scope is { AsParticipant: true } => request.Interrupted(
+                "it does not know the outcome of a transaction; 'dike transactions' names the coordinator. Recover that, or leave this ring out"),
             BackupAction.Fence => request.Interrupted("its transactions did not end in time; 'dike transactions' shows what they wait for"),
             BackupAction.Capture when core.Applier.IsClosed => request.Failed(RestoreTable.ClosedReason),
             BackupAction.Capture => _running.Capture(request, core.Applier, nowMs),
@@ -146,14 +148,15 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     private CallResult Unfence(BackupRequest request, TransactionTable transactions)
     {
         Fences.Lift(request.Call.Id, request.Call.Group);
-        return transactions.LastCoordinated <= request.Call.Number
-            ? request.Done()
+        return (request.Scope is { AsParticipant: true } ? transactions.LastParticipated : transactions.LastCoordinated) <= request.Call.Number
+            ? request.Done(request.Call.Payload)
             : request.Interrupted("a transaction began during the capture, because the leader changed or the cluster was slow");
     }
 
     private CallResult Status(BackupRequest request, Applier applier)
     {
         RestoreStatus status = applier.Tables.Restore.StatusOf(applier);
+        setup.RestoreGate.Note(status);
         if (request.Call.Action == BackupAction.Open && status.Id == request.Call.Id && !status.IsClosed)
         {
             BackupLog.Restored(setup.Logger, setup.Identity.Name, applier.Description.Partition, applier.Description.Ring, status.Id);
