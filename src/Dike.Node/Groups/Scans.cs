@@ -17,16 +17,16 @@ internal static class Scans
         var output = new ArrayBufferWriter<byte>();
         StoredResult? failure = scan.Kind switch
         {
-            ScanKind.Count => WriteCount(applier, new WireWriter(output)),
+            ScanKind.Count => WriteCount(scan.AsksOnlyForSlot ? 0 : applier.States.Count, new WireWriter(output)),
             ScanKind.Keys or ScanKind.Values => WritePage(call, scan, applier, utcTicks, output),
             ScanKind.Replica => WriteWithHash(call, applier, utcTicks, new WireWriter(output)),
         };
         return failure ?? StoredResult.Done(applier.Applied, output.WrittenMemory);
     }
 
-    private static StoredResult? WriteCount(Applier applier, WireWriter writer)
+    private static StoredResult? WriteCount(long count, WireWriter writer)
     {
-        writer.Int64(applier.States.Count);
+        writer.Int64(count);
         return null;
     }
 

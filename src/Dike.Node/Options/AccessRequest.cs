@@ -3,7 +3,7 @@ namespace Dike.Node;
 /// <summary>A call for <see cref="AccessOptions.Authorize"/> to decide on.</summary>
 public readonly record struct AccessRequest
 {
-    /// <summary>The name of the caller's token, or else the common name of its certificate.</summary>
+    /// <summary>The name of the caller's token, or else the name in its certificate.</summary>
     public required string Caller { get; init; }
 
     /// <summary>The caller's role.</summary>
@@ -12,11 +12,17 @@ public readonly record struct AccessRequest
     /// <summary>The state machine's name.</summary>
     public required string Machine { get; init; }
 
-    /// <summary>The handler's name, without <c>Async</c>. Null when the call lists or counts keys.</summary>
+    /// <summary>The ring's name. A node always sets it.</summary>
+    public string? Ring { get; init; }
+
+    /// <summary>The handler's name, without <c>Async</c>. Null when the call lists or counts keys, or begins a query to all replicas.</summary>
     public string? Method { get; init; }
 
     /// <summary>The key. Null when the call reads across keys.</summary>
     public string? Key { get; init; }
+
+    /// <summary>What all keys of a read across keys begin with; empty if it covers every key. Null when <see cref="Key"/> is set.</summary>
+    public string? Prefix { get; init; }
 
     /// <summary>Whether the call only reads.</summary>
     public bool IsQuery { get; init; }

@@ -20,7 +20,7 @@ public sealed class LimitOptions
     /// </summary>
     public int MaxConnectionInFlightBytes { get; set; } = ConnectionBudget.DefaultMaxBytes;
 
-    /// <summary>The largest frame in bytes that is accepted or sent, the same on all nodes. 64 KiB to 256 MiB. Default: 16 MiB.</summary>
+    /// <summary>The largest frame of a call or its result, in bytes; the same on all nodes. 64 KiB to 256 MiB. Default: 16 MiB.</summary>
     public int MaxFrameBytes { get; set; } = 16 << 20;
 
     /// <summary>The most bytes of one command's arguments. 1 KiB to half of <see cref="MaxFrameBytes"/>. Default: 8 MiB.</summary>
@@ -49,4 +49,7 @@ public sealed class LimitOptions
 
     /// <summary>How long an accepted connection may take for TLS and authentication. 100 ms to 1 min. Default: 10 s.</summary>
     public TimeSpan HandshakeTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The limit for Dike's own frames. Snapshot blocks, maps, routes and logged entries do not shrink with the setting.</summary>
+    internal int MaxInternalFrameBytes => Math.Max(MaxFrameBytes, 16 << 20);
 }

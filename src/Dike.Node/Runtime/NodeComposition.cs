@@ -43,6 +43,7 @@ internal static class NodeComposition
             GroupOptions = tuning.Groups with { Telemetry = telemetry },
             ElectionTimeout = options.ElectionTimeout,
             TargetFrameBytes = tuning.TargetFrameBytes,
+            MaxResultFrameBytes = options.Limits.MaxFrameBytes,
             MaxInFlightBytes = options.Limits.MaxNodeInFlightBytes,
             MaxLogBytes = tuning.MaxLogBytes,
             RecentLogBytes = tuning.RecentLogBytes,

@@ -34,7 +34,7 @@ internal sealed class NodeParts
         // A queue that is half full still takes the largest frame.
         Limits = new TransportLimits
         {
-            MaxFrameBytes = options.Limits.MaxFrameBytes,
+            MaxFrameBytes = options.Limits.MaxInternalFrameBytes,
             MaxQueuedBytes = Math.Max(LeastQueuedBytes, 4L * options.Limits.MaxFrameBytes),
             Tls = options.Certificates,
             AvoidsPool = true,
@@ -62,7 +62,7 @@ internal sealed class NodeParts
         Router router = NodeComposition.MakeRouter(options, Local, Queue, routes);
         Acceptor = new Acceptor(Local, Boots, Queue, router, Logger, error => onFailed(error, true))
         {
-            Gate = new(options, Logger),
+            Gate = new(options, Logger, routes),
             MaxConnectionInFlightBytes = options.Limits.MaxConnectionInFlightBytes,
         };
         Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits) { MayBeCopy = Acceptor.MayBeCopy };
@@ -118,7 +118,7 @@ internal sealed class NodeParts
         Claim = Local.Exchanger!.Claim,
         TrustsAddresses = () => Addresses.TrustsMap,
         MaxMoves = Options.Cluster.MaxMoves,
-        MaxFrameBytes = Options.Limits.MaxFrameBytes,
+        MaxFrameBytes = Limits.MaxFrameBytes,
         ReplaceAfterTicks = (long?)(Options.Cluster.ReplaceAfter / Options.HeartbeatInterval),
         DeclaredReplicas = RingDeclaration.AllOf(Options.StateMachines)
             .ToDictionary(ring => ring.Name, ring => ring.Replicas ?? RingDeclaration.DefaultReplicas),

@@ -22,7 +22,7 @@ internal static class OwnClients
     /// <summary>A client for a node that does not listen yet. Calls wait until it is opened.</summary>
     public static DikeClient CreateUnopened(DikeNodeOptions options, Func<Guid> clusterId, int maxInFlight, Func<bool>? waitsLong = null)
     {
-        var settings = new ClientSettings([], options.Client.Timeout, maxInFlight, options.Limits.MaxFrameBytes, options.Cluster.Name)
+        var settings = new ClientSettings([], options.Client.Timeout, maxInFlight, options.Limits.MaxInternalFrameBytes, options.Cluster.Name)
         {
             ClusterId = clusterId,
             WaitsLong = waitsLong,

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Dike.Node.Security;
 
 /// <summary>Stands in front of the router: checks each request against its caller's role and the host's rule, and logs admin actions.</summary>
-internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
+internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<RoutingTable> routes)
 {
     private readonly string _node = options.Node.Name;
     private readonly StateMachineCollection _machines = options.StateMachines;
@@ -21,10 +21,23 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
     {
         DikeRole needed = AccessRules.RoleFor(kind) ?? DikeRole.Node;
         Frame? request = caller.Role >= needed ? FrameCodec.Read(kind, body) : null;
+        string? ring = null;
+        if (_rule is not null && caller.Role != DikeRole.Node && request is Call judged && AccessRules.RoleFor(judged) <= caller.Role)
+        {
+            ring = RingOf(judged.Group);
+            if (ring is null)
+            {
+                // The rule cannot judge the call without its ring. A denial would be final, but the client retries after this answer.
+                string reason = $"Node '{_node}' knows no ring with group {judged.Group}.";
+                Answer(connection, new CallResult(judged.Correlation, CallStatus.UnknownGroup, Outcome.NotApplied, 0, "", reason, default));
+                return null;
+            }
+        }
+
         string? refusal = request switch
         {
             null => $"{kind} needs the role {needed}",
-            Call call when caller.Role != DikeRole.Node => Refuse(caller, call),
+            Call call when caller.Role != DikeRole.Node => Refuse(caller, call, ring),
             _ => null,
         };
         if (refusal is not null)
@@ -33,28 +46,36 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
             SecurityLog.Denied(logger, level, _node, caller, connection.RemoteAddress, refusal);
 
             // Every request begins with its correlation.
-            if (!connection.Send(new AccessDenied(new WireReader(body).Int64(), PlainText.Escape($"{refusal}, and the caller is {caller}"))))
-            {
-                connection.Abort("it does not read its answers");
-            }
-
+            Answer(connection, new AccessDenied(new WireReader(body).Int64(), PlainText.Escape($"{refusal}, and the caller is {caller}")));
             return null;
         }
 
         if (needed == DikeRole.Admin)
         {
-            bool isRoutine = AccessRules.IsRoutine(request!) || (caller.Role == DikeRole.Node && request is CreateRing ring && IsDeclared(ring));
+            bool isRoutine = AccessRules.IsRoutine(request!) || (caller.Role == DikeRole.Node && request is CreateRing made && IsDeclared(made));
             SecurityLog.AdminAction(logger, isRoutine ? LogLevel.Debug : LogLevel.Information, _node, caller, connection.RemoteAddress, request!);
         }
 
         return request;
     }
 
+    private static void Answer(IConnection connection, Frame answer)
+    {
+        if (!connection.Send(answer))
+        {
+            connection.Abort("it does not read its answers");
+        }
+    }
+
+    // The groups of a ring have consecutive numbers, which are never reused.
+    private string? RingOf(int group) =>
+        routes().Rings.FirstOrDefault(ring => group >= ring.Partitions[0].Group && group <= ring.Partitions[^1].Group)?.Name;
+
     // Each node asks for its declared rings by itself, and repeats that until the directory has a leader.
     private bool IsDeclared(CreateRing ring) =>
         _machines.Options.TryGetValue(ring.Name, out StateMachineOptions? machine) && (machine.Partitions ?? machine.Replicas) is not null;
 
-    private string? Refuse(Principal caller, Call call)
+    private string? Refuse(Principal caller, Call call, string? ring)
     {
         if (AccessRules.RoleFor(call) > caller.Role)
         {
@@ -63,20 +84,30 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
 
         if (AccessRules.IsTransaction(call))
         {
-            return RefuseTransaction(caller, call);
+            return RefuseTransaction(caller, call, ring);
         }
 
         uint? method = call.Scan is { NamesMethod: false } ? null : call.Method;
-        return AskHost(caller, call.Machine, method, call.Scan is { Kind: not ScanKind.Replica } ? null : call.Key);
+        return call.Scan switch
+        {
+            // It begins a query to all replicas. Rules written for 0.2 allow it as a count.
+            { AsksOnlyForSlot: true } => Ask(null, "") is null ? null : Ask(call.Key, null),
+            { Kind: not ScanKind.Replica } scan => Ask(null, scan.Prefix),
+            _ => Ask(call.Key, null),
+        };
+
+        string? Ask(string? key, string? prefix) => AskHost(caller, ring, call.Machine, method, key, prefix);
     }
 
     // The coordinator forwards the parts with the node role, so all of them are checked here.
-    private string? RefuseTransaction(Principal caller, Call call)
+    private string? RefuseTransaction(Principal caller, Call call, string? calledRing)
     {
         foreach ((int index, TransactionPart part) in ((BeginTransaction)TransactionMessage.Decode(call.Arguments.Span)).Parts.Index())
         {
             // The first part runs in the called group, whatever its address says. A claim runs nothing.
-            string machine = index == 0 && call.Extras is not { IsClaim: true } ? call.Machine : part.Address.Machine;
+            (string? ring, string machine) = index == 0 && call.Extras is not { IsClaim: true }
+                ? (calledRing, call.Machine)
+                : (part.Address.Ring, part.Address.Machine);
             if (machine == DirectoryMachine.WireName)
             {
                 return "directory calls need the role Node";
@@ -84,7 +115,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
 
             foreach (TransactionStep step in part.Steps)
             {
-                if (AskHost(caller, machine, step.Method, step.Key) is { } refusal)
+                if (AskHost(caller, ring, machine, step.Method, step.Key) is { } refusal)
                 {
                     return refusal;
                 }
@@ -94,7 +125,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
         return null;
     }
 
-    private string? AskHost(Principal caller, string machine, uint? tag, string? key)
+    private string? AskHost(Principal caller, string? ring, string machine, uint? tag, string? key, string? prefix = null)
     {
         if (_rule is null)
         {
@@ -112,15 +143,18 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger)
             Caller = caller.Name,
             Role = caller.Role,
             Machine = machine,
+            Ring = ring,
             Method = method?.Name,
             Key = key,
+            Prefix = prefix,
             IsQuery = method?.IsQuery ?? true,
         };
         try
         {
             return _rule(request) ? null
-                : key is null ? $"the host's rule forbids reading across the keys of {machine}"
-                : $"the host's rule forbids {ErrorText.StepName(machine, method?.Name, key)}";
+                : key is null ? $"the host's rule forbids reading across the keys of {machine} in ring '{ring}'"
+                : method is null ? $"the host's rule forbids reading the replicas of key '{ErrorText.ShortKey(key)}' in ring '{ring}'"
+                : $"the host's rule forbids {ErrorText.StepName(machine, method.Name, key)} in ring '{ring}'";
         }
 #pragma warning disable CA1031 // The rule is the host's code. Whatever it throws denies this call and no other.
         catch (Exception error)

@@ -5,11 +5,12 @@ using Microsoft.Extensions.Logging;
 namespace Dike.Node.Security;
 
 /// <summary>Admits a node's inbound connections: authenticates them and bounds their number. Thread-safe.</summary>
-internal sealed class ConnectionGate(DikeNodeOptions options, ILogger logger)
+internal sealed class ConnectionGate(DikeNodeOptions options, ILogger logger, Func<RoutingTable>? routes = null)
 {
     private readonly string _node = options.Node.Name;
     private readonly int _maxClients = options.Limits.MaxConnections;
     private readonly int _maxPending = options.Limits.MaxPendingHandshakes;
+    private readonly int _maxClientFrameBytes = options.Limits.MaxFrameBytes;
     private readonly Authenticator _authenticator = new(options.Tls, options.Access);
     private readonly LogThrottle _refusals = new(options.Platform);
     private readonly LogThrottle _limits = new(options.Platform);
@@ -17,13 +18,14 @@ internal sealed class ConnectionGate(DikeNodeOptions options, ILogger logger)
     private readonly List<IConnection> _pending = [];
     private readonly HashSet<IConnection> _clients = [];
 
-    public Authorizer Authorizer { get; } = new(options, logger);
+    public Authorizer Authorizer { get; } = new(options, logger, routes ?? (static () => RoutingTable.Empty));
 
     public TimeSpan HandshakeTimeout { get; } = options.Limits.HandshakeTimeout;
 
     /// <summary>At the limit the oldest handshake gives way. Refusing the newest would let idle sockets lock out the peers.</summary>
     public void OnAccepted(IConnection connection)
     {
+        connection.LimitReceivedFrames(_maxClientFrameBytes);
         IConnection oldest;
         lock (_lock)
         {
@@ -50,6 +52,11 @@ internal sealed class ConnectionGate(DikeNodeOptions options, ILogger logger)
         if (caller is null)
         {
             return Deny(connection, refusal);
+        }
+
+        if (hello.Role != ConnectionRole.Client)
+        {
+            connection.LimitReceivedFrames(null);
         }
 
         // Clients must not be able to lock out the nodes or the operator.

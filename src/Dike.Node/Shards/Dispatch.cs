@@ -5,7 +5,7 @@ using Dike.Wire;
 namespace Dike.Node.Shards;
 
 /// <summary>Brings what the steps of the groups came to on its way: messages to the members, answers to the callers, errands. Owned by the shard.</summary>
-internal sealed class Dispatch(List<PeerOutbox> outboxes, RecentEntries recent, Errands errands, Comparisons comparisons)
+internal sealed class Dispatch(List<PeerOutbox> outboxes, RecentEntries recent, Errands errands, Comparisons comparisons, int maxResultFrameBytes)
 {
     public static void Answer(CallTicket ticket, CallResult result)
     {
@@ -26,7 +26,7 @@ internal sealed class Dispatch(List<PeerOutbox> outboxes, RecentEntries recent, 
             host.SendNow(outboxes, recent);
             foreach ((CallTicket ticket, CallResult result) in host.Outputs.Answers)
             {
-                Answer(ticket, result);
+                Answer(ticket, result.Within(maxResultFrameBytes - FrameHeader.Size));
                 ticket.Budget?.TurnAnswerBytes = 0;
             }
 

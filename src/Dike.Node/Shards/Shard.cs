@@ -52,7 +52,7 @@ internal sealed class Shard
         _regrowth = new Regrowth(setup.Membership, _node);
         _opener = new GroupOpener(setup, control.Places, OnHalted);
         _errands = new Errands(setup);
-        _dispatch = new Dispatch(control.Outboxes, _recent, _errands, _comparisons);
+        _dispatch = new Dispatch(control.Outboxes, _recent, _errands, _comparisons, setup.MaxResultFrameBytes);
         _checkpoints = new Checkpoints(setup, _groups);
         _space = new SpaceWatch(setup, control.Places, _node.Core, _groups);
         _cluster = setup.Scaling is null

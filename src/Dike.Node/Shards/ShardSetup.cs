@@ -40,6 +40,9 @@ internal sealed record ShardSetup
     /// <summary>The size at which a frame of peer messages is sent and the next one begun, in bytes.</summary>
     public required int TargetFrameBytes { get; init; }
 
+    /// <summary>The largest frame that carries the result of a call.</summary>
+    public int MaxResultFrameBytes { get; init; } = int.MaxValue;
+
     /// <summary>The most bytes of arguments of commands of all groups that may wait for a slot or a decision at once.</summary>
     public required long MaxInFlightBytes { get; init; }
 

@@ -114,7 +114,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     public ClientShell CreateShell(VirtualProcess process, Action? onCall = null)
     {
         var settings = new ClientSettings(
-            [.. Settings.Cluster.Seeds], Settings.Client.Timeout, Settings.Client.MaxInFlight, Settings.Limits.MaxFrameBytes, Settings.Cluster.Name);
+            [.. Settings.Cluster.Seeds], Settings.Client.Timeout, Settings.Client.MaxInFlight, Settings.Limits.MaxInternalFrameBytes,
+            Settings.Cluster.Name);
         return new ClientShell(settings, _problems.CreateLogger<DikeClient>(), process) { OnCall = onCall };
     }
 

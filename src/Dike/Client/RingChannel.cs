@@ -44,7 +44,9 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
     {
         KeyedRequest request = RequestOf(method, arguments, encode) with { Consistency = Consistency.Stale, MaxStaleness = TimeSpan.Zero };
         RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
-        CallResult atLeader = await AskAsync(ListingRequest() with { Consistency = Consistency.Linearizable }, new Aim(new Scan(ScanKind.Count), null, null), cancellationToken).ConfigureAwait(false);
+        var slotOnly = new Aim(new Scan(ScanKind.Count, request.Key), null, null);
+        CallResult atLeader = await AskAsync(ListingRequest() with { Consistency = Consistency.Linearizable }, slotOnly, cancellationToken)
+            .ConfigureAwait(false);
         return await Task.WhenAll(ring.Partitions[ring.PartitionOf(request.Key)].Members.Select(ReadAsync)).ConfigureAwait(false);
 
         async Task<ReplicaResult<TResult>> ReadAsync(string node)

@@ -12,6 +12,8 @@ internal sealed class FrameJoiner(int maxFrameBytes)
     private readonly SendBuffer _body = new();
     private FrameKind? _kind;
 
+    public int MaxFrameBytes { get; set; } = maxFrameBytes;
+
     /// <summary>Whether the last piece of a frame is still to come.</summary>
     public bool IsOpen => _kind is not null;
 
@@ -27,9 +29,9 @@ internal sealed class FrameJoiner(int maxFrameBytes)
             throw new InvalidFrameException($"a piece of a {header.Kind} frame came within a {_kind} frame");
         }
 
-        if (FrameHeader.Size + _body.Count + piece.Length > maxFrameBytes)
+        if (FrameHeader.Size + _body.Count + piece.Length > MaxFrameBytes)
         {
-            throw new InvalidFrameException($"a {header.Kind} frame in pieces is larger than the {maxFrameBytes} bytes that are allowed");
+            throw new InvalidFrameException($"a {header.Kind} frame in pieces is larger than the {MaxFrameBytes} bytes that are allowed");
         }
 
         _body.Write(piece);

@@ -20,6 +20,10 @@ internal interface IConnection : IAsyncDisposable
 
     void Start(IFrameReceiver receiver, bool hasOwnThread = false);
 
+    void LimitReceivedFrames(int? maxBytes)
+    {
+    }
+
     bool Send(Frame frame);
 
     bool Send(FrameKind kind, Action<WireWriter> writeBody);

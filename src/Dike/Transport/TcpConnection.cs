@@ -23,6 +23,7 @@ internal sealed class TcpConnection : IConnection
     private readonly FrameSender _sender;
     private readonly FrameJoiner _joiner;
     private FrameJoiner? _bulkJoiner;
+    private int _maxReceivedBytes;
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IFrameReceiver? _receiver;
     private TlsChannel? _tls;
@@ -47,6 +48,7 @@ internal sealed class TcpConnection : IConnection
         _reader = new SocketReader(socket);
         _sender = new FrameSender(socket, limits, () => limits.AvoidsPool && _reader.HasThread, Cut);
         _joiner = new FrameJoiner(limits.MaxFrameBytes);
+        _maxReceivedBytes = limits.MaxFrameBytes;
     }
 
     /// <summary>Where the other end is, for messages.</summary>
@@ -123,6 +125,9 @@ internal sealed class TcpConnection : IConnection
             _ = Task.Run(RunAsync);
         }
     }
+
+    /// <summary>Lowers the limit on received frames, or restores it with null. Call it before the start, or from the receiver.</summary>
+    public void LimitReceivedFrames(int? maxBytes) => _maxReceivedBytes = maxBytes ?? _limits.MaxFrameBytes;
 
     /// <summary>
     /// Queues one frame; never blocks. False if the connection has ended, its queue is over the limit or the frame is larger than the connection carries
@@ -352,7 +357,7 @@ internal sealed class TcpConnection : IConnection
             return false;
         }
 
-        FrameHeader header = FrameHeader.Read(waiting[..FrameHeader.Size], _limits.MaxFrameBytes);
+        FrameHeader header = FrameHeader.Read(waiting[..FrameHeader.Size], _maxReceivedBytes);
         if (_receiver!.UnauthenticatedFrameBytes is int most && (FrameHeader.Size + header.BodyBytes > most || header.Part != FramePart.Whole))
         {
             throw new InvalidFrameException($"only one whole frame of at most {most} bytes is allowed before authentication");
@@ -377,6 +382,7 @@ internal sealed class TcpConnection : IConnection
         }
 
         FrameJoiner joiner = header.Kind == FrameKind.BulkMessages ? _bulkJoiner ??= new FrameJoiner(_limits.MaxFrameBytes) : _joiner;
+        joiner.MaxFrameBytes = _maxReceivedBytes;
         if (joiner.Add(header, body))
         {
             _receiver!.OnFrame(this, header.Kind, joiner.Body);

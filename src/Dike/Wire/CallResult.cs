@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Dike.Wire;
 
 /// <summary>What became of a call.</summary>
@@ -114,6 +116,16 @@ internal sealed record CallResult(
         return Status is CallStatus.Rejected or CallStatus.Failed && Code.Length == 0
             ? $"the status {Status} has no code"
             : InvalidStatus(Status, Outcome);
+    }
+
+    /// <summary>This result, or its replacement if the value makes the body too large.</summary>
+    public CallResult Within(int maxBodyBytes)
+    {
+        const int FixedBytes = (2 * sizeof(long)) + (2 * sizeof(byte)) + (3 * sizeof(uint));
+        int bodyBytes = FixedBytes + TextBytes(Code, FrameLimits.MaxCodeBytes) + TextBytes(Message, FrameLimits.MaxMessageBytes) + Value.Length;
+        return bodyBytes <= maxBodyBytes ? this : (CallResult)InsteadOfTooLarge(bodyBytes, maxBodyBytes);
+
+        static int TextBytes(string text, int most) => text.Length == 0 ? 0 : Math.Min(Encoding.UTF8.GetByteCount(text), most);
     }
 
     // The caller must hear that its command was applied even if the value cannot travel; and nobody else's answers may suffer for it.

@@ -27,6 +27,9 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
 {
     public bool NamesMethod => Kind is ScanKind.Values or ScanKind.Replica;
 
+    /// <summary>A count with a prefix asks only for the slot of its answer, and gets 0. Nodes before 0.3 ignore the prefix.</summary>
+    public bool AsksOnlyForSlot => Kind == ScanKind.Count && Prefix.Length > 0;
+
     /// <summary>What it adds to a call.</summary>
     public int Bytes => (2 * sizeof(uint)) + sizeof(long) + Encoding.UTF8.GetByteCount(Prefix) + Encoding.UTF8.GetByteCount(After);
 

@@ -158,7 +158,9 @@ public sealed class AccessRulesTests : IDisposable
         Assert.Equal(2, await shop.Tally("shop/1").AddAsync(1));
         var (first, second) = await shop.TransactAsync(both => (both.Tally("shop/2").Add(3), both.Tally("shop/3").Add(4)));
         Assert.Equal((3L, 4L), (first.Value, second.Value));
-        Assert.Equal(new AccessRequest { Caller = "shop", Role = DikeRole.Client, Machine = "Tally", Method = "Add", Key = "shop/1" }, seen.First());
+        Assert.Equal(
+            new AccessRequest { Caller = "shop", Role = DikeRole.Client, Machine = "Tally", Ring = "Tally", Method = "Add", Key = "shop/1" },
+            seen.First());
         Assert.Contains(seen, request => request is { Method: null, Key: null, IsQuery: true });
         Assert.IsType<FormatException>(cluster.Logs[0].Single(2714).Exception);
         Assert.Contains(cluster.Logs[0].Lines, line => line is { EventId: 2712, Level: LogLevel.Debug });
@@ -168,12 +170,41 @@ public sealed class AccessRulesTests : IDisposable
     public async Task HostRule_FirstPartNamesAnotherMachine_SeesTheCalledOne()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = request => request.Machine != "Tally");
+        await cluster.Client.Tally("k").ReadAsync();
         await using RawCaller caller = await RawCaller.ConnectAsync(cluster, _ca.WithToken(null).Tls);
         await caller.AskAsync(RawCaller.ClientHello(TestAuthority.ClientToken));
 
         var denied = Assert.IsType<AccessDenied>(await caller.AskAsync(Transaction("Other")));
 
-        Assert.Contains("forbids Tally.Add", denied.Reason, StringComparison.Ordinal);
+        Assert.Matches("forbids Tally.Add.* in ring 'Tally'", denied.Reason);
+        Assert.True(await caller.AskAsync(Transaction("Other") with { Group = 99 }) is CallResult { Status: CallStatus.UnknownGroup });
+    }
+
+    [Fact]
+    public async Task HostRule_ConfinesACallerToOneRingAndPrefix()
+    {
+        await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = request =>
+            request.Ring != "payroll" && (request.Key ?? request.Prefix)!.StartsWith("shop/", StringComparison.Ordinal));
+        await cluster.Client.Tally("bank/a").AddAsync(1);
+        await cluster.Client.Admin.CreateRingAsync("Tally", 2, 1, "payroll");
+        await using DikeClient shop = await DikeClient.ConnectAsync(cluster.Addresses, _ca.WithToken(TestAuthority.ClientToken));
+        var payroll = new DikeCallOptions { Ring = "payroll" };
+
+        await shop.Tally("shop/a").AddAsync(1);
+        Func<Task>[] forbidden =
+        [
+            () => shop.Tally("shop/a", payroll).AddAsync(1),
+            () => shop.TransactAsync(one => one.Tally("shop/a").Add(1), payroll),
+            () => shop.TransactAsync(both => (both.Tally("shop/a").Add(1), both.Tally("shop/a", "payroll").Add(1))),
+            () => shop.TallyPartitions().KeysAsync("sho").ToListAsync().AsTask(),
+            () => shop.TallyPartitions().CountAsync(),
+            () => shop.TallyReplicas("bank/a").ReadAsync(),
+        ];
+
+        await Assert.AllAsync(forbidden, Assert.ThrowsAsync<DikeAccessDeniedException>);
+        Assert.Equal(["shop/a"], await shop.TallyPartitions().KeysAsync("shop/").ToListAsync());
+        Assert.Equal(1, Assert.Single(await shop.TallyReplicas("shop/a").ReadAsync()).Value);
+        Assert.Equal(0, await cluster.Client.Tally("shop/a", payroll).ReadAsync());
     }
 
     private static Call Transaction(params string[] machines)
