@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Text.Json;
 using Dike.Compatibility;
+using Dike.Settings;
 
 namespace Dike.Cli.Calls;
 
 /// <summary>Turns the values of a command line into the bytes that a generated client would send.</summary>
-internal sealed class ArgumentWriter(ContractSheet sheet)
+internal sealed class ArgumentWriter(ContractSheet sheet, TextWriter? warnings = null)
 {
     private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create((left, right) => left.AsSpan().SequenceCompareTo(right));
 
@@ -84,7 +85,7 @@ internal sealed class ArgumentWriter(ContractSheet sheet)
         (_, JsonValueKind.Null) => Null(type),
         ({ Form: "nullable" }, _) => [1, .. Part(type.Item, value, path)],
         ({ Form: "enum" }, _) => Enum(type, TextOf(value)),
-        ({ Scalar: { } scalar }, not (JsonValueKind.Object or JsonValueKind.Array)) => ScalarWriter.Encode(scalar, TextOf(value)),
+        ({ Scalar: { } scalar }, not (JsonValueKind.Object or JsonValueKind.Array)) => Scalar(scalar, TextOf(value), path),
         ({ IsBytes: true }, JsonValueKind.String) => ScalarWriter.WithLength(Convert.FromBase64String(TextOf(value))),
         ({ IsDictionary: true }, JsonValueKind.Object) => Collection(type, value.EnumerateObject().Select(pair =>
             Join(type.Arguments.Zip([Quoted(pair.Name), pair.Value], (part, half) => Part(part, half, $"{path}[{pair.Name}]"))))),
@@ -98,6 +99,16 @@ internal sealed class ArgumentWriter(ContractSheet sheet)
         ({ Scalar: not null }, _) => throw new FormatException($"expected one {type.Name}."),
         _ => throw type.Undescribed(),
     };
+
+    private byte[] Scalar(string scalar, string text, string path)
+    {
+        if (scalar == "TimeSpan" && SettingText.DurationWarning(text) is { } warning)
+        {
+            warnings?.WriteLine($"Warning: argument {path} {warning}.");
+        }
+
+        return ScalarWriter.Encode(scalar, text);
+    }
 
     private byte[] Object(TypeLayout type, JsonElement value, string path)
     {

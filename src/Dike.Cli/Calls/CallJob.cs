@@ -27,7 +27,7 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
 
         ContractLine line = Names.Find(sheet.Methods, one => one.Name, name)
             ?? throw new UsageException($"{sheet.Machine} has no method '{name}'. Choose one of these:\n{string.Join('\n', signatures)}");
-        byte[] arguments = new ArgumentWriter(sheet).Encode(line, values);
+        byte[] arguments = new ArgumentWriter(sheet, terminal.Error).Encode(line, values);
         uint tag = uint.Parse(line.Fields[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         var method = new MethodContract(tag, line.Name, line.Kind == LineKind.Query, Consistency.Linearizable, line.Fields[1]);
         try

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dike.Security;
 using Dike.Settings;
 
 namespace Dike.Cli.Commands;
@@ -48,25 +49,68 @@ internal static class ConnectionOptions
         Add("--tls-cert", "Your certificate, as PEM or PFX. Default: DIKE_TLS_CERT. Put its password, if any, in DIKE_TLS_PASSWORD.");
         Add("--tls-key", "The private key of a PEM certificate. Default: DIKE_TLS_KEY.");
         Add("--token-file", "A file that holds your token. Default: the token in DIKE_TOKEN.");
+        Add("--tls-nodes", "The certificate names with the node role, as in Dike:Tls:Roles:Node. Default: DIKE_TLS_NODES.", "NAME,...");
+        Add("--tls-node-name", "The name in a node's certificate, as in Dike:Tls:NodeName. Default: DIKE_TLS_NODE_NAME.", "NAME");
+        command.Options.Add(new Option<bool>("--tls-alt-names")
+        {
+            Description = "Reads a certificate's names from its subject alternative names. Default: DIKE_TLS_ALT_NAMES.",
+            Arity = ArgumentArity.Zero,
+        });
 
-        void Add(string name, string description) => command.Options.Add(new Option<string>(name) { HelpName = "FILE", Description = description });
+        void Add(string name, string description, string value = "FILE") =>
+            command.Options.Add(new Option<string>(name) { HelpName = value, Description = description });
     }
 
     /// <exception cref="UsageException">The flags do not fit together, or the token cannot be read.</exception>
-    public static DikeClientOptions ClientOptions(ParseResult parsed, TimeSpan timeout)
+    public static DikeClientOptions ClientOptions(ParseResult parsed, TimeSpan timeout, Func<string, string?>? variable = null)
     {
-        var options = new DikeClientOptions
+        variable ??= Variable;
+        var options = new DikeClientOptions { Timeout = timeout };
+        ReadTls(parsed, variable, options.Tls);
+        if (parsed.GetValue<string>("--token-file") is { } path)
         {
-            Timeout = timeout,
-            Token = (parsed.GetValue<string>("--token-file") is { } path ? ReadToken(path) : Variable("DIKE_TOKEN"))?.Trim(),
-        };
-        options.Tls.TrustedCa = parsed.GetValue<string>("--tls-ca") ?? Variable("DIKE_TLS_CA");
-        options.Tls.Certificate.Path = parsed.GetValue<string>("--tls-cert") ?? Variable("DIKE_TLS_CERT");
-        options.Tls.Certificate.KeyPath = parsed.GetValue<string>("--tls-key") ?? Variable("DIKE_TLS_KEY");
-        options.Tls.Certificate.Password = Variable("DIKE_TLS_PASSWORD");
+            options.Token = ReadToken(path);
+        }
+        else if (variable("DIKE_TOKEN") is { } token && !(parsed.GetValue<string>("--tls-cert") is not null && MayHaveRole(options.Tls)))
+        {
+            options.Token = token;
+        }
+
         return options.Tls.TrustedCa is null && (options.Tls.IsEnabled || options.Token is not null)
             ? throw new UsageException("A certificate or token needs TLS: give the cluster's CA with --tls-ca or DIKE_TLS_CA.")
             : options;
+    }
+
+    private static void ReadTls(ParseResult parsed, Func<string, string?> variable, DikeTlsOptions tls)
+    {
+        tls.TrustedCa = parsed.GetValue<string>("--tls-ca") ?? variable("DIKE_TLS_CA");
+        tls.Certificate.Path = parsed.GetValue<string>("--tls-cert") ?? variable("DIKE_TLS_CERT");
+        tls.Certificate.KeyPath = parsed.GetValue<string>("--tls-key") ?? variable("DIKE_TLS_KEY");
+        tls.Certificate.Password = variable("DIKE_TLS_PASSWORD");
+        tls.NodeName = parsed.GetValue<string>("--tls-node-name") ?? variable("DIKE_TLS_NODE_NAME");
+        tls.UseAlternativeNames = bool.TryParse(variable("DIKE_TLS_ALT_NAMES") ?? "false", out bool isSet)
+            ? isSet || parsed.GetValue<bool>("--tls-alt-names")
+            : throw new UsageException("DIKE_TLS_ALT_NAMES must be true or false.");
+        if ((parsed.GetValue<string>("--tls-nodes") ?? variable("DIKE_TLS_NODES")) is { } nodes)
+        {
+            tls.Roles.Node.Add(nodes);
+        }
+    }
+
+    // A certificate without a role only accompanies the token, for nodes that require both. Roles from lists are known only to the nodes.
+    private static bool MayHaveRole(DikeTlsOptions tls)
+    {
+        try
+        {
+            using var source = new CertificateSource(tls);
+            TlsCredentials read = source.Read();
+            return tls.Roles.Node.Count > 0 || read.Rules.Read(read.Own!.TargetCertificate).Role is not null;
+        }
+        catch (TlsException)
+        {
+            // The client reports it when it loads the same files.
+            return false;
+        }
     }
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;

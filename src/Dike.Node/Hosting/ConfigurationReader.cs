@@ -83,10 +83,8 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
         ["HandshakeTimeout"] = Time(value => limits.HandshakeTimeout = value),
     });
 
-    private void ReadTls(IConfigurationSection section, NodeTlsOptions tls) => ReadSettings(section, new()
+    private void ReadTls(IConfigurationSection section, NodeTlsOptions tls) => ReadSettings(section, new(TlsSettings(tls))
     {
-        ["TrustedCa"] = Text(value => tls.TrustedCa = value),
-        ["Certificate"] = Certificate(tls.Certificate),
         ["Mode"] = Choice<TlsMode>(value => tls.Mode = value),
         ["RequireClientCertificate"] = Switch(value => tls.RequireClientCertificate = value),
     });

@@ -1,5 +1,6 @@
 using Dike.Node.Hosting;
 using Dike.Node.Runtime;
+using Dike.Security;
 
 namespace Dike.Node;
 
@@ -11,6 +12,7 @@ public sealed class DikeNode : IAsyncDisposable
 {
     private readonly NodeRuntime _runtime;
     private readonly DikeClient _client;
+    private readonly TlsContext? _certificates;
 
     private DikeNode(NodeRuntime runtime, DikeNodeOptions options)
     {
@@ -18,7 +20,10 @@ public sealed class DikeNode : IAsyncDisposable
         Name = options.Node.Name;
         _client = OwnClients.Create(options, runtime.AdvertisedAddress, () => runtime.ClusterId, options.Client.MaxInFlight);
         Monitor = new NodeMonitor(runtime, Name);
-        NodeGauges.Add(Monitor, runtime.Completion);
+        _certificates = runtime.Parts.Limits.Tls;
+        _certificates?.Watch();
+        NodeGauges.Add(Monitor, _certificates, runtime.Completion);
+        SettingWarnings.Log(options);
     }
 
     /// <summary>The node's name.</summary>
@@ -69,8 +74,19 @@ public sealed class DikeNode : IAsyncDisposable
     public static async Task<DikeNode> StartAsync(DikeNodeOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        NodeRuntime runtime = await NodeRuntime.StartAsync(options, cancellationToken).ConfigureAwait(false);
-        return new DikeNode(runtime, options);
+        TlsContext? earlier = options.Certificates;
+        try
+        {
+            NodeRuntime runtime = await NodeRuntime.StartAsync(options, cancellationToken).ConfigureAwait(false);
+            return new DikeNode(runtime, options);
+        }
+        catch when (options.Certificates != earlier)
+        {
+            // A node that already runs with these options keeps its certificates.
+            options.Certificates?.Dispose();
+            options.Certificates = earlier;
+            throw;
+        }
     }
 
     /// <summary>
@@ -88,5 +104,6 @@ public sealed class DikeNode : IAsyncDisposable
     {
         await (isPlanned ? _runtime.DisposeAsync().AsTask() : _runtime.EndAsync("aborted, as a crash would", isPlanned: false)).ConfigureAwait(false);
         await _client.DisposeAsync().ConfigureAwait(false);
+        _certificates?.Dispose();
     }
 }

@@ -96,6 +96,9 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     {
         DikeNodeOptions options = _options.Value;
         OptionsCheck.Validate(options);
+
+        // The node's start loads the certificates again, and the client uses those.
+        options.Certificates?.Dispose();
         Func<bool>? waitsLong = options.Cluster.WaitForRestore ? WhileStartingUnrestored(options.Platform.Time) : null;
         return OwnClients.CreateUnopened(options, () => _node?.ClusterId ?? Guid.Empty, options.Client.MaxInFlight, waitsLong);
     }

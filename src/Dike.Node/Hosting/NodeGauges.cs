@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Dike.Client;
+using Dike.Security;
 
 namespace Dike.Node.Hosting;
 
 /// <summary>The gauges of all running nodes of the process. They are computed only when a listener collects them.</summary>
 internal static class NodeGauges
 {
-    private static readonly ConcurrentDictionary<NodeMonitor, Task> Nodes = new();
+    private static readonly ConcurrentDictionary<NodeMonitor, (TlsContext? Tls, Task Completion)> Nodes = new();
 
     static NodeGauges()
     {
@@ -16,20 +17,23 @@ internal static class NodeGauges
         Create("dike.replica.lag", "{entry}", "Entries that the slowest replica lacks.", node => node.Groups().Max(group => (int?)group.Lag) ?? 0);
         Create("dike.disk.free", "By", "Free space on the data directory's volume.", node => node.FreeBytes());
         Create("dike.moves.active", "{move}", "Groups of the cluster that are changing their members.", node => node.Moves);
+        Create("dike.certificate.time_left", "s", "Time until the node's certificate or one of its CAs expires.", SecondsLeft);
     }
 
-    public static void Add(NodeMonitor node, Task completion)
+    public static void Add(NodeMonitor node, TlsContext? tls, Task completion)
     {
-        Nodes[node] = completion;
-        _ = completion.ContinueWith(ended => Nodes.TryRemove(new(node, ended)), TaskScheduler.Default);
+        Nodes[node] = (tls, completion);
+        _ = completion.ContinueWith(ended => Nodes.TryRemove(new(node, (tls, ended))), TaskScheduler.Default);
     }
+
+    private static long? SecondsLeft(NodeMonitor node) => (long?)Nodes.GetValueOrDefault(node).Tls?.TimeLeft?.TotalSeconds;
 
     private static void Create(string name, string unit, string description, Func<NodeMonitor, long?> read) =>
         Instrumentation.Meter.CreateObservableGauge(name, () => Measure(read), unit, description);
 
     private static IEnumerable<Measurement<long>> Measure(Func<NodeMonitor, long?> read)
     {
-        foreach ((NodeMonitor node, Task completion) in Nodes)
+        foreach ((NodeMonitor node, (_, Task completion)) in Nodes)
         {
             if (!completion.IsCompleted && read(node) is { } value)
             {

@@ -1,6 +1,6 @@
 namespace Dike.Node;
 
-/// <summary>TLS for a node. Its certificate's subject needs <c>OU=dike-node</c>, and the node's name as <c>CN</c>.</summary>
+/// <summary>TLS for a node. By default its certificate's subject needs <c>OU=dike-node</c>, and the node's name as <c>CN</c>.</summary>
 public sealed class NodeTlsOptions : DikeTlsOptions
 {
     /// <summary>How plaintext is treated. Setting it needs a certificate. Default: <see cref="TlsMode.Required"/> if there is one.</summary>

@@ -146,7 +146,8 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         // Code may have replaced the value that was read.
         bool isAsTyped = options.TypedValues.TryGetValue(path, out (string Text, object Value) typed) && typed.Value.Equals(value);
         string shown = isAsTyped ? SettingText.Quote(typed.Text) : $"{value}";
-        return Require(value.CompareTo(least) >= 0 && value.CompareTo(most) <= 0, path, $"is {shown}: give {least} to {most}{note}");
+        string days = isAsTyped && SettingText.DurationWarning(typed.Text) is not null ? ", whose first number means days" : "";
+        return Require(value.CompareTo(least) >= 0 && value.CompareTo(most) <= 0, path, $"is {shown}{days}: give {least} to {most}{note}");
     }
 
     /// <summary>Records the first problem of a setting, and returns whether it has none.</summary>

@@ -4,7 +4,8 @@ namespace Dike.Node;
 public sealed class TokenOptions
 {
     /// <summary>What the caller gives as <see cref="DikeClientOptions.Token"/>: 16 to 512 printable ASCII characters without spaces.</summary>
-    public string Secret { get; set; } = "";
+    /// <remarks>White space around it is removed, such as the newline at the end of a mounted secret.</remarks>
+    public string Secret { get; set => field = value?.Trim() ?? ""; } = "";
 
     /// <summary><see cref="DikeRole.Client"/>, which is the default, or <see cref="DikeRole.Admin"/>.</summary>
     public DikeRole Role { get; set; } = DikeRole.Client;

@@ -40,7 +40,7 @@ internal sealed class Authenticator(NodeTlsOptions tls, AccessOptions access)
             (null, _) => (null, "a token is accepted only over TLS"),
             (_, { } token) => HolderOf(token) is { } holder ? (holder, null) : (null, "the token is not among the node's Dike:Access:Tokens"),
             ({ Name: { } name, Role: { } role }, _) => (new Principal(name, role, "certificate"), null),
-            ({ Name: { } name }, _) => (null, $"the certificate of '{name}' names no role; its subject needs OU=dike-client or OU=dike-admin"),
+            ({ Name: not null }, _) => (null, remote.ExplainMissingRole()),
             _ => (null, "the caller presented neither a certificate nor a token"),
         };
     }

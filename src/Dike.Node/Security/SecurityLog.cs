@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Security;
 
-/// <summary>A node's security events. 2700 to 2702, which clients log too, are in <see cref="Dike.Security.TlsContext"/>.</summary>
+/// <summary>A node's security events. 2700 to 2703, which clients log too, are in <see cref="Dike.Security.TlsContext"/>.</summary>
 internal static partial class SecurityLog
 {
     public static void WarnIfExposed(ILogger logger, DikeNodeOptions options, string address)

@@ -24,6 +24,9 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
     /// <summary>The certificates for the next connection, or null for plaintext. A node's own clients share the node's.</summary>
     public Func<TlsContext?> Tls { get; init; } = static () => null;
 
+    /// <summary>The certificates that are disposed with this client.</summary>
+    public TlsContext? OwnedTls { get; init; }
+
     /// <inheritdoc cref="HandshakeExtensions.Token"/>
     internal string? Token { get; init; }
 
@@ -42,6 +45,7 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         return new ClientSettings(addresses, options.Timeout, options.MaxInFlight, options.MaxFrameBytes, options.ClusterName ?? "")
         {
             Tls = () => tls,
+            OwnedTls = tls,
             Token = options.Token,
         };
     }

@@ -148,6 +148,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         await _stop.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(connections.Select(connection => connection.CloseAsync("the client was disposed"))).ConfigureAwait(false);
         _stop.Dispose();
+        Settings.OwnedTls?.Dispose();
     }
 
     // Off the caller's thread and out of the core: the caller holds the lock.

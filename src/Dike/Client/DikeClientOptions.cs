@@ -27,8 +27,8 @@ public sealed class DikeClientOptions
     /// <summary>The cluster's CA and this client's certificate. Default: none, so the client speaks plaintext.</summary>
     public DikeTlsOptions Tls { get; } = new();
 
-    /// <summary>A secret that the nodes list under <c>Dike:Access:Tokens</c>. Needs <see cref="Tls"/>. Default: none.</summary>
-    public string? Token { get; set; }
+    /// <summary>A secret that the nodes list under <c>Dike:Access:Tokens</c>. Needs <see cref="Tls"/>. It is trimmed. Default: none.</summary>
+    public string? Token { get; set => field = value?.Trim(); }
 
     /// <summary>Where diagnostics go. Default: nowhere.</summary>
     public ILoggerFactory LoggerFactory { get; set; } = NullLoggerFactory.Instance;

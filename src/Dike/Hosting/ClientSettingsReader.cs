@@ -58,10 +58,6 @@ internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionR
         ["MaxInFlight"] = Number(value => options.MaxInFlight = value),
         ["MaxFrameBytes"] = Size(value => options.MaxFrameBytes = value),
         ["Token"] = Text(value => options.Token = value),
-        ["Tls"] = tls => ReadSettings(tls, new()
-        {
-            ["TrustedCa"] = Text(value => options.Tls.TrustedCa = value),
-            ["Certificate"] = Certificate(options.Tls.Certificate),
-        }),
+        ["Tls"] = tls => ReadSettings(tls, TlsSettings(options.Tls)),
     });
 }

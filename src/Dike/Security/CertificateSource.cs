@@ -6,7 +6,7 @@ using System.Text;
 namespace Dike.Security;
 
 /// <summary>Reads the files and selectors of <see cref="DikeTlsOptions"/>. Not thread-safe.</summary>
-internal sealed class CertificateSource(DikeTlsOptions options)
+internal sealed class CertificateSource(DikeTlsOptions options) : IDisposable
 {
     private const int MaxFileBytes = 1 << 20;
 
@@ -16,8 +16,15 @@ internal sealed class CertificateSource(DikeTlsOptions options)
     private readonly string? _caPath = options.TrustedCa;
     private readonly Func<X509Certificate2>? _selectOwn = options.CertificateSelector;
     private readonly Func<X509Certificate2Collection>? _selectAuthorities = options.TrustedCaSelector;
+    private readonly NamingRules _rules = new(options);
+
+    // A handshake may still use a replaced certificate, so the garbage collector releases those while the process runs.
+    private readonly List<WeakReference<X509Certificate2>> _loaded = [];
     private byte[] _digest = [];
     private TlsCredentials? _last;
+
+    /// <summary>Schannel cannot use a key that exists only in memory. An import writes it to a file, which disposal deletes.</summary>
+    public bool ImportsKeys { get; init; } = OperatingSystem.IsWindows();
 
     /// <summary>Returns the same instance until the content changes. File times would miss a swapped symbolic link.</summary>
     /// <exception cref="TlsException">A setting is missing, or a file cannot be used.</exception>
@@ -37,15 +44,27 @@ internal sealed class CertificateSource(DikeTlsOptions options)
 
         AddAuthorities(bundle, authorities);
         X509Certificate2Collection chain = [.. authorities];
-        own ??= _path is null ? null : ParseOwn(certificate, key, chain);
+        own = own is not null ? Import(own) : _path is null ? null : ParseOwn(certificate, key, chain);
         if (own is { HasPrivateKey: false })
         {
             throw new TlsException($"the certificate '{own.Subject}' has no private key");
         }
 
-        _last = new TlsCredentials(own is null ? null : SslStreamCertificateContext.Create(own, chain, offline: true), authorities);
+        _last = new TlsCredentials(own is null ? null : SslStreamCertificateContext.Create(own, chain, offline: true), authorities, _rules);
         _digest = digest;
         return _last;
+    }
+
+    /// <summary>Releases the keys that this source has loaded, but never a selector's certificate.</summary>
+    public void Dispose()
+    {
+        foreach (WeakReference<X509Certificate2> loaded in _loaded)
+        {
+            if (loaded.TryGetTarget(out X509Certificate2? certificate))
+            {
+                certificate.Dispose();
+            }
+        }
     }
 
     private static byte[] ReadFile(string setting, string? path)
@@ -72,6 +91,34 @@ internal sealed class CertificateSource(DikeTlsOptions options)
         {
             throw new TlsException($"{setting} '{path}' cannot be read: {error.Message.TrimEnd('.')}", error);
         }
+    }
+
+    private X509Certificate2 Track(X509Certificate2 certificate)
+    {
+        _loaded.RemoveAll(loaded => !loaded.TryGetTarget(out _));
+        _loaded.Add(new(certificate));
+        return certificate;
+    }
+
+    private X509Certificate2 Import(X509Certificate2 own)
+    {
+        if (!ImportsKeys)
+        {
+            return own;
+        }
+
+        byte[] exported;
+        try
+        {
+            exported = own.Export(X509ContentType.Pkcs12);
+        }
+        catch (CryptographicException)
+        {
+            // A key in a store or on a device may forbid its export. Schannel can use it where it is.
+            return own;
+        }
+
+        return Track(X509CertificateLoader.LoadPkcs12(exported, null));
     }
 
     private void RequireOneSourceEach()
@@ -111,7 +158,7 @@ internal sealed class CertificateSource(DikeTlsOptions options)
             if (certificate.AsSpan().IndexOf("-----BEGIN"u8) < 0)
             {
                 X509Certificate2Collection all = X509CertificateLoader.LoadPkcs12Collection(certificate, _password);
-                chain.AddRange(all);
+                chain.AddRange(all.Select(Track).ToArray());
                 return all.FirstOrDefault(one => one.HasPrivateKey) ?? throw new CryptographicException("it has no private key");
             }
 
@@ -121,9 +168,7 @@ internal sealed class CertificateSource(DikeTlsOptions options)
             X509Certificate2 own = string.IsNullOrEmpty(_password)
                 ? X509Certificate2.CreateFromPem(pem, keyPem)
                 : X509Certificate2.CreateFromEncryptedPem(pem, keyPem, _password);
-
-            // Schannel cannot use a key that exists only in memory.
-            return OperatingSystem.IsWindows() ? X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null) : own;
+            return Import(Track(own));
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {

@@ -3,8 +3,10 @@ using Microsoft.Extensions.Logging;
 namespace Dike.Security;
 
 /// <summary>The TLS state that all connections of a client or node share. Keeps the last good credentials while files are being replaced.</summary>
-internal sealed partial class TlsContext
+internal sealed partial class TlsContext : IDisposable
 {
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMinutes(1);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, string?> _dialProblems = new(StringComparer.Ordinal);
     private readonly CertificateSource _source;
@@ -12,6 +14,10 @@ internal sealed partial class TlsContext
     private readonly ILogger _logger;
     private TlsCredentials _current;
     private string? _reloadProblem;
+    private volatile Validity[] _validities;
+    private (string? Text, DateTime Day) _lastWarning;
+    private ITimer? _watch;
+    private bool _isDisposed;
 
     /// <param name="options">Where the certificates are.</param>
     /// <param name="node">The name that the certificate must have, or null for a client.</param>
@@ -22,41 +28,56 @@ internal sealed partial class TlsContext
         _source = new CertificateSource(options);
         _node = node;
         _logger = new PlainTextLogger(logger);
-        _current = Validate(_source.Read());
+        try
+        {
+            // A client has no earlier certificate to keep. The nodes refuse a bad one with the reason, until it is replaced.
+            _current = node is null ? _source.Read() : Validate(_source.Read());
+            _validities = _current.ReadValidities();
+        }
+        catch
+        {
+            _source.Dispose();
+            throw;
+        }
     }
 
     /// <summary>False while a node only accepts TLS, because some of its peers cannot yet.</summary>
     public bool DialsTls { get; init; } = true;
+
+    /// <summary>The clock of expiry warnings. Handshakes use the system's.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>The time until the certificate or one of its CAs expires; null without a certificate. Never blocks.</summary>
+    public TimeSpan? TimeLeft => _validities is [var first, ..] ? first.NotAfter - Time.GetUtcNow() : null;
+
+    /// <summary>What expires soon or has expired, with the remedy; null if all is well. Never blocks.</summary>
+    public string? ExpiryWarning => _validities.Select(validity => validity.Warning(Time.GetUtcNow())).FirstOrDefault(text => text is not null);
 
     /// <summary>The credentials for a new connection.</summary>
     public TlsCredentials Refresh()
     {
         lock (_lock)
         {
-            try
-            {
-                TlsCredentials read = _source.Read();
-                if (!ReferenceEquals(read, _current))
-                {
-                    _current = Validate(read);
-                    DateTime? expiry = read.Own?.TargetCertificate.NotAfter.ToUniversalTime();
-                    Reloaded(_logger, read.Authorities.Count, expiry);
-                }
-
-                _reloadProblem = null;
-            }
-#pragma warning disable CA1031 // A selector is the host's code. Whatever it throws, the last good credentials still work.
-            catch (Exception error)
-#pragma warning restore CA1031
-            {
-                if (error.Message != _reloadProblem)
-                {
-                    _reloadProblem = error.Message;
-                    ReloadFailed(_logger, error.Message);
-                }
-            }
-
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            Poll();
             return _current;
+        }
+    }
+
+    /// <summary>Reloads and warns from now on, also while no connection is made.</summary>
+    public void Watch()
+    {
+        Poll();
+        _watch = Time.CreateTimer(_ => Poll(), null, WatchInterval, WatchInterval);
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _watch?.Dispose();
+            _source.Dispose();
         }
     }
 
@@ -82,6 +103,57 @@ internal sealed partial class TlsContext
     [LoggerMessage(2702, LogLevel.Warning, "The TLS handshake with {Address} failed: {Reason}")]
     private static partial void DialFailed(ILogger logger, string address, string reason);
 
+    [LoggerMessage(2703, LogLevel.Warning, "TLS: {Warning}")]
+    private static partial void Expiring(ILogger logger, string warning);
+
+    private void Poll()
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+            {
+                return;
+            }
+
+            Reload();
+            DateTime today = Time.GetUtcNow().Date;
+            if (ExpiryWarning is { } warning && _lastWarning != (warning, today))
+            {
+                _lastWarning = (warning, today);
+                Expiring(_logger, warning);
+            }
+        }
+    }
+
+    private void Reload()
+    {
+        try
+        {
+            TlsCredentials read = _source.Read();
+            if (!ReferenceEquals(read, _current))
+            {
+                _current = Validate(read);
+                _validities = read.ReadValidities();
+                DateTime? expiry = read.Own?.TargetCertificate.NotAfter.ToUniversalTime();
+                Reloaded(_logger, read.Authorities.Count, expiry);
+            }
+
+            _reloadProblem = null;
+        }
+#pragma warning disable CA1031 // A selector is the host's code. Whatever it throws, the last good credentials still work.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            if (error.Message != _reloadProblem)
+            {
+                _reloadProblem = error.Message;
+                ReloadFailed(_logger, error.Message);
+            }
+        }
+    }
+
     private TlsCredentials Validate(TlsCredentials credentials) =>
-        _node is not null && credentials.RefuseAsNode(_node) is { } problem ? throw new TlsException(problem) : credentials;
+        (_node is null ? credentials.RefuseAsClient() : credentials.RefuseAsNode(_node)) is { } problem
+            ? throw new TlsException(problem)
+            : credentials;
 }

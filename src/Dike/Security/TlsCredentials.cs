@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dike.Security;
 
-/// <summary>One version of a process's certificate and trusted CAs. Left to the garbage collector, because open connections use it.</summary>
-internal sealed record TlsCredentials(SslStreamCertificateContext? Own, X509Certificate2Collection Authorities)
+/// <summary>One version of a process's certificate and trusted CAs. Its <see cref="CertificateSource"/> owns the private key.</summary>
+internal sealed record TlsCredentials(SslStreamCertificateContext? Own, X509Certificate2Collection Authorities, NamingRules Rules)
 {
     public const string ServerAuth = "1.3.6.1.5.5.7.3.1";
     public const string ClientAuth = "1.3.6.1.5.5.7.3.2";
@@ -21,7 +21,15 @@ internal sealed record TlsCredentials(SslStreamCertificateContext? Own, X509Cert
             ApplicationPolicy = { new Oid(usage) },
         };
         policy.CustomTrustStore.AddRange(Authorities);
+        policy.ExtraStore.AddRange(Authorities);
         return policy;
+    }
+
+    /// <summary>What a certificate proves, given the chain that .NET has built for it under <see cref="Policy"/>.</summary>
+    public TlsIdentity Identify(X509Certificate2 certificate, X509Chain chain, bool isChainValid)
+    {
+        TlsIdentity claimed = Rules.Read(certificate);
+        return !isChainValid && ChainCheck.Refuse(certificate, chain, Authorities) is { } problem ? new(claimed.Name, null, problem) : claimed;
     }
 
     /// <summary>Why peers with the same CAs would refuse this certificate for that node, or null.</summary>
@@ -32,9 +40,40 @@ internal sealed record TlsCredentials(SslStreamCertificateContext? Own, X509Cert
             return "a node needs a certificate; set Certificate:Path";
         }
 
-        using var chain = new X509Chain { ChainPolicy = Policy(ServerAuth) };
-        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientAuth));
-        chain.ChainPolicy.ExtraStore.AddRange(Own.IntermediateCertificates.ToArray());
-        return TlsIdentity.Of(Own.TargetCertificate, chain, chain.Build(Own.TargetCertificate)).RefuseAsNode(node);
+        using X509Chain chain = ChainFor(Own);
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuth));
+        return Identify(Own.TargetCertificate, chain, chain.Build(Own.TargetCertificate)).RefuseAsNode(node);
+    }
+
+    /// <summary>Why any node would refuse this certificate, or null. A client need not trust its own CA, nor know the nodes' roles.</summary>
+    public string? RefuseAsClient()
+    {
+        if (Own is null)
+        {
+            return null;
+        }
+
+        using X509Chain chain = ChainFor(Own);
+        return chain.Build(Own.TargetCertificate) ? null : ChainCheck.RefuseDatesOrUsage(Own.TargetCertificate, chain);
+    }
+
+    /// <summary>The dates of the certificate and its CAs, the first to expire first.</summary>
+    public Validity[] ReadValidities()
+    {
+        if (Own is null)
+        {
+            return [];
+        }
+
+        using X509Chain chain = ChainFor(Own);
+        _ = chain.Build(Own.TargetCertificate);
+        return [.. Validity.AllOf(chain).OrderBy(validity => validity.NotAfter)];
+    }
+
+    private X509Chain ChainFor(SslStreamCertificateContext own)
+    {
+        X509ChainPolicy policy = Policy(ClientAuth);
+        policy.ExtraStore.AddRange(own.IntermediateCertificates.ToArray());
+        return new X509Chain { ChainPolicy = policy };
     }
 }

@@ -1,19 +1,20 @@
-using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Dike.Security;
 
 /// <summary>What a certificate proves about its holder.</summary>
-/// <param name="Name">The subject's common name, or null without a certificate.</param>
-/// <param name="Role">The highest role among the subject's organizational units. Null if there is none or the certificate is invalid.</param>
+/// <param name="Name">The name that has the role, or else the first. Null without a certificate.</param>
+/// <param name="Role">Its highest role. Null if there is none or the certificate is invalid.</param>
 /// <param name="Problem">Why the certificate is invalid, or null.</param>
 internal sealed record TlsIdentity(string? Name, DikeRole? Role, string? Problem)
 {
-    private const string CommonName = "2.5.4.3";
-    private const string OrganizationalUnit = "2.5.4.11";
     private const int MaxShownBytes = 256;
 
     public static TlsIdentity Anonymous { get; } = new(null, null, null);
+
+    public IReadOnlyList<string> Names { get; init; } = Name is null ? [] : [Name];
+
+    public NamingRules Rules { get; init; } = NamingRules.Default;
 
     public static string UnitOf(DikeRole role) => role switch
     {
@@ -22,18 +23,11 @@ internal sealed record TlsIdentity(string? Name, DikeRole? Role, string? Problem
         DikeRole.Node => "dike-node",
     };
 
-    public static TlsIdentity Of(X509Certificate2 certificate, X509Chain chain, bool isChainValid)
-    {
-        if (SubjectValues(certificate, CommonName) is not [{ Length: > 0 } name])
-        {
-            return new TlsIdentity("", null, $"the certificate {Quote(certificate.Subject)} must have exactly one common name (CN)");
-        }
+    /// <summary>Names a certificate in a message. One with alternative names may have an empty subject.</summary>
+    public static string Describe(X509Certificate2 certificate) =>
+        $"the certificate {Quote(certificate.Subject is "" ? $"serial {certificate.SerialNumber}" : certificate.Subject)}";
 
-        string?[] units = SubjectValues(certificate, OrganizationalUnit);
-        return isChainValid
-            ? new TlsIdentity(name, Enum.GetValues<DikeRole>().Where(role => units.Contains(UnitOf(role))).Max(role => (DikeRole?)role), null)
-            : new TlsIdentity(name, null, Explain(certificate, chain));
-    }
+    public static string Quote(string text) => $"'{Wire.FrameLimits.Shorten(PlainText.Escape(text), MaxShownBytes)}'";
 
     /// <summary>Why the holder is not that node, or null.</summary>
     /// <param name="node">The node's name, or null for any node.</param>
@@ -41,41 +35,15 @@ internal sealed record TlsIdentity(string? Name, DikeRole? Role, string? Problem
     {
         { Problem: not null } => Problem,
         { Name: null } => "a node must present a certificate",
-        { Role: not DikeRole.Node } => $"the certificate of {Quote(Name)} lacks the node role (OU={UnitOf(DikeRole.Node)})",
-        _ => node is null || node == Name ? null : $"the certificate is for the name {Quote(Name)}, but the node is named {Quote(node)}",
+        { Role: not DikeRole.Node } =>
+            $"the certificate of {QuoteNames()} lacks the node role; it needs {Rules.Requirement(DikeRole.Node)} (dike: --tls-nodes)",
+        _ when node is null || Names.Contains(node) || Names.Contains(Rules.NameOfNode(node)) => null,
+        _ => $"the certificate is for the name {QuoteNames()}, but the node is named {Quote(node)}; "
+            + $"issue it for {Quote(Rules.NameOfNode(node))}, or set Tls:NodeName (dike: --tls-node-name)",
     };
 
-    private static string Explain(X509Certificate2 certificate, X509Chain chain)
-    {
-        X509ChainStatusFlags faults = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
-        string subject = $"the certificate {Quote(certificate.Subject)}";
-        if ((faults & (X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.NotSignatureValid)) != 0)
-        {
-            return $"{subject} was issued by {Quote(certificate.Issuer)}, which does not lead to a trusted CA (TrustedCa)";
-        }
+    public string ExplainMissingRole() => $"the certificate of {QuoteNames()} names no role; "
+        + $"a client needs {Rules.Requirement(DikeRole.Client)}; an admin needs {Rules.Requirement(DikeRole.Admin)}";
 
-        X509ChainElement? untimely = chain.ChainElements
-            .FirstOrDefault(element => element.ChainElementStatus.Any(one => one.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)));
-        if (untimely?.Certificate is { } dated)
-        {
-            return dated.NotBefore > chain.ChainPolicy.VerificationTime
-                ? $"the certificate {Quote(dated.Subject)} is not valid before {Utc(dated.NotBefore)}; check the clocks"
-                : $"the certificate {Quote(dated.Subject)} expired at {Utc(dated.NotAfter)}; renew it";
-        }
-
-        return faults.HasFlag(X509ChainStatusFlags.NotValidForUsage)
-            ? $"{subject} has the wrong extended key usage: a client needs clientAuth, and a node also serverAuth"
-            : $"{subject} is invalid: {faults}";
-    }
-
-    private static string?[] SubjectValues(X509Certificate2 certificate, string oid) =>
-    [
-        .. certificate.SubjectName.EnumerateRelativeDistinguishedNames()
-            .Where(part => !part.HasMultipleElements && part.GetSingleElementType().Value == oid)
-            .Select(part => part.GetSingleElementValue()),
-    ];
-
-    private static string Utc(DateTime time) => time.ToUniversalTime().ToString("u", CultureInfo.InvariantCulture);
-
-    private static string Quote(string text) => $"'{Wire.FrameLimits.Shorten(PlainText.Escape(text), MaxShownBytes)}'";
+    private string QuoteNames() => Quote(string.Join(", ", Names));
 }

@@ -18,12 +18,25 @@ internal abstract class SectionReader
     {
     }
 
-    protected Action<IConfigurationSection> Certificate(DikeCertificateOptions certificate) => section => ReadSettings(section, new()
+    /// <summary>The settings of the section <c>Tls</c> that nodes and clients share.</summary>
+    protected Dictionary<string, Action<IConfigurationSection>> TlsSettings(DikeTlsOptions tls) => new()
     {
-        ["Path"] = Text(value => certificate.Path = value),
-        ["KeyPath"] = Text(value => certificate.KeyPath = value),
-        ["Password"] = Text(value => certificate.Password = value),
-    });
+        ["TrustedCa"] = Text(value => tls.TrustedCa = value),
+        ["Certificate"] = certificate => ReadSettings(certificate, new()
+        {
+            ["Path"] = Text(value => tls.Certificate.Path = value),
+            ["KeyPath"] = Text(value => tls.Certificate.KeyPath = value),
+            ["Password"] = Text(value => tls.Certificate.Password = value),
+        }),
+        ["UseAlternativeNames"] = Switch(value => tls.UseAlternativeNames = value),
+        ["NodeName"] = Text(value => tls.NodeName = value),
+        ["Roles"] = roles => ReadSettings(roles, new()
+        {
+            ["Node"] = names => ReadList(names, tls.Roles.Node),
+            ["Admin"] = names => ReadList(names, tls.Roles.Admin),
+            ["Client"] = names => ReadList(names, tls.Roles.Client),
+        }),
+    };
 
     protected void ReadList(IConfigurationSection section, IList<string> items)
     {
@@ -92,7 +105,7 @@ internal abstract class SectionReader
     protected Action<IConfigurationSection> Switch(Action<bool> set) => Value(set, "true or false", bool.TryParse);
 
     protected Action<IConfigurationSection> Time(Action<TimeSpan> set) =>
-        Value(set, "a duration with one unit (ms, s, min, h), as 500ms or 1.5s, or hours:minutes:seconds", SettingText.TryParseDuration);
+        Value(set, "a duration with one unit (ms, s, min, h, d), as 500ms or 1.5s, or hours:minutes:seconds", SettingText.TryParseDuration);
 
     // Enum.TryParse combines a list as flags: "Synced,Memory" would be Memory.
     protected Action<IConfigurationSection> Choice<T>(Action<T> set)

@@ -34,6 +34,13 @@ internal static class SettingText
         return isValid;
     }
 
+    /// <summary>The rest of a warning about a duration such as <c>48:00:00</c>, whose first number .NET reads as days; otherwise null.</summary>
+    public static string? DurationWarning(string text) =>
+        text.Trim().Split(':') is [string first, _, _] && !first.Contains('.', StringComparison.Ordinal)
+        && TryParseDuration(text, out TimeSpan duration) && duration.Days != 0
+            ? $"is {Quote(text)}, which means {first} days, not hours. Write {first}h or {first}d"
+            : null;
+
     /// <summary>Parses <c>4096</c>, <c>16MB</c> or <c>16 MiB</c>. All units are powers of 1024, as all limits and defaults are.</summary>
     public static bool TryParseSize(string? text, out long bytes) => TryParseQuantity(text, BytesPer, out bytes);
 
@@ -47,6 +54,7 @@ internal static class SettingText
         "S" or "SEC" or "SECOND" or "SECONDS" => TimeSpan.TicksPerSecond,
         "M" or "MIN" or "MINUTE" or "MINUTES" => TimeSpan.TicksPerMinute,
         "H" or "HOUR" or "HOURS" => TimeSpan.TicksPerHour,
+        "D" or "DAY" or "DAYS" => TimeSpan.TicksPerDay,
         _ => null,
     };
 

@@ -88,7 +88,7 @@ internal sealed class TlsChannel : IDisposable
 #pragma warning disable CA5359 // The verdict is kept in Remote, and enforced before the first frame.
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             {
-                Identify(certificate, chain, errors);
+                Identify(credentials, certificate, chain, errors);
                 return true;
             },
 #pragma warning restore CA5359
@@ -124,7 +124,8 @@ internal sealed class TlsChannel : IDisposable
             TargetHost = host,
             ClientCertificateContext = credentials.Own,
             CertificateChainPolicy = credentials.Policy(TlsCredentials.ServerAuth),
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Identify(certificate, chain, errors).RefuseAsNode(null) is null,
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                Identify(credentials, certificate, chain, errors).RefuseAsNode(null) is null,
             EnabledSslProtocols = Versions,
             AllowRenegotiation = false,
             AllowTlsResume = false,
@@ -133,9 +134,9 @@ internal sealed class TlsChannel : IDisposable
     }
 
     // Nodes are known by name and may change their address, so the name is compared with the Welcome instead of the host.
-    private TlsIdentity Identify(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
+    private TlsIdentity Identify(TlsCredentials credentials, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
         Remote = certificate is X509Certificate2 presented && chain is not null
-            ? TlsIdentity.Of(presented, chain, (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None)
+            ? credentials.Identify(presented, chain, (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None)
             : TlsIdentity.Anonymous;
 
     private IOException Explain(Exception error, bool isTimedOut) => error switch

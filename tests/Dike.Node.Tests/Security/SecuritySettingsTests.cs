@@ -14,12 +14,14 @@ public sealed class SecuritySettingsTests
     {
         DikeNodeOptions options = Read(
             "Tls:Certificate:Path=a", "Tls:Certificate:KeyPath=b", "Tls:Certificate:Password=c", "Tls:TrustedCa=d", "Tls:Mode=preferred",
-            "Tls:RequireClientCertificate=true", $"Access:Tokens:ops:Secret={Secret}", "Access:Tokens:ops:Role=admin",
+            "Tls:RequireClientCertificate=true", $"Access:Tokens:ops:Secret={Secret}\n", "Access:Tokens:ops:Role=admin",
+            "Tls:UseAlternativeNames=true", "Tls:NodeName={node}.e", "Tls:Roles:Node=*.e", "Tls:Roles:Admin:0=f", "Tls:Roles:Client=g",
             "Limits:MaxConnections=7", "Limits:MaxPendingHandshakes=9", "Limits:HandshakeTimeout=3s");
 
         Assert.Null(OptionsCheck.Invalid(options));
         Assert.True(options.Tls is { Certificate: { Path: "a", KeyPath: "b", Password: "c" }, TrustedCa: "d" });
         Assert.True(options.Tls is { Mode: TlsMode.Preferred, RequireClientCertificate: true });
+        Assert.True(options.Tls is { UseAlternativeNames: true, NodeName: "{node}.e", Roles: { Node: ["*.e"], Admin: ["f"], Client: ["g"] } });
         Assert.True(options.Access.Tokens["ops"] is { Secret: Secret, Role: DikeRole.Admin });
         Assert.True(options.Limits is { MaxConnections: 7, MaxPendingHandshakes: 9, HandshakeTimeout.TotalSeconds: 3 });
     }
@@ -37,6 +39,11 @@ public sealed class SecuritySettingsTests
     [InlineData("set either TrustedCa", "Tls:Certificate:Path=a")]
     [InlineData("TrustedCa 'missing.crt' cannot be read", "Tls:TrustedCa=missing.crt")]
     [InlineData("TrustedCa '' cannot be read", "Tls:TrustedCa=")]
+    [InlineData("set either TrustedCa", "Tls:Roles:Admin=ops")]
+    [InlineData("Roles:Admin has the item ''", "Tls:Roles:Admin=a,,b")]
+    [InlineData("at most one '*'", "Tls:Roles:Node=*.*.svc")]
+    [InlineData("NodeName is '{name}.svc'", "Tls:NodeName={name}.svc")]
+    [InlineData("'48:00:00', whose first number means days", "Cluster:ReplaceAfter=48:00:00")]
     [InlineData("holds PEM text", "Tls:TrustedCa=a", $"Tls:Certificate:Path=-----BEGIN {Secret}")]
     public void Validate_WrongSetting_NamesItButNoSecret(string expected, params string[] settings)
     {
@@ -69,6 +76,24 @@ public sealed class SecuritySettingsTests
         SecurityLog.WarnIfExposed(log.CreateLogger("node"), Read(settings), address);
 
         Assert.Equal(warnings, log.Count(2710));
+    }
+
+    [Theory]
+    [InlineData("48:00:00", 48 * 24, 1)]
+    [InlineData("24:00:00", 24 * 24, 1)]
+    [InlineData("23:00:00", 23, 0)]
+    [InlineData("2.00:00:00", 48, 0)]
+    [InlineData("7d", 7 * 24, 0)]
+    public async Task Start_HoursThatMeanDays_KeepTheirMeaningAndWarn(string text, int hours, int warnings)
+    {
+        using var directory = new TemporaryDirectory();
+        using var log = new RecordingLoggers();
+        DikeNodeOptions options = Read($"Limits:IdempotencyRetention={text}", "Node:Listen=127.0.0.1:0", $"Node:DataDirectory={directory.Path}");
+        options.LoggerFactory = log;
+
+        await using DikeNode node = await DikeNode.StartAsync(options);
+
+        Assert.Equal((TimeSpan.FromHours(hours), warnings), (options.Limits.IdempotencyRetention, log.Count(2720)));
     }
 
     private static DikeNodeOptions Read(params string[] settings)

@@ -108,7 +108,7 @@ public sealed class TlsTests : IDisposable
     public async Task RequireClientCertificate_TokenAloneIsRefused()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options => options.Tls.RequireClientCertificate = true);
-        DikeClientOptions options = _ca.WithToken(TestAuthority.ClientToken);
+        DikeClientOptions options = _ca.WithToken(TestAuthority.ClientToken + "\r\n");
 
         await RequireFailureAsync<DikeAccessDeniedException>(cluster.Addresses, options, "requires a client certificate");
 
