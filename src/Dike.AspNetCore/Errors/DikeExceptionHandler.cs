@@ -3,9 +3,11 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Primitives;
 
 namespace Dike.AspNetCore.Errors;
 
@@ -34,12 +36,7 @@ internal sealed class DikeExceptionHandler(
         response.Headers.CacheControl = "no-store";
         response.Headers.RetryAfter = error.RetryAfterSeconds?.ToString(CultureInfo.InvariantCulture);
         var context = new ProblemDetailsContext { HttpContext = httpContext, ProblemDetails = error.Problem, Exception = exception };
-        if (!await problems.TryWriteAsync(context).ConfigureAwait(false))
-        {
-            // A caller that does not accept JSON still needs the outcome.
-            await TypedResults.Problem(error.Problem).ExecuteAsync(httpContext).ConfigureAwait(false);
-        }
-
+        await WriteAsync(context).ConfigureAwait(false);
         return true;
     }
 
@@ -52,7 +49,46 @@ internal sealed class DikeExceptionHandler(
         }
     }
 
-    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use(CatchAsync));
+    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next)
+    {
+        if (_options.HasEarlierHandler)
+        {
+            WebLog.EarlierHandler(logger);
+        }
+
+        return app => next(app.Use(CatchAsync));
+    }
+
+    /// <summary>Steers every request to the app's own writer or ASP.NET Core's default one, which customizes the finished body once.</summary>
+    private async Task WriteAsync(ProblemDetailsContext context)
+    {
+        HttpContext http = context.HttpContext;
+        Endpoint? endpoint = http.GetEndpoint();
+        StringValues accept = http.Request.Headers.Accept;
+        try
+        {
+            if (endpoint?.Metadata.GetMetadata<ControllerAttribute>() is not null)
+            {
+                // MVC's writer takes every controller's errors, then writes nothing or customizes a copy without our members.
+                http.SetEndpoint(null);
+            }
+
+            if (!await problems.TryWriteAsync(context).ConfigureAwait(false))
+            {
+                // A caller that does not accept JSON still needs the outcome.
+                http.Request.Headers.Accept = "application/problem+json";
+                if (!await problems.TryWriteAsync(context).ConfigureAwait(false))
+                {
+                    await TypedResults.Problem(context.ProblemDetails).ExecuteAsync(http).ConfigureAwait(false);
+                }
+            }
+        }
+        finally
+        {
+            http.SetEndpoint(endpoint);
+            http.Request.Headers.Accept = accept;
+        }
+    }
 
     private async Task CatchAsync(HttpContext http, RequestDelegate next)
     {
@@ -60,7 +96,7 @@ internal sealed class DikeExceptionHandler(
         {
             await next(http).ConfigureAwait(false);
         }
-        catch (Exception error) when (error is DikeException or DikeCanceledException)
+        catch (Exception error) when (error is DikeException or DikeCanceledException or IdempotencyHeaderException)
         {
             if (!await TryHandleAsync(http, error, http.RequestAborted).ConfigureAwait(false))
             {
@@ -71,7 +107,7 @@ internal sealed class DikeExceptionHandler(
 
     private void Log(Exception exception, int status)
     {
-        LogLevel level = exception is CommandRejectedException ? LogLevel.Debug
+        LogLevel level = exception is CommandRejectedException or IdempotencyHeaderException ? LogLevel.Debug
             : status == StatusCodes.Status500InternalServerError ? LogLevel.Error
             : LogLevel.Warning;
         string reason = PlainText.Escape(exception.Message);

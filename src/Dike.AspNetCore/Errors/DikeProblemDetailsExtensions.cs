@@ -11,10 +11,11 @@ public static class DikeProblemDetailsExtensions
 {
     /// <summary>
     /// Answers a request that throws one of Dike's exceptions with problem details: a fitting status, the command's outcome, and
-    /// <c>Retry-After</c> where a retry is safe. Also calls <c>AddProblemDetails</c>.
+    /// <c>Retry-After</c> where a retry is safe. Also calls <c>AddProblemDetails</c>. Call it before <c>AddExceptionHandler</c>,
+    /// because handlers run in the order in which they were added.
     /// </summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="configure">Sets the statuses of rejections.</param>
+    /// <param name="configure">Sets the statuses of rejections, and what the body shows.</param>
     /// <returns>The services.</returns>
     public static IServiceCollection AddDikeProblemDetails(this IServiceCollection services, Action<DikeProblemDetailsOptions>? configure = null)
     {
@@ -28,6 +29,11 @@ public static class DikeProblemDetailsExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IExceptionHandler, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IDeveloperPageExceptionFilter, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, DikeExceptionHandler>());
+
+        // The order is left alone, because an earlier handler may answer some of Dike's exceptions on purpose.
+        ServiceDescriptor first = services.First(service => service.ServiceType == typeof(IExceptionHandler) && !service.IsKeyedService);
+        services.Configure<DikeProblemDetailsOptions>(
+            options => options.HasEarlierHandler = first.ImplementationType != typeof(DikeExceptionHandler));
         return services;
     }
 }

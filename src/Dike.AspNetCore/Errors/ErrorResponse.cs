@@ -11,12 +11,14 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
     {
         ErrorResponse? response = exception switch
         {
-            DikeException error => new(Describe(error.Code, error.Outcome, error.IsTransient, error.CommandId), RetryAfter(error)),
-            DikeCanceledException error => new(Describe(DikeErrorCode.Canceled, error.Outcome, isTransient: false, error.CommandId), null),
+            DikeException error => new(Describe(error.Code, error.Outcome, error.IsTransient), RetryAfter(error)),
+            DikeCanceledException error => new(Describe(DikeErrorCode.Canceled, error.Outcome, isTransient: false), null),
+            IdempotencyHeaderException error => new(Describe(error), null),
             _ => null,
         };
         if (response is not null && exception is CommandRejectedException rejection)
         {
+            response.Problem.Type = "urn:dike:rejection:" + Uri.EscapeDataString(rejection.RejectionCode);
             response.Problem.Detail = rejection.RejectionMessage ?? response.Problem.Detail;
             response.Problem.Extensions["rejectionCode"] = rejection.RejectionCode;
             if (options.RejectionStatusCodes.TryGetValue(rejection.RejectionCode, out int status))
@@ -30,10 +32,29 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
             response?.Problem.Detail = exception.Message;
         }
 
+        CommandId id = (exception as DikeException)?.CommandId ?? (exception as DikeCanceledException)?.CommandId ?? CommandId.None;
+        if (id != CommandId.None && options.IncludeCommandId)
+        {
+            response?.Problem.Extensions["commandId"] = id.ToString();
+        }
+        else if (id != CommandId.None)
+        {
+            response?.Problem.Detail = response.Problem.Detail?.Replace(id.ToString(), "(hidden)", StringComparison.Ordinal);
+        }
+
         return response;
     }
 
-    private static ProblemDetails Describe(DikeErrorCode code, Outcome outcome, bool isTransient, CommandId commandId)
+    private static ProblemDetails Describe(IdempotencyHeaderException error) => new()
+    {
+        Type = "urn:dike:error:InvalidIdempotencyKey",
+        Status = error.StatusCode,
+        Title = "The request needs a valid idempotency key.",
+        Detail = error.Message,
+        Extensions = { ["code"] = "InvalidIdempotencyKey", ["outcome"] = nameof(Outcome.NotApplied) },
+    };
+
+    private static ProblemDetails Describe(DikeErrorCode code, Outcome outcome, bool isTransient)
     {
         (int status, string title) = code switch
         {
@@ -48,25 +69,20 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
             // Also NotFound and AccessDenied: a missing ring or a refused certificate is the app's fault, not its caller's.
             _ => (Status500InternalServerError, "The request failed."),
         };
-        var problem = new ProblemDetails
+        return new ProblemDetails
         {
+            Type = $"urn:dike:error:{code}",
             Status = status,
             Title = title,
             Detail = ErrorText.Words(outcome),
             Extensions = { ["code"] = code.ToString(), ["outcome"] = outcome.ToString() },
         };
-        if (commandId != CommandId.None)
-        {
-            problem.Extensions["commandId"] = commandId.ToString();
-        }
-
-        return problem;
     }
 
     private static int? RetryAfter(DikeException error) => error switch
     {
         // The header invites a plain retry, which could apply these commands twice.
-        { Outcome: Outcome.Applied } or DikeTimeoutException { Outcome: Outcome.Unknown } => null,
+        { Outcome: Outcome.Applied } or DikeTimeoutException { Outcome: Outcome.Unknown, HasIdempotencyKey: false } => null,
         { IsTransient: false } => null,
         DikeOverloadedException overloaded => Math.Max(1, (int)Math.Ceiling(overloaded.RetryAfter.TotalSeconds)),
         _ => 1,

@@ -205,7 +205,7 @@ internal static class Fail
             _ => "Nothing was changed by it; ask again.",
         };
         string message = $"{Name(call)} was not answered within {Seconds(call)} (attempts: {call.Attempts}{Notes(call)}). {advice}";
-        return new(message, call.RetryId, outcome) { IsTransient = isTransient };
+        return new(message, call.RetryId, outcome) { IsTransient = isTransient, HasIdempotencyKey = call.Request.HasIdempotencyKey };
     }
 
     /// <summary>Why a node's greeting is not acceptable, for the log and for the message of a call that fails in the end.</summary>

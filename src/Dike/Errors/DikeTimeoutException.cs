@@ -7,4 +7,7 @@ public sealed class DikeTimeoutException : DikeException
         : base(DikeErrorCode.Timeout, outcome, true, commandId, message, inner)
     {
     }
+
+    /// <summary>Whether the call had an idempotency key, so that it can be repeated unchanged.</summary>
+    internal bool HasIdempotencyKey { get; init; }
 }

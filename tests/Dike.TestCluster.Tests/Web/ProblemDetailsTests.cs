@@ -28,6 +28,7 @@ public sealed class ProblemDetailsTests
         Assert.Equal((422, "CommandRejected", "Refused", null), plain.Summary);
         Assert.Equal(("sold-out", "Try another."), (plain["rejectionCode"], plain["detail"]));
         Assert.Equal((404, "CommandRejected", "Refused", null), mapped.Summary);
+        Assert.Equal(("urn:dike:rejection:sold-out", "urn:dike:rejection:unknown-item"), (plain["type"], mapped["type"]));
 
         static Task<int> Reject(string code) => Task.FromResult(Reply.Reject<int>(code, "Try another.").Value);
     }
@@ -47,6 +48,7 @@ public sealed class ProblemDetailsTests
         Assert.Equal((500, "CommandFailed", "Refused", null), failed.Summary);
         Assert.Equal((500, "NotFound", "NotApplied", null), noRing.Summary);
         Assert.Equal((500, "ReplyFailed", "Applied", null), noReply.Summary);
+        Assert.Equal(("urn:dike:error:CommandFailed", "urn:dike:error:NotFound"), (failed["type"], noRing["type"]));
         Assert.DoesNotMatch("secret|Overflow", failed.Body.ToJsonString());
         Assert.Matches("secret.*Overflow", (await AskAsync(() => full.AddAsync(1), "Development"))["detail"]);
     }
@@ -59,6 +61,7 @@ public sealed class ProblemDetailsTests
         IAccount account = cluster.Client.Account("a", Brief);
 
         Answer timedOut = await AskAsync(() => account.WatchAsync());
+        Answer keyed = await AskAsync(() => cluster.Client.Account("a", new() { Timeout = Brief.Timeout, IdempotencyKey = "k" }).WatchAsync());
         Answer canceled = await AskAsync(() => account.DepositAsync(1, new CancellationToken(canceled: true)));
         await cluster.Nodes[0].KillAsync();
         await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(10));
@@ -66,8 +69,25 @@ public sealed class ProblemDetailsTests
 
         Assert.Equal((504, "Timeout", "Unknown", null), timedOut.Summary);
         Assert.NotEqual(CommandId.None, CommandId.Parse(timedOut["commandId"]));
+        Assert.Equal((504, "Timeout", "Unknown", "1"), keyed.Summary);
         Assert.Equal((504, "Canceled", "NotApplied", null), canceled.Summary);
         Assert.Equal((503, "Unavailable", "NotApplied", "1"), unavailable.Summary);
+    }
+
+    [Theory]
+    [InlineData("Production")]
+    [InlineData("Development")]
+    public async Task CommandId_WhenLeftOut_IsNowhereInTheBody(string environment)
+    {
+        await using var cluster = await DikeTestCluster.StartAsync<Account>(nodes: 1);
+        await cluster.Client.Account("a").DepositAsync(1);
+        var error = await Assert.ThrowsAsync<DikeTimeoutException>(() => cluster.Client.Account("a", Brief).WatchAsync());
+
+        Answer answer = await AskAsync(() => throw error, environment, hidesId: true);
+
+        Assert.Equal((504, "Timeout", "Unknown", null), answer.Summary);
+        Assert.Contains(error.CommandId.ToString(), error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(error.CommandId.ToString(), answer.Body.ToJsonString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -100,11 +120,16 @@ public sealed class ProblemDetailsTests
     public Task StatusThatIsNoError_StopsTheStart() => Assert.ThrowsAsync<OptionsValidationException>(
         () => TestApp.StartAsync("Production", services => services.AddDikeProblemDetails(one => one.RejectionStatusCodes["a"] = 200), _ => { }));
 
-    private static async Task<Answer> AskAsync(Func<Task> call, string environment = "Production", bool usesHandler = true, string accept = "*/*")
+    private static async Task<Answer> AskAsync(
+        Func<Task> call, string environment = "Production", bool usesHandler = true, string accept = "*/*", bool hidesId = false)
     {
         await using WebApplication app = await TestApp.StartAsync(
             environment,
-            services => services.AddDikeProblemDetails(options => options.RejectionStatusCodes["unknown-item"] = 404),
+            services => services.AddDikeProblemDetails(options =>
+            {
+                options.RejectionStatusCodes["unknown-item"] = 404;
+                options.IncludeCommandId &= !hidesId;
+            }),
             web => (usesHandler ? web.UseExceptionHandler() : web).Run(_ => call()));
         using HttpClient http = app.GetTestClient();
         http.DefaultRequestHeaders.Accept.ParseAdd(accept);
