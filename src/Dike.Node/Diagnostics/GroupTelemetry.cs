@@ -55,18 +55,19 @@ internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring,
     public void Gathered(Call call, string operation, CommandId origin)
     {
         ActivityContext parent = call.Extras!.Trace;
-        TagList tags = [node.Tag, _ring, new("dike.partition", partition)];
+        TagList tags = [node.Tag, _ring, new("dike.partition", partition), Instrumentation.RpcSystem];
         Activity? span = Instrumentation.StartDetached($"commit {ring}/{operation}", ActivityKind.Server, parent, tags);
         _open[call.CommandId] = (node.Time.GetTimestamp(), span);
         node.Remember(group, origin, span is { Recorded: true } ? span.Context : parent);
     }
 
-    public void Applied(CommandId command)
+    /// <summary><paramref name="failure"/> is the type of the exception that the handler threw, or null.</summary>
+    public void Applied(CommandId command, string? failure)
     {
         if (_open.Count > 0 && _open.Remove(command, out (long Start, Activity? Span) open))
         {
             CommitDuration.Record(node.Time.GetElapsedTime(open.Start).TotalSeconds, node.Tag, _ring);
-            Instrumentation.StopDetached(open.Span, error: null);
+            Instrumentation.StopDetached(open.Span, failure);
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
             }
         }
 
-        commands.Telemetry?.Applied(applied.CommandId);
+        commands.Telemetry?.Applied(applied.CommandId, applied.Result is { Status: CallStatus.Failed } failed ? failed.Code : null);
         if (commands.TryRemove(applied.CommandId, out PendingCommand? pending))
         {
             foreach (CallTicket ticket in pending.Tickets)

@@ -345,6 +345,7 @@ internal sealed class CallFlow(
         }
 
         call.Sent(link, correlation, placement.Group, now);
+        shell.Attempted(call.Id, link);
         _inFlight.Add(correlation, call);
         alarm.Set(LinkTable.DueOf(link));
         return true;

@@ -182,6 +182,8 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
 
     void IClientShell.Complete(long callId, Frame? reply, Exception? error) => _pending.Complete(callId, reply, error);
 
+    void IClientShell.Attempted(long callId, NodeLink link) => _pending.Attempted(callId, link);
+
     private void OnFrames(long linkId, List<Frame> frames, List<ICaller> ended)
     {
         lock (_lock)

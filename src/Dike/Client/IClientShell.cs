@@ -18,4 +18,9 @@ internal interface IClientShell
 
     /// <summary>Ends a call: either <paramref name="reply"/> or <paramref name="error"/> is there.</summary>
     void Complete(long callId, Frame? reply, Exception? error);
+
+    /// <summary>An attempt of a call has gone to a node. Only telemetry needs to know.</summary>
+    void Attempted(long callId, NodeLink link)
+    {
+    }
 }

@@ -16,6 +16,8 @@ internal static class Instrumentation
             [0.00001, 0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
     };
 
+    public static KeyValuePair<string, object?> RpcSystem { get; } = new("rpc.system", "dike");
+
     public static Meter Meter { get; } = new("Dike");
 
     public static ActivitySource Source { get; } = new("Dike");

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -21,6 +22,9 @@ internal sealed class ObservedCaller(ICaller caller, string ring, string operati
         set => caller.Registration = value;
     }
 
+    /// <summary>Where the latest attempt went, or null if none was sent.</summary>
+    public (string? Name, string Address)? LastNode { get; set; }
+
     private TagList Tags => new() { { Instrumentation.RingTag, ring }, { "dike.operation", operation } };
 
     /// <summary>Leaves out administration and the calls between groups. Adds the span's context to the request.</summary>
@@ -35,7 +39,9 @@ internal sealed class ObservedCaller(ICaller caller, string ring, string operati
         var observed = new ObservedCaller(caller, keyed.Ring, operation, time);
         if (Instrumentation.Source.HasListeners())
         {
-            observed._span = Instrumentation.StartDetached($"{keyed.Ring}/{operation}", ActivityKind.Client, default, observed.Tags);
+            TagList tags = observed.Tags;
+            tags.Add(Instrumentation.RpcSystem);
+            observed._span = Instrumentation.StartDetached($"{keyed.Ring}/{operation}", ActivityKind.Client, default, tags);
 
             // The context of an unsampled caller travels too, or spans in its reply delegate would begin traces of their own.
             if (!keyed.Method.IsQuery && (observed._span ?? Activity.Current) is { } parent)
@@ -61,6 +67,11 @@ internal sealed class ObservedCaller(ICaller caller, string ring, string operati
         {
             tags.Add(Instrumentation.ErrorTag, error);
             _span?.SetTag("dike.outcome", ((_error as DikeException)?.Outcome ?? (_error as DikeCanceledException)?.Outcome)?.ToString());
+        }
+
+        if (_span is { IsAllDataRequested: true } && LastNode is { } node && HostAndPort.TryParse(node.Address, out HostAndPort server))
+        {
+            _span.SetTag(Instrumentation.NodeTag, node.Name).SetTag("server.address", server.Host).SetTag("server.port", server.Port);
         }
 
         Duration.Record(time.GetElapsedTime(_start).TotalSeconds, tags);

@@ -21,6 +21,14 @@ internal sealed class PendingCalls(Action<ICaller> resume)
 
     public bool Contains(long id) => _waiting.ContainsKey(id);
 
+    public void Attempted(long id, NodeLink link)
+    {
+        if (Instrumentation.Source.HasListeners() && _waiting.GetValueOrDefault(id) is ObservedCaller observed)
+        {
+            observed.LastNode = (link.NodeName, link.Address);
+        }
+    }
+
     public void Complete(long id, Frame? reply, Exception? error)
     {
         bool isKnown = _waiting.Remove(id, out ICaller? caller);

@@ -64,6 +64,22 @@ public sealed class TelemetryTests
     }
 
     [Fact]
+    public async Task Spans_NameTheNode_AndTheExceptionOfTheHandler()
+    {
+        List<Activity> spans = [];
+        using TracerProvider tracer = Sdk.CreateTracerProviderBuilder().AddSource("Dike").AddInMemoryExporter(spans).Build();
+        await using TestCluster cluster = await StartAsync(1);
+
+        await cluster.Client.Tally("k").ReadAsync();
+        await Assert.ThrowsAsync<CommandFailedException>(() => cluster.Client.Tally("k").AddSlowlyAsync(1, TimeSpan.FromSeconds(-1)));
+
+        Assert.Equal(["Tally/Read", "commit Tally/AddSlowly", "Tally/AddSlowly"], spans.Select(span => span.DisplayName));
+        Assert.All(spans, span => Assert.Equal(("dike", "node-0"), (span.GetTagItem("rpc.system"), span.GetTagItem("dike.node"))));
+        Assert.Equal(cluster.Addresses[0], $"{spans[0].GetTagItem("server.address")}:{spans[0].GetTagItem("server.port")}");
+        Assert.Equal((ActivityStatusCode.Error, "System.ArgumentOutOfRangeException"), (spans[1].Status, spans[1].GetTagItem("error.type")));
+    }
+
+    [Fact]
     public async Task Metrics_CountEachCall_AndFollowTheLossOfNodes()
     {
         List<Metric> metrics = [];
