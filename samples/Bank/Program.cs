@@ -1,29 +1,32 @@
-using System.ComponentModel.DataAnnotations;
 using Bank;
 using Dike;
-using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+// A failed node makes Run throw. .NET would then abort, which can crash or hang the first process of a container.
+AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
+{
+    Console.Error.WriteLine(crash.ExceptionObject is DikeException error ? error.Message : crash.ExceptionObject);
+    Environment.Exit(1);
+};
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 builder.AddDike(dike => dike.AddStateMachine<Account>(machine => machine.Partitions = 16));
-builder.Services.AddDikeProblemDetails();
+builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
 builder.Services.AddValidation();
 builder.Services.AddSingleton<Teller>();
 
 WebApplication app = builder.Build();
 app.MapGet("/accounts/{id:maxlength(64)}", (string id, IDikeClient dike) => dike.Account(id).BalanceAsync());
-app.MapPost("/deposits", (Deposit deposit, [FromHeader(Name = "Idempotency-Key"), Required, StringLength(128)] string key, Teller teller) =>
-    teller.DepositAsync(deposit, key));
-app.MapPost("/transfers", (Transfer transfer, [FromHeader(Name = "Idempotency-Key"), Required, StringLength(128)] string key, Teller teller) =>
-    teller.TransferAsync(transfer, key));
+app.MapPost("/deposits", (Deposit deposit, HttpRequest request, Teller teller) => teller.DepositAsync(deposit, request.GetDikeIdempotencyKey()));
+app.MapPost("/transfers", (Transfer transfer, HttpRequest request, Teller teller) => teller.TransferAsync(transfer, request.GetDikeIdempotencyKey()));
 
-// Outside Development, this answers 403 until you add RequireAuthorization with your policy.
+// Outside Development, this answers 403 until you add authentication and a policy, as in docs/operations/dashboard.md.
 app.MapDikeDashboard("/dike");
 
-foreach (string name in (string[])["started", "live", "ready", "quorum"])
+foreach (string name in (string[])["started", "live", "ready", "quorum", "caught_up"])
 {
-    app.MapHealthChecks($"/health/{name}", new()
+    app.MapHealthChecks($"/health/{name.Replace('_', '-')}", new()
     {
         Predicate = check => check.Name == $"dike_{name}",
         ResultStatusCodes = { [HealthStatus.Degraded] = StatusCodes.Status503ServiceUnavailable },

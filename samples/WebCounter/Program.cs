@@ -1,6 +1,13 @@
 using Dike;
 using WebCounter;
 
+// A failed node makes Run throw. .NET would then abort, which can crash or hang the first process of a container.
+AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
+{
+    Console.Error.WriteLine(crash.ExceptionObject is DikeException error ? error.Message : crash.ExceptionObject);
+    Environment.Exit(1);
+};
+
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.AddDike(dike => dike.AddStateMachine<Counter>());
 

@@ -23,17 +23,43 @@ public sealed class BankApiTests
         {
             Assert.Equal("200 100", await bank.SendAsync(0, "/deposits", new Deposit("alice", 100), "d1"));
             Assert.Equal("""200 {"fromBalance":70,"toBalance":30}""", await bank.SendAsync(0, "/transfers", transfer, "t1"));
+            Assert.Equal("5", await bank.ToolAsync("call Account carol Deposit 5 --idempotency-key c1"));
         }
 
-        Assert.Equal("100", await bank.ToolAsync("call Account alice Deposit 100 --idempotency-key d1"));
+        Assert.Equal("200 100", await bank.SendAsync(0, "/deposits", new Deposit("alice", 100), "\"d1\""));
+        Assert.Matches("^422 .*idempotency-key-reused", await bank.SendAsync(0, "/deposits", new Deposit("bob", 100), "d1"));
+        Assert.Matches("^422 .*idempotency-key-reused", await bank.SendAsync(0, "/transfers", transfer, "d1"));
         Assert.Matches("^422 .*idempotency-key-reused", await bank.SendAsync(0, "/transfers", transfer with { Amount = 1 }, "t1"));
         Assert.Matches("^422 .*insufficient-funds", await bank.SendAsync(0, "/transfers", transfer with { Amount = 71 }, "t2"));
         Assert.Matches("^422 .*invalid-amount", await bank.SendAsync(0, "/transfers", transfer with { Amount = -1 }, "t3"));
         Assert.Matches("^422 .*invalid-amount", await bank.SendAsync(0, "/deposits", new Deposit("alice", long.MaxValue), "d2"));
         Assert.Matches("^400", await bank.SendAsync(0, "/transfers", transfer with { To = "" }, "t4"));
         Assert.Matches("^400", await bank.SendAsync(0, "/transfers", transfer, new string('k', 600)));
-        Assert.Matches("^400", await bank.SendAsync(0, "/transfers", transfer));
+        Assert.Matches("^400 .*Idempotency-Key is missing", await bank.SendAsync(0, "/transfers", transfer));
+        Assert.Matches("^400 .*must not contain", await bank.SendAsync(0, "/deposits", new Deposit("a/b", 1), "d3"));
+        Assert.Matches("^400 .*must not contain", await bank.SendAsync(0, "/transfers", transfer with { To = ".." }, "t5"));
+        Assert.Equal("200 30", await bank.SendAsync(0, "/accounts/bob"));
         Assert.Equal("200 70", await bank.SendAsync(0, "/accounts/alice"));
         Assert.Matches("(?s)^200.*<html", await bank.SendAsync(0, "/dike"));
+    }
+
+    [Theory]
+    [InlineData("Dike__Node__Lissen", "x", "Lissen")]
+    [InlineData("ASPNETCORE_URLS", "http://bank:7500", "address already in use")]
+    public async Task FailedStart_ExitsWith1_AndSaysWhy(string setting, string value, string reason)
+    {
+        Dictionary<string, string> settings = new()
+        {
+            ["ASPNETCORE_URLS"] = "http://bank:5200",
+            ["Dike__Node__Listen"] = "bank:7500",
+            ["Dike__Node__DataDirectory"] = "data",
+            [setting] = value,
+        };
+        using var bank = new LoopbackBank(new DeployedNode("bank", "data", settings));
+
+        bank.Start(0);
+
+        Assert.Equal(1, await bank[0].ExitAsync());
+        Assert.Contains(reason, bank[0].Output, StringComparison.Ordinal);
     }
 }

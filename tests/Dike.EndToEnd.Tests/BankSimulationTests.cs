@@ -16,7 +16,7 @@ public sealed class BankSimulationTests
         {
             var teller = new Teller(run.Client);
             var expected = Accounts.ToDictionary(id => id, _ => Opening);
-            await Task.WhenAll(Accounts.Select(id => teller.DepositAsync(new Deposit(id, Opening), "opening")));
+            await Task.WhenAll(Accounts.Select(id => teller.DepositAsync(new Deposit(id, Opening), $"opening-{id}")));
             await Task.WhenAll(Accounts.Select(async from =>
             {
                 for (int number = 0; number < 6; number++)

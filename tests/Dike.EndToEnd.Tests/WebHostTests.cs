@@ -59,7 +59,7 @@ public sealed class WebHostTests
         node.Start(node.Address, partitions: "8");
         SampleRun run = await node.ExitAsync(bound.Token);
 
-        Assert.NotEqual(0, run.ExitCode);
+        Assert.Equal(1, run.ExitCode);
         Assert.Contains("exists with 4 partitions, asked for were 8", run.Output + run.Error, StringComparison.Ordinal);
     }
 }

@@ -5,6 +5,8 @@ x-node: &node
   build:
     context: ../../..
     dockerfile: samples/Bank/deploy/Dockerfile
+  # As process 1, .NET cannot end itself by a signal after a fatal error.
+  init: true
   restart: unless-stopped
   stop_grace_period: 45s
 
