@@ -34,6 +34,14 @@ public sealed partial class DocsTests
                 .Select(block => $"README.md: not in QuickStartTests.cs:\n{block}"));
     }
 
+    [Theory]
+    [InlineData("docs/operations/dashboard.md")]
+    [InlineData("src/Dike.Templates/content/README.md")]
+    public void Dashboard_Example_StandsInATest(string page) => Assert.Contains(
+        WithoutIndentation(CodeBlock().Matches(Repository.Read(page)).Single().Groups["text"].Value),
+        WithoutIndentation(Repository.Read("tests/Dike.TestCluster.Tests/Web/DashboardExampleTests.cs")),
+        StringComparison.Ordinal);
+
     [Fact]
     public void Errors_EveryCode_HasTheAnchorItsHelpLinkNames()
     {

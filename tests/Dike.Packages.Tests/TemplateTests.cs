@@ -7,15 +7,15 @@ namespace Dike.Packages.Tests;
 [Collection<SharedFeed>]
 public sealed class TemplateTests(LocalFeed feed)
 {
-    /// <summary>The name is valid for a file, but not for a namespace.</summary>
+    /// <summary>The name is valid for a file, but not for a namespace: it has a hyphen and a keyword.</summary>
     [Fact]
     public async Task InstallNewRun_AnswersOverHttp()
     {
-        string solution = await CreateAsync("my-shop", "--feed", feed.Packages);
+        string solution = await CreateAsync("my-shop.event", "--feed", feed.Packages);
         using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(10));
         CancellationToken token = deadline.Token;
         using Process app = feed.Start(
-            "dotnet", solution, "run", "--project", "my-shop.Web", "--", "--urls=http://127.0.0.1:0", "--Dike:Node:Listen=127.0.0.1:0",
+            "dotnet", solution, "run", "--project", "my-shop.event.Web", "--", "--urls=http://127.0.0.1:0", "--Dike:Node:Listen=127.0.0.1:0",
             "--Dike:Client:Timeout=60s");
         try
         {
@@ -25,6 +25,7 @@ public sealed class TemplateTests(LocalFeed feed)
 
             Assert.Equal("15", await added.Content.ReadAsStringAsync(token));
             Assert.Equal(HttpStatusCode.UnprocessableEntity, rejected.StatusCode);
+            Assert.DoesNotContain("commandId", await rejected.Content.ReadAsStringAsync(token), StringComparison.Ordinal);
             Assert.Equal("15", await http.GetStringAsync("/counters/home", token));
             Assert.Contains("uPlot", await http.GetStringAsync("/dike", token), StringComparison.Ordinal);
             Assert.Contains(feed.Packages, File.ReadAllText(Path.Combine(solution, "Directory.Build.props")), StringComparison.Ordinal);
@@ -36,12 +37,14 @@ public sealed class TemplateTests(LocalFeed feed)
         }
     }
 
-    /// <summary>The name is also that of the template's machine.</summary>
-    [Fact]
-    public async Task GeneratedTests_Pass()
+    /// <summary>One name is also that of the template's machine, and one has a keyword.</summary>
+    [Theory]
+    [InlineData("Counter")]
+    [InlineData("acme.event")]
+    public async Task GeneratedTests_Pass(string name)
     {
         Tier.FullOnly();
-        string solution = await CreateAsync("Counter");
+        string solution = await CreateAsync(name);
 
         await feed.DotnetAsync(solution, 0, "build", "-warnaserror");
 

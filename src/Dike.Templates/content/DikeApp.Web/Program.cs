@@ -1,11 +1,19 @@
 using Dike;
 using DikeNamespace;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+// A failed node makes Run throw. .NET would then abort, which can crash or hang the first process of a container.
+AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
+{
+    Console.Error.WriteLine(crash.ExceptionObject is DikeException error ? error.Message : crash.ExceptionObject);
+    Environment.Exit(1);
+};
 
 var builder = WebApplication.CreateBuilder(args);
 
 // Keys are spread over the partitions. Their number cannot change later.
 builder.AddDike(dike => dike.AddStateMachine<DikeNamespace.Counter>(machine => machine.Partitions = 16));
-builder.Services.AddDikeProblemDetails();
+builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
 
 var app = builder.Build();
 if (!app.Environment.IsDevelopment())
@@ -20,8 +28,13 @@ counter.MapPost("/add/{n:long}", (string key, long n, IDikeClient dike) => dike.
 app.MapGet("/", () => "Try POST /counters/home/add/1 and GET /counters/home. The dashboard is at /dike.");
 app.MapHealthChecks("/live", new() { Predicate = check => check.Tags.Contains("live") });
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Tags.Contains("ready") });
+app.MapHealthChecks("/health/caught-up", new()
+{
+    Predicate = check => check.Name == "dike_caught_up",
+    ResultStatusCodes = { [HealthStatus.Degraded] = StatusCodes.Status503ServiceUnavailable },
+});
 
-// Outside Development the dashboard answers 403 until you add .RequireAuthorization("your-policy").
+// Outside Development the dashboard answers 403 until you add authentication and a policy, as in README.md.
 app.MapDikeDashboard("/dike");
 
 app.Run();
