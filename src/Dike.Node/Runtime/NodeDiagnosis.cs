@@ -31,7 +31,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     public NodeNotices Read()
     {
         string?[] findings = [Exclusion, MissingRings()];
-        string?[] warnings = [Seedless, .. Refusals()];
+        string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, Seedless, .. Refusals()];
         return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]);
     }
 

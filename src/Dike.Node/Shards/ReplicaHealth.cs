@@ -42,6 +42,11 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
             yield return "Its clock is more than a second off the cluster's, so it declines to lead. Set the clock.";
         }
 
+        if (setup.RestoreGate.Finding is { } waiting)
+        {
+            yield return $"{waiting}.";
+        }
+
         IEnumerable<GroupHost> led = groups.All.Where(host => !host.IsHalted && host.Summary is { IsLeader: true, IsClosed: true });
         foreach (string ring in led.Select(host => host.Description.Ring).Distinct())
         {

@@ -26,7 +26,8 @@ public static class DikeTestServiceCollectionExtensions
         services.RemoveAll<IDikeClient>().AddSingleton(cluster.Client);
         return services.PostConfigure<HealthCheckServiceOptions>(options =>
         {
-            foreach (HealthCheckRegistration check in options.Registrations.Where(one => one.Name is LiveHealthCheck.Name or ReadyHealthCheck.Name))
+            string[] names = [LiveHealthCheck.Name, StartedHealthCheck.Name, ReadyHealthCheck.Name, CaughtUpHealthCheck.Name, QuorumHealthCheck.Name];
+            foreach (HealthCheckRegistration check in options.Registrations.Where(one => names.Contains(one.Name)))
             {
                 check.Factory = _ => new AnyNodeRuns(cluster);
             }
