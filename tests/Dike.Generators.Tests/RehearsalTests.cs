@@ -1,7 +1,7 @@
 using System.Reflection;
 using Dike.Generators.Tests.Consumers;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 
 namespace Dike.Generators.Tests;

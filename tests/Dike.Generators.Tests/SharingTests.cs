@@ -1,5 +1,6 @@
 using Dike.Generators.Tests.Consumers;
-using Dike.Node.Groups;
+using Dike.Node;
+using Dike.Node.Replicated;
 
 namespace Dike.Generators.Tests;
 

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Dike.Generators.Tests.Consumers;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Poison;
+using Dike.Node.Replicated;
 
 namespace Dike.Generators.Tests;
 

@@ -1,6 +1,5 @@
 using Dike.Generators.Tests.Consumers;
-using Dike.Node.Groups;
-using Dike.Node.Groups.Timers;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Generators.Tests;

@@ -14,6 +14,9 @@ internal static class Purity
     public static ImmutableArray<string> Scope { get; } =
     [
         "src/Dike.Paxos/",
+        "src/Dike.Node/Model/TicketList.cs",
+        "src/Dike.Node/Model/ConnectionBudget.cs",
+        "src/Dike.Node/Replicated/",
         "src/Dike.Node/Groups/",
         "src/Dike.Node/Liveness/",
         "src/Dike.Node/Planning/",

@@ -1,6 +1,6 @@
 using System.Buffers;
-using Dike.Node.Groups;
 using Dike.Node.Identity;
+using Dike.Node.Replicated;
 using Dike.Wire;
 
 namespace Dike.Node.Directory;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Dike.Node.Groups;
 using Dike.Node.Identity;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 

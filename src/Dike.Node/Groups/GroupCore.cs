@@ -1,11 +1,11 @@
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups.Backup;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Groups.Versions;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

@@ -2,15 +2,15 @@ using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
-using Dike.Node.Groups.Timers;
 using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
 /// <summary>What a group wants done after a turn. The shard owns it, carries it out and clears it.</summary>
-internal sealed class GroupOutputs
+internal sealed class GroupOutputs : ApplyOutputs
 {
     /// <summary>
     /// Whether what is decided may wait until a later step of the turn before it is applied: the disk and the other members need not wait for handlers. Set by whoever gives the steps, who then gives
@@ -33,12 +33,6 @@ internal sealed class GroupOutputs
     /// <summary>Answers that may leave at once: what they depend on is decided.</summary>
     public List<(CallTicket Ticket, CallResult Result)> Answers { get; } = [];
 
-    /// <summary>Reply delegates to run, off the shard's thread; the end is reported with <see cref="GroupCore.ReplyComputed"/> where there is a computation.</summary>
-    public List<ReplyWork> Replies { get; } = [];
-
-    /// <summary>State hashes computed at slots of the log, in this turn.</summary>
-    public List<StateCheckResult> StateChecks { get; } = [];
-
     /// <summary>Messages between replicas besides those of consensus.</summary>
     public List<(ReplicaId To, GroupMessage Message)> GroupSends { get; } = [];
 
@@ -59,12 +53,6 @@ internal sealed class GroupOutputs
 
     /// <summary>What an operator should know of this group's snapshots, for the node's log.</summary>
     public List<string> SnapshotNotices { get; } = [];
-
-    /// <summary>Scheduled commands that this process had run and that have changed nothing, for the node's log.</summary>
-    public List<FailedTimer> FailedTimers { get; } = [];
-
-    /// <summary>Handlers that threw, for the node's log.</summary>
-    public List<FailedHandler> FailedHandlers { get; } = [];
 
     /// <summary>What is to be said to other groups. <see cref="GroupCore.CallEnded"/> is told of each.</summary>
     public List<GroupCall> Calls { get; } = [];
@@ -101,17 +89,3 @@ internal sealed class GroupOutputs
         Differences.Clear();
     }
 }
-
-/// <summary>A reply delegate to run at most once.</summary>
-/// <param name="CommandId">The command.</param>
-/// <param name="Key">Its key.</param>
-/// <param name="Machine">The machine's wire name, for the log category.</param>
-/// <param name="Computation">Computes the value the caller waits for, or null if the caller was answered already.</param>
-/// <param name="Tail">The delegates to run after that; may be none.</param>
-internal sealed record ReplyWork(CommandId CommandId, string Key, string Machine, ReplyComputation? Computation, ReplyTail Tail);
-
-/// <summary>The hash of the whole replicated state at one slot, asked for through the log so that all replicas hash at the same point.</summary>
-/// <param name="CheckId">The asker's number of the check.</param>
-/// <param name="Slot">The slot.</param>
-/// <param name="StateHash">XxHash128 in hexadecimal over sessions and all keys' canonical state in ordinal order of keys.</param>
-internal readonly record struct StateCheckResult(ulong CheckId, long Slot, string StateHash);

@@ -1,5 +1,3 @@
-using Dike.Node.Groups;
-
 namespace Dike.Node;
 
 /// <summary>Limits on work and sizes of a node.</summary>

@@ -5,6 +5,7 @@ using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Identity;
 using Dike.Node.Persistence;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;

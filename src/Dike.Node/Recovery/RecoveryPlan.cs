@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Node.Directory;
-using Dike.Node.Groups;
 using Dike.Node.Identity;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 

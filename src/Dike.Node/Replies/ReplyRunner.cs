@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Dike.Client;
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Storage;
 using Microsoft.Extensions.DependencyInjection;

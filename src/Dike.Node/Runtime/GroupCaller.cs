@@ -1,7 +1,7 @@
 using Dike.Client;
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;

@@ -1,5 +1,5 @@
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups.Poison;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Microsoft.Extensions.Logging;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups.Poison;
 using Dike.Node.Network;
+using Dike.Node.Replicated;
 using Dike.Node.Replies;
 using Dike.Node.Shards;
 using Microsoft.Extensions.Logging;

@@ -1,9 +1,9 @@
 using Dike.Compatibility;
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Persistence;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

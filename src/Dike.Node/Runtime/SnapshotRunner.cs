@@ -1,6 +1,6 @@
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;

@@ -1,5 +1,5 @@
 using Dike.Node.Directory;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Transport;
 using Dike.Wire;
 using Microsoft.Extensions.Logging;

@@ -4,7 +4,7 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Snapshots;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Node.Shards.Backup;
 using Dike.Node.Shards.Scaling;
 using Dike.Paxos;

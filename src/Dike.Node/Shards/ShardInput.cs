@@ -3,6 +3,7 @@ using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Liveness;
+using Dike.Node.Replicated;
 using Dike.Storage;
 using Dike.Wire;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

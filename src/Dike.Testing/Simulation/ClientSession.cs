@@ -1,4 +1,5 @@
 using System.Buffers;
+using Dike.Node;
 using Dike.Node.Groups;
 using Dike.Node.Shards;
 using Dike.Wire;

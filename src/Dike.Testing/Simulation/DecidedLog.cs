@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Testing.Checkers;
 

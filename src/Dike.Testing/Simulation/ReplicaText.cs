@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Dike.Node;
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;

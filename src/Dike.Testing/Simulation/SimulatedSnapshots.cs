@@ -1,5 +1,5 @@
-using Dike.Node.Groups;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;

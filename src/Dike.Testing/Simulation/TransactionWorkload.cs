@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Client;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Testing.Checkers;
 using Dike.Wire;
 

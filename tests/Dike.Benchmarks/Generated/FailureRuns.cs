@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Dike.Benchmarks.Figures;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using Dike.Benchmarks.Figures;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Timers;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 

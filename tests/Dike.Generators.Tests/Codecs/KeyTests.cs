@@ -1,5 +1,5 @@
 using Dike.Generators.Tests.Consumers;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 
 namespace Dike.Generators.Tests.Codecs;
 

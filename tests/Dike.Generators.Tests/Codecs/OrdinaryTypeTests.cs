@@ -1,7 +1,7 @@
 using System.Reflection;
 using Dike.Generators.Shapes;
 using Dike.Generators.Tests.Consumers;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Wire;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;

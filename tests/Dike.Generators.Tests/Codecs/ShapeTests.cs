@@ -1,6 +1,6 @@
 using Dike.Generators.Shapes;
 using Dike.Generators.Tests.Consumers;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Wire;
 using MemoryPack;
 

@@ -1,6 +1,7 @@
 using Dike.Generators.Shapes;
+using Dike.Node;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Poison;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Reflection;
 using Dike.Node;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using MemoryPack;
 
 namespace Dike.Generators.Tests.Consumers;

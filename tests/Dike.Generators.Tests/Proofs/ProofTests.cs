@@ -2,8 +2,7 @@ using System.Buffers;
 using System.Reflection;
 using Dike.Generators.Shapes;
 using Dike.Generators.Tests.Consumers;
-using Dike.Node.Groups;
-using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
 using Dike.Wire;
 using Microsoft.CodeAnalysis;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

@@ -1,5 +1,4 @@
-using Dike.Node.Groups;
-using Dike.Node.Groups.Timers;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

@@ -1,7 +1,5 @@
 using Dike.Node.Groups;
-using Dike.Node.Groups.Snapshots;
-using Dike.Node.Groups.Timers;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Node.Tests.Groups.Transactions;
 using Dike.Paxos;
 using Dike.Storage;

@@ -3,6 +3,7 @@ using System.Text;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

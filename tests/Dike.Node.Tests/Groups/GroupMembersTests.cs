@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 

@@ -5,6 +5,7 @@ using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Groups.Versions;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 

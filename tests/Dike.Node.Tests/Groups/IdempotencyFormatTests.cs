@@ -1,6 +1,5 @@
 using System.Diagnostics;
-using Dike.Node.Groups;
-using Dike.Node.Groups.Idempotency;
+using Dike.Node.Replicated;
 using Dike.Node.Tests.Wire;
 using Dike.Paxos;
 using Dike.Wire;

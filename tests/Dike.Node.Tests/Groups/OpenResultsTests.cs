@@ -1,5 +1,5 @@
 using CsCheck;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Tests.Groups;

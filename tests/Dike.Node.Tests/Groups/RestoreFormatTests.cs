@@ -1,6 +1,4 @@
-using Dike.Node.Groups;
-using Dike.Node.Groups.Backup;
-using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Groups;

@@ -1,4 +1,4 @@
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 
 namespace Dike.Node.Tests.Groups;
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 

@@ -1,8 +1,8 @@
 using System.Buffers;
 using Dike.Node.Directory;
-using Dike.Node.Groups;
 using Dike.Node.Network;
 using Dike.Node.Planning;
+using Dike.Node.Replicated;
 using Dike.Node.Shards.Scaling;
 using Dike.Node.Tests.Planning;
 using Dike.Node.Tests.Running;

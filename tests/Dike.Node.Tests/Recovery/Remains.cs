@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Network;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Wire;

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 
 namespace Dike.Node.Tests.Running;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Microsoft.Extensions.Logging;
 

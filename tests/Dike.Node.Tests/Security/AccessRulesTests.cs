@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Dike.Node.Directory;
-using Dike.Node.Groups;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Node.Security;
 using Dike.Node.Tests.Running;
 using Dike.Wire;

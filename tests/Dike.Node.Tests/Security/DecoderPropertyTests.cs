@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Dike.Node.Groups.Transactions;
 using Dike.Node.Network;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Wire;
 using Dike.Paxos;

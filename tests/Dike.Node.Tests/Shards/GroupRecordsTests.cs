@@ -1,4 +1,5 @@
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
 using Dike.Paxos;

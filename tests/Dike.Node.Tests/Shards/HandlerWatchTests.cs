@@ -1,5 +1,4 @@
-using Dike.Node.Groups;
-using Dike.Node.Groups.Poison;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
 using Dike.Paxos;

@@ -1,6 +1,7 @@
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
 using Dike.Paxos;

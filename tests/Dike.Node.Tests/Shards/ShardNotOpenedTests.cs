@@ -1,5 +1,5 @@
-using Dike.Node.Groups;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
 using Dike.Paxos;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using CsCheck;
-using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Node.Wire;
 using Dike.Paxos;

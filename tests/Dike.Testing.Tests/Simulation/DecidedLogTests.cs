@@ -1,4 +1,4 @@
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Testing.Simulation;
 

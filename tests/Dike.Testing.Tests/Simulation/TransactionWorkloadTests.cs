@@ -1,4 +1,4 @@
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Testing.Checkers;
 using Dike.Testing.Simulation;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups.Divergence;

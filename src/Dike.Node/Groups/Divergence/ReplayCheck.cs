@@ -1,6 +1,6 @@
 using System.Buffers;
 using Dike.Node.Groups.Snapshots;
-using Dike.Node.Groups.Timers;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

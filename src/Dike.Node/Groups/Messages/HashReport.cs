@@ -1,4 +1,4 @@
-using Dike.Node.Groups.Divergence;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups.Messages;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 
@@ -80,9 +81,3 @@ internal sealed class DraftHandle(int blockBytes, SnapshotInfo? known = null)
         _draft?.Dispose();
     }
 }
-
-/// <summary>A block of a snapshot on its way to the store.</summary>
-/// <param name="Index">Which, from 0.</param>
-/// <param name="Bytes">Its bytes.</param>
-/// <param name="Buffer">Where they are, if that is to be used again once they are written.</param>
-internal readonly record struct DraftBlock(int Index, ReadOnlyMemory<byte> Bytes, IMemoryOwner<byte>? Buffer = null);

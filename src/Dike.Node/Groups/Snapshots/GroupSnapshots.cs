@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.IO.Hashing;
-using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

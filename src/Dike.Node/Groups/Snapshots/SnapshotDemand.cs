@@ -1,3 +1,4 @@
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups.Snapshots;

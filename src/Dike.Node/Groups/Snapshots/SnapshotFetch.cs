@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups.Snapshots;

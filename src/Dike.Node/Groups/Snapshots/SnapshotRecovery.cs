@@ -1,4 +1,4 @@
-using Dike.Node.Groups.Divergence;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

@@ -1,3 +1,4 @@
+using Dike.Node.Replicated;
 using Dike.Wire;
 
 namespace Dike.Node.Groups.Transactions;

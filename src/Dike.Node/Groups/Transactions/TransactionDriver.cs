@@ -1,3 +1,4 @@
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -59,7 +60,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
             return;
         }
 
-        Invariant.Require(result.Status == CallStatus.Done || Answer.IsRefusal(result.Status), $"{call.Message.Kind} of the transaction {call.Id} ends with {result.Status}");
+        Invariant.Require(result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status), $"{call.Message.Kind} of the transaction {call.Id} ends with {result.Status}");
         bool isDone = result.Status == CallStatus.Done;
         _nextLookMs = 0;
         switch (call.Message)

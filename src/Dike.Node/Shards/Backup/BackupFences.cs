@@ -1,6 +1,6 @@
 using Dike.Backup;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Backup;

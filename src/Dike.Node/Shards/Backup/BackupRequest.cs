@@ -1,6 +1,6 @@
 using Dike.Backup;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Backup;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

@@ -1,8 +1,7 @@
 using Dike.Backup;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Backup;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

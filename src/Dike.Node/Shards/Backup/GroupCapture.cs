@@ -2,10 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Dike.Backup;
-using Dike.Node.Groups;
-using Dike.Node.Groups.Backup;
-using Dike.Node.Groups.Idempotency;
-using Dike.Node.Groups.Timers;
+using Dike.Node.Replicated;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Backup;

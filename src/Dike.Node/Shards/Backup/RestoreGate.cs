@@ -1,5 +1,5 @@
 using Dike.Backup;
-using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Backup;

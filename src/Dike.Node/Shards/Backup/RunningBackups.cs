@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Backup;

@@ -1,6 +1,6 @@
 using Dike.Node.Directory;
-using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

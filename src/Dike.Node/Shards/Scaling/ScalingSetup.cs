@@ -1,5 +1,4 @@
 using Dike.Node.Directory;
-using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Planning;
 using Dike.Wire;

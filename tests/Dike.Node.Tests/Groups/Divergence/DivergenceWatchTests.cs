@@ -1,4 +1,5 @@
 using Dike.Node.Groups.Divergence;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Tests.Groups.Divergence;

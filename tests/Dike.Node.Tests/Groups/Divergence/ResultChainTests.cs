@@ -1,6 +1,5 @@
 using System.IO.Hashing;
-using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

@@ -1,4 +1,5 @@
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

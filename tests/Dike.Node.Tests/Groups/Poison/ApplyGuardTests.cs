@@ -1,5 +1,6 @@
 using Dike.Node.Groups;
 using Dike.Node.Groups.Poison;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Tests.Groups.Poison;

@@ -1,6 +1,6 @@
 using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

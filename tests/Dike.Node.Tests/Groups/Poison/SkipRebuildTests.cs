@@ -1,5 +1,5 @@
 using Dike.Node.Groups;
-using Dike.Node.Groups.Poison;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

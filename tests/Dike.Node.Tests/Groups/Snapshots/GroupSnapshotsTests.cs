@@ -1,5 +1,6 @@
 using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

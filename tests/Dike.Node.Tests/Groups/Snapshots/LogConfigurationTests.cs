@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Tests.Groups.Snapshots;

@@ -1,8 +1,6 @@
 using CsCheck;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
-using Dike.Node.Groups.Snapshots;
-using Dike.Node.Groups.Timers;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

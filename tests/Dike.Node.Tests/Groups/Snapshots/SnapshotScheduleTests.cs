@@ -1,4 +1,4 @@
-using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Tests.Groups.Snapshots;

@@ -1,5 +1,6 @@
 using Dike.Node.Groups;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
 using Dike.Storage;
 using Dike.Wire;
 

@@ -1,5 +1,6 @@
 using Dike.Node.Groups;
 using Dike.Node.Groups.Timers;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 

@@ -1,5 +1,6 @@
 using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -20,7 +21,7 @@ internal sealed class Letter(HarnessNode from, GroupCall said, Call call)
 
     /// <summary>The first answer that ends a call; the others only say that an attempt brought nothing.</summary>
     public static CallResult? EndOf(IEnumerable<Attempt> attempts) =>
-        attempts.Where(attempt => attempt.IsAnswered).Select(attempt => attempt.Result).FirstOrDefault(result => result.Status == CallStatus.Done || Answer.IsRefusal(result.Status));
+        attempts.Where(attempt => attempt.IsAnswered).Select(attempt => attempt.Result).FirstOrDefault(result => result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status));
 
     /// <summary>Tells the sender, if that process still runs, the answer or that none has come.</summary>
     public void End()

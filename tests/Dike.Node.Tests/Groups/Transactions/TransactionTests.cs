@@ -1,6 +1,6 @@
 using System.Text;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 using Dike.Wire;
 using static Dike.Node.Tests.Groups.Transactions.Transact;
 

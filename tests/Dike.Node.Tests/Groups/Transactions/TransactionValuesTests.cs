@@ -1,6 +1,5 @@
 using Dike.Node.Directory;
-using Dike.Node.Groups;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
 
 namespace Dike.Node.Tests.Groups.Transactions;
 

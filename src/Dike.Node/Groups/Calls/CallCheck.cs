@@ -1,0 +1,89 @@
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>Compares a call with the machine's contract and the limits, before anything is proposed: what is wrong with a call alone never gets a slot.</summary>
+internal static class CallCheck
+{
+    /// <summary>Why the call does not fit, or null.</summary>
+    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options)
+    {
+        if (call.Machine != contract.Name)
+        {
+            return $"The call is for the machine '{call.Machine}', the group runs '{contract.Name}'.";
+        }
+
+        if (call.Scan is { NamesMethod: false })
+        {
+            return null;
+        }
+
+        if (call is { Method: TransactionPart.Tag, Scan: null })
+        {
+            return MismatchOfTransaction(call, contract, options);
+        }
+
+        if (contract.Find(call.Method) is not { } method)
+        {
+            return $"The machine '{contract.Name}' has no method with the number {call.Method:x8} on this node. Build caller and node from the same contract.";
+        }
+
+        if (method.IsQuery != call.IsQuery)
+        {
+            return $"{contract.Name}.{method.Name} is a {(method.IsQuery ? "query" : "command")}, the call sends it as a {(call.IsQuery ? "query" : "command")}.";
+        }
+
+        if (call.Arguments.Length > options.MaxCommandBytes)
+        {
+            return $"The arguments of {contract.Name}.{method.Name} take {call.Arguments.Length} bytes, at most {options.MaxCommandBytes} are allowed.";
+        }
+
+        if (contract.Check(call.Method, call.Arguments.Span) == Fit.No)
+        {
+            // In the log they would be refused by this build and might be applied by a later one.
+            return $"The arguments are not those of {contract.Name}.{method.Name}{method.Signature} on this node: one is null that may not be, or the caller has another contract.";
+        }
+
+        return KeyRing.Invalid(call.Key) ?? (call.IsQuery ? null : InvalidId(call));
+    }
+
+    /// <summary>The commands that a call has this group run: itself, or those of its part of a transaction.</summary>
+    public static IEnumerable<Call> CommandsOf(Call call) => call.Method != TransactionPart.Tag
+        ? [call]
+        : call.Extras is { IsClaim: true } ? []
+        : TransactionMessage.Decode(call.Arguments.Span).OwnSteps.Select(step => call with { Method = step.Method, Key = step.Key, Arguments = step.Arguments });
+
+    private static string? MismatchOfTransaction(Call call, MachineContract contract, GroupOptions options)
+    {
+        if (call.Arguments.Length > options.MaxCommandBytes)
+        {
+            return $"The commands of the transaction take {call.Arguments.Length} bytes, at most {options.MaxCommandBytes} are allowed.";
+        }
+
+        try
+        {
+            TransactionMessage message = TransactionMessage.Decode(call.Arguments.Span);
+            if (call.IsQuery ? message is not AskCoordinator : message is not (BeginTransaction or PreparePart or FinishPart))
+            {
+                return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
+            }
+
+            // The authorizer has judged the parts, so a caller can claim keys only where it may write.
+            if (call.Extras is { IsClaim: true } && (message as BeginTransaction)?.Parts.Any(part => part.Address.Machine == contract.Name) != true)
+            {
+                return $"The transaction claims an idempotency key at the machine '{call.Machine}', and has no command of it.";
+            }
+        }
+        catch (InvalidFrameException error)
+        {
+            return $"The call has the number of transactions and is none: {error.Message}.";
+        }
+
+        return CommandsOf(call).Select(command => Mismatch(command, contract, options)).FirstOrDefault(reason => reason is not null) ?? (call.IsQuery ? null : InvalidId(call));
+    }
+
+    private static string? InvalidId(Call call) => call.CommandId is { SessionStart: >= 1, Sequence: >= 1 }
+        ? null
+        : $"The command has the id {call.CommandId}: session start and sequence must be 1 or more.";
+}

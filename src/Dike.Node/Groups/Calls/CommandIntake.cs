@@ -1,0 +1,160 @@
+using Dike.Node.Diagnostics;
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>
+/// The door through which commands come into a group: a retry of what is known or waits is answered or joins it, what cannot be decided here is sent elsewhere, and
+/// what would break a limit is refused before it gets a slot. Owned by the <see cref="GroupCore"/>.
+/// </summary>
+internal sealed class CommandIntake(
+    Applier applier, PendingCommands commands, Deliveries deliveries, Reader reader, Leadership leadership, GroupOptions options)
+{
+    /// <summary>The contracts of the members that run another build, as far as they were ever linked to this process.</summary>
+    public BuildContracts[] OtherBuilds { get; set; } = [];
+
+    /// <summary>Takes a command in: answers it, lets it join what waits already, or gathers it for the end of the turn.</summary>
+    public void Submit(CallTicket ticket, Call call, Shortage? shortage, Moment now, GroupOutputs outputs)
+    {
+        long deadlineMs = now.MonotonicMs + call.TimeoutMs;
+        if (call.CommandId.Sequence <= call.AnsweredUpTo)
+        {
+            Give(outputs, ticket, Answer.Of(ticket, Admission.AlreadyAnswered));
+        }
+        else if (TryAnswerFromSession(ticket, call, deadlineMs, outputs))
+        {
+            // A retry of what was applied. It needs no slot of its own.
+        }
+        else if (commands.HasOther(call))
+        {
+            Give(outputs, ticket, Answer.IdIsTaken(ticket));
+        }
+        else if (commands.TryJoin(ticket, call, deadlineMs))
+        {
+            // A retry, too: it waits with the first attempt.
+        }
+        else if (!leadership.CanServe)
+        {
+            Give(outputs, ticket, leadership.Elsewhere(ticket));
+        }
+        else if (call.TimeoutMs <= 0)
+        {
+            Give(outputs, ticket, Answer.Expired(ticket));
+        }
+        else if (applier.IsClosed)
+        {
+            Give(outputs, ticket, Answer.NoQuorum(ticket, RestoreTable.ClosedReason));
+        }
+        else if (OtherBuilds.Length > 0 && FindUnable(call) is { } unable)
+        {
+            Give(outputs, ticket, Answer.ContractMismatch(ticket, $"It is taken once all members of the group can apply it, and {unable}."));
+        }
+        else if (shortage is not null)
+        {
+            Give(outputs, ticket, shortage.IsPassing ? Answer.NoQuorum(ticket, shortage.Reason) : Answer.Overloaded(ticket, shortage.Reason));
+        }
+        else if (call.Extras is not null && RefuseKey(ticket, call, Math.Max(now.UtcTicks, applier.LogTime)) is { } refusal)
+        {
+            Give(outputs, ticket, refusal);
+        }
+        else if ((ticket.Budget?.Limit(call.Arguments.Length) ?? Limit(call)) is { } limit && !FreesKeys(call))
+        {
+            Give(outputs, ticket, Answer.Overloaded(ticket, limit));
+        }
+        else
+        {
+            commands.Gather(ticket, call, deadlineMs);
+            Observe(call);
+        }
+    }
+
+    /// <summary>Which limit one more call would break, or null.</summary>
+    public string? Limit(Call call)
+    {
+        if (!call.IsQuery && applier.Sessions.Find(call.CommandId) is { } session && session.Open.Length >= options.MaxOpenResults)
+        {
+            return $"The session has {session.Open.Length} results whose arrival was not acknowledged; the limit is {options.MaxOpenResults}.";
+        }
+
+        return commands.Limit(call, reader.Waiting + deliveries.Waiting);
+    }
+
+    private void Observe(Call call)
+    {
+        if (!GroupTelemetry.IsTraced(call))
+        {
+            commands.Telemetry?.Gathered(call.CommandId);
+            return;
+        }
+
+        (string operation, CommandId origin) = call switch
+        {
+            { Method: not TransactionPart.Tag } => (applier.Contract.Find(call.Method)!.Name, call.CommandId),
+            { Extras.IsClaim: true } => ("ReserveKey", call.CommandId),
+            _ when TransactionMessage.Decode(call.Arguments.Span) is PreparePart part => ("Prepare", part.CommandId),
+            _ => (TransactionPart.Command.Name, call.CommandId),
+        };
+        commands.Telemetry?.Gathered(call, operation, origin);
+    }
+
+    /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>
+    private CallResult? RefuseKey(CallTicket ticket, Call call, long time)
+    {
+        if (IdempotencyStamp.Of(call, options.IdempotencyRetention) is not { } stamp)
+        {
+            return null;
+        }
+
+        IdempotencyTable table = applier.Sessions.Idempotency;
+        if (table.Find(stamp.Id) is { } first && first.Expires > time)
+        {
+            return first.Result.IsDeferred && first.Result.Print == CommandPrint.Of(call) ? Answer.Of(ticket, Admission.InProgress) : null;
+        }
+
+        return table.Fits(options.MaxIdempotencyBytes - IdempotencyRecord.FixedBytes, time) ? null : Answer.Overloaded(
+            ticket, "This group has no room for another idempotency key until older ones expire. Raise Dike:Limits:MaxIdempotencyBytes.");
+    }
+
+    /// <summary>What fills the limits may be waiting for just this.</summary>
+    private bool FreesKeys(Call call) =>
+        call.Method == TransactionPart.Tag && TransactionMessage.Decode(call.Arguments.Span) is FinishPart finish && applier.Transactions.Find(finish.Id) is not null;
+
+    private string? FindUnable(Call call) => CallCheck.CommandsOf(call)
+        .SelectMany(command => OtherBuilds.Select(build => build.Refuse(applier.Contract, applier.Contract.Find(command.Method)!, command.Arguments.Span)))
+        .FirstOrDefault(unable => unable is not null);
+
+    /// <summary>Answers a retry whose result is in the applied state: it is decided, so any replica may tell it.</summary>
+    private bool TryAnswerFromSession(CallTicket ticket, Call call, long deadlineMs, GroupOutputs outputs)
+    {
+        if (applier.Sessions.Find(call.CommandId) is not { } session)
+        {
+            return false;
+        }
+
+        if (call.CommandId.Sequence <= session.AnsweredUpTo)
+        {
+            Give(outputs, ticket, Answer.Of(ticket, Admission.AlreadyAnswered));
+            return true;
+        }
+
+        // A replica that has not the computed value leaves the retry to the leader, which has it or knows who may. But what this node computed in an earlier start nobody has.
+        if (session.Find(call.CommandId.Sequence) is not { } result
+            || (result is { IsComputedElsewhere: true, Reply: null } && !leadership.IsLeader && !leadership.IsHere(result.Holder)))
+        {
+            return false;
+        }
+
+        if (result.IsDeferred && (!leadership.CanServe || call.TimeoutMs <= 0))
+        {
+            // Only where the completion is sure to be heard of: a replica that was cut off may never apply it. Not "not leader": that says "not applied", and it was.
+            Give(outputs, ticket, leadership.CanServe ? Answer.WaitEnded(ticket) : Answer.LeadershipLost(ticket, leadership.LeaderNode));
+            return true;
+        }
+
+        deliveries.AnswerOrJoin(ticket, call, result, deadlineMs, outputs);
+        return true;
+    }
+
+    private static void Give(GroupOutputs outputs, CallTicket ticket, CallResult result) => outputs.Answers.Add((ticket, result));
+}

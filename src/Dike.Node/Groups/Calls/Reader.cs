@@ -1,0 +1,186 @@
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>
+/// Answers queries from the applied state. A linearizable one waits until the replica has confirmed a slot through which it must see, and until that slot is applied;
+/// so it reflects every command acknowledged before it came, and a leader that was replaced without knowing answers none. Called by the <see cref="GroupCore"/>.
+/// </summary>
+internal sealed class Reader(Replica replica, Applier applier, Leadership leadership)
+{
+    private readonly PendingQueries _queries = new();
+    private Slot _heldBackAt;
+    private bool _awaitsRoom;
+
+    /// <summary>How many queries wait.</summary>
+    public int Waiting => _queries.Count;
+
+    /// <summary>Who waits, in the order of arrival.</summary>
+    public IEnumerable<CallTicket> Tickets => _queries.All.Select(query => query.Ticket);
+
+    /// <summary>Takes a query in.</summary>
+    /// <param name="ticket">Who wants the answer.</param>
+    /// <param name="call">The query.</param>
+    /// <param name="limit">Which limit it would break by waiting, or null.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="outputs">Where the answer goes, if it can be given at once.</param>
+    public void Submit(CallTicket ticket, Call call, string? limit, Moment now, GroupOutputs outputs)
+    {
+        bool isLocal = call.Consistency == Consistency.Stale && leadership.HasCaughtUp(applier.Applied);
+        if (call.Scan?.ReadIndex > applier.Applied.Value)
+        {
+            outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, $"it has applied slot {applier.Applied}, and the read index is {call.Scan.ReadIndex}")));
+        }
+        else if (isLocal && call.MaxStalenessMs == 0 && !outputs.DefersUserCode && ticket.Budget?.IsCongested != true)
+        {
+            Run(ticket, call, now, outputs);
+        }
+        else if (!isLocal && !leadership.CanServe)
+        {
+            outputs.Answers.Add((ticket, leadership.Elsewhere(ticket)));
+        }
+        else if (call.TimeoutMs <= 0)
+        {
+            outputs.Answers.Add((ticket, Answer.Expired(ticket)));
+        }
+        else if (limit is not null)
+        {
+            outputs.Answers.Add((ticket, Answer.Overloaded(ticket, limit)));
+        }
+        else
+        {
+            long readId = _queries.Add(ticket, call, now.MonotonicMs + call.TimeoutMs);
+            if (isLocal && call.MaxStalenessMs == 0)
+            {
+                _queries.Confirm(readId, Slot.None);
+            }
+            else if (isLocal)
+            {
+                replica.ReadBounded(readId, call.MaxStalenessMs, outputs.Paxos);
+            }
+            else
+            {
+                if (call is { Method: TransactionPart.Tag, Scan: null } && TransactionOf(call).Slot > applier.Applied.Value)
+                {
+                    // A successor may have begun it, and "unknown" means aborted. Atomicity must not depend on clocks, so a quorum confirms.
+                    replica.DropLeases();
+                }
+
+                replica.Read(readId, outputs.Paxos);
+            }
+        }
+    }
+
+    /// <summary>Takes over what a step of the replica brought, and answers what can be answered.</summary>
+    public void Absorb(Moment now, GroupOutputs outputs)
+    {
+        Effects effects = outputs.Paxos;
+        foreach (long readId in effects.ReadsRefused)
+        {
+            if (_queries.TryRemove(readId, out PendingQuery refused))
+            {
+                outputs.Answers.Add((refused.Ticket, leadership.Elsewhere(refused.Ticket)));
+            }
+        }
+
+        foreach (ReadReady read in effects.ReadsReady)
+        {
+            _queries.Confirm(read.ReadId, read.Through);
+        }
+
+        effects.ReadsRefused.Clear();
+        effects.ReadsReady.Clear();
+        if (_heldBackAt != Slot.None && _heldBackAt != applier.Applied)
+        {
+            _heldBackAt = Slot.None;
+            _queries.Release();
+        }
+
+        // A stopped replica answers nobody, not even who has waited since before: its state may hold a command that the group has skipped.
+        while (leadership.StoppedReason is null && _queries.TryFindReady(applier.Applied, out long readId, out PendingQuery query)
+            && !outputs.Defer())
+        {
+            Invariant.Require(query.Through <= applier.Applied, $"confirmed through {query.Through}, applied {applier.Applied}");
+            if (query.DeadlineMs <= now.MonotonicMs)
+            {
+                outputs.Answers.Add((query.Ticket, Answer.Expired(query.Ticket)));
+            }
+            else if (query.Ticket.Budget?.IsCongested == true)
+            {
+                // Back-pressure: the query is looked at again after the next tick.
+                _awaitsRoom = true;
+                _queries.HoldBack(readId);
+                continue;
+            }
+            else if (applier.Transactions.HoldsBack(query.Call, query.Through))
+            {
+                _heldBackAt = applier.Applied;
+                _queries.HoldBack(readId);
+                continue;
+            }
+            else
+            {
+                Run(query.Ticket, query.Call, now, outputs);
+            }
+
+            _queries.TryRemove(readId, out _);
+        }
+    }
+
+    /// <summary>Ends the waiting of queries whose deadline has passed.</summary>
+    public void Expire(Moment now, GroupOutputs outputs)
+    {
+        if (_awaitsRoom)
+        {
+            _awaitsRoom = false;
+            _queries.Release();
+        }
+
+        foreach (PendingQuery query in _queries.RemoveExpired(now.MonotonicMs))
+        {
+            outputs.Answers.Add((query.Ticket, Answer.Expired(query.Ticket)));
+        }
+    }
+
+    /// <summary>Sends every waiting query to another member.</summary>
+    public void ReferAll(GroupOutputs outputs)
+    {
+        foreach (PendingQuery query in _queries.RemoveExpired(long.MaxValue))
+        {
+            outputs.Answers.Add((query.Ticket, leadership.Elsewhere(query.Ticket)));
+        }
+    }
+
+    public void Abandon(object owner) => _queries.Abandon(owner);
+
+    private void Run(CallTicket ticket, Call call, Moment now, GroupOutputs outputs)
+    {
+        if (applier.IsClosed && call is not { Method: TransactionPart.Tag, Scan: null })
+        {
+            outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, RestoreTable.ClosedReason)));
+            return;
+        }
+
+        StoredResult result = ResultOf(call, now.UtcTicks);
+        if (result.TakeError() is { } thrown)
+        {
+            string key = call.Scan?.Kind == ScanKind.Values ? "*" : call.Key;
+            outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, call.Method, key, applier.Applied, thrown));
+        }
+
+        ticket.Budget?.TurnAnswerBytes += result.Value.Length;
+        outputs.Answers.Add((ticket, Answer.Of(ticket, result)));
+    }
+
+    private static TransactionId TransactionOf(Call question) => ((AskCoordinator)TransactionMessage.Decode(question.Arguments.Span)).Id;
+
+    private StoredResult ResultOf(Call call, long utcTicks) => call switch
+    {
+        { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
+        { Method: TransactionPart.Tag } => StoredResult.Done(
+            applier.Applied, new[] { applier.Transactions.Find(TransactionOf(call)) is null ? (byte)0 : (byte)1 }),
+        _ => applier.Query(call, utcTicks),
+    };
+}

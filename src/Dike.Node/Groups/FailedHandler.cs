@@ -1,6 +1,0 @@
-using Dike.Paxos;
-
-namespace Dike.Node.Groups;
-
-/// <summary>A handler that threw for a call that this node holds.</summary>
-internal sealed record FailedHandler(MachineContract Machine, uint Method, string Key, Slot Slot, Exception Error);

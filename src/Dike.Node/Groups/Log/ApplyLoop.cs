@@ -1,0 +1,317 @@
+using System.Collections.Immutable;
+using Dike.Node.Diagnostics;
+using Dike.Node.Groups.Divergence;
+using Dike.Node.Groups.Messages;
+using Dike.Node.Groups.Poison;
+using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+
+namespace Dike.Node.Groups;
+
+/// <summary>
+/// Brings decided batches to the <see cref="Applier"/>, as far as they may be applied: not while a mark is being written, not past a slot that kills the process, not
+/// under a version that this build lacks, and after an unclean start not before it is on disk. What may not be applied waits here; the replica goes on accepting and voting. Owned by the <see cref="GroupCore"/>.
+/// </summary>
+internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier, ApplyGuard guard, DivergenceWatch watch)
+{
+    private readonly Queue<EntryBatch> _waiting = new();
+    private readonly StateRebuild _rebuild = new(replica, log, applier);
+    private readonly List<ReplicaId> _silent = [];
+    private Slot _taken = applier.Applied;
+
+    public Applier Applier => applier;
+
+    public StoredLog Log => log;
+
+    public GroupTelemetry? Telemetry { get; set; }
+
+    /// <summary>Takes snapshots at the ends of batches; set once, before anything is applied.</summary>
+    public GroupSnapshots? Snapshots { get; set; }
+
+    /// <summary>Whether everything that was decided is applied.</summary>
+    public bool IsCurrent => _waiting.Count == 0 && StalledReason is null && !_rebuild.IsWaiting;
+
+    /// <summary>The last slot that was decided.</summary>
+    public Slot Taken => _taken;
+
+    /// <summary>Why this build applies nothing any more, or null.</summary>
+    public string? StalledReason => applier.Version.StalledReason;
+
+    /// <summary>The slot that is not applied because it kills the process, or <see cref="Slot.None"/>.</summary>
+    public Slot Quarantined => guard.Quarantined;
+
+    /// <summary>Whether nothing is applied that is not on disk.</summary>
+    public bool AwaitsDisk => guard.AwaitsDisk;
+
+    /// <summary>Why that slot is not applied, or null.</summary>
+    public string? QuarantineReason { get; private set; }
+
+    /// <summary>Whether members differ and nobody knows yet which of them are right: ticks are needed.</summary>
+    public bool IsComparing => watch.IsOpen;
+
+    /// <summary>Whether the state waits to be thrown away and made anew.</summary>
+    public bool IsRebuilding => _rebuild.IsWaiting;
+
+    /// <summary>Why this replica serves nobody although it takes part in the group, or null.</summary>
+    public string? StoppedReason => StalledReason ?? QuarantineReason ?? _rebuild.Reason;
+
+    /// <summary>The first that happens to a replica in a process.</summary>
+    /// <exception cref="GroupHaltedException">It was found to differ from the others before.</exception>
+    public void Start() => StopIf(watch.StaysStopped, applier.Applied + 1);
+
+    /// <summary>Takes a decided batch. Apply what waits with <see cref="Advance"/>.</summary>
+    public void Take(EntryBatch batch)
+    {
+        Invariant.Require(batch.First == _taken + 1, $"taken {_taken}, next {batch}");
+        _taken = batch.Last;
+        if (StalledReason is not null)
+        {
+            // It resumes in another process, which reads the log again.
+            return;
+        }
+
+        if (BatchCodec.SkippedSlot(batch) is { } skipped)
+        {
+            applier.Skipped.Learn(skipped, batch.First, applier.Applied);
+
+            // Whether this replica has executed the slot or never will: until the skip the replicas rightly differ.
+            watch.Ignore(skipped, batch.First);
+        }
+
+        _waiting.Enqueue(batch);
+    }
+
+    /// <summary>Applies what may be applied.</summary>
+    /// <returns>True if the state was built anew on the way, so that what callers wait for may have changed.</returns>
+    /// <exception cref="GroupHaltedException">This replica cannot apply the log any further, or differs from the others.</exception>
+    public bool Advance(List<AppliedCommand> applied, GroupOutputs outputs)
+    {
+        bool wasRebuilt = false;
+        while (!_rebuild.IsWaiting && _waiting.TryPeek(out EntryBatch? batch))
+        {
+            Slot next = applier.Applied + 1;
+            Slot limit = guard.Limit(next, applier.Skipped, outputs);
+            limit = guard.AwaitsDisk && replica.LastOnDisk < limit ? replica.LastOnDisk : limit;
+            FollowQuarantine(batch, outputs);
+            if (limit < next || outputs.Defer())
+            {
+                break;
+            }
+
+            long? start = Telemetry?.BeginApply();
+            applier.Apply(batch, limit < batch.Last ? limit : batch.Last, applied, outputs);
+            Telemetry?.EndApply(start);
+            if (StalledReason is not null)
+            {
+                // What it cannot follow may be the last entry of the batch: that one is applied, and counts for the next snapshot like any other.
+                EndOf(batch, outputs);
+                _waiting.Clear();
+                break;
+            }
+
+            if (applier.Skipped.Overdue is { } overdue)
+            {
+                wasRebuilt = Undo(overdue.Slot, overdue.By, outputs);
+            }
+
+            if (!_rebuild.IsWaiting)
+            {
+                EndOf(batch, outputs);
+            }
+        }
+
+        if (_waiting.Count == 0)
+        {
+            guard.Rest(outputs);
+        }
+
+        CompareCheckpoints(outputs);
+        return wasRebuilt;
+    }
+
+    /// <summary>The store has read this replica's own snapshot, to make the state anew from it.</summary>
+    /// <param name="state">What it gave back; null if it could not be read.</param>
+    /// <param name="outputs">What is to be done.</param>
+    /// <returns>True if the state was made anew; false if it need not be any more.</returns>
+    /// <exception cref="GroupHaltedException">The state cannot be made anew.</exception>
+    public bool Rebuild(RestoredState? state, GroupOutputs outputs)
+    {
+        if (!_rebuild.IsWaiting)
+        {
+            return false;
+        }
+
+        _rebuild.Run(state);
+        EndOf(_waiting.Peek(), outputs);
+        return true;
+    }
+
+    /// <summary>Tries a slot in quarantine again, because an operator knows that something else has killed the process. False if it is not in quarantine.</summary>
+    public bool Retry(Slot slot, GroupOutputs outputs)
+    {
+        bool isQuarantined = slot != Slot.None && slot == Quarantined;
+        if (isQuarantined)
+        {
+            guard.Retry(outputs);
+        }
+
+        return isQuarantined;
+    }
+
+    /// <summary>A snapshot stands in the log from now on; what was taken before and not applied lies within it.</summary>
+    public void Install(RestoredState state, GroupOutputs outputs)
+    {
+        Invariant.Require(state.Slot > _taken, $"snapshot of {state.Slot}, taken {_taken}");
+        _waiting.Clear();
+        applier.Restore(state);
+        _taken = state.Slot;
+        guard.Restored(outputs);
+        _rebuild.Restored();
+        watch.Restored();
+        QuarantineReason = null;
+    }
+
+    /// <summary>
+    /// The check for the next build; null if that applies nothing again, or the state is about to be made anew. MemoryPack may write one state as different bytes, and does so once a type has a member more.
+    /// </summary>
+    /// <param name="budget">See <see cref="ReplayCheck.Of"/>.</param>
+    public ReplayCheck? MakeCheck(ref long budget) =>
+        applier.Applied > (replica.Snapshot?.Slot ?? Slot.None) && !_rebuild.IsWaiting && !applier.Contract.HasPackables && budget > (replica.Snapshot?.Bytes ?? 0)
+            ? ReplayCheck.Of(applier, ref budget)
+            : null;
+
+    /// <summary>This replica has caught up with a leader since it started.</summary>
+    public void CaughtUp() => guard.CaughtUp();
+
+    /// <summary>A mark is durable.</summary>
+    public void MarkDurable(ApplyMark mark) => guard.MarkDurable(mark);
+
+    /// <summary>The group has other members now.</summary>
+    public void MembersAre(Member here, ImmutableArray<Member> present) => watch.MembersAre(here.Id, [.. present.Select(member => member.Id)]);
+
+    /// <inheritdoc cref="DivergenceWatch.HasHashOf"/>
+    public bool HasHashOf(ReplicaId member, Slot slot) => watch.HasHashOf(member, slot);
+
+    /// <summary>Takes the report of another member.</summary>
+    /// <exception cref="GroupHaltedException">It shows that this replica differs from the others.</exception>
+    public void Reported(ReplicaId from, HashReport report, GroupOutputs outputs)
+    {
+        Slot slot = report.Checkpoint.Slot;
+        StopIf(watch.Reported(from, report.Checkpoint, outputs.Differences), slot);
+        if (!watch.IsOther(from))
+        {
+            return;
+        }
+
+        if (!report.IsQuestion)
+        {
+            // Questions come whenever members meet. The one more try that a quarantined slot gets would be spent right after the start that found it.
+            guard.Vouch(slot, outputs);
+        }
+        else if (watch.At(slot) is { } own)
+        {
+            outputs.GroupSends.Add((from, new HashReport(own, IsQuestion: false)));
+        }
+    }
+
+    /// <summary>
+    /// Another member has come (back): it may have missed what this replica came to, and this replica what it did. Without that, one that was found to differ would serve
+    /// again after a restart until the next checkpoint.
+    /// </summary>
+    public void PeerChanged(ReplicaId peer, bool isUp, bool hasCome, GroupOutputs outputs)
+    {
+        if (!isUp)
+        {
+            watch.Gone(peer);
+        }
+        else if (hasCome && watch.IsOther(peer))
+        {
+            outputs.GroupSends.AddRange(watch.Latest.Select(checkpoint => (peer, (GroupMessage)new HashReport(checkpoint, IsQuestion: true))));
+        }
+    }
+
+    /// <summary>One tick has passed: while members differ and no majority is known, asks who is silent.</summary>
+    /// <returns>Whether a state check should be decided, so that all who apply the log speak of one slot.</returns>
+    /// <exception cref="GroupHaltedException">The time for that is over.</exception>
+    public bool CompareOnTick(Func<ReplicaId, bool> isUp, GroupOutputs outputs)
+    {
+        _silent.Clear();
+        Slot slot = watch.Open;
+        StopIf(watch.Tick(isUp, _silent), slot);
+        if (_silent.Count > 0 && watch.At(slot) is { } own)
+        {
+            outputs.GroupSends.AddRange(_silent.Where(watch.IsOther).Select(member => (member, (GroupMessage)new HashReport(own, IsQuestion: true))));
+        }
+
+        return _silent.Count > 0;
+    }
+
+    private void FollowQuarantine(EntryBatch batch, GroupOutputs outputs)
+    {
+        if (guard.Quarantined == Slot.None)
+        {
+            QuarantineReason = null;
+        }
+        else if (QuarantineReason is null)
+        {
+            QuarantineReason = SlotText.Quarantine(applier, batch, guard.Quarantined);
+            outputs.Quarantined = QuarantineReason;
+        }
+    }
+
+    private bool Undo(Slot slot, Slot by, GroupOutputs outputs)
+    {
+        Snapshots?.Abandon(outputs);
+        if (_rebuild.Begin(slot, by) is { } snapshot)
+        {
+            Snapshots!.ReadOwn(snapshot, outputs);
+            return false;
+        }
+
+        _rebuild.Run(null);
+        return true;
+    }
+
+    private void EndOf(EntryBatch batch, GroupOutputs outputs)
+    {
+        Invariant.Require(_waiting.Peek() == batch && applier.Applied <= batch.Last, $"applied {applier.Applied}, end of {batch}");
+        if (applier.Applied == batch.Last)
+        {
+            _waiting.Dequeue();
+            if (applier.Schedule.Passed(batch))
+            {
+                Snapshots?.Take(outputs);
+            }
+        }
+    }
+
+    private void CompareCheckpoints(GroupOutputs outputs)
+    {
+        if (applier.Passed.Count == 0)
+        {
+            return;
+        }
+
+        // A replica that reads a long log again passes many; the others keep no more than so many either, but those with a state hash longer.
+        int old = applier.Passed.Count - DivergenceWatch.Capacity;
+        foreach (Checkpoint checkpoint in applier.Passed.Where((passed, index) => index >= old || passed.StateHash is not null))
+        {
+            if (watch.Compares(checkpoint.Slot))
+            {
+                outputs.Checkpoints.Add(checkpoint);
+                StopIf(watch.Passed(checkpoint, outputs.Differences), checkpoint.Slot);
+            }
+        }
+
+        applier.Passed.Clear();
+    }
+
+    private void StopIf(string? reason, Slot slot)
+    {
+        if (reason is not null)
+        {
+            throw new GroupHaltedException(slot, reason) { IsRefuted = watch.IsRefuted };
+        }
+    }
+}

@@ -1,0 +1,154 @@
+using System.Runtime.InteropServices;
+using Dike.Node.Groups.Messages;
+using Dike.Node.Groups.Snapshots;
+using Dike.Node.Groups.Versions;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+
+namespace Dike.Node.Groups;
+
+/// <summary>
+/// What follows from a step of the replica, in the one order that is right: apply, answer, leadership, snapshots, reads. Called by the <see cref="GroupCore"/> after every
+/// input; owns nothing but what it is doing.
+/// </summary>
+internal sealed class Progress(
+    Replica replica, ApplyLoop loop, GroupMembers members, Leadership leadership, Deliveries deliveries, Referrals referrals, VersionPlan versions, GroupSnapshots snapshots, Reader reader)
+{
+    private readonly List<AppliedCommand> _applied = [];
+
+    /// <summary>Whether this replica may lead as far as its node is concerned.</summary>
+    public bool MayLead { get; set; } = true;
+
+    /// <summary>
+    /// Takes over what a step of the replica brought. Decided batches first: a command decided in the step that ends the leadership has its true answer.
+    /// Then the leadership, then reads, which need both.
+    /// </summary>
+    /// <param name="now">The time.</param>
+    /// <param name="outputs">What is to be done.</param>
+    /// <param name="wasReplaced">Whether the step has replaced the state.</param>
+    public void Absorb(Moment now, GroupOutputs outputs, bool wasReplaced = false)
+    {
+        Effects effects = outputs.Paxos;
+        foreach (EntryBatch batch in effects.Decided)
+        {
+            loop.Take(batch);
+        }
+
+        effects.Decided.Clear();
+        Invariant.Require(loop.Taken == replica.Decided, $"taken {loop.Taken}, decided {replica.Decided}");
+        bool appliesFirst = wasReplaced || effects.ConfigurationChanged || leadership.HasChanged;
+        if (!outputs.AppliesLater || appliesFirst)
+        {
+            ApplyAndAnswer(outputs);
+        }
+
+        if (appliesFirst && outputs.NeedsShard && !loop.IsCurrent)
+        {
+            Invariant.Require(!wasReplaced, "the state was replaced outside its shard");
+            outputs.IsSuspended = true;
+            return;
+        }
+
+        Invariant.Require(loop.Applier.Applied == replica.Decided || !loop.IsCurrent, $"applied {loop.Applier.Applied}, decided {replica.Decided}");
+        FollowLeadership(outputs);
+        if (loop.AwaitsDisk && leadership.HasCaughtUp(loop.Applier.Applied))
+        {
+            loop.CaughtUp();
+        }
+
+        snapshots.Absorb(outputs);
+        reader.Absorb(now, outputs);
+        if (wasReplaced)
+        {
+            deliveries.Recheck(outputs);
+        }
+    }
+
+    /// <summary>A turn ends: snapshots go on. The one behind a new version is made up for if it was left out, since a quiet group has no next one.</summary>
+    public void EndTurn(GroupOutputs outputs)
+    {
+        if (outputs.NeedsShard)
+        {
+            // The shard ends the turn again, after it has applied and answered.
+            return;
+        }
+
+        ActiveVersion version = loop.Applier.Version;
+        if (!outputs.AppliesLater && version.OwesSnapshot(replica.Snapshot?.Slot ?? Slot.None) && snapshots.Obstacle(isForced: false) is null)
+        {
+            version.MadeUp();
+            snapshots.TakeNow(outputs);
+        }
+
+        snapshots.EndTurn(leadership, outputs);
+        if (!outputs.AppliesLater && leadership.IsCutOff)
+        {
+            // This replica hears of a new leader only when the partition heals. Its callers must not wait that long.
+            referrals.EpochEnded(outputs);
+            reader.ReferAll(outputs);
+        }
+    }
+
+    /// <summary>A message of another replica's surroundings, to whom it concerns. What follows from it is taken over by <see cref="Absorb"/>.</summary>
+    /// <exception cref="GroupHaltedException">It shows that this replica differs from the others.</exception>
+    public void Receive(ReplicaId from, GroupMessage message, GroupOutputs outputs)
+    {
+        switch (message)
+        {
+            case Invite invite:
+                members.OnInvite(from, invite, outputs.Paxos);
+                break;
+            case HashReport report:
+                loop.Reported(from, report, outputs);
+                break;
+            case SnapshotBlockAsked asked:
+                snapshots.Receive(from, asked, outputs);
+                break;
+            case SnapshotBlocks blocks:
+                snapshots.Receive(from, blocks, outputs);
+                break;
+        }
+    }
+
+    private void ApplyAndAnswer(GroupOutputs outputs)
+    {
+        _applied.Clear();
+        if (outputs.Paxos.ConfigurationChanged)
+        {
+            loop.MembersAre(members.Here, members.Current);
+        }
+
+        bool wasRebuilt = loop.Advance(_applied, outputs);
+        members.Report(outputs);
+        foreach (ref readonly AppliedCommand applied in CollectionsMarshal.AsSpan(_applied))
+        {
+            deliveries.Deliver(applied, outputs);
+        }
+
+        if (wasRebuilt)
+        {
+            deliveries.Recheck(outputs);
+        }
+
+        string? stopped = loop.StoppedReason;
+        if (stopped != leadership.StoppedReason)
+        {
+            // Who waits here would wait for something that is never applied here.
+            leadership.StoppedReason = stopped;
+            leadership.NeedsOperator = (loop.StalledReason ?? loop.QuarantineReason) is not null;
+            replica.SetMayLead(MayLead && stopped is null, outputs.Paxos);
+            referrals.EpochEnded(outputs);
+        }
+    }
+
+    private void FollowLeadership(GroupOutputs outputs)
+    {
+        if (!leadership.EndsEpoch())
+        {
+            return;
+        }
+
+        versions.EndEpoch();
+        referrals.EpochEnded(outputs);
+    }
+}

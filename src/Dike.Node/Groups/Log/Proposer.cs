@@ -1,0 +1,220 @@
+using System.Runtime.InteropServices;
+using Dike.Node.Groups.Timers;
+using Dike.Node.Groups.Versions;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>A gathered command that got no slot.</summary>
+/// <param name="Pending">The command and who waits for it.</param>
+/// <param name="IsExpired">Its deadline has passed; otherwise this replica does not lead.</param>
+internal readonly record struct Unproposed(PendingCommand Pending, bool IsExpired);
+
+/// <summary>
+/// Makes batches of what a turn gathered and gives them to the replica. Owns the log time of what it proposes, which never goes back. Called by the
+/// <see cref="GroupCore"/> at the end of a turn. A command that was handed to the replica has a slot and is never answered as not applied any more.
+/// </summary>
+internal sealed class Proposer(Replica replica, PendingCommands commands, Applier applier, VersionPlan versions, Holder self, GroupOptions options)
+{
+    private readonly List<LogEntry> _entries = [];
+    private readonly List<PendingCommand> _batch = [];
+    private readonly List<ulong> _stateChecks = [];
+    private readonly SortedSet<long> _skips = [];
+    private readonly List<Unproposed> _unproposed = [];
+    private readonly TimerPlan _timers = new(replica, applier);
+    private int _batchBytes;
+    private long _logTime;
+    private bool _hasTimers;
+    private bool _wantsSnapshot;
+
+    /// <summary>This process.</summary>
+    public Holder Self => self;
+
+    /// <summary>Hashes the state behind the commands that are gathered so far in this turn and those that come in the rest of it.</summary>
+    public void AddStateCheck(ulong checkId) => _stateChecks.Add(checkId);
+
+    /// <summary>Has a snapshot due on all replicas, if this one leads: who does not must wait for the leader.</summary>
+    public void AddSnapshot() => _wantsSnapshot = replica.IsLeader;
+
+    /// <summary>Has a slot skipped, now or as soon as this replica leads.</summary>
+    public void AddSkip(Slot slot) => _skips.Add(slot.Value);
+
+    /// <summary>Whether this replica leads and a timer is due: the group must be stepped, although nobody calls.</summary>
+    public bool HasDueTimer(in Moment now) => _timers.IsDue(LogTimeAt(now));
+
+    /// <summary>Proposes everything that was gathered.</summary>
+    /// <param name="now">The time.</param>
+    /// <param name="outputs">What is to be done.</param>
+    /// <param name="runsTimers">Whether timers that are due may run: like commands of callers, they must not fill a disk that has no space.</param>
+    /// <returns>What got no slot. It waits until the caller has answered and removed it. Valid until the next call.</returns>
+    public IReadOnlyList<Unproposed> Propose(Moment now, GroupOutputs outputs, bool runsTimers)
+    {
+        _unproposed.Clear();
+        IReadOnlyList<PendingCommand> gathered = commands.TakeGathered();
+        if (replica.IsLeader)
+        {
+            RaiseVersion(gathered.Count > 0, now, outputs);
+            ProposeSkips(now, outputs);
+            if (runsTimers)
+            {
+                RunTimers(now, outputs);
+            }
+        }
+
+        foreach (PendingCommand pending in gathered)
+        {
+            bool isExpired = pending.DeadlineMs <= now.MonotonicMs;
+            if (isExpired || !replica.IsLeader)
+            {
+                _unproposed.Add(new Unproposed(pending, isExpired));
+            }
+            else
+            {
+                var stamp = IdempotencyStamp.Of(pending.Call, options.IdempotencyRetention);
+                Add(LogEntry.Command(pending.Call, self) with { Stamp = stamp }, pending, now, outputs);
+            }
+        }
+
+        foreach (ulong checkId in _stateChecks)
+        {
+            Add(LogEntry.StateCheck(checkId), null, now, outputs);
+        }
+
+        _stateChecks.Clear();
+        if (_wantsSnapshot)
+        {
+            _wantsSnapshot = false;
+            Add(LogEntry.TakeSnapshot(applier.Schedule.BytesSince), null, now, outputs);
+        }
+
+        CloseBatch(now, outputs);
+        return _unproposed;
+    }
+
+    /// <summary>Proposes entries that no caller waits for. Timers go first, or a key that transactions take in turns would never be free for them.</summary>
+    public void ProposeOwn(List<LogEntry> entries, Moment now, GroupOutputs outputs)
+    {
+        Invariant.Require(replica.IsLeader && _entries.Count == 0, $"{_entries.Count} entries of the turn are left");
+        RunTimers(now, outputs);
+        foreach (LogEntry entry in entries)
+        {
+            Add(entry, null, now, outputs);
+        }
+
+        CloseBatch(now, outputs);
+    }
+
+    /// <summary>Proposes a step of a restore if it is the next one. The client repeats it until it sees the effect.</summary>
+    public void ProposeRestore(RestoreStep step, Moment now, GroupOutputs outputs)
+    {
+        // One load at a time, or repeats would pile up in the log of a slow group.
+        if (applier.Tables.Restore.Accepts(step, applier) && (step.Action != BackupAction.Load || replica.Last == applier.Applied))
+        {
+            // Time must not go back for the restored state, even if this cluster's clock is earlier.
+            _logTime = Math.Max(_logTime, step.Summary?.LogTime ?? 0);
+            RaiseVersion(hasCommands: true, now, outputs);
+            Add(LogEntry.Restore(step.Encode()), null, now, outputs);
+            CloseBatch(now, outputs);
+        }
+    }
+
+    /// <summary>In front of the commands of this turn, so that those of a group's first batch are applied under a version already.</summary>
+    private void RaiseVersion(bool hasCommands, Moment now, GroupOutputs outputs)
+    {
+        int active = applier.Version.Number;
+        if (versions.Next(active, applier.Applied, hasCommands) is { } version)
+        {
+            Add(LogEntry.RaiseVersion(active, version), null, now, outputs);
+            versions.Proposed(replica.Last + 1);
+        }
+    }
+
+    private void ProposeSkips(Moment now, GroupOutputs outputs)
+    {
+        // Enumerating a sorted set allocates, even if it is empty.
+        if (_skips.Count == 0)
+        {
+            return;
+        }
+
+        foreach (long slot in _skips)
+        {
+            // Alone in its batch: see BatchCodec.SkippedSlot.
+            CloseBatch(now, outputs);
+            Add(LogEntry.Skip(slot), null, now, outputs);
+            CloseBatch(now, outputs);
+        }
+
+        _skips.Clear();
+    }
+
+    private void RunTimers(Moment now, GroupOutputs outputs)
+    {
+        foreach (TimerId timer in _timers.Next(LogTimeAt(now)))
+        {
+            Add(LogEntry.FireTimer(timer, self), null, now, outputs);
+            _hasTimers = true;
+        }
+    }
+
+    private void Add(in LogEntry entry, PendingCommand? pending, Moment now, GroupOutputs outputs)
+    {
+        int size = BatchCodec.SizeOf(entry);
+        if (_entries.Count > 0 && _batchBytes + size > options.MaxBatchBytes)
+        {
+            CloseBatch(now, outputs);
+        }
+
+        if (_entries.Count == 0)
+        {
+            _batchBytes = BatchCodec.HeaderBytes;
+        }
+
+        _entries.Add(entry);
+        _batchBytes += size;
+        if (pending is not null)
+        {
+            _batch.Add(pending);
+        }
+    }
+
+    private void CloseBatch(Moment now, GroupOutputs outputs)
+    {
+        if (_entries.Count == 0)
+        {
+            return;
+        }
+
+        long previous = Math.Max(_logTime, applier.LogTime);
+        _logTime = LogTimeAt(now);
+        Invariant.Require(_logTime >= previous, $"{_logTime} after {previous}");
+        var header = new BatchHeader(versions.Named(applier.Version.Number), _logTime, now.Entropy, options.SessionExpiry.Ticks, options.MaxTimers);
+        byte[] payload = BatchCodec.Encode(header, CollectionsMarshal.AsSpan(_entries));
+        Slot first = replica.Propose(_entries.Count, EntryKind.Commands, payload, outputs.Paxos);
+        foreach (PendingCommand pending in _batch)
+        {
+            if (first == Slot.None)
+            {
+                _unproposed.Add(new Unproposed(pending, IsExpired: false));
+            }
+            else
+            {
+                pending.HasSlot = true;
+            }
+        }
+
+        if (_hasTimers && first != Slot.None)
+        {
+            _timers.Proposed(first + (_entries.Count - 1));
+        }
+
+        _hasTimers = false;
+        _entries.Clear();
+        _batch.Clear();
+    }
+
+    /// <summary>The log time of what is proposed now.</summary>
+    private long LogTimeAt(in Moment now) => Math.Max(Math.Max(_logTime, applier.LogTime), now.UtcTicks);
+}

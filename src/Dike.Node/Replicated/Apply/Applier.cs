@@ -1,0 +1,441 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>A command whose slot has just been applied: what to answer whoever waits for it on this node.</summary>
+/// <param name="CommandId">The command.</param>
+/// <param name="Admission">What the session table said: it was executed now, or not.</param>
+/// <param name="Result">Its result; null if the session keeps none.</param>
+internal readonly record struct AppliedCommand(CommandId CommandId, Admission Admission, StoredResult? Result);
+
+/// <summary>
+/// Turns decided batches into state: in slot order, every slot once, without gaps. Owns the replicated state of a group (log time, version, sessions, timers, transactions,
+/// machines, result chain), which depends on the decided log and on nothing else: no clock, no option, no randomness of this process. Called by the <c>ApplyLoop</c>.
+/// </summary>
+internal sealed class Applier
+{
+    private readonly GroupDescription _description;
+    private readonly MachineType _type;
+    private readonly Holder _self;
+    private readonly int _checkpointEvery;
+    private readonly LogConfiguration _founding;
+    private readonly IHandlerNotes? _notes;
+    private ReplicatedTables _tables;
+    private CommandRunner _runner;
+    private TransactionRunner _transactions;
+    private Slot _batch;
+    private Slot _batchEnd;
+
+    /// <param name="description">The group.</param>
+    /// <param name="type">Its machine.</param>
+    /// <param name="self">This process, whose delegates it starts.</param>
+    /// <param name="checkpointEvery">Every how many slots the replicas compare what the log came to.</param>
+    /// <param name="schedule">When snapshots are due.</param>
+    /// <param name="founding">The first configuration; unknown to a newcomer that was invited into a later one.</param>
+    /// <param name="notes">Told of each handler that runs.</param>
+    public Applier(
+        GroupDescription description,
+        MachineType type,
+        Holder self,
+        int checkpointEvery = 1_024,
+        SnapshotSchedule? schedule = null,
+        LogConfiguration founding = default,
+        IHandlerNotes? notes = null)
+    {
+        _notes = notes;
+        _description = description;
+        _type = type;
+        _self = self;
+        _checkpointEvery = checkpointEvery;
+        _founding = founding;
+        Schedule = schedule ?? new SnapshotSchedule(int.MaxValue, long.MaxValue);
+        Reset();
+    }
+
+    /// <summary>The last applied slot.</summary>
+    public Slot Applied { get; private set; }
+
+    /// <summary>Whether no batch is half applied.</summary>
+    public bool IsBetweenBatches => Applied >= _batchEnd;
+
+    /// <summary>The greatest log time of the applied batches, in ticks of UTC. Never goes back, across leaders too.</summary>
+    public long LogTime { get; private set; }
+
+    public ActiveVersion Version { get; private set; }
+
+    public ResultChain Chain { get; private set; }
+
+    /// <summary>From which log time a session that is new here may start.</summary>
+    public long NextSessionStart => Math.Max(LogTime, Sessions.Horizon) + 1;
+
+    /// <summary>The configuration in which the next slot is decided.</summary>
+    public LogConfiguration Configuration { get; private set; }
+
+    public SnapshotSchedule Schedule { get; }
+
+    public ReplicatedTables Tables => _tables;
+
+    public SessionTable Sessions => _tables.Sessions;
+
+    public TimerTable Timers => _tables.Timers;
+
+    public TransactionTable Transactions => _tables.Transactions;
+
+    public StateTable States => _tables.States;
+
+    /// <summary>The group.</summary>
+    public GroupDescription Description => _description;
+
+    /// <summary>What its machine can do.</summary>
+    public MachineContract Contract => _type.Contract;
+
+    public MachineType Type => _type;
+
+    /// <inheritdoc cref="RestoreTable.IsClosed"/>
+    public bool IsClosed => _tables.Restore.IsClosed;
+
+    public StateChecks Checks { get; } = new();
+
+    /// <summary>Slots whose commands count as rejected. Known before they are applied, or the replica that applied one differs until it is rebuilt.</summary>
+    public SkippedSlots Skipped { get; } = new();
+
+    /// <summary>The checkpoints that were passed and not taken yet.</summary>
+    public List<Checkpoint> Passed { get; } = [];
+
+    /// <summary>Applies one decided batch. What commands came to is added to <paramref name="applied"/>, in slot order.</summary>
+    /// <exception cref="GroupHaltedException">This replica cannot apply the log any further.</exception>
+    public void Apply(EntryBatch batch, List<AppliedCommand> applied, ApplyOutputs outputs) => Apply(batch, batch.Last, applied, outputs);
+
+    /// <summary>Applies a batch through a slot of it, at first or further. Ends earlier where this build lacks the active version; see <see cref="ActiveVersion.StalledReason"/>.</summary>
+    /// <exception cref="GroupHaltedException">This replica cannot apply the log any further.</exception>
+    public void Apply(EntryBatch batch, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        // Applying a slot twice, or leaving one out, is the fault that no later check can repair: the state would be wrong on this replica alone,
+        // and every answer from it too. So the position is compared with the log's own numbering, not counted.
+        bool isContinued = batch.First == _batch && Applied < batch.Last;
+        Invariant.Require(batch.First == Applied + 1 || isContinued, $"applied {Applied}, next {batch}");
+        Invariant.Require(through > Applied && through <= batch.Last, $"applied {Applied}, next {batch} through {through}");
+        (_batch, _batchEnd) = (batch.First, batch.Last);
+        switch (batch.Kind)
+        {
+            case EntryKind.EpochStart or EntryKind.StopSign:
+                // They speak to the consensus core alone.
+                Invariant.Require(batch.Count == 1, $"{batch}");
+                Chain.Advance(batch.First, 0, (long)batch.Kind);
+                Configuration = batch.Kind == EntryKind.StopSign ? Next(StopSign.Of(batch)) : Configuration;
+                Pass(batch.First, null);
+                break;
+            case EntryKind.Commands:
+                ApplyEntries(batch, through, applied, outputs);
+                break;
+            default:
+                throw new GroupHaltedException(batch.First, $"the batch {batch} is of a kind that this build does not know.");
+        }
+
+        Invariant.Require(Applied == through || Version.StalledReason is not null, $"applied {Applied}, last of {batch}");
+    }
+
+    /// <summary>Runs a query on the applied state.</summary>
+    public StoredResult Query(Call call, long utcTicks = 0) => _runner.Query(call, Applied, Math.Max(LogTime, utcTicks));
+
+    /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
+    public void ReleaseLog() => _runner.ReleaseLog();
+
+    /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
+    [MemberNotNull(nameof(Version), nameof(Chain), nameof(_runner), nameof(_transactions))]
+    public void Reset()
+    {
+        Applied = Slot.None;
+        _batch = Slot.None;
+        _batchEnd = Slot.None;
+        LogTime = 0;
+        Version = new ActiveVersion(_type.Contract);
+        Chain = new ResultChain();
+        Configuration = _founding;
+        Schedule.Restore(0);
+        _tables = ReplicatedTables.Empty(_type);
+        Passed.Clear();
+        MakeRunners();
+    }
+
+    /// <summary>Replaces everything applied by what a snapshot gave back. Computations of this process go on.</summary>
+    public void Restore(RestoredState state)
+    {
+        Invariant.Require(state.Slot > Applied, $"snapshot of slot {state.Slot}, applied {Applied}");
+        SessionTable before = Sessions;
+        Reset();
+        (Applied, LogTime, Configuration) = (state.Slot, state.LogTime, state.Configuration);
+        _tables = state.Tables;
+        Version.Restore(state.Version, state.Slot + 1);
+        Chain.Restore(state.Chain);
+        Skipped.Restore(state.Skipped, state.Slot);
+        Schedule.Restore(state.BytesSinceDue);
+        Sessions.AdoptReplies(before);
+        MakeRunners();
+    }
+
+    private static LogConfiguration Next(StopSign stopSign) => new(stopSign.Next, stopSign.Members);
+
+    [MemberNotNull(nameof(_runner), nameof(_transactions))]
+    private void MakeRunners()
+    {
+        _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes);
+        _transactions = new TransactionRunner(this, _runner, _self);
+    }
+
+    private void ApplyEntries(EntryBatch batch, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        // Borrowed: the entries take more memory than the payload that they are read from, and are needed only here.
+        LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
+        LogBatch decoded = BatchCodec.DecodeDecided(batch, entries);
+        ApplyEntries(batch, decoded, through, applied, outputs);
+        _runner.Leave();
+        Array.Clear(entries, 0, batch.Count);
+        ArrayPool<LogEntry>.Shared.Return(entries);
+    }
+
+    private void ApplyEntries(EntryBatch batch, LogBatch decoded, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        int entered = 0;
+        for (int index = (int)(Applied.Value + 1 - batch.First.Value); Applied < through; index++)
+        {
+            Slot slot = Applied + 1;
+            int version = Version.Of(decoded.Header.MachineVersion, slot);
+            if (Version.StalledReason is not null)
+            {
+                return;
+            }
+
+            if (version != entered)
+            {
+                Enter(batch, decoded.Header, slot, entered = version);
+            }
+
+            // Nothing may keep a prepared transaction from setting its timers, so they count from its vote on.
+            BatchHeader header = decoded.Header with { MaxTimers = decoded.Header.MaxTimers - Transactions.Timers };
+            ApplyEntry(in decoded.Entries.AsSpan()[index], new Occasion(header, version, slot, LogTime), applied, outputs);
+        }
+    }
+
+    private void Enter(EntryBatch batch, BatchHeader header, Slot slot, int version)
+    {
+        if (slot == batch.First)
+        {
+            BeginBatch(header);
+        }
+
+        _runner.Enter(new BatchStretch(batch, slot, version, LogTime, header.Seed));
+    }
+
+    private void BeginBatch(BatchHeader header)
+    {
+        long previous = LogTime;
+        LogTime = Math.Max(previous, header.LogTime);
+        Invariant.Require(LogTime >= previous, $"{LogTime} after {previous}");
+        Sessions.Expire(LogTime, header.SessionExpiry);
+    }
+
+    private void ApplyEntry(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        Slot slot = at.Slot;
+        UInt128? stateHash = null;
+        switch (entry.Kind)
+        {
+            case LogEntryKind.Command:
+                ApplyCommand(entry, at, applied, outputs);
+                break;
+            case LogEntryKind.StateCheck:
+                Chain.Advance(slot, entry.Kind, (long)entry.Number);
+                stateHash = StateHash.Compute(this);
+                var check = new StateCheckResult(entry.Number, slot.Value, stateHash.Value.ToString("x32", CultureInfo.InvariantCulture));
+                Checks.Add(check);
+                outputs.StateChecks.Add(check);
+                break;
+            case LogEntryKind.RaiseVersion:
+                Chain.Advance(slot, entry.Kind, entry.Version);
+                if (Version.Raise(entry.VersionBefore, entry.Version, slot))
+                {
+                    // A quiet group would need the code of the old version for as long as it keeps its log.
+                    Schedule.Ask(0);
+                }
+
+                break;
+            case LogEntryKind.SkipSlot:
+                Chain.Advance(slot, entry.Kind, entry.SkippedSlot);
+                Skipped.Decided(new Slot(entry.SkippedSlot), slot);
+                break;
+            case LogEntryKind.FireTimer:
+                ApplyTimer(entry, at, applied, outputs);
+                break;
+            case LogEntryKind.Transaction:
+                ApplyOwn(entry, at, applied, outputs);
+                break;
+            case LogEntryKind.Restore:
+                Chain.Advance(slot, entry.Kind, _tables.Restore.Apply(RestoreStep.Decode(entry.Arguments), this, slot));
+                break;
+            case LogEntryKind.TakeSnapshot:
+                Chain.Advance(slot, entry.Kind, entry.BytesSinceDue);
+                Schedule.Ask(entry.BytesSinceDue);
+                break;
+            default:
+                throw new GroupHaltedException(slot, $"the entry is of kind {entry.Kind}, which this build does not know.");
+        }
+
+        Pass(slot, stateHash);
+    }
+
+    private void ApplyCommand(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        Admission admission = Sessions.Admit(entry.CommandId, entry.AnsweredUpTo, LogTime, out StoredResult? result);
+        if (admission != Admission.Execute)
+        {
+            _runner.Pass(at.Slot);
+            Chain.Advance(at.Slot, admission, null, []);
+            applied.Add(new AppliedCommand(entry.CommandId, admission, result));
+            return;
+        }
+
+        if (entry.Stamp is { } stamp && !IsClosed)
+        {
+            ApplyOnce(entry, stamp, at, applied, outputs);
+            return;
+        }
+
+        Sessions.Store(entry.CommandId, Execute(entry, held: null, at, applied, outputs));
+    }
+
+    /// <summary>A command with an idempotency key runs only if the key is new.</summary>
+    private void ApplyOnce(in LogEntry entry, IdempotencyStamp stamp, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        StoredResult? first = Sessions.Idempotency.Find(stamp.Id)?.Result;
+        StoredResult? result;
+        if (first is null && !stamp.IsClaim)
+        {
+            result = Execute(entry, held: null, at, applied, outputs);
+        }
+        else
+        {
+            ulong print = CommandPrint.Of(entry);
+            result = first switch
+            {
+                null => StoredResult.Done(at.Slot, default) with { Print = print },
+                _ when first.Print != print => IdempotencyTable.Reused(at.Slot) with { Print = print },
+                _ => first.IsDeferred ? null : first,
+            };
+            Admission admission = result is null ? Admission.InProgress : Admission.Known;
+            _runner.Pass(at.Slot);
+            Chain.Advance(at.Slot, admission, result, []);
+            applied.Add(new AppliedCommand(entry.CommandId, admission, result));
+        }
+
+        if (result is not null)
+        {
+            Sessions.Store(entry.CommandId, result);
+        }
+
+        if (first is null)
+        {
+            Sessions.Idempotency.Put(new IdempotencyRecord(stamp.Id, LogTime + stamp.Retention, entry.CommandId, result!));
+        }
+    }
+
+    /// <summary>Runs the command of a timer, unless it has run before, or its key was forgotten or is locked. Its result is kept nowhere, because nobody can ask for it.</summary>
+    private void ApplyTimer(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        Slot slot = at.Slot;
+        if ((Timers.Find(entry.Timer) is { } due && Transactions.IsLocked(due.Key)) || Timers.Take(entry.Timer, LogTime) is not { } timer)
+        {
+            Chain.Advance(slot, entry.Kind, 0);
+            return;
+        }
+
+        StoredResult result = Execute(timer.ToCommand(_description.Group, slot, entry.Holder), timer, at, applied, outputs);
+        if (!result.KeepsChanges && entry.Holder == _self)
+        {
+            string command = _type.Contract.Find(timer.Method)?.Name ?? timer.Method.ToString("x8", CultureInfo.InvariantCulture);
+            outputs.FailedTimers.Add(new FailedTimer(command, timer.Key, slot, $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}"));
+        }
+    }
+
+    /// <summary>What a leader has proposed about transactions. A command that comes out of the queue has a slot of its own, like every other.</summary>
+    private void ApplyOwn(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        TransactionMessage message = TransactionRunner.MessageOf(entry, at.Slot);
+        if (message is ResumeWaiter resume && Transactions.FindWaiter(new Slot(resume.Slot)) is { } waiter && Transactions.CanRun(waiter, LogTime))
+        {
+            Transactions.Remove(waiter);
+            Sessions.EndWait(waiter.CommandId, Execute(waiter.ToCommand(_description.Group, at.Slot, entry.Holder), waiter, at, applied, outputs));
+        }
+        else
+        {
+            Chain.Advance(at.Slot, entry.Kind, _transactions.Apply(message, at.Slot, applied, outputs) ? (long)message.Kind : 0);
+        }
+    }
+
+    private StoredResult Execute(in LogEntry entry, HeldCommand? held, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        bool runsNow = !Skipped.Contains(at.Slot) && entry.Method != TransactionPart.Tag && !Transactions.IsLocked(entry.Key) && !IsClosed;
+        CommandOutcome outcome = runsNow ? _runner.Run(entry, held, at) : PassOver(entry, held as Waiter, at, applied, outputs);
+
+        // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
+        // read again after a restart names an older boot, so nobody runs them a second time.
+        bool isHolder = entry.Holder == _self;
+        StoredResult result = outcome.Result;
+        if (result.TakeError() is { } thrown && isHolder)
+        {
+            outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown));
+        }
+
+        result.Print = CommandPrint.Of(entry);
+        result.Reply = isHolder && outcome.Computation is not null ? new RunningReply() : null;
+        ImmutableArray<Func<ReplyContext, ValueTask>> then = outcome.Tail?.Then ?? [];
+        if (isHolder && (outcome.Computation is not null || then.Length > 0))
+        {
+            outputs.Replies.Add(new ReplyWork(entry.CommandId, entry.Key, _type.Contract.Name, outcome.Computation, outcome.Tail ?? ReplyTail.Empty));
+        }
+
+        Chain.Advance(at.Slot, Admission.Execute, result, outcome.Completions);
+        applied.Add(new AppliedCommand(entry.CommandId, Admission.Execute, result));
+        CompleteTickets(outcome.Completions, applied);
+        return result;
+    }
+
+    /// <summary>A command that is skipped, waits for a lock, or is about a transaction.</summary>
+    private CommandOutcome PassOver(in LogEntry entry, Waiter? waiter, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        _runner.Pass(at.Slot);
+        if (IsClosed)
+        {
+            // It was proposed before the leader had applied the entry that closed the group.
+            return new CommandOutcome(StoredResult.Aborted(at.Slot, RestoreTable.ClosedReason), null, null);
+        }
+
+        return Skipped.Contains(at.Slot) ? _transactions.Skip(entry, at.Slot) : new CommandOutcome(_transactions.Run(entry, waiter, at, applied, outputs), null, null);
+    }
+
+    /// <summary>Answers what the command has answered, now that it has succeeded: behind its own result, and in the order in which it gave the answers.</summary>
+    private void CompleteTickets(ReadOnlySpan<Completion> completions, List<AppliedCommand> applied)
+    {
+        foreach (Completion completion in completions)
+        {
+            StoredResult answer = StoredResult.Of(completion);
+            Sessions.Complete(completion.CommandId, answer);
+            applied.Add(new AppliedCommand(completion.CommandId, Admission.Known, answer));
+        }
+    }
+
+    private void Pass(Slot slot, UInt128? stateHash)
+    {
+        Invariant.Require(slot == Applied + 1, $"applied {Applied}, passed {slot}");
+        Applied = slot;
+        if (stateHash is not null || slot.Value % _checkpointEvery == 0)
+        {
+            Passed.Add(new Checkpoint(slot, Chain.Value, stateHash));
+        }
+    }
+}

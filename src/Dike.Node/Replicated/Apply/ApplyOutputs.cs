@@ -1,0 +1,17 @@
+namespace Dike.Node.Replicated;
+
+/// <summary>What applying the log leaves for this process to do. None of it is replicated.</summary>
+internal class ApplyOutputs
+{
+    /// <summary>Reply delegates to run, off the shard's thread; the end is reported with <c>GroupCore.ReplyComputed</c> where there is a computation.</summary>
+    public List<ReplyWork> Replies { get; } = [];
+
+    /// <summary>State hashes computed at slots of the log, in this turn.</summary>
+    public List<StateCheckResult> StateChecks { get; } = [];
+
+    /// <summary>Scheduled commands that this process had run and that have changed nothing, for the node's log.</summary>
+    public List<FailedTimer> FailedTimers { get; } = [];
+
+    /// <summary>Handlers that threw, for the node's log.</summary>
+    public List<FailedHandler> FailedHandlers { get; } = [];
+}

@@ -1,0 +1,476 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>What a command came to on this replica: the replicated part, and the delegates that only the holder of the request may run.</summary>
+/// <param name="Result">The replicated part.</param>
+/// <param name="Tail">The reply's tail, or null.</param>
+/// <param name="Computation">Computes the value of a <c>From</c>, or null.</param>
+internal readonly record struct CommandOutcome(StoredResult Result, ReplyTail? Tail, ReplyComputation? Computation)
+{
+    /// <summary>The answers that the command gave to tickets. None of a command that was rejected or failed: it leaves no trace.</summary>
+    public Completion[] Completions { get; init; } = [];
+}
+
+/// <summary>
+/// Runs one handler against one key so that it either takes effect whole or leaves no trace, alike on every replica. Called by the <see cref="Applier"/>
+/// for each command that is to be executed, and for queries, which must not change anything.
+/// </summary>
+/// <remarks>
+/// A handler may throw or reject after it has changed its fields. That is undone in the cheapest way that the types of the state or a proof allow, see <see cref="UndoKind"/>;
+/// a guarded command rejects before that. A key without a state has none to restore: its new machine is dropped. A command fails as well if the state that it leaves cannot be
+/// exported: that state could be neither undone nor saved, so every later command on the key would fail, and the group would never have a snapshot again.
+/// So does one that leaves in two places what can change, see <see cref="SharedObjects"/>.
+/// </remarks>
+#pragma warning disable CA1001 // The scratch lives as long as the group; disposing it would only give two small objects back to a pool.
+internal sealed class CommandRunner
+#pragma warning restore CA1001
+{
+    private readonly GroupDescription _description;
+    private readonly MachineType _type;
+    private readonly StateTable _states;
+    private readonly TimerTable _timers;
+    private readonly IHandlerNotes? _notes;
+    private readonly MachineCallScratch _scratch;
+    private readonly UndoPoints _undo;
+    private readonly TrackedState? _tracked;
+
+    // What the context of the command being run is made from; one delegate for all commands, because few handlers ask for it.
+    private readonly Func<CommandContext> _makeContext;
+    private string _key = "";
+    private CommandId _commandId;
+    private Occasion _at;
+
+    public CommandRunner(GroupDescription description, MachineType type, StateTable states, SessionTable sessions, TimerTable timers, IHandlerNotes? notes)
+    {
+        _notes = notes;
+        _description = description;
+        _type = type;
+        _states = states;
+        _timers = timers;
+        _makeContext = MakeContext;
+        _scratch = new MachineCallScratch(type.Contract.HasPackables);
+        _undo = states.Points = new UndoPoints(type, notes);
+        _tracked = type.HasStateCollections ? new TrackedState(type) : null;
+        Tickets = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_at.Slot));
+    }
+
+    public GroupTickets Tickets { get; }
+
+    public MachineType Type => _type;
+
+    /// <summary>The next commands are of this stretch.</summary>
+    public void Enter(in BatchStretch stretch) => _undo.Enter(stretch, _timers.BytesEverSet);
+
+    /// <inheritdoc cref="UndoPoints.Leave"/>
+    public void Leave() => _undo.Leave();
+
+    /// <summary>Applies one command: of its own entry, or one that was <paramref name="held"/>.</summary>
+    /// <exception cref="GroupHaltedException">What happened is not a result of the command but of this process or build: other replicas may have applied it.</exception>
+    public CommandOutcome Run(in LogEntry entry, HeldCommand? held, in Occasion at)
+    {
+        Invariant.Require(at.Slot > _at.Slot, $"slot {at.Slot} after {_at.Slot}");
+        UndoKind way = Begin(entry, at);
+        try
+        {
+            ref KeptMachine existing = ref _states.At(entry.Key);
+            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry)
+                : _tracked is not null ? RunTracked(ref existing, entry, _tracked)
+                : RunOnExisting(ref existing, entry, held, way);
+            if (outcome.Result.KeepsChanges)
+            {
+                SetTimers();
+            }
+
+            return outcome;
+        }
+        catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)
+        {
+            throw OfTheProcess(exception, entry);
+        }
+        finally
+        {
+            _tracked?.Log.Clear();
+            _notes?.Leave();
+        }
+    }
+
+    /// <summary>Makes the machine that a transaction runs on. It shares the original's state collections, so its log must be undone.</summary>
+    public bool TryCopy(object? original, [NotNullWhen(true)] out object? copy, [NotNullWhen(false)] out Exception? failure) =>
+        original is null || _tracked is null ? _states.TryCopy(original, out copy, out failure) : _tracked.TryFork(original, out copy, out failure);
+
+    /// <summary>Runs a command of a transaction on a machine that no key has. Nothing is undone, and what it wants done besides is left in its context.</summary>
+    /// <remarks>A failure of the process is left to the caller, which may meet the same while it copies the machine.</remarks>
+    public CommandOutcome RunOnCopy(ref object machine, in LogEntry entry, in Occasion at, ChangeLog? log, out CommandContext? context)
+    {
+        Invariant.Require(at.Slot >= _at.Slot, $"slot {at.Slot} after {_at.Slot}");
+        Begin(entry, at);
+        try
+        {
+            var kept = new KeptMachine(machine);
+            CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _, log);
+            (machine, context) = (kept.Machine, _scratch.ContextIfUsed);
+            return outcome;
+        }
+        finally
+        {
+            _notes?.Leave();
+        }
+    }
+
+    /// <summary>Runs one query against the key's machine, or against a fresh one that is not kept.</summary>
+    /// <remarks>
+    /// A failure of the process halts a replica only because what it stored could differ from the others. A query stores nothing, so nothing can differ,
+    /// and the caller gets the failure as its answer. Halting here would let one caller's argument (the length of an array to allocate, say) take down one
+    /// replica after another, as the client asks them in turn.
+    /// </remarks>
+    public StoredResult Query(Call call, Slot applied, long utcTicks)
+    {
+        _scratch.Prepare(null);
+        _scratch.Query = (call.Key, _description.Partition, utcTicks);
+        _notes?.Enter(new HandlerCall(_description, _type.Contract, call.Method, call.Key, applied));
+        try
+        {
+            object? machine = _states.Find(call.Key);
+            return machine is null && !_states.TryCreate(out machine, out Exception? failure)
+                ? StoredResult.Failed(applied, failure)
+                : AnswerOfQuery(Invoke(machine, call.Method, call.Arguments.Span, applied, default), applied);
+        }
+        catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)
+        {
+            return StoredResult.Failed(applied, exception);
+        }
+        finally
+        {
+            _notes?.Leave();
+        }
+    }
+
+    /// <inheritdoc cref="UndoPoints.Pass"/>
+    public void Pass(Slot slot) => _undo.Pass(slot);
+
+    /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
+    public void ReleaseLog() => _undo.ReleaseLog();
+
+    private static StoredResult AnswerOfQuery(CommandOutcome outcome, Slot applied) =>
+        outcome.Tail is { IsDeferred: true } or { From: not null } or { Then.Length: > 0 }
+            ? StoredResult.Failed(applied, new NotSupportedException("A query returns a value or a rejection. Defer, From and Then need a command."))
+            : outcome.Result;
+
+    /// <returns>How the command is undone.</returns>
+    private UndoKind Begin(in LogEntry entry, in Occasion at)
+    {
+        if (!_type.TryFindCommand(entry.Method, out UndoKind way))
+        {
+            throw new GroupHaltedException(
+                at.Slot,
+                $"this build of {_type.Contract.Name} has no command with the number {entry.Method:x8}. "
+                + "Start this node with the build that the other members run.");
+        }
+
+        (_key, _commandId, _at) = (entry.Key, entry.CommandId, at);
+        _scratch.Prepare(_makeContext);
+        _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, at.Slot));
+        return way;
+    }
+
+    private GroupHaltedException OfTheProcess(Exception exception, in LogEntry entry) => new(
+        _at.Slot,
+        $"{exception.GetType()} in {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name} on key '{PlainText.Escape(entry.Key)}' is a failure of this process, "
+        + $"not a result of the command: {exception.Message}",
+        exception);
+
+    private CommandContext MakeContext() => new(
+        _type.Contract.Name,
+        _description.Partition,
+        _key,
+        _at.Slot.Value + _states.IndexOffset,
+        _at.Version,
+        new DateTimeOffset(_at.LogTime, TimeSpan.Zero),
+        _at.Header.Seed,
+        _commandId,
+        Tickets,
+        Math.Max(0, _at.Header.MaxTimers - _timers.Count));
+
+    private CommandOutcome RunOnNew(in LogEntry entry)
+    {
+        if (!_states.TryCreate(out object? machine, out Exception? failure))
+        {
+            return new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
+        }
+
+        // A proof starts from a state that has been checked, and what a constructor makes has not.
+        var kept = new KeptMachine(machine);
+        CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _, _tracked?.Log);
+        if (outcome.Result.KeepsChanges && !IsForgotten())
+        {
+            _states.Put(_key, kept);
+        }
+
+        return outcome;
+    }
+
+    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, UndoKind way)
+    {
+        // In this order, because what a snapshot exports serves as an undo point.
+        _states.BeforeChange(_key);
+        if (way != UndoKind.Fields && !_undo.TryPrepare(ref kept))
+        {
+            // Something else than a command has changed it, or another build has made it. It could not be restored, so the command is not run.
+            return kept.Last == 0 ? new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null) : throw FoundTooLate();
+        }
+
+        Rehearsal? rehearsal = way == UndoKind.Export && _notes?.WantsRehearsal() == true ? Rehearse(kept.Machine, entry) : null;
+        CommandOutcome outcome = RunOn(ref kept, entry, way, out Settlement settlement);
+        if (settlement == Settlement.Done && rehearsal?.FindDifference(outcome.Result, _scratch.ContextIfUsed, kept.Point!.Export.WrittenSpan) is { } difference)
+        {
+            _notes!.Differs(difference);
+        }
+        else if (settlement == Settlement.Shared)
+        {
+            // An earlier command may have stored the same static or transient object, of which a restored replica has a copy by now. So what counts is how the command fares on an import.
+            Undo(ref kept);
+            _scratch.Prepare(_makeContext);
+            outcome = RunOn(ref kept, entry, way, out _);
+        }
+
+        if (!outcome.Result.KeepsChanges)
+        {
+            // Nothing was written, or the dispatch table has put the fields back.
+            if (way == UndoKind.Fields || (outcome.Result.Status == CallStatus.Rejected && _type.IsGuarded(entry.Method)))
+            {
+                _undo.Pass(_at.Slot);
+            }
+            else
+            {
+                Undo(ref kept);
+            }
+        }
+        else if (IsForgotten())
+        {
+            kept.Point?.Machine = null;
+            _states.Drop(_key);
+        }
+        else if (way == UndoKind.Replay)
+        {
+            _undo.Add(ref kept, entry, held, _at.Slot);
+        }
+        else if (way == UndoKind.Export)
+        {
+            _notes?.Checked(kept.Point!.Export.WrittenCount);
+        }
+
+        return outcome;
+    }
+
+    private CommandOutcome RunTracked(ref KeptMachine kept, in LogEntry entry, TrackedState tracked)
+    {
+        _states.BeforeChange(_key);
+        if (tracked.Save(kept.Machine) is { } failure)
+        {
+            return new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
+        }
+
+        CommandOutcome outcome = RunOn(ref kept, entry, UndoKind.Export, out Settlement settlement, tracked.Log);
+        if (settlement == Settlement.Shared)
+        {
+            // As in RunOnExisting: only the result on a restored machine is the same on every replica.
+            RollBack(ref kept, tracked, hasWritten: true);
+            _scratch.Prepare(_makeContext);
+            outcome = RunOn(ref kept, entry, UndoKind.Export, out _, tracked.Log);
+        }
+
+        if (!outcome.Result.KeepsChanges)
+        {
+            RollBack(ref kept, tracked, hasWritten: outcome.Result.Status != CallStatus.Rejected || !_type.IsGuarded(entry.Method));
+        }
+        else if (IsForgotten())
+        {
+            _states.Drop(_key);
+        }
+        else
+        {
+            _notes?.Checked(tracked.CheckedBytes);
+        }
+
+        return outcome;
+    }
+
+    private void RollBack(ref KeptMachine kept, TrackedState tracked, bool hasWritten)
+    {
+        try
+        {
+            tracked.Log.Undo();
+            tracked.Log.Clear();
+            kept.Machine = hasWritten ? tracked.Restore(kept.Machine) : kept.Machine;
+        }
+        catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure))
+        {
+            throw NotRestored(failure);
+        }
+    }
+
+    private GroupHaltedException NotRestored(Exception failure) => new(
+        _at.Slot,
+        $"the command failed and the state of key '{PlainText.Escape(_key)}' before it cannot be imported again: "
+        + $"{failure.GetType()}: {failure.Message}",
+        failure);
+
+    /// <summary>Only where each command exports the state anyway, and those are the states of which a restore can lose something.</summary>
+    private Rehearsal? Rehearse(object machine, LogEntry entry) =>
+        Rehearsal.Of(_type, machine, copy => (Invoke(copy, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder).Result, _scratch.ContextIfUsed));
+
+    /// <summary>Replicas export at different slots. To fail the command at which this one has noticed would let them differ.</summary>
+    private GroupHaltedException FoundTooLate() => new(
+        _at.Slot,
+        $"commands that were not checked have left a state of key '{PlainText.Escape(_key)}' that cannot be restored: {_undo.Failure!.Message} Neither its types nor the proofs of the build allow that: "
+        + "look for an heir that a generator writes, for reflection, or for a query or reply delegate that changes the state. Before you restart, read 'When a proof was wrong' in docs/guides/large-state.md.",
+        _undo.Failure);
+
+    private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, UndoKind way, out Settlement settlement, ChangeLog? log = null)
+    {
+        CommandOutcome outcome = log is null
+            ? Invoke(kept.Machine, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder)
+            : InvokeLogged(kept.Machine, entry, log);
+        if (outcome.Result.Status == CallStatus.ContractMismatch && _type.Contract.Check(entry.Method, entry.Arguments.Span) == Fit.No)
+        {
+            // No leader proposes what its own build cannot read, so others have applied it.
+            throw new GroupHaltedException(
+                _at.Slot,
+                $"this build cannot read the arguments of {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name}: one with another contract has taken the command. Start this node with that build.");
+        }
+
+        if (log is not null)
+        {
+            Exception? failure = outcome.Result.KeepsChanges && !IsForgotten() ? _tracked!.Settle(ref kept, log) : null;
+            settlement = failure is null ? Settlement.Done : Settlement.Shared;
+            return failure is null ? outcome : new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
+        }
+
+        bool mustExport = way == UndoKind.Export && outcome.Result.KeepsChanges && !IsForgotten();
+        settlement = mustExport ? _undo.Settle(ref kept) : Settlement.Done;
+        return settlement == Settlement.Done ? outcome : new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null);
+    }
+
+    /// <summary>The command has succeeded, so the timers that it has set are pending from now on. If it forgets its key, all timers of the key go, those among them.</summary>
+    private void SetTimers()
+    {
+        if (IsForgotten() && _type.Contract.Scope == StateScope.Key)
+        {
+            _timers.Forget(_key);
+            return;
+        }
+
+        IReadOnlyList<TimerRequest>? wanted = _scratch.ContextIfUsed?.Timers;
+        for (int ordinal = 0; ordinal < wanted?.Count; ordinal++)
+        {
+            _timers.Add(PendingTimer.Of(wanted[ordinal], _key, _at, ordinal));
+        }
+    }
+
+    /// <summary>Puts the machine as it was before the command in the place of the key's.</summary>
+    private void Undo(ref KeptMachine kept)
+    {
+        IEnumerable<PastCommand> commands = _undo.CommandsOf(kept, _key, _at.Slot, _description.Group);
+        try
+        {
+            object machine = _type.Import(kept.Point!.Export.WrittenSpan);
+            foreach (PastCommand command in commands)
+            {
+                RunAgain(machine, command);
+            }
+
+            if (!_undo.Undone(ref kept, machine))
+            {
+                throw FoundTooLate();
+            }
+        }
+        catch (Exception failure) when (!HandlerFailure.IsOfTheProcess(failure) && failure is not InvariantViolatedException)
+        {
+            throw NotRestored(failure);
+        }
+        finally
+        {
+            DeferralScope.Leave();
+        }
+    }
+
+    /// <summary>Only what it does to the machine counts: its reply, timers and answers to tickets were taken the first time.</summary>
+    private void RunAgain(object machine, PastCommand command)
+    {
+        _scratch.Prepare(() => MakeContextAgain(command));
+        var call = new MachineCall(command.Entry.Method, command.Entry.Arguments.Span, _scratch);
+        DeferralScope.Enter(command.Slot.Value, command.Entry.CommandId);
+        _type.Invoke(machine, ref call);
+        if (!call.IsKept)
+        {
+            throw new InvalidOperationException($"The command of slot {command.Slot} is rejected when it runs again: its handler is not deterministic.");
+        }
+    }
+
+    private CommandContext MakeContextAgain(PastCommand command) => new(
+        _type.Contract.Name,
+        _description.Partition,
+        command.Entry.Key,
+        command.Slot.Value + _states.IndexOffset,
+        command.Stretch.Version,
+        new DateTimeOffset(command.Stretch.LogTime, TimeSpan.Zero),
+        command.Stretch.Seed,
+        command.Entry.CommandId,
+        new PastTickets(command.Findings, Tickets),
+        command.Findings?.TimersLeft ?? int.MaxValue);
+
+    private bool IsForgotten() => _scratch.ContextIfUsed is { IsForgotten: true };
+
+    private CommandOutcome InvokeLogged(object machine, in LogEntry entry, ChangeLog log)
+    {
+        ChangeLog.Current = log;
+        try
+        {
+            return Invoke(machine, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder);
+        }
+        finally
+        {
+            ChangeLog.Current = null;
+        }
+    }
+
+    private CommandOutcome Invoke(object machine, uint method, ReadOnlySpan<byte> arguments, Slot slot, Holder holder)
+    {
+        try
+        {
+            var call = new MachineCall(method, arguments, _scratch);
+            DeferralScope.Enter(slot.Value, _commandId);
+            _type.Invoke(machine, ref call);
+        }
+        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
+        {
+            // The handler's exception is a result like any other: decided, equal on all replicas, its changes undone by the caller of this method.
+            // What is thrown before the arguments are decoded is the sender's mistake.
+            _scratch.ContextIfUsed?.Freeze();
+            return new CommandOutcome(
+                _scratch.ArgumentsDecoded ? StoredResult.Failed(slot, exception) : StoredResult.ContractMismatch(slot, exception), null, null);
+        }
+        finally
+        {
+            DeferralScope.Leave();
+        }
+
+        _scratch.ContextIfUsed?.Freeze();
+        Invariant.Require(!_scratch.IsUnknownMethod, $"method {method}");
+        Invariant.Require(_scratch.IsCompleted, $"method {method}");
+        ReplyTail? tail = _scratch.Tail;
+        if (tail?.Code is { } code)
+        {
+            return new CommandOutcome(StoredResult.Rejected(slot, code, tail.Message), tail, null);
+        }
+
+        StoredResult result = tail is { IsDeferred: true } ? StoredResult.Deferred(slot)
+            : _scratch.Computation is not null ? StoredResult.Computed(slot, holder)
+            : StoredResult.Done(slot, _scratch.Result.ToArray());
+        return new CommandOutcome(result, tail, _scratch.Computation) { Completions = _scratch.ContextIfUsed is { } context ? [.. context.Completions] : [] };
+    }
+}

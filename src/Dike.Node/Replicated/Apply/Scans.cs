@@ -1,0 +1,74 @@
+using System.Buffers;
+using System.Globalization;
+using System.IO.Hashing;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Answers the queries that want more than a value for one key, in the bytes that <see cref="ScanKind"/> describes. Called by the <c>Reader</c> when the state may be read.</summary>
+internal static class Scans
+{
+    /// <summary>A page ends with the key that reaches one of the two: commands wait while it is made.</summary>
+    public const int PageKeys = 1_024;
+    private const int PageBytes = 32 << 10;
+
+    public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        StoredResult? failure = scan.Kind switch
+        {
+            ScanKind.Count => WriteCount(scan.AsksOnlyForSlot ? 0 : applier.States.Count, new WireWriter(output)),
+            ScanKind.Keys or ScanKind.Values => WritePage(call, scan, applier, utcTicks, output),
+            ScanKind.Replica => WriteWithHash(call, applier, utcTicks, new WireWriter(output)),
+        };
+        return failure ?? StoredResult.Done(applier.Applied, output.WrittenMemory);
+    }
+
+    private static StoredResult? WriteCount(long count, WireWriter writer)
+    {
+        writer.Int64(count);
+        return null;
+    }
+
+    private static StoredResult? WritePage(Call call, Scan scan, Applier applier, long utcTicks, ArrayBufferWriter<byte> output)
+    {
+        var writer = new WireWriter(output);
+        IEnumerable<string> keys = scan.After.Length > 0 ? applier.States.KeysBehind(scan.After) : applier.States.KeysFrom(scan.Prefix);
+        int count = 0;
+        foreach (string key in keys.TakeWhile(key => key.StartsWith(scan.Prefix, StringComparison.Ordinal) && !IsFull()))
+        {
+            count++;
+            writer.Bool(true);
+            writer.String(key);
+            if (scan.NamesMethod && WriteValue(call with { Key = key }, applier, utcTicks, writer) is { } failure)
+            {
+                return failure with { LocalMessage = $"key '{ErrorText.ShortKey(key)}': {failure.LocalMessage ?? failure.Message}" };
+            }
+        }
+
+        writer.Bool(false);
+        writer.Bool(IsFull());
+        return null;
+
+        bool IsFull() => count >= PageKeys || output.WrittenCount >= PageBytes;
+    }
+
+    private static StoredResult? WriteWithHash(Call call, Applier applier, long utcTicks, WireWriter writer)
+    {
+        scoped ReadOnlySpan<byte> state = [];
+        if (applier.States.Find(call.Key) is { } machine && !applier.States.TryExport(machine, out state, out Exception? failure))
+        {
+            return StoredResult.Failed(applier.Applied, failure);
+        }
+
+        writer.String(XxHash128.HashToUInt128(state).ToString("x32", CultureInfo.InvariantCulture));
+        return WriteValue(call, applier, utcTicks, writer);
+    }
+
+    private static StoredResult? WriteValue(Call call, Applier applier, long utcTicks, WireWriter writer)
+    {
+        StoredResult result = applier.Query(call, utcTicks);
+        writer.Bytes(result.Value.Span);
+        return result.Status == CallStatus.Done ? null : result;
+    }
+}

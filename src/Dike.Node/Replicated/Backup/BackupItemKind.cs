@@ -1,0 +1,14 @@
+namespace Dike.Node.Replicated;
+
+/// <summary>The first byte of an item, after its length. Ordinals of backup files and of the log: never reused.</summary>
+internal enum BackupItemKind : byte
+{
+    /// <summary>Key, exported state.</summary>
+    State = 1,
+
+    /// <summary>Key, due time, method, arguments.</summary>
+    Timer = 2,
+
+    /// <summary>An empty key, then an idempotency record.</summary>
+    Idempotency = 3,
+}

@@ -1,0 +1,99 @@
+using System.Buffers;
+using Dike.Paxos;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// What a command came to on a restored copy of its machine, to be held against what it comes to on the live one. Replicas that have all run since the first slot agree although a restore loses something;
+/// this shows the loss before a restart does. Evidence of one replica: nothing replicated depends on it.
+/// </summary>
+internal sealed class Rehearsal
+{
+    /// <summary>A larger state takes milliseconds to import, during which the node does nothing else.</summary>
+    public const int MostBytes = 256 << 10;
+
+    private readonly ArrayBufferWriter<byte> _state = new();
+    private string? _failure;
+    private StoredResult? _result;
+    private CommandContext? _context;
+    private bool _comparesState;
+
+    private Rehearsal()
+    {
+    }
+
+    /// <summary>Null if the state is too large, or cannot be exported, which its command will show.</summary>
+    /// <param name="type">The class of the machine.</param>
+    /// <param name="machine">The live machine, before the command.</param>
+    /// <param name="run">Runs the command on the copy.</param>
+    public static Rehearsal? Of(MachineType type, object machine, Func<object, (StoredResult Result, CommandContext? Context)> run)
+    {
+        var rehearsal = new Rehearsal();
+        if (!type.TryExport(machine, rehearsal._state, out _) || rehearsal._state.WrittenCount > MostBytes)
+        {
+            return null;
+        }
+
+        try
+        {
+            rehearsal.Run(type, run);
+        }
+        catch (Exception failure) when (HandlerFailure.IsOfTheProcess(failure))
+        {
+            // Nothing is stored of a copy, so even a lack of memory is only evidence. It may well come of a size that the copy has lost.
+            rehearsal._failure = $"ends with {failure.GetType()} ({failure.Message})";
+        }
+
+        return rehearsal;
+    }
+
+    /// <summary>How the restored copy differs, as the second half of a sentence about it; null if it does not.</summary>
+    /// <param name="result">What the command came to on the live machine.</param>
+    /// <param name="context">Its context, if it has used one.</param>
+    /// <param name="state">The export that it has left, if it keeps its changes.</param>
+    public string? FindDifference(StoredResult result, CommandContext? context, ReadOnlySpan<byte> state)
+    {
+        if (_failure is not null || _result is null)
+        {
+            return _failure;
+        }
+
+        Invariant.Require(result.Slot == _result.Slot, $"slot {result.Slot} against {_result.Slot}");
+        return (result.Status, result.Code) != (_result.Status, _result.Code) ? $"comes to {Describe(_result)} instead of {Describe(result)}"
+            : result.Message != _result.Message || !result.Value.Span.SequenceEqual(_result.Value.Span) ? "gives another answer"
+            : !result.KeepsChanges ? null
+            : !RequestsOf(context).SequenceEqual(RequestsOf(_context)) ? "differs in its timers, its answers to tickets or in forgetting the key"
+            : _comparesState && !state.SequenceEqual(_state.WrittenSpan) ? "leaves another state"
+            : null;
+    }
+
+    private void Run(MachineType type, Func<object, (StoredResult Result, CommandContext? Context)> run)
+    {
+        Invariant.Require(_result is null, $"a second run behind {_result}");
+        if (!type.TryImport(_state.WrittenSpan, out object? copy, out Exception? refusal))
+        {
+            _failure = $"cannot be made, for the import throws {refusal.GetType()} ({refusal.Message})";
+            return;
+        }
+
+        (_result, _context) = run(copy);
+
+        // Whether MemoryPack always writes one state as the same bytes is known only where imports are tried.
+        bool hasSteadyBytes = type.Contract is { HasPackables: false } or { NeedsTrialImport: true, ExportMayVary: false };
+        _comparesState = hasSteadyBytes && _result.KeepsChanges && _context is not { IsForgotten: true };
+        if (_comparesState && !type.TryExport(copy, _state, out _))
+        {
+            _state.ResetWrittenCount();
+        }
+    }
+
+    private static string Describe(StoredResult result) => result.Code.Length == 0 ? $"{result.Status}" : $"{result.Status} ({result.Code})";
+
+    /// <summary>All that a command wants done besides, as values.</summary>
+    private static IEnumerable<object> RequestsOf(CommandContext? context) =>
+    [
+        context is { IsForgotten: true },
+        .. (context?.Timers ?? []).Select(timer => (timer.Method, timer.Call.Delay, Convert.ToHexString(timer.Arguments))),
+        .. (context?.Completions ?? []).Select(answer => (answer.Slot, answer.CommandId, answer.Code, answer.Message, Convert.ToHexString(answer.Value ?? []))),
+    ];
+}

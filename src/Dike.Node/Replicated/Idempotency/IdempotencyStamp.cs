@@ -1,0 +1,48 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>What a log entry says about its command's idempotency key.</summary>
+/// <param name="Id">The hash of the key and its scope.</param>
+/// <param name="Retention">The leader's setting in ticks, so that all replicas drop the key at the same slot.</param>
+/// <param name="IsClaim">See <see cref="CallExtras.IsClaim"/>.</param>
+internal sealed record IdempotencyStamp(UInt128 Id, long Retention, bool IsClaim)
+{
+    /// <summary>Stands in the log in place of <see cref="LogEntryKind.Command"/>. The stamp and the command's fields follow.</summary>
+    public const byte EntryKind = 9;
+
+    public const int Bytes = 16 + sizeof(long) + sizeof(bool);
+
+    /// <summary>Null for a call without a key.</summary>
+    public static IdempotencyStamp? Of(Call call, TimeSpan retention)
+    {
+        if (call.Extras is not { IdempotencyKey: { } key } extras)
+        {
+            return null;
+        }
+
+        // Keys come from an application's users, who must not be able to make two collide. No UTF-8 holds the separator.
+        string scope = call.Method == TransactionPart.Tag ? "" : call.Key;
+        byte[] name = [.. Encoding.UTF8.GetBytes(scope), 0xFF, .. Encoding.UTF8.GetBytes(key)];
+        return new IdempotencyStamp(BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(name)), retention.Ticks, extras.IsClaim);
+    }
+
+    public static IdempotencyStamp Read(ref WireReader reader)
+    {
+        var stamp = new IdempotencyStamp(new UInt128(reader.UInt64(), reader.UInt64()), reader.Int64(), reader.Bool());
+        return stamp.Retention > 0 && stamp.Retention <= DateTime.MaxValue.Ticks
+            ? stamp
+            : throw new InvalidFrameException($"an idempotency key is kept for {stamp.Retention} ticks");
+    }
+
+    public void Write(WireWriter writer)
+    {
+        writer.UInt64((ulong)(Id >> 64));
+        writer.UInt64((ulong)Id);
+        writer.Int64(Retention);
+        writer.Bool(IsClaim);
+    }
+}

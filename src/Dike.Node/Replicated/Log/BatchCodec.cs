@@ -1,0 +1,309 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// The payload of a batch as bytes: the log format, durable for as long as any log is kept. The only place that knows these bytes; a golden file holds it to them.
+/// What this build does not know (a format version, a kind of entry, bytes behind the end) is refused, never guessed: a wrong guess would be applied on some
+/// replicas only.
+/// </summary>
+/// <remarks>
+/// <code>
+/// UInt16 format version = 2 | Int32 machine version | Int64 log time | UInt64 seed | Int64 session expiry | Int32 most timers | UInt32 entries
+/// per entry: Byte kind
+///   Command:    Int64 session start | UInt64 session nonce | UInt64 sequence | UInt64 answered up to
+///               | UInt64 holder's incarnation | UInt64 holder's boot | UInt32 method | String key | Bytes arguments
+///   StateCheck: UInt64 check id
+///   RaiseVersion: Int32 version before, 0 for none | Int32 version
+///   SkipSlot: Int64 slot
+///   FireTimer: Int64 due | Int64 slot | Int32 ordinal | UInt64 holder's incarnation | UInt64 holder's boot
+///   TakeSnapshot: Int64 payload bytes since a snapshot was due
+///   Transaction: UInt64 holder's incarnation | UInt64 holder's boot | Bytes message
+///   Restore: Bytes step, which is Byte action | UInt64 backup id | Int64 offset | payload to the end
+///   Kind 9: UInt64 high and UInt64 low half of the idempotency id | Int64 retention | Byte is a claim | the fields of Command
+/// </code>
+/// Integers are little-endian, String and Bytes have a UInt32 length, as in <see cref="WireWriter"/>.
+/// </remarks>
+internal static class BatchCodec
+{
+    public const ushort FormatVersion = 2;
+
+    /// <summary>The bytes of a payload before its first entry.</summary>
+    public const int HeaderBytes = sizeof(ushort) + sizeof(int) + sizeof(long) + sizeof(ulong) + sizeof(long) + sizeof(int) + sizeof(uint);
+
+    /// <summary>The bytes of a command besides its key and arguments.</summary>
+    private const int CommandBytes = sizeof(byte) + (6 * sizeof(ulong)) + (3 * sizeof(uint));
+
+    private const int StateCheckBytes = sizeof(byte) + sizeof(ulong);
+    private const int RaiseVersionBytes = sizeof(byte) + (2 * sizeof(int));
+    private const int SkipSlotBytes = sizeof(byte) + sizeof(long);
+    private const int FireTimerBytes = sizeof(byte) + (2 * sizeof(long)) + sizeof(int) + (2 * sizeof(ulong));
+    private const int TakeSnapshotBytes = sizeof(byte) + sizeof(long);
+    private const int TransactionBytes = sizeof(byte) + (2 * sizeof(ulong)) + sizeof(uint);
+
+    /// <summary>The least bytes of any entry.</summary>
+    private const int MinEntryBytes = StateCheckBytes;
+
+    /// <summary>The bytes that an entry adds to a payload.</summary>
+    public static int SizeOf(in LogEntry entry) => entry.Kind switch
+    {
+        LogEntryKind.Command => CommandBytes + Encoding.UTF8.GetByteCount(entry.Key) + entry.Arguments.Length
+            + (entry.Stamp is null ? 0 : IdempotencyStamp.Bytes),
+        LogEntryKind.StateCheck => StateCheckBytes,
+        LogEntryKind.RaiseVersion => RaiseVersionBytes,
+        LogEntryKind.SkipSlot => SkipSlotBytes,
+        LogEntryKind.FireTimer => FireTimerBytes,
+        LogEntryKind.TakeSnapshot => TakeSnapshotBytes,
+        LogEntryKind.Transaction => TransactionBytes + entry.Arguments.Length,
+        LogEntryKind.Restore => sizeof(byte) + sizeof(uint) + entry.Arguments.Length,
+    };
+
+    /// <summary>
+    /// The slot that a batch skips, or null. A skip stands alone in its batch, so that it is found at a glance: it must be known before the slot is applied that
+    /// it names, and that is an earlier one.
+    /// </summary>
+    public static Slot? SkippedSlot(EntryBatch batch)
+    {
+        bool canBe = batch is { Kind: EntryKind.Commands, Count: 1, Payload.Length: HeaderBytes + SkipSlotBytes }
+            && batch.Payload.Span[HeaderBytes] == (byte)LogEntryKind.SkipSlot;
+        return canBe ? new Slot(Decode(batch.Payload).Entries[0].SkippedSlot) : null;
+    }
+
+    public static byte[] Encode(BatchHeader header, ReadOnlySpan<LogEntry> entries)
+    {
+        Invariant.Require(entries.Length > 0);
+        int size = HeaderBytes;
+        foreach (ref readonly LogEntry entry in entries)
+        {
+            size += SizeOf(entry);
+        }
+
+        var output = new ArrayBufferWriter<byte>(size);
+        var writer = new WireWriter(output);
+        writer.UInt16(FormatVersion);
+        writer.Int32(header.MachineVersion);
+        writer.Int64(header.LogTime);
+        writer.UInt64(header.Seed);
+        writer.Int64(header.SessionExpiry);
+        writer.Int32(header.MaxTimers);
+        writer.UInt32((uint)entries.Length);
+        foreach (ref readonly LogEntry entry in entries)
+        {
+            writer.Byte(entry.Stamp is null ? (byte)entry.Kind : IdempotencyStamp.EntryKind);
+            entry.Stamp?.Write(writer);
+            _ = entry.Kind switch
+            {
+                LogEntryKind.Command => WriteCommand(writer, entry),
+                LogEntryKind.StateCheck => WriteStateCheck(writer, entry),
+                LogEntryKind.RaiseVersion => WriteRaiseVersion(writer, entry),
+                LogEntryKind.SkipSlot => WriteSkipSlot(writer, entry),
+                LogEntryKind.FireTimer => WriteFireTimer(writer, entry),
+                LogEntryKind.TakeSnapshot => WriteTakeSnapshot(writer, entry),
+                LogEntryKind.Transaction => WriteTransaction(writer, entry),
+                LogEntryKind.Restore => WriteRestore(writer, entry),
+            };
+        }
+
+        // The buffer has just the length of the payload, so it is the payload.
+        Invariant.Require(output.WrittenCount == size, $"{output.WrittenCount} bytes written, {size} expected");
+        return MemoryMarshal.TryGetArray(output.WrittenMemory, out ArraySegment<byte> written) && written.Array!.Length == size ? written.Array : output.WrittenSpan.ToArray();
+    }
+
+    /// <param name="payload">The bytes.</param>
+    /// <param name="room">Takes the entries, if it is long enough.</param>
+    /// <exception cref="InvalidFrameException">The payload is not one that this build can read; the message says what is strange.</exception>
+    public static LogBatch Decode(ReadOnlyMemory<byte> payload, LogEntry[]? room = null)
+    {
+        var reader = new WireReader(payload.Span);
+        ushort format = reader.UInt16();
+        if (format != FormatVersion)
+        {
+            throw new InvalidFrameException($"the batch has format version {format}, this build reads version {FormatVersion}");
+        }
+
+        var header = new BatchHeader(reader.Int32(), reader.Int64(), reader.UInt64(), reader.Int64(), reader.Int32());
+        if (header.MachineVersion < 1 || header.LogTime < 0 || header.LogTime > DateTime.MaxValue.Ticks || header.SessionExpiry <= 0 || header.MaxTimers < 0)
+        {
+            throw new InvalidFrameException($"the batch's header {header} lies outside its ranges");
+        }
+
+        int count = reader.Count(MinEntryBytes);
+        LogEntry[] entries = room?.Length >= count ? room : new LogEntry[count];
+        for (int i = 0; i < count; i++)
+        {
+            byte kind = reader.Byte();
+            entries[i] = (LogEntryKind)kind switch
+            {
+                LogEntryKind.Command => ReadCommand(ref reader, payload),
+                LogEntryKind.StateCheck => LogEntry.StateCheck(reader.UInt64()),
+                LogEntryKind.RaiseVersion => ReadRaiseVersion(ref reader),
+                LogEntryKind.SkipSlot => ReadSkipSlot(ref reader),
+                LogEntryKind.FireTimer => ReadFireTimer(ref reader),
+                LogEntryKind.TakeSnapshot => ReadTakeSnapshot(ref reader),
+                LogEntryKind.Transaction => LogEntry.Transaction(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
+                LogEntryKind.Restore => ReadRestore(ref reader),
+                (LogEntryKind)IdempotencyStamp.EntryKind => ReadStamped(ref reader, payload),
+                _ => throw new InvalidFrameException($"entry {i} of the batch is of kind {kind}, which this build does not know"),
+            };
+        }
+
+        reader.End();
+        return new LogBatch(header, new ArraySegment<LogEntry>(entries, 0, count));
+    }
+
+    /// <summary>Reads a batch that is to be applied.</summary>
+    /// <exception cref="GroupHaltedException">This build cannot.</exception>
+    public static LogBatch DecodeDecided(EntryBatch batch, LogEntry[] room)
+    {
+        LogBatch decoded;
+        try
+        {
+            decoded = Decode(batch.Payload, room);
+        }
+        catch (InvalidFrameException exception)
+        {
+            throw new GroupHaltedException(
+                batch.First,
+                $"{exception.Message}. The batch was decided, so another build wrote it: start this node with the build that the other members run.",
+                exception);
+        }
+
+        return decoded.Entries.Count == batch.Count
+            ? decoded
+            : throw new GroupHaltedException(batch.First, $"the batch {batch} holds {decoded.Entries.Count} entries.");
+    }
+
+    /// <summary>Reads a command once more, by its <see cref="LogEntry.Offset"/>.</summary>
+    public static LogEntry CommandAt(ReadOnlyMemory<byte> payload, int offset)
+    {
+        var reader = new WireReader(payload.Span[offset..]);
+        return ReadCommand(ref reader, payload);
+    }
+
+    private static WireWriter WriteCommand(WireWriter writer, in LogEntry entry)
+    {
+        writer.Command(entry.CommandId, entry.AnsweredUpTo);
+        writer.UInt64(entry.Holder.Incarnation);
+        writer.UInt64(entry.Holder.Boot);
+        writer.UInt32(entry.Method);
+        writer.String(entry.Key);
+        writer.Bytes(entry.Arguments.Span);
+        return writer;
+    }
+
+    private static WireWriter WriteStateCheck(WireWriter writer, in LogEntry entry)
+    {
+        writer.UInt64(entry.Number);
+        return writer;
+    }
+
+    private static WireWriter WriteRaiseVersion(WireWriter writer, in LogEntry entry)
+    {
+        writer.Int32(entry.VersionBefore);
+        writer.Int32(entry.Version);
+        return writer;
+    }
+
+    private static WireWriter WriteSkipSlot(WireWriter writer, in LogEntry entry)
+    {
+        writer.Int64(entry.SkippedSlot);
+        return writer;
+    }
+
+    private static WireWriter WriteFireTimer(WireWriter writer, in LogEntry entry)
+    {
+        writer.Int64(entry.Timer.Due);
+        writer.Int64(entry.Timer.Slot.Value);
+        writer.Int32(entry.Timer.Ordinal);
+        writer.UInt64(entry.Holder.Incarnation);
+        writer.UInt64(entry.Holder.Boot);
+        return writer;
+    }
+
+    private static WireWriter WriteTakeSnapshot(WireWriter writer, in LogEntry entry)
+    {
+        writer.Int64(entry.BytesSinceDue);
+        return writer;
+    }
+
+    private static WireWriter WriteTransaction(WireWriter writer, in LogEntry entry)
+    {
+        writer.UInt64(entry.Holder.Incarnation);
+        writer.UInt64(entry.Holder.Boot);
+        writer.Bytes(entry.Arguments.Span);
+        return writer;
+    }
+
+    private static WireWriter WriteRestore(WireWriter writer, in LogEntry entry)
+    {
+        writer.Bytes(entry.Arguments.Span);
+        return writer;
+    }
+
+    private static LogEntry ReadRestore(ref WireReader reader)
+    {
+        var entry = LogEntry.Restore(reader.Bytes(int.MaxValue));
+        _ = RestoreStep.Decode(entry.Arguments);
+        return entry;
+    }
+
+    private static LogEntry ReadRaiseVersion(ref WireReader reader)
+    {
+        var entry = LogEntry.RaiseVersion(reader.Int32(), reader.Int32());
+        return entry.VersionBefore >= 0 && entry.Version > entry.VersionBefore
+            ? entry
+            : throw new InvalidFrameException($"a version is raised from {entry.VersionBefore} to {entry.Version}");
+    }
+
+    private static LogEntry ReadSkipSlot(ref WireReader reader)
+    {
+        var entry = LogEntry.Skip(reader.Int64());
+        return entry.SkippedSlot >= 1 ? entry : throw new InvalidFrameException($"the slot {entry.SkippedSlot} is skipped, the first one is 1");
+    }
+
+    private static LogEntry ReadFireTimer(ref WireReader reader)
+    {
+        var timer = new TimerId(reader.Int64(), new Slot(reader.Int64()), reader.Int32());
+        var holder = new Holder(reader.UInt64(), reader.UInt64());
+        return timer is { Due: >= 0, Ordinal: >= 0 } && timer.Slot >= Slot.First
+            ? LogEntry.FireTimer(timer, holder)
+            : throw new InvalidFrameException($"no command can have set the timer {timer}");
+    }
+
+    private static LogEntry ReadTakeSnapshot(ref WireReader reader)
+    {
+        var entry = LogEntry.TakeSnapshot(reader.Int64());
+        return entry.BytesSinceDue >= 0 ? entry : throw new InvalidFrameException($"a snapshot is asked for {entry.BytesSinceDue} bytes behind the last one");
+    }
+
+    private static LogEntry ReadStamped(ref WireReader reader, ReadOnlyMemory<byte> payload)
+    {
+        var stamp = IdempotencyStamp.Read(ref reader);
+        return ReadCommand(ref reader, payload) with { Stamp = stamp };
+    }
+
+    private static LogEntry ReadCommand(ref WireReader reader, ReadOnlyMemory<byte> payload)
+    {
+        int offset = payload.Length - reader.Remaining;
+        var commandId = new CommandId(reader.Int64(), reader.UInt64(), reader.UInt64());
+        ulong answeredUpTo = reader.UInt64();
+        if (commandId.SessionStart < 1 || commandId.Sequence <= answeredUpTo)
+        {
+            throw new InvalidFrameException($"command {commandId} says that it was answered (up to {answeredUpTo}) or has no session");
+        }
+
+        var holder = new Holder(reader.UInt64(), reader.UInt64());
+        uint method = reader.UInt32();
+        string key = reader.String(KeyRing.MaxKeyBytes);
+
+        // The arguments are not copied: they are a slice of the payload, and the reader starts anew behind them.
+        int length = reader.Count(1);
+        ReadOnlyMemory<byte> rest = payload[^reader.Remaining..];
+        reader = new WireReader(rest.Span[length..]);
+        return new LogEntry(LogEntryKind.Command, (ulong)offset, commandId, answeredUpTo, holder, method, key, rest[..length]);
+    }
+}

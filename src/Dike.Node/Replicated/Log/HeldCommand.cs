@@ -1,0 +1,16 @@
+using Dike.Paxos;
+using Dike.Storage;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>A command that the replicated state holds until an entry has it run: that of a timer, or one that waits for a lock.</summary>
+/// <param name="Key">The key it runs on.</param>
+/// <param name="Method">The number of the command.</param>
+/// <param name="Arguments">The serialized arguments.</param>
+internal abstract record HeldCommand(string Key, uint Method, ReadOnlyMemory<byte> Arguments)
+{
+    /// <summary>The command, as an entry that runs at a slot.</summary>
+    public LogEntry ToCommand(GroupId group, Slot slot, Holder holder) => new(LogEntryKind.Command, 0, IdAt(group, slot), 0, holder, Method, Key, Arguments);
+
+    protected abstract CommandId IdAt(GroupId group, Slot slot);
+}

@@ -1,0 +1,46 @@
+using System.Buffers;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// An export from which one machine can be made again, with the commands since. Not replicated: replicas have theirs at different slots and come to the same state. Owned by <see cref="UndoPoints"/>.
+/// </summary>
+internal sealed class UndoPoint
+{
+    /// <summary>Whose it is, or null.</summary>
+    public object? Machine { get; set; }
+
+    public ArrayBufferWriter<byte> Export { get; set; } = new();
+
+    /// <summary>The <see cref="KeptMachine.Room"/> of its machine at the export.</summary>
+    public int Room { get; set; }
+
+    /// <summary>The era of the <see cref="UndoPoints"/> in which the commands since the export have run.</summary>
+    public long Era { get; set; }
+}
+
+/// <summary>
+/// The machine of a key, and the way from its undo point to it. All that a command needs of that stands here, in the table of keys: each other object that it had to look at would be a miss of the cache.
+/// </summary>
+internal struct KeptMachine(object machine)
+{
+    /// <summary>More than any <see cref="Room"/>.</summary>
+    public const int StampStep = 2 * UndoPoints.MostSlots;
+
+    public object Machine { get; set; } = machine;
+
+    /// <summary>Its last undo point, which may be another machine's by now.</summary>
+    public UndoPoint? Point { get; set; }
+
+    /// <summary>
+    /// The stamp that the <see cref="UndoPoints"/> had when the point was known to be its own, and its commands to be there, plus <see cref="Room"/>. Stamps grow by <see cref="StampStep"/>,
+    /// so one comparison tells that all of it still holds.
+    /// </summary>
+    public long Credit { get; set; }
+
+    /// <summary>The number of its last command among the <see cref="PastCommands"/>; 0 if there was none since the export, negative while those are not linked.</summary>
+    public int Last { get; set; }
+
+    /// <summary>How many more commands may follow before it is exported anew.</summary>
+    public readonly int Room => (int)(Credit % StampStep);
+}

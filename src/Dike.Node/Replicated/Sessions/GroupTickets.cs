@@ -1,0 +1,36 @@
+namespace Dike.Node.Replicated;
+
+/// <summary>The open tickets of a group as its commands see them: they live in the sessions of those who wait, replicated, so every replica says the same.</summary>
+/// <param name="sessions">The sessions.</param>
+/// <param name="contract">The machine's contract.</param>
+/// <param name="findings">Where the command that runs notes what it learns here, or null.</param>
+#pragma warning disable CA1001 // As for CommandRunner: the scratch lives as long as the group.
+internal sealed class GroupTickets(SessionTable sessions, MachineContract contract, Func<CommandFindings?> findings) : TicketDesk
+#pragma warning restore CA1001
+{
+    private readonly MachineCallScratch _scratch = new();
+
+    /// <summary>Who was answered by earlier commands of the transaction that runs, though the sessions do not show it yet.</summary>
+    public HashSet<CommandId> Promised { get; } = [];
+
+    public override bool IsOpen(long slot, CommandId commandId)
+    {
+        bool isOpen = sessions.IsOpenTicket(slot, commandId) && !Promised.Contains(commandId);
+        if (isOpen)
+        {
+            findings()?.OpenTickets.Add((slot, commandId));
+        }
+
+        return isOpen;
+    }
+
+    public override void RanOutOfTimers(int allowed) => findings()?.TimersLeft = allowed;
+
+    public override byte[] Encode<T>(T value)
+    {
+        // A scratch of its own: the one of the command that runs holds that command's own reply.
+        _scratch.Begin();
+        _scratch.Encode(value, contract.FindEncoder<T>());
+        return _scratch.Result.ToArray();
+    }
+}

@@ -1,0 +1,80 @@
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>A session as bytes: all that is replicated of it, and nothing of this process. The same bytes go into the state hash and into snapshots.</summary>
+internal static class SessionCodec
+{
+    private const int MinResultBytes = 8 + 1 + 8 + 4 + 4 + 1 + 8 + 4;
+
+    public static void Write(WireWriter writer, Session session, bool hasMessages)
+    {
+        writer.Int64(session.Id.Start);
+        writer.UInt64(session.Id.Nonce);
+        writer.UInt64(session.AnsweredUpTo);
+        writer.Int64(session.LastUsed);
+        writer.Int32(session.Open.Length);
+        foreach ((ulong sequence, StoredResult result) in session.Open)
+        {
+            writer.UInt64(sequence);
+            WriteResult(writer, result, hasMessages);
+        }
+    }
+
+    public static void WriteResult(WireWriter writer, StoredResult result, bool hasMessages)
+    {
+        writer.Byte((byte)result.Status);
+        writer.Int64(result.Slot);
+        writer.String(result.Code);
+        writer.String(hasMessages ? result.Message : "");
+        writer.Bool(result.IsComputedElsewhere);
+        if (result.IsComputedElsewhere)
+        {
+            writer.UInt64(result.Holder.Incarnation);
+            writer.UInt64(result.Holder.Boot);
+        }
+
+        writer.UInt64(result.Print);
+        writer.Bytes(result.Value.Span);
+    }
+
+    public static StoredResult ReadResult(ref WireReader reader)
+    {
+        var status = (CallStatus)reader.Byte();
+        var result = new StoredResult(status, reader.Int64(), reader.String(int.MaxValue), reader.String(int.MaxValue), default, reader.Bool());
+        Holder holder = result.IsComputedElsewhere ? new Holder(reader.UInt64(), reader.UInt64()) : default;
+        return result with { Holder = holder, Print = reader.UInt64(), Value = reader.Bytes(int.MaxValue) };
+    }
+
+    /// <exception cref="InvalidFrameException">The bytes are no session.</exception>
+    public static Session Read(ref WireReader reader)
+    {
+        var id = new SessionId(reader.Int64(), reader.UInt64());
+        ulong answeredUpTo = reader.UInt64();
+        long lastUsed = reader.Int64();
+        int count = reader.Count(MinResultBytes);
+        if (lastUsed < 0)
+        {
+            throw new InvalidFrameException($"a session was last used at {lastUsed}");
+        }
+
+        var session = new Session(id);
+        session.Use(lastUsed);
+        session.Acknowledge(answeredUpTo);
+        ulong previous = answeredUpTo;
+        for (int index = 0; index < count; index++)
+        {
+            ulong sequence = reader.UInt64();
+            var status = (CallStatus)reader.Peek();
+            if (sequence <= previous || !Enum.IsDefined(status))
+            {
+                throw new InvalidFrameException($"result {sequence} of status {(byte)status} behind {previous}");
+            }
+
+            session.Store(sequence, ReadResult(ref reader));
+            previous = sequence;
+        }
+
+        return session;
+    }
+}

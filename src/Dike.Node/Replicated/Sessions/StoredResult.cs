@@ -1,0 +1,88 @@
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// What a command came to, as the replicated state keeps it for retries: alike on every replica that applied the same slot. Texts that may differ between
+/// replicas (an exception's message) are not in it.
+/// </summary>
+/// <param name="Status">Done, Rejected, Failed, ContractMismatch, Aborted or, until a later entry has given the answer, Deferred or Waiting.</param>
+/// <param name="Slot">The slot at which it was executed.</param>
+/// <param name="Code">The rejection's code, or the type of what the handler threw; else empty.</param>
+/// <param name="Message">The rejection's message; else empty.</param>
+/// <param name="Value">The serialized value of a command that is done and has one; of a transaction that one of its commands has refused, the name of that.</param>
+/// <param name="IsComputedElsewhere">The command is done, but its value is computed by a delegate on the process that held the request, so only that process has it.</param>
+internal sealed record StoredResult(CallStatus Status, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value, bool IsComputedElsewhere)
+{
+    // Every replica allocates a result for every command, and nearly all have none of these.
+    private Details _details = Code.Length + Message.Length == 0 ? Details.None : new Details(Code, Message);
+
+    public string Code { get => _details.Code; init => _details = _details with { Code = value }; }
+
+    public string Message { get => _details.Message; init => _details = _details with { Message = value }; }
+
+    /// <summary>Whether the caller waits for a later entry: the session holds an open ticket, or a command that waits for a transaction.</summary>
+    public bool IsDeferred => Status is CallStatus.Deferred or CallStatus.Waiting;
+
+    /// <summary>Whether what the handler did to the state is kept.</summary>
+    public bool KeepsChanges => Status is CallStatus.Done or CallStatus.Deferred;
+
+    /// <summary>Which process computes the value, if it is <see cref="IsComputedElsewhere"/>.</summary>
+    public Holder Holder { get => _details.Holder; init => _details = value == Holder ? _details : _details with { Holder = value }; }
+
+    /// <summary>What the command said, see <see cref="CommandPrint"/>.</summary>
+    public ulong Print { get; set; }
+
+    /// <summary>The computation of this very process, or null. Not replicated: it is in no hash, and gone after a restart.</summary>
+    public RunningReply? Reply { get => _details.Reply; set => _details = value == Reply ? _details : _details with { Reply = value }; }
+
+    /// <summary>What the handler's exception said here. Not replicated either: texts may depend on a replica's culture and build.</summary>
+    public string? LocalMessage { get => _details.LocalMessage; init => _details = _details with { LocalMessage = value }; }
+
+    private Exception? Error { get => _details.Error; set => _details = value == Error ? _details : _details with { Error = value }; }
+
+    /// <summary>Takes what the handler threw here, or null. A session keeps a result for long, and must not keep the exception with it.</summary>
+    public Exception? TakeError()
+    {
+        (Exception? error, Error) = (Error, null);
+        return error;
+    }
+
+    /// <summary>Whether a command with this result was decided and has changed nothing.</summary>
+    public static bool IsRefusal(CallStatus status) =>
+        status is CallStatus.Rejected or CallStatus.Failed or CallStatus.ContractMismatch or CallStatus.Aborted;
+
+    public static StoredResult Done(Dike.Paxos.Slot slot, ReadOnlyMemory<byte> value) => new(CallStatus.Done, slot.Value, "", "", value, false);
+
+    public static StoredResult Computed(Dike.Paxos.Slot slot, Holder holder) => new(CallStatus.Done, slot.Value, "", "", default, true) { Holder = holder };
+
+    public static StoredResult Deferred(Dike.Paxos.Slot slot) => new(CallStatus.Deferred, slot.Value, "", "", default, false);
+
+    public static StoredResult Waiting(Dike.Paxos.Slot slot) => new(CallStatus.Waiting, slot.Value, "", "", default, false);
+
+    public static StoredResult Aborted(Dike.Paxos.Slot slot, string reason) => new(CallStatus.Aborted, slot.Value, "", reason, default, false);
+
+    /// <summary>What a command has answered a ticket with.</summary>
+    public static StoredResult Of(Completion completion) =>
+        completion.Code is { } code ? Rejected(new(completion.Slot), code, completion.Message) : Done(new(completion.Slot), completion.Value);
+
+    public static StoredResult Rejected(Dike.Paxos.Slot slot, string code, string? message) =>
+        new(CallStatus.Rejected, slot.Value, code, message ?? "", default, false);
+
+    /// <summary>A handler that threw. The type is named without assemblies, whose versions differ between runtimes.</summary>
+    public static StoredResult Failed(Dike.Paxos.Slot slot, Exception exception) =>
+        new(CallStatus.Failed, slot.Value, exception.GetType().ToString(), "", default, false)
+        {
+            LocalMessage = exception.Message,
+            Error = exception,
+        };
+
+    public static StoredResult ContractMismatch(Dike.Paxos.Slot slot, Exception exception) =>
+        new(CallStatus.ContractMismatch, slot.Value, exception.GetType().ToString(), "", default, false) { LocalMessage = exception.Message };
+
+    private sealed record Details(
+        string Code, string Message, Holder Holder = default, RunningReply? Reply = null, string? LocalMessage = null, Exception? Error = null)
+    {
+        public static Details None { get; } = new("", "");
+    }
+}

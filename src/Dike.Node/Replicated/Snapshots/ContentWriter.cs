@@ -1,0 +1,47 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Frames the sections and items that <see cref="ContentReader"/> reads. Without a cutter, items are only encoded, for a hash.</summary>
+internal sealed class ContentWriter
+{
+    private readonly BlockCutter? _cutter;
+    private readonly ArrayBufferWriter<byte> _item = new();
+
+    public ContentWriter(BlockCutter? cutter)
+    {
+        _cutter = cutter;
+        Item = new WireWriter(_item);
+    }
+
+    /// <summary>Takes the fields of the current item.</summary>
+    public WireWriter Item { get; }
+
+    public bool IsStored => _cutter is not null;
+
+    public void Section(SnapshotSection section, int items)
+    {
+        Span<byte> number = stackalloc byte[sizeof(ushort)];
+        BinaryPrimitives.WriteUInt16LittleEndian(number, (ushort)section);
+        _cutter?.Append(number);
+        AppendCount(items);
+    }
+
+    /// <summary>Ends the current item, and adds it to <paramref name="hash"/> if one is given.</summary>
+    public void EndItem(StateHash? hash = null)
+    {
+        hash?.Item(_item.WrittenSpan);
+        AppendCount(_item.WrittenCount);
+        _cutter?.Append(_item.WrittenSpan);
+        _item.ResetWrittenCount();
+    }
+
+    private void AppendCount(int count)
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, (uint)count);
+        _cutter?.Append(bytes);
+    }
+}

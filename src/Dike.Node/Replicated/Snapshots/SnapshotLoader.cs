@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// Builds a group's replicated state from a snapshot, aside from any running state, and believes nothing of it: hash, format, group, machine, order. Called when a fetched
+/// snapshot is complete, and when a replica starts from its own, or makes its state anew. The hash is known last: a state under a wrong one is thrown away.
+/// </summary>
+internal static class SnapshotLoader
+{
+    private const int MaxMembersBytes = 64 << 10;
+
+    /// <exception cref="InvalidFrameException">It cannot be used; the message says why.</exception>
+    public static RestoredState Load(SnapshotContent content, int group, MachineType type)
+    {
+        var reader = new ContentReader(content);
+        RestoredState? state = null;
+        try
+        {
+            state = Read(reader, content.Info, group, type);
+        }
+        catch (InvalidFrameException)
+        {
+            // What makes no sense because it is damaged is called damaged.
+            if (reader.IsIntact())
+            {
+                throw;
+            }
+        }
+
+        return state is not null && reader.IsIntact() ? state : throw new InvalidFrameException("the hash of its content does not fit");
+    }
+
+    /// <summary>The wire name of the machine whose states it has. Only its beginning is read.</summary>
+    /// <exception cref="InvalidFrameException">That cannot be used.</exception>
+    public static string MachineOf(SnapshotContent content)
+    {
+        var reader = new ContentReader(content);
+        reader.Begin();
+        return Header.Read(reader.Single(SnapshotSection.Header)).Machine;
+    }
+
+    private static RestoredState Read(ContentReader reader, SnapshotInfo info, int group, MachineType type)
+    {
+        reader.Begin();
+        (LogConfiguration configuration, long logTime, long bytesSinceDue) = ReadHeader(reader.Single(SnapshotSection.Header), info, group, type);
+        int version = ReadVersion(reader.Single(SnapshotSection.Version));
+        UInt128 chain = ReadChain(reader.Single(SnapshotSection.Chain));
+        Slot[] skipped = ReadSkipped(reader, info.Slot);
+        var hash = new StateHash();
+        hash.Append(logTime);
+        var tables = ReplicatedTables.Empty(type);
+        foreach (ReplicatedPart part in ReplicatedPart.All)
+        {
+            tables = part.Load(tables, hash, reader, info.Slot, type);
+        }
+
+        reader.End();
+        return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, tables, hash.End());
+    }
+
+    private static (LogConfiguration Configuration, long LogTime, long BytesSinceDue) ReadHeader(ReadOnlySpan<byte> item, SnapshotInfo info, int group, MachineType type)
+    {
+        (int itsGroup, long slot, ConfigurationId configuration, byte[] list, string machine, long logTime, long bytesSinceDue) = Header.Read(item);
+        string? fault = MemberFormat.TryRead(list, out ImmutableArray<Member> members);
+        fault ??= itsGroup != group ? $"it is of group {itsGroup}, expected {group}"
+            : machine != type.Contract.Name ? $"it is of machine {machine}, expected {type.Contract.Name}"
+            : slot != info.Slot.Value || configuration != info.Configuration || !members.AsSpan().SequenceEqual(info.Members.AsSpan())
+                ? $"it is of slot {slot} in configuration {configuration}, expected {info}"
+            : logTime < 0 || bytesSinceDue < 0 ? $"log time {logTime}, {bytesSinceDue} bytes since a snapshot was due"
+            : null;
+        return fault is null ? (new LogConfiguration(configuration, members), logTime, bytesSinceDue) : throw new InvalidFrameException(fault);
+    }
+
+    private static int ReadVersion(ReadOnlySpan<byte> item)
+    {
+        var reader = new WireReader(item);
+        int version = reader.Int32();
+        reader.End();
+        return version >= 0 ? version : throw new InvalidFrameException($"version {version}");
+    }
+
+    private static UInt128 ReadChain(ReadOnlySpan<byte> item)
+    {
+        var reader = new WireReader(item);
+        var chain = new UInt128(reader.UInt64(), reader.UInt64());
+        reader.End();
+        return chain;
+    }
+
+    private static Slot[] ReadSkipped(ContentReader content, Slot applied)
+    {
+        var skipped = new Slot[content.Section(SnapshotSection.Skipped)];
+        for (int index = 0; index < skipped.Length; index++)
+        {
+            var reader = new WireReader(content.Item());
+            skipped[index] = new Slot(reader.Int64());
+            reader.End();
+            if (skipped[index] > applied || skipped[index] <= (index == 0 ? Slot.None : skipped[index - 1]))
+            {
+                throw new InvalidFrameException($"skipped slot {skipped[index]} is out of order");
+            }
+        }
+
+        return skipped;
+    }
+
+    private readonly record struct Header(int Group, long Slot, ConfigurationId Configuration, byte[] Members, string Machine, long LogTime, long BytesSinceDue)
+    {
+        public static Header Read(ReadOnlySpan<byte> item)
+        {
+            var reader = new WireReader(item);
+            var header = new Header(reader.Int32(), reader.Int64(), new ConfigurationId(reader.UInt32()), reader.Bytes(MaxMembersBytes), reader.String(item.Length), reader.Int64(), reader.Int64());
+            reader.End();
+            return header;
+        }
+    }
+}

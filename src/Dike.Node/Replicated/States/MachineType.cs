@@ -1,0 +1,197 @@
+using System.Buffers;
+using System.Collections.Frozen;
+using System.Diagnostics.CodeAnalysis;
+using MemoryPack;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>A registered state-machine class, without its type parameter: what the apply loop needs to run it.</summary>
+internal abstract class MachineType
+{
+    private FrozenDictionary<uint, UndoKind>? _commands;
+
+    public abstract MachineContract Contract { get; }
+
+    /// <summary>Tells its code from that of other builds, as far as it stands in the machine's assembly or that was compiled against it.</summary>
+    public virtual string Build => "";
+
+    /// <summary>Whether some command is undone by running others again.</summary>
+    public bool Replays => !HasStateCollections && (Contract.Undo == UndoKind.Replay || ProvenCommands.Length > 0);
+
+    /// <summary>Whether <see cref="TrackedState"/> rolls its commands back, whatever the contract's <see cref="UndoKind"/> is.</summary>
+    public virtual bool HasStateCollections => false;
+
+    /// <inheritdoc cref="IStateMachine{TSelf}.ProvenCommands"/>
+    protected virtual uint[] ProvenCommands => [];
+
+    /// <inheritdoc cref="IStateMachine{TSelf}.GuardedCommands"/>
+    protected virtual uint[] GuardedCommands => [];
+
+    /// <summary>Whether a command has written nothing when it rejects.</summary>
+    public bool IsGuarded(uint tag) => GuardedCommands.Contains(tag);
+
+    /// <summary>How a command is undone; false if this build has none of that number.</summary>
+    public bool TryFindCommand(uint tag, out UndoKind way) => (_commands ??= WaysOfCommands()).TryGetValue(tag, out way);
+
+    public abstract object Create();
+
+    public abstract void Invoke(object machine, ref MachineCall call);
+
+    /// <summary>Writes the machine's whole state canonically.</summary>
+    public abstract void Export(object machine, ref ArrayBufferWriter<byte> output);
+
+    /// <summary>Makes a machine from what <see cref="Export"/> wrote.</summary>
+    /// <exception cref="InvalidOperationException">Another build has written more than this one reads, or the class imports by itself, and what it made is not what was exported.</exception>
+    public abstract object Import(ReadOnlySpan<byte> state);
+
+    /// <summary>Writes the members that are not state collections.</summary>
+    public virtual void ExportUntracked(object machine, ref ArrayBufferWriter<byte> output) => Export(machine, ref output);
+
+    /// <summary>Makes a machine that shares the state collections of <paramref name="original"/>, and imports its other members.</summary>
+    public virtual object Fork(object original, ReadOnlySpan<byte> untracked) => Import(untracked);
+
+    /// <inheritdoc cref="IStateMachine{TSelf}.Visit"/>
+    public abstract void Visit(object machine, SharedObjects shared);
+
+    /// <summary>Replaces what a buffer holds by the machine's state.</summary>
+    /// <param name="machine">The machine.</param>
+    /// <param name="output">The buffer.</param>
+    /// <param name="failure">What the user's code threw, if it could not: alike on every replica, since their states are equal.</param>
+    public bool TryExport(object machine, ArrayBufferWriter<byte> output, [NotNullWhen(false)] out Exception? failure)
+    {
+        output.ResetWrittenCount();
+        failure = null;
+        try
+        {
+            Export(machine, ref output);
+        }
+        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
+        {
+            failure = exception;
+        }
+
+        return failure is null;
+    }
+
+    /// <summary>Makes a machine from what an export gave, unless the user's code throws.</summary>
+    public bool TryImport(ReadOnlySpan<byte> state, [NotNullWhen(true)] out object? machine, [NotNullWhen(false)] out Exception? failure)
+    {
+        (machine, failure) = (null, null);
+        try
+        {
+            machine = Import(state);
+            return true;
+        }
+        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
+        {
+            failure = exception;
+            return false;
+        }
+    }
+
+    /// <summary>Why an import of what was just exported would not give that state again; null if it would. Only the bytes decide, so it is alike on every replica.</summary>
+    public Exception? FindImportFault(ReadOnlySpan<byte> state)
+    {
+        if (!TryImport(state, out object? machine, out Exception? refusal))
+        {
+            return new InvalidOperationException(
+                $"The state that the command leaves could not be restored, for code that a restore runs throws {refusal.GetType()}: {refusal.Message} "
+                + "A constructor or setter must accept all that its object can become; check what only a new one must be in a factory method.",
+                refusal);
+        }
+
+        var again = new ArrayBufferWriter<byte>(Contract.ExportMayVary ? 1 : state.Length);
+        return Contract.ExportMayVary || (TryExport(machine, again, out _) && again.WrittenSpan.SequenceEqual(state)) ? null : new InvalidOperationException(
+            "The state that the command leaves would come back from a restore as another one. A constructor or setter must store the object or collection that it is given, or an equal copy, "
+            + "MemoryPack must be able to set all that it writes, and its callbacks and OnRestored may change only transient members.");
+    }
+
+    private FrozenDictionary<uint, UndoKind> WaysOfCommands() =>
+        Contract.Methods.Where(method => !method.IsQuery).ToFrozenDictionary(method => method.Tag, method => ProvenCommands.Contains(method.Tag) ? UndoKind.Replay : Contract.Undo);
+}
+
+/// <inheritdoc/>
+internal sealed class MachineType<T> : MachineType
+    where T : class, IStateMachine<T>
+{
+    public override MachineContract Contract { get; } = T.Contract;
+
+    public override string Build { get; } = $"{typeof(T).Module.ModuleVersionId} {typeof(T)}";
+
+    public override bool HasStateCollections { get; } = T.HasStateCollections;
+
+    protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
+
+    protected override uint[] GuardedCommands { get; } = T.GuardedCommands;
+
+    public override object Create() => T.Create();
+
+    public override void Invoke(object machine, ref MachineCall call) => T.Invoke((T)machine, ref call);
+
+    public override void Visit(object machine, SharedObjects shared) => T.Visit((T)machine, shared);
+
+    public override void Export(object machine, ref ArrayBufferWriter<byte> output)
+    {
+        using MemoryPackWriterOptionalState? own = Contract.HasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
+        var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, own ?? UntouchedStates.Writer);
+        T.Export((T)machine, ref writer);
+        writer.Flush();
+    }
+
+    public override void ExportUntracked(object machine, ref ArrayBufferWriter<byte> output)
+    {
+        using MemoryPackWriterOptionalState? own =
+            Contract.HasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
+        var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, own ?? UntouchedStates.Writer);
+        T.ExportUntracked((T)machine, ref writer);
+        writer.Flush();
+    }
+
+    public override object Fork(object original, ReadOnlySpan<byte> untracked)
+    {
+        T machine = T.Create();
+        using MemoryPackReaderOptionalState readerState = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
+        var reader = new MemoryPackReader(untracked, readerState);
+        T.ImportUntracked(machine, (T)original, ref reader);
+        return machine;
+    }
+
+    public override object Import(ReadOnlySpan<byte> state)
+    {
+        T machine = T.Create();
+        using MemoryPackReaderOptionalState readerState = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
+        using var reader = new MemoryPackReader(state, readerState);
+        // The reader is passed by reference, which a using variable does not allow.
+        MemoryPackReader cursor = reader;
+        T.Import(machine, ref cursor);
+        if (cursor.Remaining != 0)
+        {
+            // What was read may look whole, but the last members of a newer build would be gone from the next snapshot on.
+            throw new InvalidOperationException(
+                $"{cursor.Remaining} of the {state.Length} bytes of a state of {typeof(T)} are left over: another build wrote them, for members that this one does not know. Start the node with that build.");
+        }
+
+        if (T.Contract.HasOwnSnapshot)
+        {
+            RequireSame(machine, state);
+        }
+
+        return machine;
+    }
+
+    /// <summary>
+    /// Code that was written by hand may forget something in one direction. A replica that was restored would then go on with another state than one that never stopped,
+    /// and nothing would say so before the next comparison.
+    /// </summary>
+    private void RequireSame(T machine, ReadOnlySpan<byte> state)
+    {
+        var output = new ArrayBufferWriter<byte>(Math.Max(1, state.Length));
+        Export(machine, ref output);
+        if (!output.WrittenSpan.SequenceEqual(state))
+        {
+            throw new InvalidOperationException(
+                $"Import of {typeof(T)} does not restore what its Export gave: the {state.Length} bytes of the state, imported and exported again, come out as {output.WrittenCount} other ones. "
+                + "Correct Import, or what Export leaves to chance, and start the node with that build.");
+        }
+    }
+}

@@ -1,0 +1,155 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// Runs the commands of one part of a transaction on copies of their keys, each on what the one before has left, and gathers all that they do. Nothing of the group changes. Made by the
+/// <see cref="TransactionRunner"/> for one part.
+/// </summary>
+/// <param name="applier">The group's state.</param>
+/// <param name="runner">Runs handlers.</param>
+/// <param name="at">Where in the log.</param>
+/// <param name="commandId">The id under which the caller has sent the transaction.</param>
+/// <param name="isHolder">Whether this process runs the delegates of their replies.</param>
+internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion at, CommandId commandId, bool isHolder)
+{
+    // Odd, so that no two commands of one slot get the same random numbers.
+    private const ulong SeedStep = 0x9E37_79B9_7F4A_7C15;
+
+    private readonly SortedDictionary<string, KeyChange> _changes = new(StringComparer.Ordinal);
+    private readonly List<PendingTimer> _timers = [];
+    private readonly List<(CommandId, StoredResult)> _answers = [];
+    private readonly List<ReplyWork> _replies = [];
+    private readonly List<PendingChanges> _pending = [];
+    private ArrayBufferWriter<byte>? _values;
+    private int _timersSet;
+
+    /// <summary>Runs them, once.</summary>
+    /// <param name="message">Has the commands.</param>
+    /// <param name="effects">What they do if all succeed.</param>
+    /// <param name="refusal">Otherwise what the first came to that did not, with its name as the value.</param>
+    /// <param name="outputs">Takes the delegates of a rejection.</param>
+    /// <exception cref="GroupHaltedException">As for any command.</exception>
+    public bool TryRun(TransactionMessage message, [NotNullWhen(true)] out TransactionEffects? effects,
+        [NotNullWhen(false)] out StoredResult? refusal, ApplyOutputs outputs)
+    {
+        ImmutableArray<TransactionStep> steps = message.OwnSteps;
+        _values = message.WantsValues ? new() : null;
+        Invariant.Require(_changes.Count == 0 && !steps.IsEmpty, $"{steps.Length} commands behind {_changes.Count} changes");
+        (effects, refusal) = (null, null);
+        for (int index = 0; index < steps.Length && refusal is null; index++)
+        {
+            try
+            {
+                refusal = Run(steps[index], index, outputs) is { } result ? result with { Value = Encoding.UTF8.GetBytes(NameOf(steps[index])) } : null;
+                if (refusal?.TakeError() is { } thrown && isHolder)
+                {
+                    outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, steps[index].Method, steps[index].Key, at.Slot, thrown));
+                }
+            }
+            catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not GroupHaltedException)
+            {
+                throw new GroupHaltedException(at.Slot, $"{error.GetType()} in {NameOf(steps[index])}, as part of a transaction, is a failure of this process, not a result: {error.Message}", error);
+            }
+        }
+
+        _pending.ForEach(static pending => pending.Log.Undo());
+        runner.Tickets.Promised.Clear();
+        if (refusal is null)
+        {
+            effects = new TransactionEffects([.. _changes.Values], [.. _timers], [.. _answers])
+            {
+                Replies = [.. _replies],
+                Values = _values?.WrittenMemory ?? default,
+            };
+        }
+
+        return refusal is null;
+    }
+
+    /// <returns>Why the command refuses the transaction, or null.</returns>
+    private StoredResult? Run(TransactionStep step, int index, ApplyOutputs outputs)
+    {
+        string place = applier.Transactions.PlaceOf(step.Key);
+        KeyChange? before = _changes.GetValueOrDefault(place);
+        object? machine = before?.Machine;
+        if (machine is null && !runner.TryCopy(before is null ? applier.States.Find(place) : null, out machine, out Exception? failure))
+        {
+            return StoredResult.Failed(at.Slot, failure);
+        }
+
+        PendingChanges? pending = before?.Pending ?? BeginChanges();
+        BatchHeader header = at.Header with { Seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index)), MaxTimers = at.Header.MaxTimers - _timers.Count };
+        var entry = new LogEntry(LogEntryKind.Command, 0, commandId, 0, default, step.Method, step.Key, step.Arguments);
+        CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, at with { Header = header }, pending?.Log, out CommandContext? context);
+        ReplyWork[] replies = isHolder && outcome.Tail is { Then.Length: > 0 } tail ? [new ReplyWork(commandId, step.Key, applier.Contract.Name, null, tail)] : [];
+        if (!outcome.Result.KeepsChanges)
+        {
+            outputs.Replies.AddRange(replies);
+            return outcome.Result;
+        }
+
+        if (outcome.Result.IsDeferred || outcome.Result.IsComputedElsewhere)
+        {
+            return StoredResult.Failed(at.Slot, new NotSupportedException("Its reply is deferred or computed by a delegate, and in a transaction nobody waits for one. Send it by itself."));
+        }
+
+        _replies.AddRange(replies);
+        if (_values is not null)
+        {
+            new WireWriter(_values).Bytes(outcome.Result.Value.Span);
+        }
+
+        return _values?.WrittenCount > TransactionValues.MostBytes
+            ? TransactionValues.TooLarge(at.Slot)
+            : Keep(step.Key, machine, before, pending, context);
+    }
+
+    private PendingChanges? BeginChanges()
+    {
+        if (!runner.Type.HasStateCollections)
+        {
+            return null;
+        }
+
+        _pending.Add(new PendingChanges(runner.Type));
+        return _pending[^1];
+    }
+
+    private StoredResult? Keep(string key, object machine, KeyChange? before, PendingChanges? pending, CommandContext? context)
+    {
+        bool isForgotten = context is { IsForgotten: true };
+        ReadOnlySpan<byte> state = [];
+        if (!isForgotten && pending is null && !applier.States.TryExport(machine, out state, out Exception? failure))
+        {
+            return StoredResult.Failed(at.Slot, failure);
+        }
+
+        string place = applier.Transactions.PlaceOf(key);
+        bool dropsTimers = isForgotten && applier.Contract.Scope == StateScope.Key;
+        _changes[place] = new KeyChange(place, isForgotten ? null : machine, state.ToArray(), dropsTimers || before is { DropsTimers: true })
+        {
+            Pending = isForgotten ? null : pending,
+        };
+        foreach (TimerRequest timer in context?.Timers ?? [])
+        {
+            _timers.Add(PendingTimer.Of(timer, key, at, _timersSet++));
+        }
+
+        _timers.RemoveAll(timer => dropsTimers && timer.Key == key);
+        foreach (Completion completion in context?.Completions ?? [])
+        {
+            _answers.Add((completion.CommandId, StoredResult.Of(completion)));
+            runner.Tickets.Promised.Add(completion.CommandId);
+        }
+
+        return null;
+    }
+
+    private string NameOf(TransactionStep step) => ErrorText.StepName(applier.Contract.Name, applier.Contract.Find(step.Method)?.Name, step.Key);
+}

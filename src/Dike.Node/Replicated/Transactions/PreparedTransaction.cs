@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>A transaction whose commands have run in this group, on copies, as the replicated state keeps it.</summary>
+/// <param name="Id">Its name.</param>
+/// <param name="Slot">The slot at which they ran.</param>
+/// <param name="CommandId">The id under which its caller has sent it.</param>
+/// <param name="Address">Where its coordinator is, which may be this group.</param>
+/// <param name="Others">At the coordinator the parts of all other groups, in the order in which they are prepared; elsewhere empty.</param>
+/// <param name="Effects">What a commit does. Null at a coordinator that has committed, and keeps it until all others have.</param>
+internal sealed record PreparedTransaction(TransactionId Id, Slot Slot, CommandId CommandId, GroupAddress Address, ImmutableArray<TransactionPart> Others, TransactionEffects? Effects)
+{
+    public bool IsCoordinatedHere => !Others.IsEmpty;
+}
+
+/// <summary>All that the commands of a transaction have done in one group, held back.</summary>
+/// <param name="Changes">One per key, in ordinal order. These keys are locked.</param>
+/// <param name="Timers">The timers that they have set.</param>
+/// <param name="Answers">What they have answered tickets with; the slot of a result is that of its ticket.</param>
+internal sealed record TransactionEffects(ImmutableArray<KeyChange> Changes, ImmutableArray<PendingTimer> Timers, ImmutableArray<(CommandId CommandId, StoredResult Result)> Answers)
+{
+    /// <summary>The delegates that this very process is to run. Not replicated: they are in no snapshot, and gone after a restart.</summary>
+    public ImmutableArray<ReplyWork> Replies { get; init; } = [];
+
+    /// <summary>This part's <see cref="TransactionValues"/>; empty unless the caller wants them.</summary>
+    public ReadOnlyMemory<byte> Values { get; init; }
+}
+
+/// <summary>What a key becomes.</summary>
+/// <param name="Key">The key; empty for the one state of a partition.</param>
+/// <param name="Machine">Its machine; null if it is forgotten.</param>
+/// <param name="State">The export of that; empty if it has <see cref="Pending"/> changes.</param>
+/// <param name="DropsTimers">Whether it was forgotten on the way, so that the timers it had before go.</param>
+internal sealed record KeyChange(string Key, object? Machine, ReadOnlyMemory<byte> State, bool DropsTimers)
+{
+    /// <summary>The writes that a commit redoes, if the machine shares its state collections with the key's current one.</summary>
+    public PendingChanges? Pending { get; init; }
+}

@@ -1,0 +1,197 @@
+using System.Buffers;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>A <see cref="TransactionTable"/> as items of bytes: all that is replicated of it. The same go into the state hash and into snapshots.</summary>
+internal static class TransactionCodec
+{
+    /// <summary>The first byte of an item. Ordinals of a format on disk and on the wire: never reused.</summary>
+    private enum ItemKind : byte
+    {
+        Prepared = 1,
+        Waiter = 2,
+        DecidedBelow = 3,
+        Finished = 4,
+        PreparedWithValues = 5,
+    }
+
+    public static int CountOf(TransactionTable table) => table.Prepared.Count + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
+
+    /// <summary>Each is valid until the next is asked for.</summary>
+    public static IEnumerable<ReadOnlyMemory<byte>> ItemsOf(TransactionTable table) =>
+        Items(ItemKind.Prepared, table.Prepared.Where(one => !HasValues(one)), Write)
+        .Concat(Items(ItemKind.PreparedWithValues, table.Prepared.Where(HasValues), Write))
+        .Concat(Items(ItemKind.Waiter, table.Waiters, Write))
+        .Concat(Items(ItemKind.DecidedBelow, table.Tombstones.DecidedBelow, static (writer, id) => id.Write(writer)))
+        .Concat(Items(ItemKind.Finished, table.Tombstones.Finished, static (writer, id) => id.Write(writer)));
+
+    /// <summary>Adds what an item says to a table.</summary>
+    /// <exception cref="InvalidFrameException">The bytes are no item, or contradict those before them.</exception>
+    public static void Read(ReadOnlySpan<byte> item, TransactionTable table, MachineType type)
+    {
+        var reader = new WireReader(item);
+        byte kind = reader.Byte();
+        switch ((ItemKind)kind)
+        {
+            case ItemKind.Prepared or ItemKind.PreparedWithValues:
+                PreparedTransaction transaction = ReadPrepared(ref reader, type);
+                if ((ItemKind)kind == ItemKind.PreparedWithValues && transaction.Effects is { } effects)
+                {
+                    transaction = transaction with { Effects = effects with { Values = reader.Bytes(TransactionValues.MostBytes) } };
+                }
+
+                string[] keys = [.. transaction.Effects?.Changes.Select(change => change.Key) ?? []];
+                bool fits = table.Find(transaction.Id) is null && keys.Distinct().Count() == keys.Length && keys.All(key => key == table.PlaceOf(key) && !table.IsLocked(key));
+                table.Add(fits ? transaction : throw new InvalidFrameException($"the transaction {transaction.Id} or one of its keys is there twice"));
+                break;
+            case ItemKind.Waiter:
+                var waiter = new Waiter(new Slot(reader.Int64()), reader.Int64(), ReadCommandId(ref reader), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
+                if (table.FindWaiter(waiter.Slot) is not null || !table.TryAdd(waiter))
+                {
+                    throw new InvalidFrameException($"the command that waits since slot {waiter.Slot} is there twice, or one too many");
+                }
+
+                break;
+            case ItemKind.DecidedBelow:
+                table.Tombstones.Learn(TransactionId.Read(ref reader));
+                break;
+            case ItemKind.Finished:
+                table.Tombstones.Add(TransactionId.Read(ref reader));
+                break;
+            default:
+                throw new InvalidFrameException($"an item about transactions is of kind {kind}, which this build does not know");
+        }
+
+        reader.End();
+    }
+
+    public static void Write(WireWriter writer, CommandId id)
+    {
+        writer.Int64(id.SessionStart);
+        writer.UInt64(id.SessionNonce);
+        writer.UInt64(id.Sequence);
+    }
+
+    public static CommandId ReadCommandId(ref WireReader reader) => new(reader.Int64(), reader.UInt64(), reader.UInt64());
+
+    /// <summary>A result that can be told to a caller as it is.</summary>
+    public static void Write(WireWriter writer, StoredResult result)
+    {
+        writer.Byte((byte)result.Status);
+        writer.Int64(result.Slot);
+        writer.String(result.Code);
+        writer.String(result.Message);
+        writer.Bytes(result.Value.Span);
+    }
+
+    /// <exception cref="InvalidFrameException">The bytes are no such result.</exception>
+    public static StoredResult ReadResult(ref WireReader reader)
+    {
+        var result = new StoredResult((CallStatus)reader.Byte(), reader.Int64(), reader.String(int.MaxValue), reader.String(int.MaxValue), reader.Bytes(int.MaxValue), false);
+        return result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status) ? result : throw new InvalidFrameException($"no command ends with the status {(byte)result.Status}");
+    }
+
+    private static IEnumerable<ReadOnlyMemory<byte>> Items<T>(ItemKind kind, IEnumerable<T> all, Action<WireWriter, T> write)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        foreach (T one in all)
+        {
+            output.ResetWrittenCount();
+            writer.Byte((byte)kind);
+            write(writer, one);
+            yield return output.WrittenMemory;
+        }
+    }
+
+    private static void Write(WireWriter writer, Waiter waiter)
+    {
+        writer.Int64(waiter.Slot.Value);
+        writer.Int64(waiter.Since);
+        Write(writer, waiter.CommandId);
+        writer.String(waiter.Key);
+        writer.UInt32(waiter.Method);
+        writer.Bytes(waiter.Arguments.Span);
+    }
+
+    private static void Write(WireWriter writer, PreparedTransaction transaction)
+    {
+        transaction.Id.Write(writer);
+        writer.Int64(transaction.Slot.Value);
+        Write(writer, transaction.CommandId);
+        transaction.Address.Write(writer);
+        TransactionPart.WriteAll(writer, transaction.Others);
+        writer.Bool(transaction.Effects is not null);
+        if (transaction.Effects is not { } effects)
+        {
+            return;
+        }
+
+        writer.Int32(effects.Changes.Length);
+        foreach (KeyChange change in effects.Changes)
+        {
+            writer.String(change.Key);
+            writer.Bool(change.Machine is not null);
+            writer.Bytes(change.Pending is null ? change.State.Span : change.Pending.Export(change.Machine!));
+            writer.Bool(change.DropsTimers);
+        }
+
+        writer.Int32(effects.Timers.Length);
+        foreach (PendingTimer timer in effects.Timers)
+        {
+            TimerCodec.Write(writer, timer);
+        }
+
+        writer.Int32(effects.Answers.Length);
+        foreach ((CommandId commandId, StoredResult result) in effects.Answers)
+        {
+            Write(writer, commandId);
+            Write(writer, result);
+        }
+
+        if (HasValues(transaction))
+        {
+            writer.Bytes(effects.Values.Span);
+        }
+    }
+
+    private static bool HasValues(PreparedTransaction transaction) => transaction.Effects is { Values.IsEmpty: false };
+
+    private static PreparedTransaction ReadPrepared(ref WireReader reader, MachineType type) => new(
+        TransactionId.Read(ref reader),
+        new Slot(reader.Int64()),
+        ReadCommandId(ref reader),
+        GroupAddress.Read(ref reader),
+        TransactionPart.ReadAll(ref reader),
+        reader.Bool() ? ReadEffects(ref reader, type) : null);
+
+    private static TransactionEffects ReadEffects(ref WireReader reader, MachineType type)
+    {
+        var changes = new KeyChange[reader.Count(2 * sizeof(uint), TransactionStep.MaxCount)];
+        for (int index = 0; index < changes.Length; index++)
+        {
+            (string key, bool hasState, byte[] state) = (reader.String(KeyRing.MaxKeyBytes), reader.Bool(), reader.Bytes(int.MaxValue));
+            changes[index] = new KeyChange(key, hasState ? Import(type, key, state) : null, state, reader.Bool());
+        }
+
+        var timers = new PendingTimer[reader.Count(3 * sizeof(long))];
+        for (int index = 0; index < timers.Length; index++)
+        {
+            timers[index] = TimerCodec.Read(ref reader);
+        }
+
+        var answers = new (CommandId, StoredResult)[reader.Count(3 * sizeof(long))];
+        for (int index = 0; index < answers.Length; index++)
+        {
+            answers[index] = (ReadCommandId(ref reader), ReadResult(ref reader));
+        }
+
+        return new TransactionEffects([.. changes], [.. timers], [.. answers]);
+    }
+
+    private static object Import(MachineType type, string key, byte[] state) => type.TryImport(state, out object? machine, out Exception? failure)
+        ? machine
+        : throw new InvalidFrameException($"the prepared state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message}");
+}

@@ -1,0 +1,18 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>The values that a transaction returns: for each command a length and bytes, in the order of its parts.</summary>
+internal static class TransactionValues
+{
+    /// <summary>They travel in the log entry of the decision. A constant, because it decides what a transaction comes to.</summary>
+    public const int MostBytes = 256 << 10;
+
+    /// <summary>Whether the call begins such a transaction, which the first release cannot apply.</summary>
+    public static bool AreAskedBy(Call call) =>
+        call is { Method: TransactionPart.Tag, Arguments.Span: [(byte)TransactionMessageKind.BeginWithValues, ..] };
+
+    public static StoredResult TooLarge(Slot slot) => StoredResult.Rejected(
+        slot, "transaction-values-too-large", "The values of a transaction may take 256 KiB together. Return less, and read the rest with a query.");
+}

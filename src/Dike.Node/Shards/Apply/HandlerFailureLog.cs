@@ -1,0 +1,27 @@
+using Dike.Node.Diagnostics;
+using Dike.Node.Replicated;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Node.Shards;
+
+/// <summary>Logs the stack traces of handlers, rate-limited per handler and exception type so that one bug does not hide another.</summary>
+internal sealed class HandlerFailureLog(string node, ILogger logger)
+{
+    public const long IntervalMs = 10_000;
+
+    private readonly Dictionary<(string Machine, uint Method, Type Error), (long NextMs, long Suppressed)> _logged = [];
+
+    public void Write(FailedHandler failed, string ring, long nowMs)
+    {
+        (string, uint, Type) kind = (failed.Machine.Name, failed.Method, failed.Error.GetType());
+        if (_logged.TryGetValue(kind, out (long NextMs, long Suppressed) last) && nowMs < last.NextMs)
+        {
+            _logged[kind] = (last.NextMs, last.Suppressed + 1);
+            return;
+        }
+
+        _logged[kind] = (nowMs + IntervalMs, 0);
+        string? method = failed.Machine.Find(failed.Method)?.Name;
+        NodeLog.HandlerFailed(logger, node, failed.Machine.Name, method, failed.Key, ring, failed.Slot, last.Suppressed, failed.Error);
+    }
+}

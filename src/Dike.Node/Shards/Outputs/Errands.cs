@@ -1,0 +1,133 @@
+using Dike.Node.Diagnostics;
+using Dike.Node.Groups;
+using Dike.Node.Groups.Divergence;
+using Dike.Node.Groups.Poison;
+using Dike.Node.Groups.Snapshots;
+using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Node.Shards;
+
+/// <summary>
+/// What a group's turn wants done outside the shard and nobody on the shard waits for: reply delegates, calls to other groups, marks, snapshots, lines for whoever operates the node. What comes of
+/// it is an input of a later turn. Owned by the shard.
+/// </summary>
+internal sealed class Errands(ShardSetup setup)
+{
+    private readonly MarkGate _marks = new(setup.Marks);
+    private readonly HandlerFailureLog _failures = new(setup.Identity.Name, setup.Logger);
+    private readonly HashSet<GroupId> _stalled = [];
+
+    public void Run(GroupHost host)
+    {
+        GroupOutputs outputs = host.Outputs;
+        foreach (ReplyWork work in outputs.Replies)
+        {
+            host.RunningReplies += work.Computation is null ? 0 : 1;
+            setup.Replies.Run(host.Description.Group, work);
+        }
+
+        foreach (GroupCall call in outputs.Calls)
+        {
+            setup.CallGroup(host.Description.Group, call);
+        }
+
+        foreach (ApplyMark mark in outputs.Marks)
+        {
+            _marks.Want(host, mark);
+        }
+
+        _marks.Update(host);
+        foreach (SnapshotRequest request in outputs.SnapshotRequests)
+        {
+            setup.Snapshots.Run(host.Description.Group, request);
+        }
+
+        foreach (LogWrite write in outputs.Paxos.Writes)
+        {
+            if (write is RepairWrite { Batch: var batch })
+            {
+                NodeLog.EntriesRepaired(setup.Logger, setup.Identity.Name, batch.First.Value, batch.Last.Value, host.Description.Group.Value);
+            }
+        }
+
+        if (outputs.Paxos.IsLossyRestart)
+        {
+            NodeMetrics.LossyRestarts.Add(1);
+            NodeLog.LossyRestart(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, host.Core.Decided.Value);
+        }
+
+        Log(host, outputs);
+    }
+
+    private void Log(GroupHost host, GroupOutputs outputs)
+    {
+        foreach (string stuck in outputs.StuckTransactions)
+        {
+            NodeLog.TransactionStuck(setup.Logger, setup.Identity.Name, host.Description.Group.Value, stuck);
+        }
+
+        foreach (FailedHandler failed in outputs.FailedHandlers)
+        {
+            _failures.Write(failed, host.Description.Ring, host.Core.View.SteppedAtMs);
+        }
+
+        foreach (FailedTimer timer in outputs.FailedTimers)
+        {
+            NodeLog.TimerFailed(setup.Logger, setup.Identity.Name, host.Core.Machine, timer.Command, timer.Key, timer.Slot, host.Description.Group.Value, timer.Reason);
+        }
+
+        if (outputs.Quarantined is { } reason)
+        {
+            NodeLog.SlotQuarantined(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, reason);
+        }
+
+        if (host.Core.StalledReason is { } lack && _stalled.Add(host.Description.Group))
+        {
+            setup.OnStalled(lack);
+            NodeLog.ReplicaStalled(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, lack);
+        }
+
+        foreach (string notice in outputs.SnapshotNotices)
+        {
+            NodeLog.SnapshotNotice(setup.Logger, setup.Identity.Name, host.Description.Group.Value, notice);
+        }
+
+        foreach (Difference difference in outputs.Differences)
+        {
+            string node = host.Core.Members.Current.Where(member => member.Id == difference.Member).Select(member => member.Node).FirstOrDefault("none any more");
+            if (difference.IsOutvoted)
+            {
+                NodeLog.MemberDiffers(setup.Logger, setup.Identity.Name, host.Description.Group.Value, difference.Member.Value, node, difference.Evidence);
+            }
+            else
+            {
+                NodeLog.MembersDisagree(setup.Logger, setup.Identity.Name, host.Description.Group.Value, difference.Member.Value, node, difference.Evidence);
+            }
+        }
+    }
+
+    /// <summary>The group has other members now.</summary>
+    public void NoteMembers(GroupHost host)
+    {
+        if (setup.Logger.IsEnabled(LogLevel.Debug))
+        {
+            GroupMembers members = host.Core.Members;
+            string names = string.Join(", ", members.Current.Select(member => $"{member.Node} ({member.Id})"));
+            NodeLog.MembersChanged(setup.Logger, setup.Identity.Name, host.Description.Group.Value, members.Configuration.Value, names, members.Here.Id.Value, members.Role);
+        }
+    }
+
+    /// <summary>A group has halted. One whose state was found to be wrong must stay so: whoever starts the node again has not made it right.</summary>
+    public void Halted(GroupHost host, Exception error)
+    {
+        NodeLog.GroupHalted(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, error);
+        if (error is GroupHaltedException { IsRefuted: true })
+        {
+            setup.Marks.SaveRefutation(host.Description.Group, error.Message);
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Storage;
+
+namespace Dike.Node.Shards;
+
+/// <summary>A node's snapshot store as the shard sees it: whatever may take long is done elsewhere and comes back as an input.</summary>
+internal interface ISnapshotRunner
+{
+    /// <summary>
+    /// Builds the state that a group's log starts behind, and drops the snapshots behind that one, which the log does not name. At the opening of the group only.
+    /// </summary>
+    /// <param name="group">The group.</param>
+    /// <param name="snapshot">The snapshot; null if the log starts at slot 1.</param>
+    /// <param name="machine">The group's machine.</param>
+    /// <returns>The state; null if none was asked for.</returns>
+    /// <exception cref="GroupHaltedException">The snapshot is not there or cannot be used.</exception>
+    /// <exception cref="LogDamagedException">It is damaged.</exception>
+    RestoredState? Load(GroupId group, SnapshotInfo? snapshot, MachineType machine);
+
+    /// <summary>Does what a group wants; what comes of it is posted as <see cref="SnapshotAnswered"/>.</summary>
+    void Run(GroupId group, SnapshotRequest request);
+}

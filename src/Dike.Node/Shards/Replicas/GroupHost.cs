@@ -1,0 +1,371 @@
+using System.Runtime.ExceptionServices;
+using Dike.Node.Groups;
+using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+
+namespace Dike.Node.Shards;
+
+/// <summary>
+/// One group on the shard: its core, what its turn wants done, and what waits for a sync. A group that broke an invariant is halted: it sends who waits
+/// elsewhere, then takes and gives nothing more; its log stays as it is, and the other groups go on. Owned by the shard.
+/// </summary>
+internal sealed class GroupHost
+{
+    /// <summary>Replicas of other configurations whose place is remembered: more than any group meets at once.</summary>
+    private const int MaxPlaces = 64;
+
+    private readonly Queue<SendAfterSync> _waitingSends = new();
+    private readonly List<PeerEnvelope> _answersForOthers = [];
+    private readonly Func<string, int> _placeOf;
+    private readonly SortedDictionary<ReplicaId, int> _places = [];
+    private readonly Action<GroupHost, Exception> _onHalted;
+    private readonly GroupCore _core;
+    private GroupTable? _table;
+
+    // Quiet and without timers since its last input. Asking the core at each tick would cost dozens of cache misses per group.
+    private bool _isAtRest;
+
+    /// <param name="core">The group.</param>
+    /// <param name="records">Its way to the journal.</param>
+    /// <param name="placeOf">The place in the membership of a node, or -1.</param>
+    /// <param name="onHalted">Told once, with the evidence.</param>
+    /// <param name="shard">Runs its user code; null if the loop does.</param>
+    public GroupHost(GroupCore core, GroupRecords records, Func<string, int> placeOf, Action<GroupHost, Exception> onHalted, ApplyShard? shard = null)
+    {
+        _core = core;
+        Loan = shard is null ? null : new GroupLoan(shard, core, Outputs);
+        Records = records;
+        _placeOf = placeOf;
+        _onHalted = onHalted;
+    }
+
+    /// <summary>Off limits while the group is lent: read <see cref="Summary"/>, or use <see cref="WhenFree"/>.</summary>
+    public GroupCore Core
+    {
+        get
+        {
+            // A simulation has one thread, and may look between turns.
+            Invariant.Require(Loan is not { IsOut: true } || !_table!.IsInTurn, "the group is on its shard");
+            return _core;
+        }
+    }
+
+    public GroupLoan? Loan { get; }
+
+    public GroupSummary Summary => Loan is { IsOut: true } ? Loan.Summary : new GroupSummary(_core);
+
+    /// <summary>Whether its inputs are held, and its outputs stay where they are.</summary>
+    public bool IsBusy => Loan is { } loan && (loan.IsOut || loan.Step is not null || loan.Shard.IsBlocked) && !IsHalted;
+
+    /// <inheritdoc cref="ApplyShard.IsBlocked"/>
+    public bool IsBlocked => Loan is { Shard.IsBlocked: true };
+
+    public GroupRecords Records { get; }
+
+    public GroupOutputs Outputs { get; } = new();
+
+    public GroupDescription Description => _core.Description;
+
+    public bool IsHalted => HaltedBy is not null;
+
+    /// <summary>What halted it, or null.</summary>
+    public Exception? HaltedBy { get; private set; }
+
+    /// <summary>Whether a tick may change anything here. A shard with thousands of groups at rest must not step through them all at every tick.</summary>
+    public bool NeedsTick(in Moment now) => !IsHalted && (!Core.IsQuiet || Core.HasDueTimer(now));
+
+    /// <summary>Whether the group got an input in this turn.</summary>
+    public bool IsTouched { get; set; }
+
+    /// <summary>The group belongs to a table now, and tells it when it gets an input.</summary>
+    public void Join(GroupTable table) => _table = table;
+
+    /// <summary>The group takes part in this turn.</summary>
+    public void Touch()
+    {
+        _isAtRest = false;
+        if (!IsTouched)
+        {
+            IsTouched = true;
+            _table?.Touched.Add(this);
+        }
+    }
+
+    /// <summary>The replica is deleted: callers are sent elsewhere, and it takes no more input.</summary>
+    public void Close()
+    {
+        Touch();
+        if (!IsHalted)
+        {
+            HaltedBy = new ObjectDisposedException(nameof(GroupHost));
+            Core.Halt(Outputs);
+            _waitingSends.Clear();
+        }
+    }
+
+    /// <summary>Reply delegates that have yet to return their values to this replica.</summary>
+    public int RunningReplies { get; set; }
+
+    /// <summary>Whether the journal waits for a checkpoint of this group.</summary>
+    public bool OwesCheckpoint { get; set; }
+
+    /// <summary>Up to how many payload bytes the log is in that checkpoint. A longer one stays where it is.</summary>
+    public long OwedLogBytes { get; set; }
+
+    /// <summary>
+    /// Whether what comes from a place may speak for a replica. A node speaks for its own replicas only. One that this group does not know (of another configuration, or a
+    /// newcomer) is taken at its word for where it is, so that it can be answered: what it may do is the core's business.
+    /// </summary>
+    /// <param name="from">The replica that is spoken for.</param>
+    /// <param name="place">Where it comes from.</param>
+    /// <param name="isNew">Whether nothing was known of that replica until now.</param>
+    public bool Accepts(ReplicaId from, int place, out bool isNew)
+    {
+        isNew = false;
+        if (Core.Members.NodeOf(from) is { } node)
+        {
+            return _placeOf(node) == place;
+        }
+
+        isNew = _places.GetValueOrDefault(from, -1) != place;
+        Remember(from, place);
+        return from != ReplicaId.None;
+    }
+
+    /// <summary>The replicas at a place that are no members (any more, or yet) and that this group may still have to do with.</summary>
+    public ReplicaId[] OthersAt(int place) =>
+        [.. _places.Where(pair => pair.Value == place && pair.Key != Core.Members.Here.Id && !Core.Members.IsMember(pair.Key)).Select(pair => pair.Key)];
+
+    /// <summary>Remembers where the present members are: once they have left they may still have to be told so.</summary>
+    public void RememberMembers()
+    {
+        foreach (Member member in Core.Members.Current)
+        {
+            Remember(member.Id, _placeOf(member.Node));
+        }
+    }
+
+    /// <summary>Takes what another replica has sent, also to an id that is not this replica's: an earlier or a later configuration may name one on this node by another.</summary>
+    public void Receive(in PeerEnvelope envelope, in Moment now)
+    {
+        bool isHere = envelope.To == Core.Members.Here.Id;
+        if (envelope.Message is not null && isHere)
+        {
+            Step(static (core, received, moment, outputs) => core.Receive(received.From, received.Message!, moment, outputs), envelope, now);
+        }
+        else if (envelope.Message is not null)
+        {
+            Step(static (core, received, moment, outputs) => core.Overhear(received.From, received.Message!, moment, outputs), envelope, now);
+        }
+        else if (isHere || envelope.Own is Invite)
+        {
+            Step(static (core, received, moment, outputs) => core.ReceiveGroup(received.From, received.Own!, moment, outputs), envelope, now);
+        }
+        else if (envelope.Own is SnapshotBlockAsked asked && !IsHalted)
+        {
+            // The node is up, so the asker would go on waiting for a replica that does not exist.
+            _answersForOthers.Add(new PeerEnvelope(envelope.Group, envelope.To, envelope.From, null, new SnapshotBlocks(asked.Slot, asked.ContentHash, asked.First, [])));
+            Touch();
+        }
+    }
+
+    /// <summary>Gives the core one input. What it throws halts this group alone.</summary>
+    public void Step<T>(Action<GroupCore, T, Moment, GroupOutputs> step, T input, in Moment now)
+    {
+        if (IsHalted)
+        {
+            return;
+        }
+
+        if (IsBusy)
+        {
+            Hold(step, input, now);
+            return;
+        }
+
+        Touch();
+        Outputs.AppliesLater = _table is { AppliesLater: true };
+        Outputs.DefersUserCode = Loan is not null;
+        try
+        {
+            step(_core, input, now, Outputs);
+            if (Outputs.NeedsShard)
+            {
+                AwaitShard(Outputs.IsSuspended ? static (core, moment, outputs) => core.Resume(moment, outputs) : null);
+            }
+        }
+#pragma warning disable CA1031 // Whatever a broken group throws (a failed invariant above all), the answer is the same and loud: it stops, the others go on.
+        catch (Exception error) when (error is not OutOfMemoryException)
+#pragma warning restore CA1031
+        {
+            Halt(error);
+        }
+    }
+
+    /// <summary>Gives the core an input that runs user code throughout.</summary>
+    public void StepOnShard(Action<GroupCore, Moment, GroupOutputs> step, in Moment now)
+    {
+        if (Loan is null)
+        {
+            Step(static (core, run, moment, outputs) => run(core, moment, outputs), step, now);
+        }
+        else
+        {
+            WhenFree(_ => AwaitShard(step), now);
+        }
+    }
+
+    /// <summary>Runs an action now, or after the inputs that are held, with the clocks of that time.</summary>
+    public void WhenFree(Action<Moment> action, in Moment now)
+    {
+        if (IsBusy)
+        {
+            Loan!.Held.Add(new HeldInput(null, action, now.MonotonicMs));
+        }
+        else
+        {
+            action(now);
+        }
+    }
+
+    /// <summary>A busy group gets one tick for all that it misses, as after a pause.</summary>
+    public void Tick(in Moment now)
+    {
+        if (_isAtRest)
+        {
+            return;
+        }
+
+        Loan?.OwesTick = IsBusy;
+        if (IsBusy || IsHalted)
+        {
+            return;
+        }
+
+        EndWaitForShard();
+        if (NeedsTick(now))
+        {
+            Step(static (core, _, moment, outputs) => core.Tick(moment, outputs), 0, now);
+        }
+        else
+        {
+            _isAtRest = Core.NextTimerDue is null;
+        }
+    }
+
+    /// <summary>Work that <see cref="FollowerPace"/> has put off goes into the shard's next round.</summary>
+    public void EndWaitForShard()
+    {
+        if (Loan is { IsOut: false } && Outputs.NeedsShard)
+        {
+            Loan.EndWait();
+            AwaitShard(Loan.Step);
+        }
+    }
+
+    /// <inheritdoc cref="GroupLoan.CanWait"/>
+    public bool CanWaitForShard(long nowMs) => Loan!.CanWait(_waitingSends.TryPeek(out SendAfterSync vote) ? vote.After : null, nowMs);
+
+    /// <summary>Its shard has ended the round.</summary>
+    public void TakeBack()
+    {
+        Exception? error = Loan!.TakeBack();
+        Touch();
+        if (error is OutOfMemoryException)
+        {
+            ExceptionDispatchInfo.Throw(error);
+        }
+        else if (error is not null)
+        {
+            Halt(error);
+        }
+    }
+
+    /// <summary>
+    /// The barrier of the whole node: a Promise or Accepted leaves here, and only once the write it speaks of is synced. A message that left
+    /// earlier would let others count a vote that a crash can take back. Where the group does not wait for its entries, its next start says that it may have forgotten some.
+    /// </summary>
+    public void ReleaseSends(List<PeerOutbox> outboxes, RecentEntries recent)
+    {
+        foreach (SendAfterSync send in Outputs.Paxos.SendsAfterSync)
+        {
+            _waitingSends.Enqueue(send);
+        }
+
+        while (_waitingSends.TryPeek(out SendAfterSync oldest) && oldest.After <= Records.Synced)
+        {
+            _waitingSends.Dequeue();
+            Send(outboxes, recent, oldest.To, oldest.Message);
+        }
+    }
+
+    /// <summary>Sends what depends on nothing unsynced.</summary>
+    public void SendNow(List<PeerOutbox> outboxes, RecentEntries recent)
+    {
+        foreach (Send send in Outputs.Paxos.SendsNow)
+        {
+            Send(outboxes, recent, send.To, send.Message);
+        }
+
+        foreach ((ReplicaId to, GroupMessage message) in Outputs.GroupSends)
+        {
+            Send(outboxes, recent, to, null, message);
+        }
+
+        foreach (PeerEnvelope answer in _answersForOthers)
+        {
+            Send(outboxes, recent, answer);
+        }
+
+        _answersForOthers.Clear();
+    }
+
+    private void Send(List<PeerOutbox> outboxes, RecentEntries recent, ReplicaId to, PeerMessage? message, GroupMessage? own = null)
+    {
+        Invariant.Require(to != Core.Members.Here.Id, $"{message?.Kind}{own?.Kind} to this replica itself");
+        Send(outboxes, recent, new PeerEnvelope(Description.Group, Core.Members.Here.Id, to, message, own));
+    }
+
+    private void Send(List<PeerOutbox> outboxes, RecentEntries recent, in PeerEnvelope envelope)
+    {
+        if (PlaceOf(envelope.To) is >= 0 and int place)
+        {
+            recent.Send(Core.Log, outboxes[place], envelope);
+        }
+    }
+
+    private void Hold<T>(Action<GroupCore, T, Moment, GroupOutputs> step, T input, in Moment now) => WhenFree(later => Step(step, input, later), now);
+
+    private void AwaitShard(Action<GroupCore, Moment, GroupOutputs>? step)
+    {
+        Loan!.Step = step;
+        if (!Loan.IsWaiting)
+        {
+            Loan.IsWaiting = true;
+            Loan.Shard.Waiting.Add(this);
+        }
+    }
+
+    private void Halt(Exception error)
+    {
+        HaltedBy = error;
+        // Nothing of the turn that broke may leave: neither records nor messages nor answers, but those that send the callers elsewhere.
+        Core.Halt(Outputs);
+        _waitingSends.Clear();
+        _onHalted(this, error);
+    }
+
+    private void Remember(ReplicaId replica, int place)
+    {
+        if (_places.Count >= MaxPlaces)
+        {
+            _places.Clear();
+        }
+
+        _places[replica] = place;
+    }
+
+    private int PlaceOf(ReplicaId replica) =>
+        Core.Members.NodeOf(replica) is { } node ? _placeOf(node) : _places.GetValueOrDefault(replica, -1);
+}

@@ -1,0 +1,116 @@
+using Dike.Node.Directory;
+using Dike.Node.Liveness;
+using Dike.Node.Replicated;
+using Dike.Storage;
+
+namespace Dike.Node.Shards;
+
+/// <summary>Sums up a node's replicas for health checks and status. The shard updates it; any thread may read its properties.</summary>
+internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOpener opener, NodeControl control)
+{
+    private const int LookTicks = 5;
+
+    private int _untilLook;
+
+    /// <summary>Null while every replica works.</summary>
+    public Outage? Outage { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
+    /// <summary>
+    /// What this start of the node still lacks before another node may stop. Once null it stays so: a readiness probe that failed with the
+    /// quorum would take every node out of service at once.
+    /// </summary>
+    public string? Lag { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = "It is loading its data.";
+
+    public void MarkChanged() => _untilLook = 0;
+
+    public void EndTurn(bool isTick)
+    {
+        _untilLook -= isTick ? 1 : 0;
+        if (_untilLook <= 0)
+        {
+            _untilLook = LookTicks;
+            Outage = FindOutage();
+            Lag = Lag is null ? null : Lags().FirstOrDefault();
+        }
+    }
+
+    /// <summary>What keeps calls from being served although every replica may work.</summary>
+    public IEnumerable<string> Findings()
+    {
+        if (control.Liveness.Core.IsClockOff)
+        {
+            yield return "Its clock is more than a second off the cluster's, so it declines to lead. Set the clock.";
+        }
+
+        if (setup.RestoreGate.Finding is { } waiting)
+        {
+            yield return $"{waiting}.";
+        }
+
+        IEnumerable<GroupHost> led = groups.All.Where(host => !host.IsHalted && host.Summary is { IsLeader: true, IsClosed: true });
+        foreach (string ring in led.Select(host => host.Description.Ring).Distinct())
+        {
+            yield return $"A partition of '{ring}' serves no calls: {RestoreTable.ClosedReason}.";
+        }
+
+        foreach (LayoutRing ring in control.Map?.Layout.Rings.Where(ring => ring.IsDeleting && control.LeaderOf(0) == setup.Identity.Name) ?? [])
+        {
+            yield return $"Ring '{ring.Name}' is being deleted, and waits for its transactions. If that lasts, repeat the order with --force.";
+        }
+    }
+
+    private Outage? FindOutage()
+    {
+        int[] halted = [.. groups.All.Where(host => host.IsHalted).Select(host => host.Description.Group.Value).Concat(opener.NotOpened)];
+        if (halted.Length == 0)
+        {
+            return null;
+        }
+
+        // One broken partition, or a ring that the application has dropped, must not take the whole application out of service.
+        HashSet<string> working =
+            [.. groups.All.Where(host => !host.IsHalted && host.Description.Group != GroupId.Directory).Select(host => host.Description.Ring)];
+        HashSet<int> numbers = [.. halted];
+        bool isTotal = working.Count == 0 || UsedRings().Any(ring => !working.Contains(ring.Name) && GroupsHere(ring).Any(numbers.Contains));
+        string cause = groups.Find(halted[0])?.HaltedBy!.Message ?? opener.WhyNotOpened(halted[0]);
+        return new Outage(isTotal, $"Halted replicas: {halted.Length}. Group {halted[0]}: {cause} Run 'dike status'.");
+    }
+
+    private IEnumerable<string> Lags()
+    {
+        if (control.Routes.Version == RoutingTable.Empty.Version)
+        {
+            yield return "It has not caught up with the directory.";
+        }
+
+        // The next node to stop may be the only one that it reaches.
+        NodeCore core = control.Liveness.Core;
+        uint reached = Enumerable.Range(0, control.Places.Count).Aggregate(0u, (all, place) => all | core.ConnectedOf(place));
+        foreach (int place in Enumerable.Range(0, control.Places.Count).Where(place => (reached & (1u << place)) != 0 && !core.IsUp(place)))
+        {
+            yield return $"It is not connected to node '{control.Places[place]}'.";
+        }
+
+        int[] directory = control.Map?.Find(0)?.HasMember(setup.Identity.Name) == false ? [] : [0];
+        foreach (int group in UsedRings().SelectMany(GroupsHere).Concat(directory))
+        {
+            if (groups.Find(group) is not { IsHalted: false, Summary.HasCaughtUp: true } && !IsLost(group))
+            {
+                yield return $"Its replica of group {group} has not caught up with a leader.";
+            }
+        }
+    }
+
+    /// <summary>Waiting would never end for a group whose majority was removed.</summary>
+    private bool IsLost(int group) =>
+        control.Map is { } map && map.Find(group) is { Configuration: > 0, Members: var all } && 2 * all.Count(map.Layout.IsCurrent) <= all.Length;
+
+    private IEnumerable<RingRoute> UsedRings() => control.Routes.Rings.Where(ring => setup.Machines.Find(ring.Machine) is not null);
+
+    private IEnumerable<int> GroupsHere(RingRoute ring) =>
+        ring.Partitions.Where(partition => partition.Members.Contains(setup.Identity.Name)).Select(partition => partition.Group);
+}
+
+/// <param name="IsTotal">Whether the node has no working replica of some ring that its build uses, or none at all.</param>
+/// <param name="Description">How many have halted, and why the first has.</param>
+internal sealed record Outage(bool IsTotal, string Description);
