@@ -264,7 +264,7 @@ internal sealed class GroupCore
     public void CallEnded(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
         Enter();
-        _transactions.Answered(call, result, nowMs, outputs);
+        _transactions.Answered((TransactionCall)call, result, nowMs, outputs);
         Leave();
     }
 

@@ -1,6 +1,6 @@
 using Dike.Client;
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups.Transactions;
+using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
@@ -12,18 +12,21 @@ namespace Dike.Node.Runtime;
 /// <summary>Starts a client call. <paramref name="end"/> gets its answer or its error, once.</summary>
 internal delegate void BeginCall(KeyedRequest request, Action<Frame?, Exception?> end);
 
-/// <summary>Sends a group's transaction messages to other groups through a client, which finds leaders and retries.</summary>
+/// <summary>Sends a group's calls to other groups through a client, which finds leaders and retries.</summary>
 internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, ShardQueue queue, NodeTelemetry telemetry)
 {
     public void Call(GroupId from, GroupCall call)
     {
         GroupAddress to = call.To;
-        var request = new KeyedRequest(to.Ring, to.Machine, call.Method, Consistency.Linearizable, to.Key, call.Message.Encode(), null)
+        ReadOnlyMemory<byte> arguments = call.Encode();
+        bool isQuestion = CallPurposes.Of(TransactionPart.Tag, arguments.Span) == CallPurpose.GroupQuestion;
+        MethodContract method = isQuestion ? TransactionPart.Question : TransactionPart.Command;
+        var request = new KeyedRequest(to.Ring, to.Machine, method, Consistency.Linearizable, to.Key, arguments, null)
         {
             // Half of a caller's, who then hears that its transaction was aborted, and not that nobody knows.
             Timeout = callerTimeout / 2,
             TakesRefusals = true,
-            Extras = call.Message is PreparePart part && telemetry.TraceOf(from.Value, part.CommandId) is { } trace ? new() { Trace = trace } : null,
+            Extras = telemetry.TraceOf(from.Value, call.Origin) is { } trace ? new() { Trace = trace } : null,
         };
         begin(request, (answer, error) =>
             queue.Post(new GroupCallEnded(from, call, error is null ? ResultOf((CallResult)answer!) : ResultOf(error, to))));

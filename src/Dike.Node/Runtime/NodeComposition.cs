@@ -40,7 +40,7 @@ internal static class NodeComposition
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,
-            GroupOptions = tuning.Groups with { Telemetry = telemetry },
+            GroupOptions = tuning.Groups with { Telemetry = telemetry, ClusterLevel = () => host.Features.Active },
             ElectionTimeout = options.ElectionTimeout,
             TargetFrameBytes = tuning.TargetFrameBytes,
             MaxResultFrameBytes = options.Limits.MaxFrameBytes,

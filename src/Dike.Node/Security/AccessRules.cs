@@ -30,12 +30,9 @@ internal static class AccessRules
     public static DikeRole RoleFor(Call call) =>
         call.Group == GroupId.Directory.Value
         || call.Machine == DirectoryMachine.WireName
-        || (IsTransaction(call)
-            && call.Arguments.Span is not [(byte)TransactionMessageKind.Begin or (byte)TransactionMessageKind.BeginWithValues, ..])
+        || call.Purpose is not (CallPurpose.Application or CallPurpose.Transaction)
             ? DikeRole.Node
             : DikeRole.Client;
-
-    public static bool IsTransaction(Call call) => call is { Method: TransactionPart.Tag, Scan: null };
 
     /// <summary>Status reads and the inner steps of a backup or restore, which come in great numbers. They are logged at Debug.</summary>
     public static bool IsRoutine(Frame request) => request is GetStatus

@@ -82,7 +82,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
             return "directory calls and two-phase-commit messages need the role Node";
         }
 
-        if (AccessRules.IsTransaction(call))
+        if (call.Purpose == CallPurpose.Transaction)
         {
             return RefuseTransaction(caller, call, ring);
         }

@@ -1,7 +1,6 @@
 using Dike.Node.Groups;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
-using Dike.Node.Groups.Transactions;
 using Dike.Node.Liveness;
 using Dike.Node.Replicated;
 using Dike.Storage;

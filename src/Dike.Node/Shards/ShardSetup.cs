@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Transactions;
 using Dike.Node.Identity;
 using Dike.Node.Shards.Backup;
 using Dike.Node.Shards.Scaling;

@@ -26,6 +26,8 @@ internal sealed record Call(
 
     public override FrameKind Kind => FrameKind.Call;
 
+    public CallPurpose Purpose => Scan is null ? CallPurposes.Of(Method, Arguments.Span) : CallPurpose.Application;
+
     /// <summary>For a stale query, how old its answer may be, in milliseconds; 0 if the caller set no bound.</summary>
     public int MaxStalenessMs { get; init; }
 

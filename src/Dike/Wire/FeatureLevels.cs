@@ -23,5 +23,8 @@ internal static class FeatureLevels
     /// <summary>A replica that heartbeats listed as halted counts again when it leaves the list.</summary>
     public const int BlockedShards = 3;
 
-    public const int Newest = Idempotency;
+    /// <summary>Each group logs its level. From that entry on, keys have records with their last changed slot, and the hash is a sum.</summary>
+    public const int Records = 4;
+
+    public const int Newest = Records;
 }

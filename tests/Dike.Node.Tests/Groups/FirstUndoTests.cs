@@ -115,6 +115,7 @@ public sealed class FirstUndoTests
 
     private sealed class Log(MachineType type, Random random)
     {
+        private SnapshotWriter? _writer;
         private readonly Applier _applier = new(
             new GroupDescription(new GroupId(1), "trail", 0, [], new ReplicaId(1)), type, default, founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node-1", 5)]));
 
@@ -170,12 +171,12 @@ public sealed class FirstUndoTests
         /// <summary>Its keys are written at once, or when they next change; either export becomes an undo point.</summary>
         private void Snapshot()
         {
-            _applier.States.Capture?.Detach();
-            var writer = new SnapshotWriter(_applier, 1, "trail", 0, 4_096);
+            _writer?.Detach();
+            _writer = new SnapshotWriter(_applier, 1, "trail", 0, 4_096);
             _applier.ReleaseLog();
             if (random.Next(2) == 0)
             {
-                writer.Continue(int.MaxValue);
+                _writer.Continue(int.MaxValue);
             }
         }
 

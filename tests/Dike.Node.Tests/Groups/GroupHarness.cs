@@ -58,7 +58,7 @@ internal sealed class GroupHarness
     public int DelegatesStarted => _delegates.Count;
 
     /// <summary>What is to be said to other groups, and nobody has taken yet.</summary>
-    public List<(HarnessNode Node, GroupCall Call)> Calls { get; } = [];
+    public List<(HarnessNode Node, TransactionCall Call)> Calls { get; } = [];
 
     public List<string> StuckTransactions { get; } = [];
 
@@ -141,7 +141,7 @@ internal sealed class GroupHarness
             ((Attempt)ticket.Owner).Answer(result);
         }
 
-        Calls.AddRange(outputs.Calls.Select(call => (node, call)));
+        Calls.AddRange(outputs.Calls.Cast<TransactionCall>().Select(call => (node, call)));
         StuckTransactions.AddRange(outputs.StuckTransactions);
         foreach (ReplyWork work in outputs.Replies)
         {

@@ -183,7 +183,7 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     public void ReplyComputed(CommandId id, byte[]? value, string? failure) =>
         Act((core, _) => core.ReplyComputed(id, value is null ? default(ReadOnlyMemory<byte>?) : value, failure, _outputs));
 
-    public void CallEnded(GroupCall call, StoredResult result) => Act((core, now) => core.CallEnded(call, result, now.MonotonicMs, _outputs));
+    public void CallEnded(TransactionCall call, StoredResult result) => Act((core, now) => core.CallEnded(call, result, now.MonotonicMs, _outputs));
 
     public void Submit(params Attempt[] attempts) => Act((core, now) =>
     {

@@ -25,14 +25,14 @@ public sealed class RestoreFormatTests
     public void SnapshotSection_HasTheGoldenBytes()
     {
         const string Table = "0807060504030201 01 0001000000000000 00000000 02000000 0405";
-        var tables = ReplicatedTables.Empty(new MachineType<Dike.Node.Directory.DirectoryMachine>()) with
+        var tables = new RecordTable(new MachineType<Dike.Node.Directory.DirectoryMachine>())
         {
             Restore = Payloads.Decode(Bytes(Table), RestoreTable.Read),
         };
         tables.States.IndexOffset = 9;
         var cutter = new BlockCutter(1024);
 
-        new RestorePart().Save(tables, new StateHash(), new ContentWriter(cutter));
+        new RestoreRecord().Save(tables, new StateHash(), new ContentWriter(cutter));
 
         Assert.Equal((0x0102030405060708UL, true), (tables.Restore.Id, tables.Restore.IsClosed));
         Assert.Equal(System.IO.Hashing.XxHash128.HashToUInt128(Bytes($"0a00 01000000 23000000 0900000000000000 {Table}")), cutter.End());

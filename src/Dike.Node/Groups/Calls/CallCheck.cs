@@ -19,7 +19,7 @@ internal static class CallCheck
             return null;
         }
 
-        if (call is { Method: TransactionPart.Tag, Scan: null })
+        if (call.Purpose != CallPurpose.Application)
         {
             return MismatchOfTransaction(call, contract, options);
         }
@@ -49,7 +49,7 @@ internal static class CallCheck
     }
 
     /// <summary>The commands that a call has this group run: itself, or those of its part of a transaction.</summary>
-    public static IEnumerable<Call> CommandsOf(Call call) => call.Method != TransactionPart.Tag
+    public static IEnumerable<Call> CommandsOf(Call call) => call.Purpose == CallPurpose.Application
         ? [call]
         : call.Extras is { IsClaim: true } ? []
         : TransactionMessage.Decode(call.Arguments.Span).OwnSteps.Select(step => call with { Method = step.Method, Key = step.Key, Arguments = step.Arguments });

@@ -90,7 +90,7 @@ internal sealed class CommandIntake(
 
         (string operation, CommandId origin) = call switch
         {
-            { Method: not TransactionPart.Tag } => (applier.Contract.Find(call.Method)!.Name, call.CommandId),
+            { Purpose: CallPurpose.Application } => (applier.Contract.Find(call.Method)!.Name, call.CommandId),
             { Extras.IsClaim: true } => ("ReserveKey", call.CommandId),
             _ when TransactionMessage.Decode(call.Arguments.Span) is PreparePart part => ("Prepare", part.CommandId),
             _ => (TransactionPart.Command.Name, call.CommandId),
@@ -117,8 +117,8 @@ internal sealed class CommandIntake(
     }
 
     /// <summary>What fills the limits may be waiting for just this.</summary>
-    private bool FreesKeys(Call call) =>
-        call.Method == TransactionPart.Tag && TransactionMessage.Decode(call.Arguments.Span) is FinishPart finish && applier.Transactions.Find(finish.Id) is not null;
+    private bool FreesKeys(Call call) => call.Purpose == CallPurpose.GroupDecision
+        && TransactionMessage.Decode(call.Arguments.Span) is FinishPart finish && applier.Transactions.Find(finish.Id) is not null;
 
     private string? FindUnable(Call call) => CallCheck.CommandsOf(call)
         .SelectMany(command => OtherBuilds.Select(build => build.Refuse(applier.Contract, applier.Contract.Find(command.Method)!, command.Arguments.Span)))

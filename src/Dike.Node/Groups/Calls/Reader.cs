@@ -62,7 +62,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             }
             else
             {
-                if (call is { Method: TransactionPart.Tag, Scan: null } && TransactionOf(call).Slot > applier.Applied.Value)
+                if (call.Purpose == CallPurpose.GroupQuestion && TransactionOf(call).Slot > applier.Applied.Value)
                 {
                     // A successor may have begun it, and "unknown" means aborted. Atomicity must not depend on clocks, so a quorum confirms.
                     replica.DropLeases();
@@ -157,7 +157,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private void Run(CallTicket ticket, Call call, Moment now, GroupOutputs outputs)
     {
-        if (applier.IsClosed && call is not { Method: TransactionPart.Tag, Scan: null })
+        if (applier.IsClosed && call.Purpose != CallPurpose.GroupQuestion)
         {
             outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, RestoreTable.ClosedReason)));
             return;
@@ -179,7 +179,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     private StoredResult ResultOf(Call call, long utcTicks) => call switch
     {
         { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
-        { Method: TransactionPart.Tag } => StoredResult.Done(
+        { Purpose: CallPurpose.GroupQuestion } => StoredResult.Done(
             applier.Applied, new[] { applier.Transactions.Find(TransactionOf(call)) is null ? (byte)0 : (byte)1 }),
         _ => applier.Query(call, utcTicks),
     };

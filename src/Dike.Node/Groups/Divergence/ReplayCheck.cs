@@ -30,7 +30,7 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
         var hash = new StateHash();
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        hash.Section(applier.Timers.Count);
+        hash.Append(applier.Timers.Count);
         foreach (PendingTimer timer in applier.Timers.All)
         {
             TimerCodec.Write(writer, timer);

@@ -56,6 +56,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         if (replica.IsLeader)
         {
             RaiseVersion(gathered.Count > 0, now, outputs);
+            RaiseLevel(gathered.Count > 0 || (runsTimers && HasDueTimer(now)), now, outputs);
             ProposeSkips(now, outputs);
             if (runsTimers)
             {
@@ -115,6 +116,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             // Time must not go back for the restored state, even if this cluster's clock is earlier.
             _logTime = Math.Max(_logTime, step.Summary?.LogTime ?? 0);
             RaiseVersion(hasCommands: true, now, outputs);
+            RaiseLevel(hasWork: true, now, outputs);
             Add(LogEntry.Restore(step.Encode()), null, now, outputs);
             CloseBatch(now, outputs);
         }
@@ -128,6 +130,15 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         {
             Add(LogEntry.RaiseVersion(active, version), null, now, outputs);
             versions.Proposed(replica.Last + 1);
+        }
+    }
+
+    /// <summary>In front of every batch until it is applied, because a proposal may be lost. An idle group is not woken for it.</summary>
+    private void RaiseLevel(bool hasWork, Moment now, GroupOutputs outputs)
+    {
+        if (hasWork && options.ClusterLevel() is >= FeatureLevels.Records and int level && level > applier.Tables.Level)
+        {
+            Add(LogEntry.RaiseLevel(level), null, now, outputs);
         }
     }
 

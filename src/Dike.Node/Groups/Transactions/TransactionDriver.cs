@@ -53,7 +53,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     /// <param name="result">What the other group has said, or Aborted with the reason why it has not.</param>
     /// <param name="nowMs">The time.</param>
     /// <param name="outputs">What is to be done.</param>
-    public void Answered(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
+    public void Answered(TransactionCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
         if (!_drives.TryGetValue(call.Id, out Drive? drive))
         {
@@ -138,7 +138,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
             {
                 Kind = drive.Values.Count > 0 ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
             };
-            outputs.Calls.Add(new GroupCall(transaction.Id, drive.Votes, part.Address, prepare));
+            outputs.Calls.Add(new TransactionCall(transaction.Id, drive.Votes, part.Address, prepare));
         }
 
         return null;
@@ -152,7 +152,8 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         foreach (int part in drive.Untold.Where(one => one.Value <= nowMs).Select(one => one.Key).ToArray())
         {
             drive.Untold[part] = UnderWay;
-            outputs.Calls.Add(new GroupCall(transaction.Id, part, transaction.Others[part].Address, new FinishPart(transaction.Id, decidedBelow, IsCommitted: true)));
+            var finish = new FinishPart(transaction.Id, decidedBelow, IsCommitted: true);
+            outputs.Calls.Add(new TransactionCall(transaction.Id, part, transaction.Others[part].Address, finish));
         }
 
         return drive.Untold.Count == 0 ? new ForgetTransaction(transaction.Id) : null;
@@ -170,7 +171,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         if (drive.DueMs <= nowMs)
         {
             drive.DueMs = UnderWay;
-            outputs.Calls.Add(new GroupCall(id, 0, drive.Transaction.Address, new AskCoordinator(id)));
+            outputs.Calls.Add(new TransactionCall(id, 0, drive.Transaction.Address, new AskCoordinator(id)));
         }
 
         return null;
@@ -212,7 +213,8 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         _drives.Remove(transaction.Id);
         for (int part = 0; drive.Untold is null && part <= drive.Votes && part < transaction.Others.Length; part++)
         {
-            outputs.Calls.Add(new GroupCall(transaction.Id, part, transaction.Others[part].Address, new FinishPart(transaction.Id, decidedBelow, IsCommitted: false)));
+            var finish = new FinishPart(transaction.Id, decidedBelow, IsCommitted: false);
+            outputs.Calls.Add(new TransactionCall(transaction.Id, part, transaction.Others[part].Address, finish));
         }
     }
 

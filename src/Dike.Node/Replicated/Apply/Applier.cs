@@ -25,7 +25,7 @@ internal sealed class Applier
     private readonly int _checkpointEvery;
     private readonly LogConfiguration _founding;
     private readonly IHandlerNotes? _notes;
-    private ReplicatedTables _tables;
+    private RecordTable _tables;
     private CommandRunner _runner;
     private TransactionRunner _transactions;
     private Slot _batch;
@@ -78,7 +78,7 @@ internal sealed class Applier
 
     public SnapshotSchedule Schedule { get; }
 
-    public ReplicatedTables Tables => _tables;
+    public RecordTable Tables => _tables;
 
     public SessionTable Sessions => _tables.Sessions;
 
@@ -147,7 +147,7 @@ internal sealed class Applier
     public void ReleaseLog() => _runner.ReleaseLog();
 
     /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
-    [MemberNotNull(nameof(Version), nameof(Chain), nameof(_runner), nameof(_transactions))]
+    [MemberNotNull(nameof(Version), nameof(Chain), nameof(_tables), nameof(_runner), nameof(_transactions))]
     public void Reset()
     {
         Applied = Slot.None;
@@ -158,7 +158,7 @@ internal sealed class Applier
         Chain = new ResultChain();
         Configuration = _founding;
         Schedule.Restore(0);
-        _tables = ReplicatedTables.Empty(_type);
+        _tables = new RecordTable(_type);
         Passed.Clear();
         MakeRunners();
     }
@@ -242,7 +242,7 @@ internal sealed class Applier
 
     private void ApplyEntry(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
-        Slot slot = at.Slot;
+        Slot slot = States.Applying = at.Slot;
         UInt128? stateHash = null;
         switch (entry.Kind)
         {
@@ -264,6 +264,10 @@ internal sealed class Applier
                     Schedule.Ask(0);
                 }
 
+                break;
+            case LogEntryKind.RaiseLevel:
+                Chain.Advance(slot, entry.Kind, entry.Level);
+                _tables.RaiseLevel(entry.Level);
                 break;
             case LogEntryKind.SkipSlot:
                 Chain.Advance(slot, entry.Kind, entry.SkippedSlot);
@@ -295,7 +299,7 @@ internal sealed class Applier
         if (admission != Admission.Execute)
         {
             _runner.Pass(at.Slot);
-            Chain.Advance(at.Slot, admission, null, []);
+            Chain.Advance(at.Slot, admission, null, CommandOutput.None);
             applied.Add(new AppliedCommand(entry.CommandId, admission, result));
             return;
         }
@@ -329,7 +333,7 @@ internal sealed class Applier
             };
             Admission admission = result is null ? Admission.InProgress : Admission.Known;
             _runner.Pass(at.Slot);
-            Chain.Advance(at.Slot, admission, result, []);
+            Chain.Advance(at.Slot, admission, result, CommandOutput.None);
             applied.Add(new AppliedCommand(entry.CommandId, admission, result));
         }
 
@@ -399,9 +403,9 @@ internal sealed class Applier
             outputs.Replies.Add(new ReplyWork(entry.CommandId, entry.Key, _type.Contract.Name, outcome.Computation, outcome.Tail ?? ReplyTail.Empty));
         }
 
-        Chain.Advance(at.Slot, Admission.Execute, result, outcome.Completions);
+        Chain.Advance(at.Slot, Admission.Execute, result, outcome.Output);
         applied.Add(new AppliedCommand(entry.CommandId, Admission.Execute, result));
-        CompleteTickets(outcome.Completions, applied);
+        outcome.Output.Commit(_tables, applied);
         return result;
     }
 
@@ -416,17 +420,6 @@ internal sealed class Applier
         }
 
         return Skipped.Contains(at.Slot) ? _transactions.Skip(entry, at.Slot) : new CommandOutcome(_transactions.Run(entry, waiter, at, applied, outputs), null, null);
-    }
-
-    /// <summary>Answers what the command has answered, now that it has succeeded: behind its own result, and in the order in which it gave the answers.</summary>
-    private void CompleteTickets(ReadOnlySpan<Completion> completions, List<AppliedCommand> applied)
-    {
-        foreach (Completion completion in completions)
-        {
-            StoredResult answer = StoredResult.Of(completion);
-            Sessions.Complete(completion.CommandId, answer);
-            applied.Add(new AppliedCommand(completion.CommandId, Admission.Known, answer));
-        }
     }
 
     private void Pass(Slot slot, UInt128? stateHash)

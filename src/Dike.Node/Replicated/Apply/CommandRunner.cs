@@ -11,8 +11,8 @@ namespace Dike.Node.Replicated;
 /// <param name="Computation">Computes the value of a <c>From</c>, or null.</param>
 internal readonly record struct CommandOutcome(StoredResult Result, ReplyTail? Tail, ReplyComputation? Computation)
 {
-    /// <summary>The answers that the command gave to tickets. None of a command that was rejected or failed: it leaves no trace.</summary>
-    public Completion[] Completions { get; init; } = [];
+    /// <summary>None of a command that was rejected or failed: it leaves no trace.</summary>
+    public CommandOutput Output { get; init; } = CommandOutput.None;
 }
 
 /// <summary>
@@ -80,12 +80,12 @@ internal sealed class CommandRunner
             CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry)
                 : _tracked is not null ? RunTracked(ref existing, entry, _tracked)
                 : RunOnExisting(ref existing, entry, held, way);
-            if (outcome.Result.KeepsChanges)
+            if (outcome.Result.KeepsChanges && !Unsafe.IsNullRef(ref existing) && !IsForgotten())
             {
-                SetTimers();
+                _states.NoteChange(ref existing);
             }
 
-            return outcome;
+            return outcome.Result.KeepsChanges && _scratch.ContextIfUsed is not null ? outcome with { Output = TakeOutput() } : outcome;
         }
         catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)
         {
@@ -216,7 +216,7 @@ internal sealed class CommandRunner
     private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, UndoKind way)
     {
         // In this order, because what a snapshot exports serves as an undo point.
-        _states.BeforeChange(_key);
+        _states.BeforeChange(_key, ref kept);
         if (way != UndoKind.Fields && !_undo.TryPrepare(ref kept))
         {
             // Something else than a command has changed it, or another build has made it. It could not be restored, so the command is not run.
@@ -225,7 +225,8 @@ internal sealed class CommandRunner
 
         Rehearsal? rehearsal = way == UndoKind.Export && _notes?.WantsRehearsal() == true ? Rehearse(kept.Machine, entry) : null;
         CommandOutcome outcome = RunOn(ref kept, entry, way, out Settlement settlement);
-        if (settlement == Settlement.Done && rehearsal?.FindDifference(outcome.Result, _scratch.ContextIfUsed, kept.Point!.Export.WrittenSpan) is { } difference)
+        if (settlement == Settlement.Done
+            && rehearsal?.FindDifference(outcome.Result, _scratch.ContextIfUsed, _at, kept.Point!.Export.WrittenSpan) is { } difference)
         {
             _notes!.Differs(difference);
         }
@@ -268,7 +269,7 @@ internal sealed class CommandRunner
 
     private CommandOutcome RunTracked(ref KeptMachine kept, in LogEntry entry, TrackedState tracked)
     {
-        _states.BeforeChange(_key);
+        _states.BeforeChange(_key, ref kept);
         if (tracked.Save(kept.Machine) is { } failure)
         {
             return new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
@@ -355,22 +356,6 @@ internal sealed class CommandRunner
         return settlement == Settlement.Done ? outcome : new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null);
     }
 
-    /// <summary>The command has succeeded, so the timers that it has set are pending from now on. If it forgets its key, all timers of the key go, those among them.</summary>
-    private void SetTimers()
-    {
-        if (IsForgotten() && _type.Contract.Scope == StateScope.Key)
-        {
-            _timers.Forget(_key);
-            return;
-        }
-
-        IReadOnlyList<TimerRequest>? wanted = _scratch.ContextIfUsed?.Timers;
-        for (int ordinal = 0; ordinal < wanted?.Count; ordinal++)
-        {
-            _timers.Add(PendingTimer.Of(wanted[ordinal], _key, _at, ordinal));
-        }
-    }
-
     /// <summary>Puts the machine as it was before the command in the place of the key's.</summary>
     private void Undo(ref KeptMachine kept)
     {
@@ -423,6 +408,8 @@ internal sealed class CommandRunner
         new PastTickets(command.Findings, Tickets),
         command.Findings?.TimersLeft ?? int.MaxValue);
 
+    private CommandOutput TakeOutput() => CommandOutput.Of(_scratch.ContextIfUsed, _type.Contract.Scope, _at);
+
     private bool IsForgotten() => _scratch.ContextIfUsed is { IsForgotten: true };
 
     private CommandOutcome InvokeLogged(object machine, in LogEntry entry, ChangeLog log)
@@ -471,6 +458,6 @@ internal sealed class CommandRunner
         StoredResult result = tail is { IsDeferred: true } ? StoredResult.Deferred(slot)
             : _scratch.Computation is not null ? StoredResult.Computed(slot, holder)
             : StoredResult.Done(slot, _scratch.Result.ToArray());
-        return new CommandOutcome(result, tail, _scratch.Computation) { Completions = _scratch.ContextIfUsed is { } context ? [.. context.Completions] : [] };
+        return new CommandOutcome(result, tail, _scratch.Computation);
     }
 }

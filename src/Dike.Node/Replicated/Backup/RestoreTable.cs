@@ -92,30 +92,15 @@ internal sealed class RestoreTable
     {
         var reader = new WireReader(item);
         (var kind, string key) = ((BackupItemKind)reader.Byte(), reader.String(KeyRing.MaxKeyBytes));
-        if (kind == BackupItemKind.Timer)
+        foreach (RecordKind records in RecordTable.Kinds)
         {
-            // Timers arrive in due order, and their new ids keep it.
-            var id = new TimerId(reader.Int64(), slot, applier.Timers.Count);
-            var timer = new PendingTimer(id, key, reader.UInt32(), item[^reader.Remaining..].ToArray());
-            applier.Timers.Add(id.Due >= 0 ? timer : throw new InvalidFrameException("a timer has no valid time"));
+            if (records.InBackup == kind && records.Restore(applier.Tables, key, ref reader, item, slot))
+            {
+                return;
+            }
         }
-        else if (kind == BackupItemKind.Idempotency)
-        {
-            applier.Sessions.Idempotency.Put(IdempotencyRecord.Read(ref reader));
-        }
-        else if (kind != BackupItemKind.State || applier.States.Find(key) is not null)
-        {
-            throw new InvalidFrameException($"key '{ErrorText.ShortKey(key)}' is repeated, or its item is of an unknown kind");
-        }
-        else if (applier.Type.TryImport(item[^reader.Remaining..], out object? machine, out Exception? failure))
-        {
-            applier.States.Replace(key, machine);
-        }
-        else
-        {
-            // The exception's message may differ between replicas.
-            throw new InvalidFrameException($"the import of key '{ErrorText.ShortKey(key)}' threw {failure.GetType()}");
-        }
+
+        throw new InvalidFrameException($"key '{ErrorText.ShortKey(key)}' is repeated, or its item is of an unknown kind");
     }
 
     private void Load(ReadOnlySpan<byte> bytes, Applier applier, Slot slot)

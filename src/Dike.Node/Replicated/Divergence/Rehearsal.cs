@@ -50,8 +50,9 @@ internal sealed class Rehearsal
     /// <summary>How the restored copy differs, as the second half of a sentence about it; null if it does not.</summary>
     /// <param name="result">What the command came to on the live machine.</param>
     /// <param name="context">Its context, if it has used one.</param>
+    /// <param name="at">Where in the log it ran.</param>
     /// <param name="state">The export that it has left, if it keeps its changes.</param>
-    public string? FindDifference(StoredResult result, CommandContext? context, ReadOnlySpan<byte> state)
+    public string? FindDifference(StoredResult result, CommandContext? context, in Occasion at, ReadOnlySpan<byte> state)
     {
         if (_failure is not null || _result is null)
         {
@@ -62,7 +63,8 @@ internal sealed class Rehearsal
         return (result.Status, result.Code) != (_result.Status, _result.Code) ? $"comes to {Describe(_result)} instead of {Describe(result)}"
             : result.Message != _result.Message || !result.Value.Span.SequenceEqual(_result.Value.Span) ? "gives another answer"
             : !result.KeepsChanges ? null
-            : !RequestsOf(context).SequenceEqual(RequestsOf(_context)) ? "differs in its timers, its answers to tickets or in forgetting the key"
+            : !CommandOutput.Of(context, StateScope.Key, at).IsSameAs(CommandOutput.Of(_context, StateScope.Key, at))
+                ? "differs in its timers, its answers to tickets or in forgetting the key"
             : _comparesState && !state.SequenceEqual(_state.WrittenSpan) ? "leaves another state"
             : null;
     }
@@ -88,12 +90,4 @@ internal sealed class Rehearsal
     }
 
     private static string Describe(StoredResult result) => result.Code.Length == 0 ? $"{result.Status}" : $"{result.Status} ({result.Code})";
-
-    /// <summary>All that a command wants done besides, as values.</summary>
-    private static IEnumerable<object> RequestsOf(CommandContext? context) =>
-    [
-        context is { IsForgotten: true },
-        .. (context?.Timers ?? []).Select(timer => (timer.Method, timer.Call.Delay, Convert.ToHexString(timer.Arguments))),
-        .. (context?.Completions ?? []).Select(answer => (answer.Slot, answer.CommandId, answer.Code, answer.Message, Convert.ToHexString(answer.Value ?? []))),
-    ];
 }

@@ -34,18 +34,18 @@ internal sealed class ResultChain
     }
 
     /// <summary>A command: what the session table said, what it came to, and the tickets it answered.</summary>
-    public void Advance(Slot slot, Admission admission, StoredResult? result, ReadOnlySpan<Completion> completions)
+    public void Advance(Slot slot, Admission admission, StoredResult? result, CommandOutput output)
     {
         Begin(slot, (byte)LogEntryKind.Command);
         Append((long)admission);
         Append(result is null ? 0 : (long)result.Status);
         Append(result?.Code ?? "");
         Append(result is { IsComputedElsewhere: false } ? result.Value.Span : default);
-        foreach (Completion completion in completions)
+        foreach ((_, StoredResult answer) in output.Answers)
         {
-            Append(completion.Slot);
-            Append(completion.Code ?? "");
-            Append(completion.Value);
+            Append(answer.Slot);
+            Append(answer.Code);
+            Append(answer.Value.Span);
         }
 
         End();

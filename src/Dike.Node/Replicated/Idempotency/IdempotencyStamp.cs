@@ -25,7 +25,7 @@ internal sealed record IdempotencyStamp(UInt128 Id, long Retention, bool IsClaim
         }
 
         // Keys come from an application's users, who must not be able to make two collide. No UTF-8 holds the separator.
-        string scope = call.Method == TransactionPart.Tag ? "" : call.Key;
+        string scope = call.Purpose == CallPurpose.Application ? call.Key : "";
         byte[] name = [.. Encoding.UTF8.GetBytes(scope), 0xFF, .. Encoding.UTF8.GetBytes(key)];
         return new IdempotencyStamp(BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(name)), retention.Ticks, extras.IsClaim);
     }

@@ -25,6 +25,7 @@ namespace Dike.Node.Replicated;
 ///   Transaction: UInt64 holder's incarnation | UInt64 holder's boot | Bytes message
 ///   Restore: Bytes step, which is Byte action | UInt64 backup id | Int64 offset | payload to the end
 ///   Kind 9: UInt64 high and UInt64 low half of the idempotency id | Int64 retention | Byte is a claim | the fields of Command
+///   RaiseLevel: Int64 level
 /// </code>
 /// Integers are little-endian, String and Bytes have a UInt32 length, as in <see cref="WireWriter"/>.
 /// </remarks>
@@ -53,7 +54,7 @@ internal static class BatchCodec
     {
         LogEntryKind.Command => CommandBytes + Encoding.UTF8.GetByteCount(entry.Key) + entry.Arguments.Length
             + (entry.Stamp is null ? 0 : IdempotencyStamp.Bytes),
-        LogEntryKind.StateCheck => StateCheckBytes,
+        LogEntryKind.StateCheck or LogEntryKind.RaiseLevel => StateCheckBytes,
         LogEntryKind.RaiseVersion => RaiseVersionBytes,
         LogEntryKind.SkipSlot => SkipSlotBytes,
         LogEntryKind.FireTimer => FireTimerBytes,
@@ -98,7 +99,7 @@ internal static class BatchCodec
             _ = entry.Kind switch
             {
                 LogEntryKind.Command => WriteCommand(writer, entry),
-                LogEntryKind.StateCheck => WriteStateCheck(writer, entry),
+                LogEntryKind.StateCheck or LogEntryKind.RaiseLevel => WriteNumber(writer, entry),
                 LogEntryKind.RaiseVersion => WriteRaiseVersion(writer, entry),
                 LogEntryKind.SkipSlot => WriteSkipSlot(writer, entry),
                 LogEntryKind.FireTimer => WriteFireTimer(writer, entry),
@@ -146,6 +147,7 @@ internal static class BatchCodec
                 LogEntryKind.TakeSnapshot => ReadTakeSnapshot(ref reader),
                 LogEntryKind.Transaction => LogEntry.Transaction(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
                 LogEntryKind.Restore => ReadRestore(ref reader),
+                LogEntryKind.RaiseLevel => LogEntry.RaiseLevel(RecordTable.RequireKnown(reader.Int64())),
                 (LogEntryKind)IdempotencyStamp.EntryKind => ReadStamped(ref reader, payload),
                 _ => throw new InvalidFrameException($"entry {i} of the batch is of kind {kind}, which this build does not know"),
             };
@@ -195,7 +197,7 @@ internal static class BatchCodec
         return writer;
     }
 
-    private static WireWriter WriteStateCheck(WireWriter writer, in LogEntry entry)
+    private static WireWriter WriteNumber(WireWriter writer, in LogEntry entry)
     {
         writer.UInt64(entry.Number);
         return writer;

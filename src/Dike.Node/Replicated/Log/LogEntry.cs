@@ -31,6 +31,9 @@ internal enum LogEntryKind : byte
     Restore = 8,
 
     // 9 is IdempotencyStamp.EntryKind, which is read as a command.
+
+    /// <summary>The feature level under which the following slots are applied, hashed and saved. Needs <see cref="FeatureLevels.Records"/>.</summary>
+    RaiseLevel = 10,
 }
 
 /// <summary>What one slot says. The fields behind <paramref name="Number"/> belong to <see cref="LogEntryKind.Command"/>.</summary>
@@ -66,6 +69,9 @@ internal readonly record struct LogEntry(
     /// <summary>The version that a <see cref="LogEntryKind.RaiseVersion"/> makes the active one.</summary>
     public int Version => (int)Number;
 
+    /// <summary>The level of a <see cref="LogEntryKind.RaiseLevel"/>.</summary>
+    public int Level => (int)Number;
+
     /// <summary>The slot of a <see cref="LogEntryKind.SkipSlot"/>.</summary>
     public long SkippedSlot => (long)Number;
 
@@ -76,6 +82,8 @@ internal readonly record struct LogEntry(
     public long BytesSinceDue => (long)Number;
 
     public static LogEntry RaiseVersion(int before, int version) => new(LogEntryKind.RaiseVersion, (ulong)version, default, 0, default, (uint)before, "", default);
+
+    public static LogEntry RaiseLevel(int level) => new(LogEntryKind.RaiseLevel, (ulong)level, default, 0, default, 0, "", default);
 
     public static LogEntry Skip(long slot) => new(LogEntryKind.SkipSlot, (ulong)slot, default, 0, default, 0, "", default);
 

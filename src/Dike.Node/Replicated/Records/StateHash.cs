@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using Dike.Wire;
@@ -6,49 +5,63 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// The hash of a group's whole replicated state: log time, sessions, timers, transactions and every key's exported state, in an order that depends on content alone.
-/// Equal states give equal hashes on every machine; replicas that applied the same slots must have equal states. Computed at once for a state check, and on the way by
-/// whoever writes or reads a snapshot; all three come to the same.
+/// The hash of a group's log time and <see cref="RecordTable"/>. Replicas that applied the same slots must have the same. A state check computes
+/// it at once, and writing or reading a snapshot on the way. From <see cref="FeatureLevels.Records"/> the records' own hashes are added up,
+/// so that their order does not matter; before that they form one stream.
 /// </summary>
-internal sealed class StateHash
+internal sealed class StateHash(int level = 0)
 {
-    private readonly XxHash128 _hash = new();
-    private readonly ArrayBufferWriter<byte> _session = new();
-    private WireWriter? _sessionWriter;
+    private readonly XxHash128 _hash = new(level);
+    private SnapshotSection _section;
+    private UInt128 _sum;
 
-    /// <summary>So many items follow: sessions first, then timers, then those about transactions if there are any, then keys.</summary>
-    public void Section(int items) => Append(items);
+    /// <summary>The group's level at the hashed slot.</summary>
+    public int Level => level;
 
-    /// <summary>Without the messages of its results. Nothing depends on those, and a new build may word them anew, or a library in the language of its host.</summary>
-    public void Session(Session session)
+    /// <summary>The hash of a state that is there as a whole.</summary>
+    public static UInt128 Compute(Applier applier) => Save(applier, new ContentWriter(cutter: null)).End();
+
+    /// <summary>Writes and hashes all records. If <paramref name="content"/> is stored, the keys' records are left to the caller.</summary>
+    public static StateHash Save(Applier applier, ContentWriter content)
     {
-        _session.ResetWrittenCount();
-        SessionCodec.Write(_sessionWriter ??= new WireWriter(_session), session, hasMessages: false);
-        Item(_session.WrittenSpan);
+        var hash = new StateHash(applier.Tables.Level);
+        hash.Append(applier.LogTime);
+        foreach (RecordKind kind in RecordTable.Kinds)
+        {
+            kind.Save(applier.Tables, hash, content);
+        }
+
+        return hash;
     }
 
-    /// <summary>A timer, or a key and its state, as in a snapshot.</summary>
-    public void Item(ReadOnlySpan<byte> item) => _hash.Append(item);
+    /// <summary>The next items are of this section.</summary>
+    public void Section(SnapshotSection section, int? items)
+    {
+        _section = section;
+        if (items is { } count)
+        {
+            Append(count);
+        }
+    }
 
-    public UInt128 End() => _hash.GetCurrentHashAsUInt128();
+    public void Item(ReadOnlySpan<byte> item)
+    {
+        if (level >= FeatureLevels.Records)
+        {
+            _sum = unchecked(_sum + XxHash128.HashToUInt128(item, (long)_section));
+        }
+        else
+        {
+            _hash.Append(item);
+        }
+    }
+
+    public UInt128 End() => unchecked(_hash.GetCurrentHashAsUInt128() + _sum);
 
     public void Append(long number)
     {
         Span<byte> bytes = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
         _hash.Append(bytes);
-    }
-
-    /// <summary>The hash of a state that is there as a whole.</summary>
-    public static UInt128 Compute(Applier applier)
-    {
-        var hash = new StateHash();
-        hash.Append(applier.LogTime);
-        foreach (ReplicatedPart part in ReplicatedPart.All)
-        {
-            part.Hash(applier.Tables, hash);
-        }
-
-        return hash.End();
     }
 }

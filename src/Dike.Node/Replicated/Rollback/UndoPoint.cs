@@ -29,6 +29,12 @@ internal struct KeptMachine(object machine)
 
     public object Machine { get; set; } = machine;
 
+    /// <summary>Its export in this build's layout; null if a command has run since. Never written to, so cursors may share it.</summary>
+    public byte[]? Bytes { get; set; }
+
+    /// <inheritdoc cref="KeyRecord.Changed"/>
+    public long Changed { get; set; }
+
     /// <summary>Its last undo point, which may be another machine's by now.</summary>
     public UndoPoint? Point { get; set; }
 

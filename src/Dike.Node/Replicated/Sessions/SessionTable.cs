@@ -49,17 +49,14 @@ internal sealed class SessionTable
     /// <summary>Results and open tickets that outlive their sessions.</summary>
     public IdempotencyTable Idempotency { get; } = new();
 
-    /// <summary>Makes a table from what a snapshot says. Which of two sessions last used at one instant comes first makes no difference: they expire together.</summary>
-    public static SessionTable Restore(long horizon, IEnumerable<Session> sessions)
+    /// <summary>Fills a new table from a snapshot. Two sessions last used at one instant expire together, whichever comes first.</summary>
+    public void Restore(IEnumerable<Session> sessions)
     {
-        var table = new SessionTable { Horizon = horizon };
         foreach (Session session in sessions.OrderBy(session => session.LastUsed).ThenBy(session => session.Id))
         {
-            bool isNew = table._byId.TryAdd(session.Id, table._byUse.AddLast(session));
+            bool isNew = _byId.TryAdd(session.Id, _byUse.AddLast(session));
             Invariant.Require(isNew, $"session {session.Id}");
         }
-
-        return table;
     }
 
     /// <summary>From now on, unknown sessions that started at or before <paramref name="start"/> count as expired.</summary>

@@ -23,16 +23,14 @@ internal sealed class ContentReader(SnapshotContent content)
     // The number of the next section, if it has been read.
     private ushort? _section;
 
-    public void Begin()
+    /// <returns>The version of the format.</returns>
+    public byte Begin()
     {
-        ReadOnlySpan<byte> magic = Take(SnapshotWriter.Magic.Length);
-        if (!magic.SequenceEqual(SnapshotWriter.Magic))
-        {
-            throw new InvalidFrameException(
-                magic.StartsWith(SnapshotWriter.Magic[..^1])
-                    ? $"its content has format version {magic[^1]}, this build reads {SnapshotWriter.Magic[^1]}"
-                    : "it does not begin as a snapshot");
-        }
+        ReadOnlySpan<byte> head = Take(SnapshotWriter.Magic.Length + 1);
+        return !head.StartsWith(SnapshotWriter.Magic) ? throw new InvalidFrameException("it does not begin as a snapshot")
+            : head[^1] is SnapshotWriter.FormatWithoutLevel or SnapshotWriter.Format ? head[^1]
+            : throw new InvalidFrameException(
+                $"its content has format version {head[^1]}, this build reads {SnapshotWriter.FormatWithoutLevel} and {SnapshotWriter.Format}");
     }
 
     /// <summary>Whether this section comes next.</summary>

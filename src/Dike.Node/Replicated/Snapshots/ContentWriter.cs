@@ -29,10 +29,10 @@ internal sealed class ContentWriter
         AppendCount(items);
     }
 
-    /// <summary>Ends the current item, and adds it to <paramref name="hash"/> if one is given.</summary>
-    public void EndItem(StateHash? hash = null)
+    /// <summary>Ends the current item, and adds it to <paramref name="hash"/> if one is given, but for its last bytes.</summary>
+    public void EndItem(StateHash? hash = null, int unhashedBytes = 0)
     {
-        hash?.Item(_item.WrittenSpan);
+        hash?.Item(_item.WrittenSpan[..^unhashedBytes]);
         AppendCount(_item.WrittenCount);
         _cutter?.Append(_item.WrittenSpan);
         _item.ResetWrittenCount();

@@ -20,5 +20,5 @@ internal sealed record RestoredState(
     int Version,
     UInt128 Chain,
     IReadOnlyList<Slot> Skipped,
-    ReplicatedTables Tables,
+    RecordTable Tables,
     UInt128 Hash);

@@ -44,17 +44,18 @@ internal static class SnapshotLoader
 
     private static RestoredState Read(ContentReader reader, SnapshotInfo info, int group, MachineType type)
     {
-        reader.Begin();
+        byte format = reader.Begin();
         (LogConfiguration configuration, long logTime, long bytesSinceDue) = ReadHeader(reader.Single(SnapshotSection.Header), info, group, type);
-        int version = ReadVersion(reader.Single(SnapshotSection.Version));
+        (int version, int level) = ReadVersion(reader.Single(SnapshotSection.Version), format);
         UInt128 chain = ReadChain(reader.Single(SnapshotSection.Chain));
         Slot[] skipped = ReadSkipped(reader, info.Slot);
-        var hash = new StateHash();
+        var hash = new StateHash(level);
         hash.Append(logTime);
-        var tables = ReplicatedTables.Empty(type);
-        foreach (ReplicatedPart part in ReplicatedPart.All)
+        var tables = new RecordTable(type);
+        tables.RaiseLevel(level);
+        foreach (RecordKind kind in RecordTable.Kinds)
         {
-            tables = part.Load(tables, hash, reader, info.Slot, type);
+            kind.Load(tables, hash, reader, info.Slot);
         }
 
         reader.End();
@@ -74,12 +75,13 @@ internal static class SnapshotLoader
         return fault is null ? (new LogConfiguration(configuration, members), logTime, bytesSinceDue) : throw new InvalidFrameException(fault);
     }
 
-    private static int ReadVersion(ReadOnlySpan<byte> item)
+    private static (int Version, int Level) ReadVersion(ReadOnlySpan<byte> item, byte format)
     {
         var reader = new WireReader(item);
         int version = reader.Int32();
+        int level = format == SnapshotWriter.FormatWithoutLevel ? 0 : RecordTable.RequireKnown(reader.Int32());
         reader.End();
-        return version >= 0 ? version : throw new InvalidFrameException($"version {version}");
+        return version >= 0 ? (version, level) : throw new InvalidFrameException($"version {version}");
     }
 
     private static UInt128 ReadChain(ReadOnlySpan<byte> item)

@@ -9,7 +9,7 @@ internal enum SnapshotSection : ushort
     /// <summary>Group, slot, configuration, members, machine, log time, payload bytes since the last slot at which a snapshot was due.</summary>
     Header = 1,
 
-    /// <summary>The machine version under which the next slot is applied.</summary>
+    /// <summary>The machine version under which the next slot is applied, and from format 4 the group's level.</summary>
     Version = 2,
 
     /// <summary>The chained hash over all outcomes.</summary>

@@ -10,31 +10,24 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class SnapshotWriter
 {
-    /// <summary>The first bytes of every content; the last is the version of the format.</summary>
-    public static ReadOnlySpan<byte> Magic => "DIKESNA\x03"u8;
+    /// <summary>The format of a group whose log has no level.</summary>
+    public const byte FormatWithoutLevel = 3;
 
-    /// <summary>About what a key takes here besides its state: most states are small.</summary>
-    private const int BytesPerKey = 150;
+    public const byte Format = 4;
+
+    /// <summary>The first bytes of every content. The version of the format follows.</summary>
+    public static ReadOnlySpan<byte> Magic => "DIKESNA"u8;
 
     private readonly StateTable _states;
     private readonly Slot _slot;
     private readonly LogConfiguration _configuration;
     private readonly BlockCutter _cutter;
-    private readonly int _keys;
-
-    // What keys were at the slot that have changed since, and in order those of them that the table has dropped.
-    private readonly Dictionary<string, byte[]> _preImages = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _dropped = new(StringComparer.Ordinal);
-
-    // Keys that did not exist at the slot.
-    private readonly HashSet<string> _created = new(StringComparer.Ordinal);
+    private readonly StateCursor _cursor;
     private readonly ContentWriter _content;
     private readonly WireWriter _writer;
-    private readonly StateHash _hash = new();
+    private readonly StateHash _hash;
     private readonly UInt128 _chain;
     private string? _last;
-    private int _written;
-    private long _bytesAside;
 
     public SnapshotWriter(Applier applier, int group, string machine, long bytesSinceDue, int blockBytes)
     {
@@ -46,17 +39,12 @@ internal sealed class SnapshotWriter
         _cutter = new BlockCutter(blockBytes);
         _content = new ContentWriter(_cutter);
         _writer = _content.Item;
-        _keys = applier.States.Count;
-        _cutter.Append(Magic);
+        _cutter.Append([.. Magic, applier.Tables.Level == 0 ? FormatWithoutLevel : Format]);
         WriteHeader(applier, group, machine, bytesSinceDue);
         WriteSmallSections(applier);
-        _hash.Append(applier.LogTime);
-        foreach (ReplicatedPart part in ReplicatedPart.All)
-        {
-            part.Save(applier.Tables, _hash, _content);
-        }
-
-        _states.Capture = this;
+        _hash = StateHash.Save(applier, _content);
+        _cursor = new StateCursor(_states);
+        _states.Changing += _cursor.SetAside;
     }
 
     /// <summary>The slot whose state it writes.</summary>
@@ -69,63 +57,29 @@ internal sealed class SnapshotWriter
     public Checkpoint Checkpoint => new(_slot, _chain, _hash.End());
 
     /// <summary>Why no snapshot can come of it, or null: a key's state cannot be exported. Alike on every replica.</summary>
-    public string? Failure { get; private set; }
+    public string? Failure => _cursor.Failure is var (key, error)
+        ? $"The state of key '{PlainText.Escape(key)}' cannot be exported: {error.GetType()}: {error.Message}. "
+            + $"There is no snapshot of slot {_slot}, and the log is not cut."
+        : null;
 
-    public bool IsDone => _written == _keys;
+    public bool IsDone => _cursor.IsDone;
 
     /// <summary>How many bytes have been written.</summary>
     public long Bytes => _cutter.Bytes;
 
     /// <summary>How many bytes the states and keys take that were set aside and are not written yet, about.</summary>
-    public long BytesAside => _bytesAside + ((long)BytesPerKey * _created.Count);
-
-    /// <summary>
-    /// The key is about to change, or to go. What it was at the snapshot's slot must be kept now or is lost; a second change finds it kept and must not replace it by
-    /// a state of a later slot, which would make a snapshot of no slot at all.
-    /// </summary>
-    public void BeforeChange(string key)
-    {
-        bool isWritten = _last is not null && string.CompareOrdinal(key, _last) <= 0;
-        if (!isWritten && Failure is null && !_created.Contains(key) && !_preImages.ContainsKey(key) && TryExport(key, out ReadOnlySpan<byte> state))
-        {
-            _preImages.Add(key, state.ToArray());
-            _bytesAside += state.Length + BytesPerKey;
-        }
-    }
-
-    /// <summary>A key has come to have a state: it is not in this snapshot, unless it had one at the slot and lost it.</summary>
-    public void Created(string key)
-    {
-        if (!_preImages.ContainsKey(key))
-        {
-            _created.Add(key);
-        }
-    }
-
-    /// <summary>A key has lost its state: the table will not name it any more.</summary>
-    public void Dropped(string key)
-    {
-        if (_preImages.ContainsKey(key))
-        {
-            _dropped.Add(key);
-        }
-    }
+    public long BytesAside => _cursor.Bytes;
 
     /// <summary>Writes keys until so many bytes are written or none is left; one key at least.</summary>
     public void Continue(int budget)
     {
         long until = _cutter.Bytes + budget;
-        using IEnumerator<string> present = _states.KeysBehind(_last).Where(key => !_created.Contains(key)).GetEnumerator();
-        bool isThere = present.MoveNext();
-        while (Failure is null && !IsDone && _cutter.Bytes < until)
+        while (_cutter.Bytes < until && _cursor.TryNext(out KeyRecord record))
         {
-            string? dropped = _dropped.Min;
-            bool isDropped = dropped is not null && (!isThere || string.CompareOrdinal(dropped, present.Current) <= 0);
-            string key = isDropped ? dropped! : present.Current;
-            isThere = isThere && (key != present.Current || present.MoveNext());
-            Invariant.Require(_last is null || string.CompareOrdinal(key, _last) > 0, $"key '{key}' behind '{_last}'");
-            WriteKey(key);
-            (_last, _written) = (key, _written + 1);
+            Invariant.Require(string.CompareOrdinal(record.Key, _last) > 0, $"key '{record.Key}' behind '{_last}'");
+            Invariant.Require(record.Changed <= _slot.Value, $"key '{record.Key}' of slot {record.Changed} in the snapshot of {_slot}");
+            StateRecords.Write(record, _hash, _content);
+            _last = record.Key;
         }
 
         if (Failure is not null || IsDone)
@@ -135,13 +89,7 @@ internal sealed class SnapshotWriter
     }
 
     /// <summary>Lets go of the state: nothing more is set aside.</summary>
-    public void Detach()
-    {
-        if (_states.Capture == this)
-        {
-            _states.Capture = null;
-        }
-    }
+    public void Detach() => _states.Changing -= _cursor.SetAside;
 
     /// <summary>Hands out the blocks that were finished since the last call.</summary>
     public IReadOnlyList<DraftBlock> TakeBlocks() => _cutter.Take();
@@ -150,7 +98,7 @@ internal sealed class SnapshotWriter
     /// <returns>What the snapshot is.</returns>
     public SnapshotInfo End()
     {
-        Invariant.Require(IsDone && Failure is null && _preImages.Count == 0 && _bytesAside == 0, $"{_written} of {_keys} keys, {_preImages.Count} with {BytesAside} bytes set aside");
+        Invariant.Require(IsDone, $"the snapshot of {_slot} ends at key '{_last}'");
         UInt128 hash = _cutter.End();
         return new SnapshotInfo(_slot, _configuration.Id, _configuration.Members, _cutter.Bytes, hash);
     }
@@ -172,6 +120,11 @@ internal sealed class SnapshotWriter
     {
         _content.Section(SnapshotSection.Version, 1);
         _writer.Int32(applier.Version.Number);
+        if (applier.Tables.Level > 0)
+        {
+            _writer.Int32(applier.Tables.Level);
+        }
+
         _content.EndItem();
         _content.Section(SnapshotSection.Chain, 1);
         _writer.UInt64((ulong)(applier.Chain.Value >> 64));
@@ -184,36 +137,5 @@ internal sealed class SnapshotWriter
             _writer.Int64(slot.Value);
             _content.EndItem();
         }
-    }
-
-    private void WriteKey(string key)
-    {
-        _writer.String(key);
-        if (_preImages.Remove(key, out byte[]? preImage))
-        {
-            _dropped.Remove(key);
-            _bytesAside -= preImage.Length + BytesPerKey;
-            _writer.Bytes(preImage);
-        }
-        else if (TryExport(key, out ReadOnlySpan<byte> state))
-        {
-            _writer.Bytes(state);
-        }
-        else
-        {
-            return;
-        }
-
-        _content.EndItem(_hash);
-    }
-
-    private bool TryExport(string key, out ReadOnlySpan<byte> state)
-    {
-        if (!_states.TryCapture(key, out state, out Exception? failure))
-        {
-            Failure = $"The state of key '{PlainText.Escape(key)}' cannot be exported: {failure.GetType()}: {failure.Message}. There is no snapshot of slot {_slot}, and the log is not cut.";
-        }
-
-        return failure is null;
     }
 }

@@ -1,6 +1,10 @@
 using System.Buffers;
 using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
+using System.IO.Hashing;
+using System.Runtime.CompilerServices;
+using System.Text;
+using Dike.Compatibility;
 using MemoryPack;
 
 namespace Dike.Node.Replicated;
@@ -8,12 +12,19 @@ namespace Dike.Node.Replicated;
 /// <summary>A registered state-machine class, without its type parameter: what the apply loop needs to run it.</summary>
 internal abstract class MachineType
 {
+    /// <summary>The layout of a state that the user's code helps to write or read. No contract says whether two builds do that alike.</summary>
+    public const uint OpaqueLayout = 0;
+
     private FrozenDictionary<uint, UndoKind>? _commands;
+    private StrongBox<uint>? _layout;
 
     public abstract MachineContract Contract { get; }
 
     /// <summary>Tells its code from that of other builds, as far as it stands in the machine's assembly or that was compiled against it.</summary>
     public virtual string Build => "";
+
+    /// <summary>Builds with the same layout export one state as the same bytes, unless it is <see cref="OpaqueLayout"/>.</summary>
+    public uint Layout => (_layout ??= new(FindLayout())).Value;
 
     /// <summary>Whether some command is undone by running others again.</summary>
     public bool Replays => !HasStateCollections && (Contract.Undo == UndoKind.Replay || ProvenCommands.Length > 0);
@@ -104,6 +115,16 @@ internal abstract class MachineType
         return Contract.ExportMayVary || (TryExport(machine, again, out _) && again.WrittenSpan.SequenceEqual(state)) ? null : new InvalidOperationException(
             "The state that the command leaves would come back from a restore as another one. A constructor or setter must store the object or collection that it is given, or an equal copy, "
             + "MemoryPack must be able to set all that it writes, and its callbacks and OnRestored may change only transient members.");
+    }
+
+    private uint FindLayout()
+    {
+        string lines = string.Join('\n', Contract.Sheet?.Lines.Where(line => line.Kind is LineKind.State or LineKind.Type or LineKind.Member) ?? []);
+
+        // The contract shows a type with a converter as one with a member of this name.
+        bool isGenerated = Contract is { Sheet: not null, HasOwnSnapshot: false, HasPackables: false, NeedsTrialImport: false }
+            && !lines.Contains("Surrogate", StringComparison.Ordinal);
+        return isGenerated ? XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(lines)) : OpaqueLayout;
     }
 
     private FrozenDictionary<uint, UndoKind> WaysOfCommands() =>

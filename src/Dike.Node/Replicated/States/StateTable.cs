@@ -23,10 +23,16 @@ internal sealed class StateTable(MachineType type)
     /// <summary>All keys with a machine, in ordinal order: the order of a dictionary depends on its history.</summary>
     public IEnumerable<string> Keys => _keys;
 
-    /// <summary>The snapshot that is being written of an earlier state, or null.</summary>
-    public SnapshotWriter? Capture { get; set; }
+    /// <summary>Whether keys have their last changed slot, and keep their bytes from one export to their next command.</summary>
+    public bool KeepsRecords { get; set; }
 
-    /// <summary>The running backups: told before a key's state changes, goes or is created.</summary>
+    /// <summary>The slot that is being applied.</summary>
+    public Slot Applying { get; set; }
+
+    /// <summary>Whether a snapshot or a backup is reading an earlier slot.</summary>
+    public bool IsCaptured => Changing is not null;
+
+    /// <summary>Told before a key's state changes, goes or is created. See <see cref="StateCursor"/>.</summary>
     public event Action<string>? Changing;
 
     /// <summary>Added to a slot to give <see cref="CommandContext.Index"/>, which so keeps growing after a backup is restored.</summary>
@@ -35,11 +41,21 @@ internal sealed class StateTable(MachineType type)
     /// <summary>The undo points of these machines, once commands run on them.</summary>
     public UndoPoints? Points { get; set; }
 
+    /// <summary>The one state of a partition changes between any two snapshots, so its bytes would only take memory.</summary>
+    private bool KeepsBytes => KeepsRecords && type.Contract.Scope == StateScope.Key;
+
     /// <summary>The key's machine is about to run a command.</summary>
-    public void BeforeChange(string key)
+    public void BeforeChange(string key, ref KeptMachine kept)
     {
-        Capture?.BeforeChange(Place(key));
         Changing?.Invoke(Place(key));
+        kept.Bytes = null;
+    }
+
+    /// <summary>A command has succeeded on a machine. One that fails must leave no trace, however a build rolls it back.</summary>
+    public void NoteChange(ref KeptMachine kept)
+    {
+        Invariant.Require(kept.Bytes is null, $"a key has changed at slot {Applying}, and kept its former bytes");
+        kept.Changed = KeepsRecords ? Applying.Value : 0;
     }
 
     /// <summary>The machine of a key, or null.</summary>
@@ -78,12 +94,13 @@ internal sealed class StateTable(MachineType type)
         bool hasOne = Find(key) is not null;
         if (hasOne)
         {
-            BeforeChange(key);
+            BeforeChange(key, ref At(key));
         }
 
         if (hasOne && machine is not null)
         {
             At(key) = new KeptMachine(machine);
+            NoteChange(ref At(key));
         }
         else if (hasOne)
         {
@@ -101,14 +118,13 @@ internal sealed class StateTable(MachineType type)
     public void Put(string key, KeptMachine machine)
     {
         Changing?.Invoke(Place(key));
+        NoteChange(ref machine);
         Add(Place(key), machine);
-        Capture?.Created(Place(key));
     }
 
     public void Drop(string key)
     {
         bool isGone = _machines.Remove(Place(key)) & _keys.Remove(Place(key));
-        Capture?.Dropped(Place(key));
         Invariant.Require(isGone && _keys.Count == _machines.Count, $"key '{key}' of {_machines.Count}, {_keys.Count} in order");
     }
 
@@ -129,14 +145,24 @@ internal sealed class StateTable(MachineType type)
         return isExported;
     }
 
+    /// <summary>The record of a key, from a new export of its machine. It is valid until the next export.</summary>
+    public bool TryExportRecord(string key, out KeyRecord record, [NotNullWhen(false)] out Exception? failure) =>
+        TryExport(key, At(key), out record, out failure);
+
     /// <summary>
-    /// The same for a snapshot of a key that has a machine. None is taken of a state that a wrong proof has spoiled: the last one is where a build without proofs begins anew.
-    /// The next command would take another export, unless its undo point gets this one.
+    /// The same for a snapshot or backup, which exports only a key that has had a command since its last export. None is taken of a state that a
+    /// wrong proof has spoiled: the last snapshot is where a build without proofs begins anew.
     /// </summary>
-    public bool TryCapture(string key, out ReadOnlySpan<byte> state, [NotNullWhen(false)] out Exception? failure)
+    public bool TryCapture(string key, out KeyRecord record, [NotNullWhen(false)] out Exception? failure)
     {
         ref KeptMachine kept = ref At(key);
-        if (!TryExport(kept.Machine, out state, out failure))
+        if (kept.Bytes is not null)
+        {
+            (record, failure) = (new KeyRecord(key, kept.Bytes, type.Layout, kept.Changed), null);
+            return true;
+        }
+
+        if (!TryExport(key, kept, out record, out failure))
         {
             return false;
         }
@@ -147,12 +173,19 @@ internal sealed class StateTable(MachineType type)
             return false;
         }
 
-        Points?.Adopt(ref kept, state);
+        // The next command would take another export, unless its undo point gets this one.
+        Points?.Adopt(ref kept, record.Bytes.Span);
+        if (KeepsBytes)
+        {
+            kept.Bytes = record.Bytes.ToArray();
+            record = record with { Bytes = kept.Bytes };
+        }
+
         return true;
     }
 
-    /// <summary>Makes a machine from what an export gave, and makes it the key's.</summary>
-    public bool TryImport(string key, ReadOnlySpan<byte> state, [NotNullWhen(false)] out Exception? failure)
+    /// <summary>Makes a machine from a stored record, and makes it the key's.</summary>
+    public bool TryImport(string key, byte[] state, uint layout, long changed, [NotNullWhen(false)] out Exception? failure)
     {
         Invariant.Require(!_machines.ContainsKey(Place(key)), $"key {key}");
         if (!type.TryImport(state, out object? machine, out failure))
@@ -160,8 +193,17 @@ internal sealed class StateTable(MachineType type)
             return false;
         }
 
-        Add(Place(key), new KeptMachine(machine));
+        // A replica that replays the key's commands exports it with this build. Other bytes for the same state would look like a divergence.
+        bool isOwn = KeepsBytes && layout == type.Layout && layout != MachineType.OpaqueLayout;
+        Add(Place(key), new KeptMachine(machine) { Bytes = isOwn ? state : null, Changed = changed });
         return true;
+    }
+
+    private bool TryExport(string key, in KeptMachine kept, out KeyRecord record, [NotNullWhen(false)] out Exception? failure)
+    {
+        bool isExported = type.TryExport(kept.Machine, _export, out failure);
+        record = new KeyRecord(key, _export.WrittenMemory, type.Layout, kept.Changed);
+        return isExported;
     }
 
     private void Add(string key, KeptMachine machine)

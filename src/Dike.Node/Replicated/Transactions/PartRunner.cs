@@ -22,11 +22,10 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
     private const ulong SeedStep = 0x9E37_79B9_7F4A_7C15;
 
     private readonly SortedDictionary<string, KeyChange> _changes = new(StringComparer.Ordinal);
-    private readonly List<PendingTimer> _timers = [];
-    private readonly List<(CommandId, StoredResult)> _answers = [];
     private readonly List<ReplyWork> _replies = [];
     private readonly List<PendingChanges> _pending = [];
     private ArrayBufferWriter<byte>? _values;
+    private CommandOutput _output = CommandOutput.None;
     private int _timersSet;
 
     /// <summary>Runs them, once.</summary>
@@ -62,7 +61,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
         runner.Tickets.Promised.Clear();
         if (refusal is null)
         {
-            effects = new TransactionEffects([.. _changes.Values], [.. _timers], [.. _answers])
+            effects = new TransactionEffects([.. _changes.Values], _output)
             {
                 Replies = [.. _replies],
                 Values = _values?.WrittenMemory ?? default,
@@ -84,7 +83,8 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
         }
 
         PendingChanges? pending = before?.Pending ?? BeginChanges();
-        BatchHeader header = at.Header with { Seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index)), MaxTimers = at.Header.MaxTimers - _timers.Count };
+        ulong seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index));
+        BatchHeader header = at.Header with { Seed = seed, MaxTimers = at.Header.MaxTimers - _output.Timers.Length };
         var entry = new LogEntry(LogEntryKind.Command, 0, commandId, 0, default, step.Method, step.Key, step.Arguments);
         CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, at with { Header = header }, pending?.Log, out CommandContext? context);
         ReplyWork[] replies = isHolder && outcome.Tail is { Then.Length: > 0 } tail ? [new ReplyWork(commandId, step.Key, applier.Contract.Name, null, tail)] : [];
@@ -107,7 +107,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
 
         return _values?.WrittenCount > TransactionValues.MostBytes
             ? TransactionValues.TooLarge(at.Slot)
-            : Keep(step.Key, machine, before, pending, context);
+            : Keep(step.Key, machine, pending, context);
     }
 
     private PendingChanges? BeginChanges()
@@ -121,7 +121,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
         return _pending[^1];
     }
 
-    private StoredResult? Keep(string key, object machine, KeyChange? before, PendingChanges? pending, CommandContext? context)
+    private StoredResult? Keep(string key, object machine, PendingChanges? pending, CommandContext? context)
     {
         bool isForgotten = context is { IsForgotten: true };
         ReadOnlySpan<byte> state = [];
@@ -131,21 +131,13 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
         }
 
         string place = applier.Transactions.PlaceOf(key);
-        bool dropsTimers = isForgotten && applier.Contract.Scope == StateScope.Key;
-        _changes[place] = new KeyChange(place, isForgotten ? null : machine, state.ToArray(), dropsTimers || before is { DropsTimers: true })
+        _changes[place] = new KeyChange(place, isForgotten ? null : machine, state.ToArray()) { Pending = isForgotten ? null : pending };
+        var output = CommandOutput.Of(context, applier.Contract.Scope, at, _timersSet);
+        _output = _output.Then(output);
+        _timersSet += context?.Timers.Count ?? 0;
+        foreach ((CommandId answered, _) in output.Answers)
         {
-            Pending = isForgotten ? null : pending,
-        };
-        foreach (TimerRequest timer in context?.Timers ?? [])
-        {
-            _timers.Add(PendingTimer.Of(timer, key, at, _timersSet++));
-        }
-
-        _timers.RemoveAll(timer => dropsTimers && timer.Key == key);
-        foreach (Completion completion in context?.Completions ?? [])
-        {
-            _answers.Add((completion.CommandId, StoredResult.Of(completion)));
-            runner.Tickets.Promised.Add(completion.CommandId);
+            runner.Tickets.Promised.Add(answered);
         }
 
         return null;

@@ -18,9 +18,8 @@ internal sealed record PreparedTransaction(TransactionId Id, Slot Slot, CommandI
 
 /// <summary>All that the commands of a transaction have done in one group, held back.</summary>
 /// <param name="Changes">One per key, in ordinal order. These keys are locked.</param>
-/// <param name="Timers">The timers that they have set.</param>
-/// <param name="Answers">What they have answered tickets with; the slot of a result is that of its ticket.</param>
-internal sealed record TransactionEffects(ImmutableArray<KeyChange> Changes, ImmutableArray<PendingTimer> Timers, ImmutableArray<(CommandId CommandId, StoredResult Result)> Answers)
+/// <param name="Output">What they leave behind besides.</param>
+internal sealed record TransactionEffects(ImmutableArray<KeyChange> Changes, CommandOutput Output)
 {
     /// <summary>The delegates that this very process is to run. Not replicated: they are in no snapshot, and gone after a restart.</summary>
     public ImmutableArray<ReplyWork> Replies { get; init; } = [];
@@ -33,8 +32,7 @@ internal sealed record TransactionEffects(ImmutableArray<KeyChange> Changes, Imm
 /// <param name="Key">The key; empty for the one state of a partition.</param>
 /// <param name="Machine">Its machine; null if it is forgotten.</param>
 /// <param name="State">The export of that; empty if it has <see cref="Pending"/> changes.</param>
-/// <param name="DropsTimers">Whether it was forgotten on the way, so that the timers it had before go.</param>
-internal sealed record KeyChange(string Key, object? Machine, ReadOnlyMemory<byte> State, bool DropsTimers)
+internal sealed record KeyChange(string Key, object? Machine, ReadOnlyMemory<byte> State)
 {
     /// <summary>The writes that a commit redoes, if the machine shares its state collections with the key's current one.</summary>
     public PendingChanges? Pending { get; init; }

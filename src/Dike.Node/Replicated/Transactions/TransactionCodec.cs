@@ -135,22 +135,10 @@ internal static class TransactionCodec
             writer.String(change.Key);
             writer.Bool(change.Machine is not null);
             writer.Bytes(change.Pending is null ? change.State.Span : change.Pending.Export(change.Machine!));
-            writer.Bool(change.DropsTimers);
+            writer.Bool(effects.Output.Forgotten.Contains(change.Key));
         }
 
-        writer.Int32(effects.Timers.Length);
-        foreach (PendingTimer timer in effects.Timers)
-        {
-            TimerCodec.Write(writer, timer);
-        }
-
-        writer.Int32(effects.Answers.Length);
-        foreach ((CommandId commandId, StoredResult result) in effects.Answers)
-        {
-            Write(writer, commandId);
-            Write(writer, result);
-        }
-
+        effects.Output.Write(writer);
         if (HasValues(transaction))
         {
             writer.Bytes(effects.Values.Span);
@@ -170,25 +158,15 @@ internal static class TransactionCodec
     private static TransactionEffects ReadEffects(ref WireReader reader, MachineType type)
     {
         var changes = new KeyChange[reader.Count(2 * sizeof(uint), TransactionStep.MaxCount)];
+        List<string> forgotten = [];
         for (int index = 0; index < changes.Length; index++)
         {
             (string key, bool hasState, byte[] state) = (reader.String(KeyRing.MaxKeyBytes), reader.Bool(), reader.Bytes(int.MaxValue));
-            changes[index] = new KeyChange(key, hasState ? Import(type, key, state) : null, state, reader.Bool());
+            changes[index] = new KeyChange(key, hasState ? Import(type, key, state) : null, state);
+            forgotten.AddRange(reader.Bool() ? [key] : []);
         }
 
-        var timers = new PendingTimer[reader.Count(3 * sizeof(long))];
-        for (int index = 0; index < timers.Length; index++)
-        {
-            timers[index] = TimerCodec.Read(ref reader);
-        }
-
-        var answers = new (CommandId, StoredResult)[reader.Count(3 * sizeof(long))];
-        for (int index = 0; index < answers.Length; index++)
-        {
-            answers[index] = (ReadCommandId(ref reader), ReadResult(ref reader));
-        }
-
-        return new TransactionEffects([.. changes], [.. timers], [.. answers]);
+        return new TransactionEffects([.. changes], CommandOutput.Read(ref reader, [.. forgotten]));
     }
 
     private static object Import(MachineType type, string key, byte[] state) => type.TryImport(state, out object? machine, out Exception? failure)

@@ -169,24 +169,9 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
 
             // Only now, because Replace lets a running snapshot copy the old state first.
             change.Pending?.Log.Redo();
-            if (change.DropsTimers)
-            {
-                applier.Timers.Forget(change.Key);
-            }
         }
 
-        foreach (PendingTimer timer in effects.Timers)
-        {
-            applier.Timers.Add(timer);
-        }
-
-        // Since the vote the session of a ticket may have expired, or a command on another key may have answered it.
-        foreach ((CommandId commandId, StoredResult answer) in effects.Answers.Where(one => applier.Sessions.IsOpenTicket(one.Result.Slot, one.CommandId)))
-        {
-            applier.Sessions.Complete(commandId, answer);
-            applied.Add(new AppliedCommand(commandId, Admission.Known, answer));
-        }
-
+        effects.Output.Commit(applier.Tables, applied);
         outputs.Replies.AddRange(effects.Replies);
     }
 }

@@ -72,7 +72,7 @@ internal sealed class TransactionTable(StateScope scope)
     /// </summary>
     public bool HoldsBack(Call query, Slot readIndex)
     {
-        if (_locks.Count == 0 || (query.Method == TransactionPart.Tag && query.Scan is null))
+        if (_locks.Count == 0 || query.Purpose == CallPurpose.GroupQuestion)
         {
             return false;
         }
@@ -93,7 +93,7 @@ internal sealed class TransactionTable(StateScope scope)
             isNew &= _locks.TryAdd(change.Key, transaction);
         }
 
-        Timers += transaction.Effects?.Timers.Length ?? 0;
+        Timers += transaction.Effects?.Output.Timers.Length ?? 0;
         Invariant.Require(isNew, $"transaction {transaction.Id} or one of its keys is there already");
     }
 
@@ -106,7 +106,7 @@ internal sealed class TransactionTable(StateScope scope)
             wasThere &= _locks.Remove(change.Key);
         }
 
-        Timers -= transaction.Effects?.Timers.Length ?? 0;
+        Timers -= transaction.Effects?.Output.Timers.Length ?? 0;
         Invariant.Require(wasThere, $"transaction {transaction.Id} or one of its locks is missing");
     }
 

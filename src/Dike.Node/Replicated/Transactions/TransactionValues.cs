@@ -11,7 +11,7 @@ internal static class TransactionValues
 
     /// <summary>Whether the call begins such a transaction, which the first release cannot apply.</summary>
     public static bool AreAskedBy(Call call) =>
-        call is { Method: TransactionPart.Tag, Arguments.Span: [(byte)TransactionMessageKind.BeginWithValues, ..] };
+        call is { Purpose: CallPurpose.Transaction, Arguments.Span: [(byte)TransactionMessageKind.BeginWithValues, ..] };
 
     public static StoredResult TooLarge(Slot slot) => StoredResult.Rejected(
         slot, "transaction-values-too-large", "The values of a transaction may take 256 KiB together. Return less, and read the rest with a query.");

@@ -46,7 +46,7 @@ internal sealed class BackupFences
 
     /// <summary>Why a call must come again later, or null.</summary>
     public Shortage? Refuse(Call call, long nowMs) =>
-        call is { Method: TransactionPart.Tag, IsQuery: false } && Holds(call.Group, nowMs) && SpansGroups(call) ? Fenced : null;
+        call.Purpose == CallPurpose.Transaction && Holds(call.Group, nowMs) && SpansGroups(call) ? Fenced : null;
 
     private static bool SpansGroups(Call call)
     {

@@ -55,8 +55,9 @@ internal sealed class BackupSpool(int pageBytes, long maxBytes)
         {
             if (!_summaries.TryGetValue(group, out PartitionSummary? summary))
             {
-                _summaries.Add(group, summary = GroupCapture.Summarize(applier, node));
-                _unfinished.Enqueue(new GroupCapture(applier, this));
+                var capture = new GroupCapture(applier, this, node);
+                _summaries.Add(group, summary = capture.Summary);
+                _unfinished.Enqueue(capture);
             }
 
             return summary;

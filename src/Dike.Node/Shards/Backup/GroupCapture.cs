@@ -8,44 +8,55 @@ using Dike.Wire;
 namespace Dike.Node.Shards.Backup;
 
 /// <summary>
-/// Gives a spool the timers and states that a group had at one slot, while commands continue. It holds on to the table and not to the replica,
+/// Gives a spool the records that a group had at one slot, while commands continue. It holds on to the table and not to the replica,
 /// so it outlives a lost leadership, an installed snapshot and the replica's removal from this node.
 /// </summary>
 internal sealed class GroupCapture
 {
-    private const int BytesPerKey = 100;
-    private const int KeysAtOnce = 256;
-
     /// <summary>A smaller state is copied after its head, which saves the header of a second chunk.</summary>
     private const int SmallBytes = 1024;
 
     private readonly BackupSpool _spool;
     private readonly GroupDescription _group;
     private readonly StateTable _states;
-    private readonly Queue<PendingTimer> _timers;
-    private readonly Queue<IdempotencyRecord> _records;
-    private readonly Queue<string> _next = new();
-
-    // Keys after the cursor that have changed since the slot: each is exported already, or had no state then.
-    private readonly HashSet<string> _changed = new(StringComparer.Ordinal);
+    private readonly StateCursor _cursor;
+    private readonly IEnumerator<BackupItem> _others;
     private readonly ArrayBufferWriter<byte> _head = new();
     private readonly WireWriter _writer;
-    private string? _cursor;
-    private int _keysLeft;
+    private long _counted;
 
-    public GroupCapture(Applier applier, BackupSpool spool)
+    public GroupCapture(Applier applier, BackupSpool spool, string node)
     {
         (_spool, _group, _states) = (spool, applier.Description, applier.States);
-        _timers = new Queue<PendingTimer>(applier.Timers.All);
-        _records = new Queue<IdempotencyRecord>(applier.Sessions.Idempotency.ForBackup);
+        (IEnumerable<BackupItem> Items, int Count)[] kinds =
+            [.. RecordTable.Kinds.Select(kind => (kind.Capture(applier.Tables, out int count), count))];
+        _others = kinds.SelectMany(kind => kind.Items).GetEnumerator();
+        Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count));
         _writer = new WireWriter(_head);
-        _keysLeft = _states.Count;
+        _cursor = new StateCursor(_states);
         _states.Changing += BeforeChange;
     }
 
     public int Group => _group.Group.Value;
 
-    public static PartitionSummary Summarize(Applier applier, string node) => new(
+    public PartitionSummary Summary { get; }
+
+    /// <summary>Moves on by one record; false if none is left.</summary>
+    public bool ExportNext()
+    {
+        if (!_others.MoveNext())
+        {
+            return ExportState(changing: null);
+        }
+
+        Export(_others.Current);
+        return true;
+    }
+
+    public void Detach() => _states.Changing -= BeforeChange;
+
+    /// <summary>The format counts keys, timers, and all other records.</summary>
+    private static PartitionSummary Summarize(Applier applier, string node, int besidesKeys) => new(
         applier.Description.Group.Value,
         node,
         applier.Applied.Value + applier.States.IndexOffset,
@@ -58,114 +69,55 @@ internal sealed class GroupCapture
             .. applier.Timers.All.Select(timer => timer.Method).Distinct()
                 .Select(tag => applier.Contract.Find(tag)?.Name ?? tag.ToString("x8", CultureInfo.InvariantCulture)),
         ],
-        applier.Sessions.Idempotency.ForBackup.Count());
+        besidesKeys - applier.Timers.Count);
 
-    /// <summary>Moves on by one timer or key; false if none is left.</summary>
-    public bool ExportNext()
+    private void BeforeChange(string key) => ExportState(key);
+
+    /// <param name="changing">A key that is about to change, or null for the next one.</param>
+    private bool ExportState(string? changing)
     {
-        if (_timers.TryDequeue(out PendingTimer? timer))
-        {
-            Begin(BackupItemKind.Timer, timer.Key, sizeof(long) + sizeof(uint) + timer.Arguments.Length);
-            _writer.Int64(timer.Id.Due);
-            _writer.UInt32(timer.Method);
-            End(timer.Arguments.Span);
-            return true;
-        }
-
-        if (_records.TryDequeue(out IdempotencyRecord? record))
-        {
-            Export(record);
-            return true;
-        }
-
-        foreach (string ahead in _next.Count == 0 ? _states.KeysBehind(_cursor).Take(KeysAtOnce) : [])
-        {
-            _next.Enqueue(ahead);
-        }
-
-        if (_keysLeft == 0 || !_next.TryDequeue(out string? key))
-        {
-            return false;
-        }
-
-        _cursor = key;
-        if (_changed.Remove(key))
-        {
-            _spool.Count(-BytesPerKey);
-        }
-        else
-        {
-            Export(key);
-        }
-
-        return true;
-    }
-
-    public void Detach()
-    {
-        _states.Changing -= BeforeChange;
-        _spool.Count(-(long)BytesPerKey * _changed.Count);
-    }
-
-    private void BeforeChange(string key)
-    {
-        if (_keysLeft == 0 || string.CompareOrdinal(key, _cursor) <= 0 || !_changed.Add(key))
-        {
-            return;
-        }
-
-        _spool.Count(BytesPerKey);
-        if (_states.Find(key) is not null)
-        {
-            Export(key);
-        }
-
-        _spool.CheckLimit();
-    }
-
-    private void Export(IdempotencyRecord record)
-    {
-        ReadOnlySpan<byte> bytes = Payloads.Encode(writer => record.Write(writer, hasMessages: true)).Span;
-        Begin(BackupItemKind.Idempotency, "", bytes.Length);
-        End(bytes);
-    }
-
-    private void Export(string key)
-    {
-        Exception? failure;
+        bool isRead = false;
         try
         {
-            if (_states.TryCapture(key, out ReadOnlySpan<byte> state, out failure))
+            isRead = changing is null ? _cursor.TryNext(out KeyRecord record) : _cursor.TryTakeEarly(changing, out record);
+            long growth = _cursor.Bytes - _counted;
+            _counted += growth;
+
+            // The first command on each partition-scoped state exports all of it, however fast the client reads.
+            _spool.Count(growth - (isRead && record.Key.Length == 0 ? record.Bytes.Length : 0));
+            if (isRead)
             {
-                // The first command on each partition-scoped state exports all of it, however fast the client reads.
-                _spool.Count(key.Length == 0 ? -state.Length : 0);
-                _keysLeft--;
-                Begin(BackupItemKind.State, key, state.Length);
-                End(state);
-                return;
+                Export(new BackupItem(BackupItemKind.State, record.Key, record.Bytes));
+            }
+            else if (_cursor.Failure is var (key, failure))
+            {
+                Fail($"the state of key '{ErrorText.ShortKey(key)}'", failure);
+            }
+            else if (growth > 0)
+            {
+                _spool.CheckLimit();
             }
         }
         catch (Exception error) when (HandlerFailure.IsOfTheProcess(error))
         {
             // Running out of memory here costs the backup, not the replica.
-            failure = error;
+            Fail("a state", error);
         }
 
-        _spool.End(
-            $"the state of key '{ErrorText.ShortKey(key)}' in ring '{_group.Ring}' cannot be exported: {failure.GetType()}: {failure.Message}");
+        return isRead;
     }
 
-    private void Begin(BackupItemKind kind, string key, int bytesAfterKey)
-    {
-        _head.ResetWrittenCount();
-        _writer.Int32(sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(key) + bytesAfterKey);
-        _writer.Byte((byte)kind);
-        _writer.String(key);
-    }
+    private void Fail(string what, Exception error) =>
+        _spool.End($"{what} in ring '{_group.Ring}' cannot be exported: {error.GetType()}: {error.Message}");
 
-    private void End(ReadOnlySpan<byte> body)
+    private void Export(BackupItem item)
     {
+        ReadOnlySpan<byte> body = item.Body.Span;
         int copied = body.Length <= SmallBytes ? body.Length : 0;
+        _head.ResetWrittenCount();
+        _writer.Int32(sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(item.Key) + body.Length);
+        _writer.Byte((byte)item.Kind);
+        _writer.String(item.Key);
         _writer.Raw(body[..copied]);
         _spool.Add(_group.Group.Value, _head.WrittenSpan, body[copied..]);
     }

@@ -3,7 +3,6 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
-using Dike.Node.Groups.Transactions;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;

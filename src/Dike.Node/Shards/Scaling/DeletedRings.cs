@@ -10,28 +10,13 @@ namespace Dike.Node.Shards.Scaling;
 internal static class DeletedRings
 {
     /// <summary>A ring that is being deleted takes only the messages that end its open transactions.</summary>
-    public static bool Refuses(ClusterMap? map, Call call)
-    {
-        if (map?.IsDeleting(call.Group) != true)
-        {
-            return false;
-        }
-
-        try
-        {
-            return call.Method != TransactionPart.Tag || TransactionMessage.Decode(call.Arguments.Span) is not (FinishPart or AskCoordinator);
-        }
-        catch (InvalidFrameException)
-        {
-            return true;
-        }
-    }
+    public static bool Refuses(ClusterMap? map, Call call) =>
+        map?.IsDeleting(call.Group) == true && call.Purpose is not (CallPurpose.GroupDecision or CallPurpose.GroupQuestion);
 
     /// <summary>Answers for a group that is gone. It had no open transaction, so it knows of none and has finished all.</summary>
     public static GroupCallEnded Settle(ClusterMap? map, GroupCallEnded ended)
     {
-        GroupCall call = ended.Call;
-        bool isGone = map is not null && ended.Result.Status != CallStatus.Done && call.Message switch
+        bool isGone = map is not null && ended.Result.Status != CallStatus.Done && ended.Call is TransactionCall call && call.Message switch
         {
             AskCoordinator => map.IsDeleted(call.Id.Group),
             FinishPart => map.Layout.FindRing(call.To.Ring)?.Machine != call.To.Machine

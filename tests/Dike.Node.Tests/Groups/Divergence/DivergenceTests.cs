@@ -115,11 +115,11 @@ public sealed class DivergenceTests
         ];
         foreach (StoredResult? result in results)
         {
-            Assert.True(seen.Add(After(chain => chain.Advance(new Slot(1), Admission.Execute, result, []))), $"{result}");
+            Assert.True(seen.Add(After(chain => chain.Advance(new Slot(1), Admission.Execute, result, CommandOutput.None))), $"{result}");
         }
 
-        Assert.True(seen.Add(After(chain => chain.Advance(new Slot(2), Admission.Execute, results[1], []))));
-        Assert.True(seen.Add(After(chain => chain.Advance(new Slot(1), Admission.Expired, null, []))));
+        Assert.True(seen.Add(After(chain => chain.Advance(new Slot(2), Admission.Execute, results[1], CommandOutput.None))));
+        Assert.True(seen.Add(After(chain => chain.Advance(new Slot(1), Admission.Expired, null, CommandOutput.None))));
         Assert.True(seen.Add(After(chain => chain.Advance(new Slot(1), LogEntryKind.RaiseVersion, 1))));
         Assert.True(seen.Add(After(chain => chain.Advance(new Slot(1), LogEntryKind.RaiseVersion, 2))));
         Assert.True(seen.Add(After(chain => chain.Advance(new Slot(1), LogEntryKind.SkipSlot, 1))));
@@ -132,11 +132,12 @@ public sealed class DivergenceTests
         StoredResult computed = StoredResult.Computed(new Slot(1), default);
 
         Assert.Equal(
-            After(chain => chain.Advance(new Slot(1), Admission.Execute, failed, [])),
-            After(chain => chain.Advance(new Slot(1), Admission.Execute, failed with { LocalMessage = "another" }, [])));
+            After(chain => chain.Advance(new Slot(1), Admission.Execute, failed, CommandOutput.None)),
+            After(chain => chain.Advance(new Slot(1), Admission.Execute, failed with { LocalMessage = "another" }, CommandOutput.None)));
         Assert.Equal(
-            After(chain => chain.Advance(new Slot(1), Admission.Execute, computed, [])),
-            After(chain => chain.Advance(new Slot(1), Admission.Execute, computed with { Value = new byte[] { 1 }, Reply = new RunningReply() }, [])));
+            After(chain => chain.Advance(new Slot(1), Admission.Execute, computed, CommandOutput.None)),
+            After(chain => chain.Advance(
+                new Slot(1), Admission.Execute, computed with { Value = new byte[] { 1 }, Reply = new RunningReply() }, CommandOutput.None)));
     }
 
     [Fact]
@@ -150,7 +151,9 @@ public sealed class DivergenceTests
             var session = new Session(new SessionId(1, 2));
             session.Store(1, StoredResult.Rejected(new Slot(1), code, message));
             var hash = new StateHash();
-            hash.Session(session);
+            var table = new RecordTable(new MachineType<Ledger>());
+            table.Sessions.Restore([session]);
+            new SessionRecords().Save(table, hash, new ContentWriter(cutter: null));
             return hash.End();
         }
     }
@@ -159,7 +162,7 @@ public sealed class DivergenceTests
     public void Chain_KnownBytes_GiveTheKnownValue()
     {
         var chain = new ResultChain();
-        chain.Advance(new Slot(1), Admission.Execute, StoredResult.Done(new Slot(1), new byte[] { 1, 2, 3 }), []);
+        chain.Advance(new Slot(1), Admission.Execute, StoredResult.Done(new Slot(1), new byte[] { 1, 2, 3 }), CommandOutput.None);
         chain.Advance(new Slot(2), LogEntryKind.StateCheck, 5);
 
         // Nodes of different builds compare these values: whoever changes them makes every mixed group accuse itself.

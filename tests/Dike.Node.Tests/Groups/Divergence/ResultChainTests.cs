@@ -18,7 +18,7 @@ public sealed class ResultChainTests
             long[] numbers = [(long)Admission.Execute, (long)CallStatus.Done, 0, value.Length];
             byte[] all = [.. BitConverter.GetBytes(chain.Value), .. BitConverter.GetBytes(slot), (byte)LogEntryKind.Command, .. numbers.SelectMany(BitConverter.GetBytes), .. value];
 
-            chain.Advance(new Slot(slot), Admission.Execute, StoredResult.Done(new Slot(slot), value), []);
+            chain.Advance(new Slot(slot), Admission.Execute, StoredResult.Done(new Slot(slot), value), CommandOutput.None);
 
             Assert.Equal(XxHash128.HashToUInt128(all), chain.Value);
         }

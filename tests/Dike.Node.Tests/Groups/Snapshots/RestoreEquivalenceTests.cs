@@ -32,10 +32,10 @@ public sealed class RestoreEquivalenceTests
     [Theory]
     [MemberData(nameof(Scopes))]
     public void Load_AnySlot_BehavesAsIfItHadNeverStopped(bool isShared) =>
-        Gen.Select(Steps.Array[1, 60], Gen.Int[0, 59]).Sample(
-            (steps, cut) =>
+        Gen.Select(Steps.Array[1, 60], Gen.Int[0, 59], Gen.Int[0, 60]).Sample(
+            (steps, cut, levelAt) =>
             {
-                var log = new Log();
+                var log = new Log(levelAt);
                 Applier whole = Make(isShared);
                 foreach (Step step in steps.Take(cut + 1))
                 {
@@ -57,15 +57,18 @@ public sealed class RestoreEquivalenceTests
                         Assert.Equal(Describe(whole), Describe(restored));
                     }
                 }
+
+                Assert.Equal(Write(whole, 1).Info, Write(restored, 1).Info);
+                Assert.Equal(StateHash.Compute(whole), SnapshotLoader.Load(Write(whole, 1), 1, Machine(isShared)).Hash);
             },
             iter: 400);
 
     [Fact]
     public void Continue_WithChangesInBetween_GivesTheBytesOfOneTakenAtOnce() =>
-        Gen.Select(Steps.Array[1, 40], Steps.Array[0, 30], Gen.Int[1, 60]).Sample(
-            (before, during, budget) =>
+        Gen.Select(Steps.Array[1, 40], Steps.Array[0, 30], Gen.Int[1, 60], Gen.Int[0, 50]).Sample(
+            (before, during, budget, levelAt) =>
             {
-                var log = new Log();
+                var log = new Log(levelAt);
                 Applier applier = Make(isShared: false);
                 foreach (Step step in before)
                 {
@@ -92,7 +95,7 @@ public sealed class RestoreEquivalenceTests
 
                 Assert.Equal(atOnce, writer.End());
                 Assert.Equal(checkpoint, writer.Checkpoint);
-                Assert.Null(applier.States.Capture);
+                Assert.False(applier.States.IsCaptured);
             },
             iter: 1_000);
 
@@ -110,10 +113,12 @@ public sealed class RestoreEquivalenceTests
     }
 
     /// <summary>The hash alone would find any change; here it fits, so that the reader itself has to.</summary>
-    [Fact]
-    public void Load_AnyByteChangedUnderAFittingHash_IsRefusedOrReadButNothingElse()
+    [Theory]
+    [InlineData(null)]
+    [InlineData(1)]
+    public void Load_AnyByteChangedUnderAFittingHash_IsRefusedOrReadButNothingElse(int? levelAt)
     {
-        SnapshotContent content = Sample();
+        SnapshotContent content = Sample(levelAt);
         byte[] bytes = BytesOf(content);
         for (int index = 0; index < bytes.Length; index++)
         {
@@ -133,13 +138,13 @@ public sealed class RestoreEquivalenceTests
         SnapshotContent content = Sample();
         byte[] bytes = BytesOf(content);
         byte[] unknown = [.. bytes];
-        unknown[SnapshotWriter.Magic.Length] = 99;
+        unknown[SnapshotWriter.Magic.Length + 1] = 99;
         byte[] newer = [.. bytes];
-        newer[7] = 4;
+        newer[7] = 5;
 
         Assert.Contains("group 1, expected 2", Refusal(() => SnapshotLoader.Load(content, 2, Machine(false))), StringComparison.Ordinal);
         Assert.Contains("section 99 (which this build does not know)", Refusal(() => Load(Rehashed(content.Info, unknown), unknown)), StringComparison.Ordinal);
-        Assert.Contains("has format version 4, this build reads 3", Refusal(() => Load(Rehashed(content.Info, newer), newer)), StringComparison.Ordinal);
+        Assert.Contains("version 5, this build reads 3 and 4", Refusal(() => Load(Rehashed(content.Info, newer), newer)), StringComparison.Ordinal);
         Assert.Contains("hash", Refusal(() => Load(content.Info, bytes[..^1])), StringComparison.Ordinal);
         Assert.Contains("it is of slot", Refusal(() => Load(content.Info with { Slot = new Slot(1) }, bytes)), StringComparison.Ordinal);
         Assert.Contains("bytes remain behind", Refusal(() => Load(Rehashed(content.Info, [.. bytes, 1]), [.. bytes, 1])), StringComparison.Ordinal);
@@ -148,6 +153,16 @@ public sealed class RestoreEquivalenceTests
     [Fact]
     public void Write_Sample_GivesTheGoldenBytes() =>
         Tests.Wire.GoldenFile.Matches("Snapshots/SnapshotContent.hex", BytesOf(Sample()));
+
+    [Fact]
+    public void Write_SampleWithALevel_GivesTheGoldenBytesAndHash()
+    {
+        SnapshotContent content = Sample(levelAt: 1);
+
+        Tests.Wire.GoldenFile.Matches("Snapshots/SnapshotContent4.hex", BytesOf(content));
+        RestoredState stored = Load(content.Info, Tests.Wire.GoldenFile.Read("Snapshots/SnapshotContent4.hex"));
+        Assert.Equal("831a7cc87207eef18670543900520fdc", $"{stored.Hash:x32}");
+    }
 
     private static string Refusal(Action action) => Assert.Throws<Dike.Wire.InvalidFrameException>(action).Message;
 
@@ -175,9 +190,9 @@ public sealed class RestoreEquivalenceTests
         return bytes;
     }
 
-    private static SnapshotContent Sample()
+    private static SnapshotContent Sample(int? levelAt = null)
     {
-        var log = new Log();
+        var log = new Log(levelAt);
         Applier applier = Make(isShared: false);
         foreach (uint method in new[] { Ledger.Add, Ledger.AddThenReject, Ledger.Append, Ledger.AddFrom, Ledger.AppendLater })
         {
@@ -187,9 +202,9 @@ public sealed class RestoreEquivalenceTests
         return Write(applier, int.MaxValue);
     }
 
-    private static SnapshotContent Write(Applier applier, int budget)
+    internal static SnapshotContent Write(Applier applier, int budget)
     {
-        var writer = new SnapshotWriter(applier, 1, "Ledger", applier.Schedule.BytesSince, BlockBytes);
+        var writer = new SnapshotWriter(applier, 1, applier.Tables.Type.Contract.Name, applier.Schedule.BytesSince, BlockBytes);
         writer.Continue(budget);
         while (!writer.IsDone)
         {
@@ -232,7 +247,7 @@ public sealed class RestoreEquivalenceTests
     private sealed record Step(uint Method, string Key, int Session, int Acknowledged, bool IsLongAfter);
 
     /// <summary>The log that the steps make: one command a batch, so that every slot ends one, behind those that were scheduled and are due. Sessions that pause too long expire.</summary>
-    private sealed class Log
+    private sealed class Log(int? levelAt)
     {
         private readonly ulong[] _sequences = new ulong[4];
         private long _time = Start;
@@ -241,6 +256,11 @@ public sealed class RestoreEquivalenceTests
         public IEnumerable<EntryBatch> Next(Step step, Applier applier)
         {
             _time += step.IsLongAfter ? TimeSpan.FromMinutes(40).Ticks : TimeSpan.FromSeconds(1).Ticks;
+            if (levelAt-- is 0 or -2)
+            {
+                yield return Batch(LogEntry.RaiseLevel(FeatureLevels.Records));
+            }
+
             foreach (TimerId timer in applier.Timers.DueAt(_time).ToArray())
             {
                 yield return Batch(LogEntry.FireTimer(timer, Self));

@@ -86,7 +86,7 @@ public sealed class StaggeredSnapshotsTests
         for (int key = 0; SlotOf(_leader) == 0; key++)
         {
             Assert.True(key < Every - 2, "nothing was written before the next snapshot was due");
-            Work($"key-{key}");
+            Work($"new-{key}");
         }
 
         Assert.Equal((0, Every), (SlotOf(_first), SlotOf(_leader)));

@@ -7,11 +7,11 @@ using Dike.Wire;
 namespace Dike.Node.Tests.Groups.Transactions;
 
 /// <summary>What a leader has said to another group, as a call under one id.</summary>
-internal sealed class Letter(HarnessNode from, GroupCall said, Call call)
+internal sealed class Letter(HarnessNode from, TransactionCall said, Call call)
 {
     private readonly ulong _boot = from.Boot;
 
-    public GroupCall Said { get; } = said;
+    public TransactionCall Said { get; } = said;
 
     public Call Call { get; } = call;
 

@@ -1,0 +1,16 @@
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Groups.Transactions;
+
+/// <summary>A message of two-phase commit.</summary>
+/// <param name="Id">The transaction.</param>
+/// <param name="Part">The other group's place among the <see cref="PreparedTransaction.Others"/>; 0 for a question to the coordinator.</param>
+/// <param name="To">The other group.</param>
+/// <param name="Message">What is said.</param>
+internal sealed record TransactionCall(TransactionId Id, int Part, GroupAddress To, TransactionMessage Message) : GroupCall(To)
+{
+    public override CommandId Origin => (Message as PreparePart)?.CommandId ?? CommandId.None;
+
+    public override ReadOnlyMemory<byte> Encode() => Message.Encode();
+}

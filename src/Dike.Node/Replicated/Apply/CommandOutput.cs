@@ -1,0 +1,101 @@
+using System.Collections.Immutable;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// All that successful commands leave behind besides their states and results. A command commits it at once, a transaction keeps it until
+/// its decision, and a rehearsal only compares it.
+/// </summary>
+/// <param name="Forgotten">The keys whose earlier timers go.</param>
+/// <param name="Timers">The timers that were set.</param>
+/// <param name="Answers">The answers to tickets. The slot of a result is that of its ticket.</param>
+internal sealed record CommandOutput(
+    ImmutableArray<string> Forgotten, ImmutableArray<PendingTimer> Timers, ImmutableArray<(CommandId CommandId, StoredResult Result)> Answers)
+{
+    public static CommandOutput None { get; } = new([], [], []);
+
+    /// <param name="context">The command's context, if it has used one.</param>
+    /// <param name="scope">The machine's scope. Only the timers of a key go with its state.</param>
+    /// <param name="at">Where in the log it ran.</param>
+    /// <param name="firstTimer">How many timers earlier commands of the slot have set.</param>
+    public static CommandOutput Of(CommandContext? context, StateScope scope, in Occasion at, int firstTimer = 0) =>
+        context is null or { IsForgotten: false, Timers.Count: 0, Completions.Count: 0 }
+            ? None
+            : Collect(context, context.IsForgotten && scope == StateScope.Key, at, firstTimer);
+
+    /// <summary>Reads what <see cref="Write"/> wrote.</summary>
+    /// <exception cref="InvalidFrameException">The bytes are no output.</exception>
+    public static CommandOutput Read(ref WireReader reader, ImmutableArray<string> forgotten)
+    {
+        var timers = new PendingTimer[reader.Count(3 * sizeof(long))];
+        for (int index = 0; index < timers.Length; index++)
+        {
+            timers[index] = TimerCodec.Read(ref reader);
+        }
+
+        var answers = new (CommandId, StoredResult)[reader.Count(3 * sizeof(long))];
+        for (int index = 0; index < answers.Length; index++)
+        {
+            answers[index] = (TransactionCodec.ReadCommandId(ref reader), TransactionCodec.ReadResult(ref reader));
+        }
+
+        return new CommandOutput(forgotten, [.. timers], [.. answers]);
+    }
+
+    /// <summary>Leaves out <see cref="Forgotten"/>, which a prepared transaction stores as a flag of each key.</summary>
+    public void Write(WireWriter writer)
+    {
+        writer.Int32(Timers.Length);
+        foreach (PendingTimer timer in Timers)
+        {
+            TimerCodec.Write(writer, timer);
+        }
+
+        writer.Int32(Answers.Length);
+        foreach ((CommandId commandId, StoredResult result) in Answers)
+        {
+            TransactionCodec.Write(writer, commandId);
+            TransactionCodec.Write(writer, result);
+        }
+    }
+
+    /// <summary>The output of this command followed by another.</summary>
+    public CommandOutput Then(CommandOutput next) => ReferenceEquals(next, None) ? this : new(
+        [.. Forgotten.Union(next.Forgotten)],
+        [.. Timers.Where(timer => !next.Forgotten.Contains(timer.Key)), .. next.Timers],
+        [.. Answers, .. next.Answers]);
+
+    public bool IsSameAs(CommandOutput other) =>
+        Forgotten.SequenceEqual(other.Forgotten) && Payloads.Encode(Write).Span.SequenceEqual(Payloads.Encode(other.Write).Span);
+
+    /// <summary>Makes it part of the replicated state. It cannot fail, because a transaction has promised it with its vote.</summary>
+    public void Commit(RecordTable table, List<AppliedCommand> applied)
+    {
+        foreach (string key in Forgotten)
+        {
+            table.Timers.Forget(key);
+        }
+
+        foreach (PendingTimer timer in Timers)
+        {
+            table.Timers.Add(timer);
+        }
+
+        foreach ((CommandId commandId, StoredResult answer) in Answers)
+        {
+            // Since a transaction's vote, the session of a ticket may have expired, or a command on another key may have answered it.
+            if (table.Sessions.IsOpenTicket(answer.Slot, commandId))
+            {
+                table.Sessions.Complete(commandId, answer);
+                applied.Add(new AppliedCommand(commandId, Admission.Known, answer));
+            }
+        }
+    }
+
+    // A separate method, or every command would allocate the closure.
+    private static CommandOutput Collect(CommandContext context, bool dropsTimers, Occasion at, int firstTimer) => new(
+        dropsTimers ? [context.Key] : [],
+        dropsTimers ? [] : [.. context.Timers.Select((timer, index) => PendingTimer.Of(timer, context.Key, at, firstTimer + index))],
+        [.. context.Completions.Select(completion => (completion.CommandId, StoredResult.Of(completion)))]);
+}

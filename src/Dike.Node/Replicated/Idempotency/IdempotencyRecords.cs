@@ -1,0 +1,36 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Idempotency keys, in the order in which they expire.</summary>
+internal sealed class IdempotencyRecords() : RecordKind<IdempotencyRecord>(SnapshotSection.Idempotency)
+{
+    public override BackupItemKind? InBackup => BackupItemKind.Idempotency;
+
+    protected override bool HasMessages => true;
+
+    public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
+    {
+        table.Sessions.Idempotency.Put(Read(ref reader));
+        return true;
+    }
+
+    protected override int Count(RecordTable table) => table.Sessions.Idempotency.All.Count;
+
+    protected override IEnumerable<IdempotencyRecord> All(RecordTable table) => table.Sessions.Idempotency.All;
+
+    protected override IEnumerable<IdempotencyRecord> ForBackup(RecordTable table) => table.Sessions.Idempotency.ForBackup;
+
+    protected override void Write(WireWriter writer, IdempotencyRecord record, bool hasMessages) => record.Write(writer, hasMessages);
+
+    protected override IdempotencyRecord Read(ref WireReader reader) => IdempotencyRecord.Read(ref reader);
+
+    protected override void Add(RecordTable table, IEnumerable<IdempotencyRecord> records, Slot applied)
+    {
+        foreach (IdempotencyRecord record in records)
+        {
+            table.Sessions.Idempotency.Put(record);
+        }
+    }
+}

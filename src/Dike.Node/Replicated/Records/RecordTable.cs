@@ -1,0 +1,43 @@
+using System.Collections.Immutable;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>All records of a group. Apply uses the typed tables; hash, snapshot, backup and restore walk <see cref="Kinds"/>.</summary>
+internal sealed class RecordTable(MachineType type)
+{
+    /// <summary>The order is part of the snapshot format and of the hash. States are last because they are saved over many turns.</summary>
+    public static ImmutableArray<RecordKind> Kinds { get; } =
+    [
+        new HorizonRecord(), new SessionRecords(), new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
+        new StateRecords(),
+    ];
+
+    public MachineType Type => type;
+
+    /// <summary>The feature level that the group's own log has reached; 0 before its first such entry, when all is as in release 0.2.</summary>
+    public int Level { get; private set; }
+
+    public SessionTable Sessions { get; } = new();
+
+    public TimerTable Timers { get; } = new();
+
+    public TransactionTable Transactions { get; } = new(type.Contract.Scope);
+
+    public RestoreTable Restore { get; set; } = new();
+
+    public StateTable States { get; } = new(type);
+
+    /// <summary>A level that is not higher changes nothing, so its entry may be decided twice.</summary>
+    public void RaiseLevel(int level)
+    {
+        Level = Math.Max(Level, level);
+        States.KeepsRecords = Level >= FeatureLevels.Records;
+    }
+
+    /// <summary>Checks a level that was read from a log or a snapshot.</summary>
+    /// <exception cref="InvalidFrameException">This build does not have it.</exception>
+    public static int RequireKnown(long level) => level is >= FeatureLevels.Records and <= FeatureLevels.Newest
+        ? (int)level
+        : throw new InvalidFrameException($"the group is at feature level {level}, and this build supports only level {FeatureLevels.Newest}");
+}

@@ -1,0 +1,96 @@
+using Dike.Paxos;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// Reads the records that the keys had at one slot, while commands continue. Its owner passes on <see cref="StateTable.Changing"/>, and a key
+/// is then read before its first change: set aside to keep the order, or taken at once to save the memory.
+/// </summary>
+internal sealed class StateCursor(StateTable states)
+{
+    /// <summary>About what remembering one key takes.</summary>
+    private const int BytesPerKey = 150;
+
+    private const int KeysAtOnce = 256;
+
+    private readonly Queue<string> _next = new();
+    private readonly PriorityQueue<KeyRecord, string> _aside = new(StringComparer.Ordinal);
+
+    // Keys after the position that have changed since the slot: each has been read, or had no state then.
+    private readonly HashSet<string> _changed = new(StringComparer.Ordinal);
+    private string? _position;
+    private int _unread = states.Count;
+    private long _bytesAside;
+
+    public bool IsDone => _unread == 0 && _aside.Count == 0;
+
+    /// <summary>About how much memory it holds.</summary>
+    public long Bytes => IsDone ? 0 : _bytesAside + ((long)BytesPerKey * _changed.Count);
+
+    /// <summary>The key that could not be exported, or null. Nothing is read after it.</summary>
+    public (string Key, Exception Error)? Failure { get; private set; }
+
+    /// <summary>Reads a key that is about to change, unless it was read before or is new. The record is valid until the next export.</summary>
+    public bool TryTakeEarly(string key, out KeyRecord record)
+    {
+        record = default;
+        return _unread > 0 && string.CompareOrdinal(key, _position) > 0 && _changed.Add(key) && states.Find(key) is not null
+            && TryRead(key, out record);
+    }
+
+    /// <summary>Keeps the record of a key that is about to change for <see cref="TryNext"/>.</summary>
+    public void SetAside(string key)
+    {
+        if (TryTakeEarly(key, out KeyRecord record))
+        {
+            _aside.Enqueue(states.At(key).Bytes is null ? record with { Bytes = record.Bytes.ToArray() } : record, key);
+            _bytesAside += record.Bytes.Length;
+        }
+    }
+
+    /// <summary>The next record in ordinal order, valid until the next export. False at the end, or after a failure.</summary>
+    public bool TryNext(out KeyRecord record)
+    {
+        record = default;
+        while (!IsDone && Failure is null)
+        {
+            string? key = _unread > 0 ? Peek() : null;
+            if (_aside.TryPeek(out record, out _) && (key is null || string.CompareOrdinal(record.Key, key) <= 0))
+            {
+                _bytesAside -= _aside.Dequeue().Bytes.Length;
+                return true;
+            }
+
+            _position = _next.Dequeue();
+            if (!_changed.Remove(_position))
+            {
+                return TryRead(_position, out record);
+            }
+        }
+
+        return false;
+    }
+
+    private string Peek()
+    {
+        foreach (string key in _next.Count == 0 ? states.KeysBehind(_position).Take(KeysAtOnce) : [])
+        {
+            _next.Enqueue(key);
+        }
+
+        Invariant.Require(_next.Count > 0, $"{_unread} keys of the slot have gone without being read");
+        return _next.Peek();
+    }
+
+    private bool TryRead(string key, out KeyRecord record)
+    {
+        record = default;
+        if (Failure is null && !states.TryCapture(key, out record, out Exception? error))
+        {
+            Failure = (key, error);
+        }
+
+        _unread -= Failure is null ? 1 : 0;
+        return Failure is null;
+    }
+}

@@ -1,0 +1,52 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Pending timers, in the order in which they are due.</summary>
+internal sealed class TimerRecords() : RecordKind<PendingTimer>(SnapshotSection.Timers)
+{
+    public override BackupItemKind? InBackup => BackupItemKind.Timer;
+
+    protected override bool IsAlwaysThere => true;
+
+    public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
+    {
+        // Timers arrive in due order, and their new ids keep it.
+        var id = new TimerId(reader.Int64(), slot, table.Timers.Count);
+        var timer = new PendingTimer(id, key, reader.UInt32(), item[^reader.Remaining..].ToArray());
+        table.Timers.Add(id.Due >= 0 ? timer : throw new InvalidFrameException("a timer has no valid time"));
+        return true;
+    }
+
+    protected override int Count(RecordTable table) => table.Timers.Count;
+
+    protected override IEnumerable<PendingTimer> All(RecordTable table) => table.Timers.All;
+
+    protected override void Write(WireWriter writer, PendingTimer record, bool hasMessages) => TimerCodec.Write(writer, record);
+
+    protected override PendingTimer Read(ref WireReader reader) => TimerCodec.Read(ref reader);
+
+    protected override string WriteItem(WireWriter writer, PendingTimer record)
+    {
+        writer.Int64(record.Id.Due);
+        writer.UInt32(record.Method);
+        writer.Raw(record.Arguments.Span);
+        return record.Key;
+    }
+
+    protected override void Add(RecordTable table, IEnumerable<PendingTimer> records, Slot applied)
+    {
+        TimerId previous = default;
+        foreach (PendingTimer timer in records)
+        {
+            if (timer.Id.CompareTo(previous) <= 0 || timer.Id.Slot < Slot.First || timer.Id.Slot > applied || timer.Id.Ordinal < 0)
+            {
+                throw new InvalidFrameException($"the timer {timer.Id} is out of order or was never set");
+            }
+
+            table.Timers.Add(timer);
+            previous = timer.Id;
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Prepared transactions, waiters and tombstones, as the items of <see cref="TransactionCodec"/>.</summary>
+internal sealed class TransactionRecords() : RecordKind(SnapshotSection.Transactions)
+{
+    protected override int Count(RecordTable table) => TransactionCodec.CountOf(table.Transactions);
+
+    protected override void SaveAll(RecordTable table, StateHash hash, ContentWriter content)
+    {
+        foreach (ReadOnlyMemory<byte> item in TransactionCodec.ItemsOf(table.Transactions))
+        {
+            content.Item.Raw(item.Span);
+            content.EndItem(hash);
+        }
+    }
+
+    protected override void LoadAll(RecordTable table, StateHash hash, ContentReader content, int count, Slot applied)
+    {
+        table.Transactions.LastCoordinated = applied.Value;
+        table.Transactions.LastParticipated = applied.Value;
+        for (int left = count; left > 0; left--)
+        {
+            ReadOnlySpan<byte> item = content.Item();
+            hash.Item(item);
+            TransactionCodec.Read(item, table.Transactions, table.Type);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+namespace Dike.Wire;
+
+/// <summary>What a call is for. All that treats calls differently asks this, so a new kind of call between groups is classified once.</summary>
+internal enum CallPurpose
+{
+    /// <summary>A method of the machine, or a scan.</summary>
+    Application,
+
+    /// <summary>A client begins a transaction, or claims its idempotency key.</summary>
+    Transaction,
+
+    /// <summary>Another group gives this one new work. A call that is none of the others counts as this, which has the fewest rights.</summary>
+    GroupWork,
+
+    /// <summary>Another group ends work that has begun, so a ring that is being deleted still takes it.</summary>
+    GroupDecision,
+
+    /// <summary>Another group asks about work that has begun. It reads no key, so neither locks nor a restore hold it back.</summary>
+    GroupQuestion,
+}
+
+internal static class CallPurposes
+{
+    /// <summary>Reads only the first byte. Whether the rest is valid, the group checks.</summary>
+    public static CallPurpose Of(uint method, ReadOnlySpan<byte> arguments) => method != TransactionPart.Tag
+        ? CallPurpose.Application
+        : (TransactionMessageKind)(arguments.IsEmpty ? 0 : arguments[0]) switch
+        {
+            TransactionMessageKind.Begin or TransactionMessageKind.BeginWithValues => CallPurpose.Transaction,
+            TransactionMessageKind.Finish => CallPurpose.GroupDecision,
+            TransactionMessageKind.Ask => CallPurpose.GroupQuestion,
+            _ => CallPurpose.GroupWork,
+        };
+}
