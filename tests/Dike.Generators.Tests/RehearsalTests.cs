@@ -1,6 +1,5 @@
 using System.Reflection;
 using Dike.Generators.Tests.Consumers;
-using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Node.Shards;
 

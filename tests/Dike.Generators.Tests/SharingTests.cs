@@ -1,5 +1,4 @@
 using Dike.Generators.Tests.Consumers;
-using Dike.Node;
 using Dike.Node.Replicated;
 
 namespace Dike.Generators.Tests;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Security;
 using Dike.Node.Shards;

@@ -1,4 +1,3 @@
-using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Node.Security;

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Dike.Node.Directory;
-using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Shards;
 using Dike.Storage;

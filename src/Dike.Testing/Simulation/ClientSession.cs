@@ -1,6 +1,5 @@
 using System.Buffers;
 using Dike.Node;
-using Dike.Node.Groups;
 using Dike.Node.Shards;
 using Dike.Wire;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Dike.Node;
 using Dike.Node.Groups;
-using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;

@@ -1,4 +1,3 @@
-using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Node.Tests.Wire;
 using Dike.Paxos;

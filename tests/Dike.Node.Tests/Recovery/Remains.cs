@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Network;
 using Dike.Node.Replicated;

@@ -1,4 +1,3 @@
-using Dike.Node.Groups;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
 using Dike.Wire;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Dike.Node.Groups;
 using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;

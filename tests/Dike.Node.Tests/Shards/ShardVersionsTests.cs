@@ -1,4 +1,3 @@
-using Dike.Node.Groups;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Replicated;
 using Dike.Node.Shards;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;

@@ -1,5 +1,4 @@
 using Dike.Backup;
-using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;

@@ -1,5 +1,4 @@
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Wire;
 

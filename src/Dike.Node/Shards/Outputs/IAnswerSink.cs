@@ -1,4 +1,3 @@
-using Dike.Node.Groups;
 using Dike.Wire;
 
 namespace Dike.Node.Shards;
