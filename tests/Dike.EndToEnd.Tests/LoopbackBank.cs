@@ -16,14 +16,11 @@ internal sealed class LoopbackBank(params DeployedNode[] nodes) : IDisposable
 
     public string Volumes => _volumes.Path;
 
-    /// <summary>Generous by default, so that tests do not measure the machine.</summary>
-    public string ClientTimeout { get; set; } = "60s";
-
     /// <summary>Throws if a setting names an unknown host, or if the data lies outside the volume.</summary>
     public Dictionary<string, string> SettingsOf(int index)
     {
         (string own, string volume, Dictionary<string, string> deployed) = nodes[index];
-        Dictionary<string, string> settings = new(deployed) { ["Dike__Client__Timeout"] = ClientTimeout };
+        Dictionary<string, string> settings = new(deployed) { ["Dike__Client__Timeout"] = "60s" };
         if (settings.Remove("ASPNETCORE_HTTP_PORTS", out string? port))
         {
             settings["ASPNETCORE_URLS"] = $"http://0.0.0.0:{port}";

@@ -14,7 +14,6 @@ public sealed class RollingRestartTests
     public async Task Transfers_SurviveARolloutDrivenByProbes_BesideACopyOfTheDisks()
     {
         using LoopbackBank bank = Deploy(DeploymentFiles.Pod, Pods), copy = Deploy(DeploymentFiles.Pod, Pods);
-        bank.ClientTimeout = Environment.GetEnvironmentVariable("DIKE_ROLLOUT_TIMEOUT") ?? bank.ClientTimeout;
         int[] pods = [.. Enumerable.Range(0, Pods)];
         bank.Start(pods);
         await bank.ServesAsync(PathOf("readinessProbe"), pods);

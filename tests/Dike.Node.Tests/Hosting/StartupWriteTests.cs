@@ -27,6 +27,8 @@ public sealed class StartupWriteTests
         await Eventually.TrueAsync(() => hosted.Node?.RestoreGate?.Finding is not null, "the finding");
         await using DikeClient outside = DikeClient.Create([hosted.Node!.Address], new() { Timeout = TestCluster.Bound });
         await Assert.ThrowsAnyAsync<DikeException>(() => outside.Tally("k", TestCluster.InVain).AddAsync(10));
+        NodeStatus waiting = Assert.Single(await outside.Admin.GetStatusAsync());
+        Assert.Contains(waiting.Findings, finding => finding.Contains("WaitForRestore", StringComparison.Ordinal));
         await DikeBackup.RestoreAsync(outside, backup);
         await start.WaitAsync(TestCluster.Bound);
 
