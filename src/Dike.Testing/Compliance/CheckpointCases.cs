@@ -65,7 +65,7 @@ internal static class CheckpointCases
         return Task.CompletedTask;
     }
 
-    private static void Compare(WritingReplica[] replicas, List<LogRecord> recovered, int start)
+    public static void Compare(WritingReplica[] replicas, List<LogRecord> recovered, int start)
     {
         ILookup<GroupId, LogRecord> groups = recovered.ToLookup(record => record.Group);
         Finding.UnlessEqual(

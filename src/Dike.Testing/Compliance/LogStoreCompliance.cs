@@ -29,6 +29,7 @@ public static class LogStoreCompliance
         LogBench.Case("DisposeAsync_Queued_IsWrittenAndReported", "a planned stop writes and reports what is queued", LogStoreCases.DisposeAsync),
         LogBench.Case("Shortage_DiskHasSpace_IsNull", "a store that has space takes commands", LogStoreCases.SpaceAsync),
         LogBench.Case("Append_TenThousandUpdatesInParallelWithReads_ThenABulkDelete", "under load every caller finds its record synced, a crash loses none of them, and what is deleted stays deleted", LoadCase.RunAsync),
+        LogBench.Case("Append_Reset_StartsTheGroupOver", "nothing of a deleted replica outlives its reset record", ResetCase.RunAsync),
     ];
 
     /// <summary>The case of a wrong directory: a node that started with another one's log would vote as if it had promised nothing.</summary>

@@ -38,6 +38,13 @@ internal static class LogWrites
         return new(new GroupId(group), new CheckpointWrite(number, new RecoveredState(new ConfigurationId(4), Ballot, Ballot, Slot.None, [.. log]), log[^1].Last));
     }
 
+    /// <summary>The tombstone of a deleted replica, or the first record of a learner.</summary>
+    public static CheckpointWrite Reset(uint configuration, bool isDeleted)
+    {
+        RecoveredState tombstone = RecoveredState.Tombstone(new ConfigurationId(configuration));
+        return new(0, isDeleted ? tombstone : tombstone with { HasLeft = false, Self = new ReplicaId(5), Members = Members }, Slot.None);
+    }
+
     /// <summary>A payload that differs from every other in content, whatever its length.</summary>
     public static byte[] Payload(int bytes, int seed)
     {

@@ -59,10 +59,16 @@ internal sealed class WritingReplica(GroupId group)
         return Write(new CheckpointWrite(_number, withLog ? state : state with { Log = ImmutableList<EntryBatch>.Empty }, state.Last));
     }
 
+    /// <summary>The replica is deleted, or starts over as a learner, in the next configuration.</summary>
+    public LogRecord Reset(bool isDeleted) => Write(LogWrites.Reset(State.Configuration.Value + 1, isDeleted));
+
+    public LogRecord Learn(byte[] payload) => Write(new LearnWrite(++_number, State.Configuration, [Batch(State.Decided, payload)]));
+
     private static EntryBatch Batch(Slot behind, byte[] payload) => new(behind + 1, 2, EntryKind.Commands, payload);
 
     private LogRecord Write(LogWrite write)
     {
+        _number = write.Number;
         _written.Add(write);
         Invariant.Require(_written.Conflict is null, $"{_written.Conflict}");
         return new LogRecord(group, write);

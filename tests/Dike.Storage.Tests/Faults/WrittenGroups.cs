@@ -7,6 +7,7 @@ namespace Dike.Storage.Tests.Faults;
 /// <summary>What the replicas of a node know, by their own records: each turn writes some, and whatever comes back of them must say the same.</summary>
 internal sealed class WrittenGroups
 {
+    private const int Moved = 9;
     private static readonly Ballot Ballot = new(1, 1, new ReplicaId(1));
     private readonly SortedDictionary<int, List<LogWrite>> _written = [];
     private readonly SortedDictionary<int, int> _synced = [];
@@ -26,6 +27,11 @@ internal sealed class WrittenGroups
         if (round % 20 == 3)
         {
             records.AddRange(Accept(2 + (round / 20 % 3), 100));
+        }
+
+        if (round % 3 == 0)
+        {
+            records.AddRange(Move(Moved, round / 3));
         }
 
         records.AddRange(Checkpoints(journal.Log.TakeCheckpointRequests()));
@@ -105,7 +111,7 @@ internal sealed class WrittenGroups
         {
             RecoveredState state = LogReplay.Replay(RecoveredState.Empty, Of(records, group));
             writes.Clear();
-            if (state.Promised != Ballot.None)
+            if (state.Promised != Ballot.None || !state.IsVoter)
             {
                 writes.Add(new CheckpointWrite(0, state, state.Last));
             }
@@ -120,7 +126,23 @@ internal sealed class WrittenGroups
 
     private static ImmutableArray<EntryBatch> Next(Slot last, int bytes) => [new EntryBatch(last + 1, 1, EntryKind.Commands, LogWrites.Payload(bytes, (int)last.Value))];
 
-    private static string Text(RecoveredState state) => $"{state.Promised} {state.Accepted} {state.Decided} {state.Snapshot?.Slot} {string.Join(',', state.Log)}";
+    private static string Text(RecoveredState state) =>
+        $"{state.Configuration} {state.IsTombstone} {state.Promised} {state.Accepted} {state.Decided} {state.Snapshot?.Slot} {string.Join(',', state.Log)}";
+
+    /// <summary>A replica votes once. From then on it is deleted, invited again and learns, in turns.</summary>
+    private IEnumerable<LogRecord> Move(int group, int step)
+    {
+        if (!_written.TryGetValue(group, out List<LogWrite>? writes))
+        {
+            return Accept(group, 100);
+        }
+
+        RecoveredState state = State(writes);
+        writes.Add(state is { IsVoter: false, IsTombstone: false } && step % 4 != 1
+            ? new LearnWrite(writes[^1].Number + 1, state.Configuration, Next(state.Last, 100 + step))
+            : LogWrites.Reset(state.Configuration.Value + 1, isDeleted: !state.IsTombstone));
+        return [new LogRecord(new GroupId(group), writes[^1])];
+    }
 
     private List<LogWrite> Of(int group)
     {

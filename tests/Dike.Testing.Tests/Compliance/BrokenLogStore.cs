@@ -21,6 +21,7 @@ public enum StoreFault
     GoesOnAfterAFailure,
     IsAlwaysShortOfSpace,
     ReadsPastTheEnd,
+    ForgetsTombstones,
 }
 
 /// <summary>The store in memory with one fault planted: the suite must name it. Outlives its restarts by <see cref="Reopen"/>.</summary>
@@ -137,6 +138,9 @@ internal sealed class BrokenLogStore(StoreFault fault, MemoryLogStore inner) : I
                 return [.. records.Select(Cut)];
             case StoreFault.ForgetsCheckpoints:
                 records.RemoveAll(record => record.Write is CheckpointWrite);
+                break;
+            case StoreFault.ForgetsTombstones:
+                records.RemoveAll(record => record.Write is CheckpointWrite { State.HasLeft: true });
                 break;
             case StoreFault.ForgetsEntriesThatACheckpointLeaves:
                 return [.. records.Where((record, i) => !records.Skip(i + 1).Any(later => later.Group == record.Group && later.Write is CheckpointWrite))];

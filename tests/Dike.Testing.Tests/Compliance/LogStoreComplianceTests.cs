@@ -29,6 +29,7 @@ public sealed class LogStoreComplianceTests
     [InlineData(StoreFault.CountsPositionsAnew, "Append_AfterReopen_ContinuesBehindEverythingHandedOut", "position 1 was handed out after position 3")]
     [InlineData(StoreFault.IsAlwaysShortOfSpace, "Shortage_DiskHasSpace_IsNull", "it says: no space")]
     [InlineData(StoreFault.ReadsPastTheEnd, "Read_EntriesOfALog_GivesTheLastWordOnEachSlot", "expected none")]
+    [InlineData(StoreFault.ForgetsTombstones, "Append_Reset_StartsTheGroupOver", "groups after start 2")]
     [InlineData(StoreFault.IsUsableAtOnce, "Append_BeforeStart_Throws", "the second Recover does not throw InvalidOperationException")]
     public async Task RunAsync_BrokenStore_SaysWhatWasPromisedAndWhatHappened(StoreFault fault, string name, string happened)
     {
