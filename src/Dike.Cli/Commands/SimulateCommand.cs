@@ -87,7 +87,9 @@ internal sealed class SimulateCommand : ICliVerb
             "Runs whole clusters with their clients under virtual time, each seed with its own faults. Exit code 0: clean; 1: a seed failed, too many did not count, none passed some rare branch of the core, or the run was interrupted; 2: wrong usage.")
         {
             _seeds, _from, _nodes, _profile, _without, _plan, _trace, _shrink, _noShrink, _shrinkRuns, _keepGoing, _figures, _parallel, _json,
-            SimulateMembershipCommand.Create(terminal),
+            SimulateWorkloadCommand.Membership(terminal),
+            SimulateWorkloadCommand.Backup(terminal),
+            SimulateWorkloadCommand.Idempotency(terminal),
         };
         OptionNumbers.Require(_from, long.MinValue, long.MaxValue);
         OptionNumbers.Require(_seeds, 1, int.MaxValue);

@@ -31,6 +31,9 @@ internal sealed class AgreementChecker(bool clocksKeepBound = true, bool waitsFo
     /// <summary>A replica has given up its vote and its log with a damaged journal: its next start is held against an empty disk. What it has voted still counts.</summary>
     public void LostVote(ObservedReplica replica) => Of(replica.Group).Votes.OnLostVote(replica.Id);
 
+    /// <summary>A group is recovered by force, so one replica decides without a quorum. It must still contradict nothing.</summary>
+    public void Forced(int group) => Of(group).Decisions.NeedsQuorum = false;
+
     /// <summary>A sync of a replica's records completed.</summary>
     public string? Synced(ObservedReplica replica, DurableVote vote) => Judge($"{replica}", Of(replica.Group).Votes.OnSynced(replica.Id, vote));
 

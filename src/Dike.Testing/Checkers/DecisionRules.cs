@@ -28,6 +28,8 @@ internal sealed class DecisionRules(VoteRules votes, bool waitsForSyncs = true)
     private readonly Dictionary<(Slot Slot, bool IsSnapshot), (string Hash, int Node)> _states = [];
     private readonly Dictionary<ReplicaId, Position> _positions = [];
 
+    public bool NeedsQuorum { get; set; } = waitsForSyncs;
+
     private Slot LastDecided => _decided.Count == 0 ? Slot.None : _decided[^1].Last;
 
     /// <summary>A replica begins to run with the state after <paramref name="applied"/>: none, or that of its snapshot.</summary>
@@ -130,7 +132,7 @@ internal sealed class DecisionRules(VoteRules votes, bool waitsForSyncs = true)
         {
             // Recorded even if it should not have been decided: the next reports are then compared with what was really told.
             _decided.Add(batch);
-            return !waitsForSyncs || votes.HasQuorum(batch.Last, EndedBefore(configuration, batch.First), configuration) ? null : $"it decided {batch}, which no quorum has synced in one ballot";
+            return !NeedsQuorum || votes.HasQuorum(batch.Last, EndedBefore(configuration, batch.First), configuration) ? null : $"it decided {batch}, which no quorum has synced in one ballot";
         }
 
         if (batch.First > LastDecided)

@@ -20,6 +20,12 @@ public sealed class DikeTestClusterOptions
     /// </summary>
     public bool ChangesMembership { get; set; }
 
+    /// <summary>
+    /// Whether a simulation runs the real journal, on disks that tear writes, lose what was not synced, slow down and fill up, while clocks
+    /// jump and drift. All machines must be <see cref="Durability.Synced"/>. Default: false.
+    /// </summary>
+    public bool InjectsHardwareFaults { get; set; }
+
     /// <summary>Where the virtual clock starts. Default: 2025-01-01, midnight UTC.</summary>
     public DateTimeOffset StartTime { get; set; } = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -28,6 +34,9 @@ public sealed class DikeTestClusterOptions
 
     /// <summary>Where the nodes log. Default: nowhere.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
+
+    /// <summary>Takes the faults and the nodes' log, with virtual times.</summary>
+    internal Action<string>? Log { get; init; }
 
     /// <summary>Registers a state machine and declares its ring: by default 4 partitions, with a replica on every node.</summary>
     /// <typeparam name="T">The class, marked with <see cref="StateMachineAttribute"/>.</typeparam>

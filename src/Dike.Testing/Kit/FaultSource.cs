@@ -2,12 +2,12 @@ using Dike.Testing.Virtual;
 
 namespace Dike.Testing;
 
-/// <summary>What disturbs a seeded run, and its record of that.</summary>
-internal abstract class FaultSource(EventLoop loop, int seed)
+/// <summary>What disturbs a seeded run.</summary>
+internal abstract class FaultSource(VirtualCluster cluster, ulong stream = 3)
 {
-    public List<(string Kind, string Line)> History { get; } = [];
+    protected VirtualCluster Cluster => cluster;
 
-    protected DeterministicRandom Random { get; } = new(unchecked((ulong)seed), 3);
+    protected DeterministicRandom Random { get; } = new(unchecked((ulong)cluster.Seed), stream);
 
     protected bool IsStopped { get; private set; }
 
@@ -16,9 +16,9 @@ internal abstract class FaultSource(EventLoop loop, int seed)
     /// <summary>Runs until it is stopped, and leaves the cluster whole.</summary>
     public abstract Task RunAsync();
 
-    protected Task WaitAsync(TimeSpan most) => loop.DelayAsync(most * Random.NextDouble());
+    protected Task WaitAsync(TimeSpan most) => cluster.Loop.DelayAsync(most * Random.NextDouble());
 
-    protected void Note(string what, params VirtualNode[] nodes) => History.Add((
-        what.Split(' ')[0],
-        FormattableString.Invariant($"  {loop.Elapsed.TotalSeconds:0.000} s: {what} {string.Join(", ", nodes.Select(node => node.Name))}")));
+    protected T Pick<T>(IReadOnlyList<T> items) => items[Random.Next(items.Count)];
+
+    protected void Note(string what, params VirtualNode[] nodes) => cluster.NoteFault(what, nodes);
 }

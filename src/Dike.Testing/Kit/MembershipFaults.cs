@@ -9,7 +9,7 @@ namespace Dike.Testing;
 /// Two operators change the cluster at once, while nodes crash and are cut off. Only the first destroys data, and only while every group has
 /// three replicas, so nothing that was acknowledged may be lost.
 /// </summary>
-internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(cluster.Loop, cluster.Seed)
+internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(cluster)
 {
     private const int MostNodes = 7;
 
@@ -19,18 +19,18 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
     private readonly Dictionary<(int Group, Slot Slot), UInt128> _chains = [];
     private bool _hasMovedAddress;
 
-    private VirtualNode[] Free => [.. cluster.Nodes.Except(_taken)];
+    private VirtualNode[] Free => [.. Cluster.Nodes.Except(_taken)];
 
     public override async Task RunAsync()
     {
-        if (cluster.Settings.StateMachines.Options.Values.Any(machine => machine.Durability != Durability.Synced))
+        if (Cluster.Settings.StateMachines.Options.Values.Any(machine => machine.Durability != Durability.Synced))
         {
             throw new InvalidOperationException("ChangesMembership crashes whole groups, so every machine needs Durability.Synced.");
         }
 
         await Task.WhenAll(RepeatAsync(DestroyAsync), RepeatAsync(ChangeAsync), RepeatAsync(DisturbAsync)).ConfigureAwait(false);
-        await cluster.BalanceAsync().ConfigureAwait(false);
-        await cluster.UntilAsync("moved replicas to be deleted", () => cluster.Replicas.All(one => one.Members.Role == ReplicaRole.Voter))
+        await Cluster.BalanceAsync().ConfigureAwait(false);
+        await Cluster.UntilAsync("moved replicas to be deleted", () => Cluster.Replicas.All(one => one.Members.Role == ReplicaRole.Voter))
             .ConfigureAwait(false);
     }
 
@@ -62,7 +62,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
 
     private async Task DestroyAsync()
     {
-        ClusterStatus status = await cluster.Admin.WaitAsync(_ => true).ConfigureAwait(false);
+        ClusterStatus status = await Cluster.Admin.WaitAsync(_ => true).ConfigureAwait(false);
         bool isReplicated = status.Partitions.Append(status.Directory).All(one => one.Members.Length >= 3 && one.Desired.Length >= 3);
         PartitionPlacement partition = Pick(status.Partitions);
         VirtualNode? node = PickActive(status);
@@ -74,7 +74,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
             case 2 when isReplicated && node is not null:
                 await HoldAsync(node, WipeAsync).ConfigureAwait(false);
                 break;
-            case 3 when await TryAsync(cluster.Admin.ReseedAsync(partition.Ring, partition.Partition, Pick(partition.Members))).ConfigureAwait(false):
+            case 3 when await TryAsync(Cluster.Admin.ReseedAsync(partition.Ring, partition.Partition, Pick(partition.Members))).ConfigureAwait(false):
                 Note($"reseed group {partition.Group}");
                 if (isReplicated && node is not null)
                 {
@@ -83,7 +83,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
 
                 break;
             case 4 when Pick([1, 3, 3, 5]) is int count
-                && await TryAsync(cluster.Admin.SetReplicasAsync(partition.Ring, count)).ConfigureAwait(false):
+                && await TryAsync(Cluster.Admin.SetReplicasAsync(partition.Ring, count)).ConfigureAwait(false):
                 Note($"resize {partition.Ring} to {count}");
                 break;
             default:
@@ -91,12 +91,12 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
                 return;
         }
 
-        await cluster.WaitAsync("the groups to heal", now => now.MovesLeft == 0).ConfigureAwait(false);
+        await Cluster.WaitAsync("the groups to heal", now => now.MovesLeft == 0).ConfigureAwait(false);
     }
 
     private async Task ChangeAsync()
     {
-        ClusterStatus status = await cluster.Admin.GetStatusAsync().ConfigureAwait(false);
+        ClusterStatus status = await Cluster.Admin.GetStatusAsync().ConfigureAwait(false);
         PartitionPlacement partition = Pick(status.Partitions);
         VirtualNode? node = PickActive(status);
         bool hasSpare = node is not null && Free.Count(one => Has(status, one, NodeState.Active)) > 3;
@@ -109,16 +109,16 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
                 await HoldAsync(node!, DrainAsync).ConfigureAwait(false);
                 break;
             case 5 when node is not null && await TryAsync(
-                cluster.Admin.MoveReplicaAsync(partition.Ring, partition.Partition, Pick(partition.Members), node.Name)).ConfigureAwait(false):
+                Cluster.Admin.MoveReplicaAsync(partition.Ring, partition.Partition, Pick(partition.Members), node.Name)).ConfigureAwait(false):
                 Note($"move group {partition.Group} to", node);
                 break;
             case 6 when hasSpare && !_hasMovedAddress:
                 Note("readdress", node!);
                 (_hasMovedAddress, node!.Port) = (true, node.Port + 1);
-                node.Seeds = [.. cluster.Nodes.Select(one => one.Address)];
+                node.Seeds = [.. Cluster.Nodes.Select(one => one.Address)];
                 await node.StartAsync().ConfigureAwait(false);
                 break;
-            case var _ when cluster.Nodes.Length < MostNodes:
+            case var _ when Cluster.Nodes.Length < MostNodes:
                 await JoinAsync().ConfigureAwait(false);
                 break;
         }
@@ -127,7 +127,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
     private async Task DisturbAsync()
     {
         await WaitAsync(Moment).ConfigureAwait(false);
-        VirtualNode[] nodes = [.. cluster.Nodes];
+        VirtualNode[] nodes = [.. Cluster.Nodes];
         Random.Shuffle(nodes.AsSpan());
         nodes = [.. nodes.Take(Pick([1, 1, 1, 2, 2, MostNodes]))];
 
@@ -136,51 +136,51 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
         if (Random.Next(3) == 0)
         {
             Note("cut off", nodes);
-            cluster.Partition(nodes);
+            Cluster.Partition(nodes);
             await WaitAsync(length).ConfigureAwait(false);
-            cluster.Network.Heal();
+            Cluster.Network.Heal();
             return;
         }
 
         Note("crash", nodes);
-        VirtualNode[] empty = Array.FindAll(nodes, node => node.Runtime is { Member: null });
+        VirtualNode[] empty = Array.FindAll(nodes, node => node is { Runtime.Member: null } or { Runtime: null, Seeds: not null });
         Array.ForEach(nodes, node => node.Kill());
         await WaitAsync(length).ConfigureAwait(false);
 
         // An empty node knows only its seeds, and they may all have left meanwhile.
-        Array.ForEach(empty, node => node.Seeds = [.. cluster.Nodes.Select(one => one.Address)]);
-        foreach (VirtualNode node in nodes.Where(node => node.Runtime is null && cluster.Nodes.Contains(node)))
+        Array.ForEach(empty, node => node.Seeds = [.. Cluster.Nodes.Select(one => one.Address)]);
+        foreach (VirtualNode node in nodes.Where(node => node.Runtime is null && Cluster.Nodes.Contains(node)))
         {
-            await RestartAsync(node).ConfigureAwait(false);
+            await node.RestartAsync().ConfigureAwait(false);
         }
     }
 
     private async Task JoinAsync()
     {
-        VirtualNode node = cluster.AddNode(Pick(["", "a", "b"]));
+        VirtualNode node = Cluster.AddNode(Pick(["", "a", "b"]));
         Note("join", node);
         await node.StartAsync().ConfigureAwait(false);
-        await cluster.WaitAsync($"{node.Name} to join", status => Has(status, node) && !Has(status, node, NodeState.Joining) || node.WasRefused)
+        await Cluster.WaitAsync($"{node.Name} to join", status => Has(status, node) && !Has(status, node, NodeState.Joining) || node.WasRefused)
             .ConfigureAwait(false);
     }
 
     private async Task DrainAsync(VirtualNode node)
     {
-        if (await TryAsync(cluster.Admin.DrainNodeAsync(node.Name)).ConfigureAwait(false))
+        if (await TryAsync(Cluster.Admin.DrainNodeAsync(node.Name)).ConfigureAwait(false))
         {
             Note("drain", node);
-            await (Random.Next(2) == 0 ? WaitAsync(Moment) : cluster.WaitAsync("the drain", status => Has(status, node, NodeState.Drained)))
+            await (Random.Next(2) == 0 ? WaitAsync(Moment) : Cluster.WaitAsync("the drain", status => Has(status, node, NodeState.Drained)))
                 .ConfigureAwait(false);
-            await cluster.Admin.ActivateNodeAsync(node.Name).ConfigureAwait(false);
+            await Cluster.Admin.ActivateNodeAsync(node.Name).ConfigureAwait(false);
         }
     }
 
     private async Task RemoveAsync(VirtualNode node)
     {
-        if (await TryAsync(cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false))
+        if (await TryAsync(Cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false))
         {
             Note("remove", node);
-            await cluster.WaitAsync($"{node.Name} to leave and stop", status => !Has(status, node) && node.WasRefused).ConfigureAwait(false);
+            await Cluster.WaitAsync($"{node.Name} to leave and stop", status => !Has(status, node) && node.WasRefused).ConfigureAwait(false);
         }
     }
 
@@ -188,29 +188,29 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
     {
         Note("replace", node);
         node.Kill();
-        cluster.Nodes = cluster.Nodes.Remove(node);
+        Cluster.Nodes = Cluster.Nodes.Remove(node);
         await JoinAsync().ConfigureAwait(false);
-        for (int attempt = 0; !await TryAsync(cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false); attempt++)
+        for (int attempt = 0; !await TryAsync(Cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false); attempt++)
         {
-            await (attempt < 100 ? WaitAsync(Moment) : cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false);
+            await (attempt < 100 ? WaitAsync(Moment) : Cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false);
         }
 
-        await cluster.WaitAsync($"{node.Name} to be removed", status => !Has(status, node)).ConfigureAwait(false);
+        await Cluster.WaitAsync($"{node.Name} to be removed", status => !Has(status, node)).ConfigureAwait(false);
 
         // Every address that it knew may be gone by now, and then nobody could tell it.
-        node.Seeds = [.. cluster.Nodes.Select(one => one.Address)];
-        await RestartAsync(node).ConfigureAwait(false);
-        await cluster.UntilAsync($"{node.Name} to learn that it was removed", () => node.WasRefused).ConfigureAwait(false);
+        node.Seeds = [.. Cluster.Nodes.Select(one => one.Address)];
+        await node.RestartAsync().ConfigureAwait(false);
+        await Cluster.UntilAsync($"{node.Name} to learn that it was removed", () => node.WasRefused).ConfigureAwait(false);
     }
 
     private async Task WipeAsync(VirtualNode node)
     {
-        int id = (await cluster.Admin.GetStatusAsync().ConfigureAwait(false)).Nodes.Max(one => one.Id);
+        int id = (await Cluster.Admin.GetStatusAsync().ConfigureAwait(false)).Nodes.Max(one => one.Id);
         Note("wipe", node);
         node.Wipe();
-        node.Seeds = [.. cluster.Nodes.Select(one => one.Address)];
+        node.Seeds = [.. Cluster.Nodes.Select(one => one.Address)];
         await node.StartAsync().ConfigureAwait(false);
-        await cluster.WaitAsync($"{node.Name} to heal", now => now.MovesLeft == 0 && now.Nodes.Any(one => one.Name == node.Name && one.Id > id))
+        await Cluster.WaitAsync($"{node.Name} to heal", now => now.MovesLeft == 0 && now.Nodes.Any(one => one.Name == node.Name && one.Id > id))
             .ConfigureAwait(false);
     }
 
@@ -234,8 +234,9 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
             await WaitAsync(Moment).ConfigureAwait(false);
             try
             {
-                PartitionRecovery recovery = await cluster.Admin.AssessRecoveryAsync(partition.Ring, partition.Partition).ConfigureAwait(false);
-                await cluster.Admin.RecoverPartitionAsync(recovery with { Node = survivor! }).ConfigureAwait(false);
+                PartitionRecovery recovery = await Cluster.Admin.AssessRecoveryAsync(partition.Ring, partition.Partition).ConfigureAwait(false);
+                Cluster.Agreement.Forced(partition.Group);
+                await Cluster.Admin.RecoverPartitionAsync(recovery with { Node = survivor! }).ConfigureAwait(false);
                 Note($"recover group {partition.Group} from {survivor}");
                 break;
             }
@@ -246,18 +247,6 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
         }
 
         await healed.ConfigureAwait(false);
-    }
-
-    private static async Task RestartAsync(VirtualNode node)
-    {
-        try
-        {
-            await node.StartAsync().ConfigureAwait(false);
-        }
-        catch (DikeConfigurationException error) when (error.Message.Contains("was removed", StringComparison.Ordinal))
-        {
-            node.Exit();
-        }
     }
 
     /// <summary>Keeps the other operator off a node.</summary>
@@ -271,18 +260,16 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
     /// <summary>Replicas that were deleted take part in no final comparison, so their outcomes are compared on the way.</summary>
     private void CheckAgreement()
     {
-        foreach (GroupCore replica in cluster.Replicas)
+        foreach (GroupCore replica in Cluster.Replicas)
         {
             (int Group, Slot Slot) at = (replica.Description.Group.Value, replica.Applied);
             if (!_chains.TryAdd(at, replica.View.Chain) && _chains[at] != replica.View.Chain)
             {
-                throw new DikeTestException(cluster.Seed, $"Two replicas of group {at.Group} differ at slot {at.Slot}.");
+                throw new DikeTestException(Cluster.Seed, $"Two replicas of group {at.Group} differ at slot {at.Slot}.");
             }
         }
     }
 
     private VirtualNode? PickActive(ClusterStatus status) =>
         Array.FindAll(Free, node => Has(status, node, NodeState.Active)) is { Length: > 0 } nodes ? Pick(nodes) : null;
-
-    private T Pick<T>(IReadOnlyList<T> items) => items[Random.Next(items.Count)];
 }

@@ -18,10 +18,10 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) 
     public static async Task<IReadOnlyList<string>> RunAsync(
         DikeTestClusterOptions options, int seed, Func<SimulationContext, Task> workload, Func<SimulationContext, Task> invariant)
     {
-        using var cluster = new VirtualCluster(options, seed, NodeLatency);
+        using var cluster = new VirtualCluster(options, seed, NodeLatency) { HasFaultyHardware = options.InjectsHardwareFaults };
         var run = new SeededRun(cluster, options.ChangesMembership);
         await cluster.Loop.RunAsync(() => run.Run(workload, invariant)).ConfigureAwait(false);
-        return run._faults.History.ConvertAll(fault => fault.Kind);
+        return cluster.Faults.ConvertAll(fault => fault.Kind);
     }
 
     public override SynchronizationContext CreateCopy() => this;
@@ -32,14 +32,16 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) 
     {
         cluster.Loop.OnForeignEvent = () => _hasEscaped = true;
         var process = new VirtualProcess("client", cluster.Loop, cluster.Network) { Latency = ClientLatency };
-        var context = new SimulationContext(cluster.Seed, new DikeClient(cluster.CreateShell(process), process.Time), process.Time);
+        var context = new SimulationContext(cluster, new DikeClient(cluster.CreateShell(process), process.Time), process.Time);
         try
         {
             Finish("the start", cluster.StartAsync(cluster.Nodes));
-            Task faults = _faults.RunAsync();
-            Finish("the workload", Begin(workload), faults);
-            _faults.Stop();
-            Finish("the recovery from faults", faults);
+            FaultSource[] sources = cluster.HasFaultyHardware ? [_faults, new HardwareFaults(cluster)] : [_faults];
+            Task[] faults = Array.ConvertAll(sources, source => source.RunAsync());
+            Array.ForEach(faults, cluster.Attend);
+            Finish("the workload", Begin(workload));
+            Array.ForEach(sources, source => source.Stop());
+            Finish("the recovery from faults", Task.WhenAll(faults));
             Finish("the comparison of replicas", cluster.VerifyReplicasAsync());
             Finish("the invariant", Begin(invariant));
             Finish("the restore of all replicas", cluster.SnapshotAndRestoreAsync(cluster.Nodes));
@@ -49,7 +51,7 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) 
         catch (Exception error)
         {
             string reason = (error as DikeTestException)?.Reason ?? error.Message;
-            IEnumerable<string> faults = _faults.History.TakeLast(20).Select(fault => fault.Line);
+            IEnumerable<string> faults = cluster.Faults.TakeLast(20).Select(fault => fault.Line);
             string[] lines = [$"Seed {cluster.Seed} failed in {_phase}: {reason}", "Last faults:", .. faults];
             throw new DikeTestException(cluster.Seed, string.Join(Environment.NewLine, lines), error);
         }
@@ -69,11 +71,11 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) 
         }
     }
 
-    /// <summary>Runs the loop until a task has ended, or one beside it has failed.</summary>
-    private void Finish(string phase, Task task, Task? beside = null)
+    /// <summary>Runs the loop until a task has ended, or the cluster is broken.</summary>
+    private void Finish(string phase, Task task)
     {
         _phase = phase;
-        while (!task.IsCompleted && beside?.IsFaulted != true)
+        while (!task.IsCompleted)
         {
             cluster.Loop.Step();
             cluster.ThrowIfBroken();
@@ -85,7 +87,7 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) 
             }
         }
 
-        (task.IsCompleted ? task : beside!).GetAwaiter().GetResult();
+        task.GetAwaiter().GetResult();
     }
 
     /// <summary>Only the user's code runs under this context: under it, the nodes' own awaits would continue on the thread pool.</summary>

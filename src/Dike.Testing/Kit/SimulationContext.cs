@@ -1,12 +1,14 @@
+using Dike.Testing.Virtual;
+
 namespace Dike.Testing;
 
 /// <summary>What a workload and an invariant use during one seed of a <see cref="DikeSimulation"/>.</summary>
 public sealed class SimulationContext
 {
-    internal SimulationContext(int seed, IDikeClient client, TimeProvider time)
+    internal SimulationContext(VirtualCluster cluster, IDikeClient client, TimeProvider time)
     {
-        (Seed, Client, Time) = (seed, client, time);
-        Random = new DeterministicRandom(unchecked((ulong)seed), 2);
+        (Cluster, Seed, Client, Time) = (cluster, cluster.Seed, client, time);
+        Random = new DeterministicRandom(unchecked((ulong)Seed), 2);
     }
 
     /// <summary>The seed of this run.</summary>
@@ -20,4 +22,14 @@ public sealed class SimulationContext
 
     /// <summary>Random numbers that the seed repeats.</summary>
     public DeterministicRandom Random { get; }
+
+    internal VirtualCluster Cluster { get; }
+
+    internal void Require(bool holds, string failure)
+    {
+        if (!holds)
+        {
+            throw new DikeTestException(Seed, failure);
+        }
+    }
 }

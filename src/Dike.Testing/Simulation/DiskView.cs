@@ -82,6 +82,10 @@ internal sealed class DiskView
         }
     }
 
+    /// <summary>What is left when the replica is deleted: it must never again vote where it has voted.</summary>
+    public DiskView Reset(ConfigurationId configuration) =>
+        new() { Configuration = configuration, _lostIn = Promised == Ballot.None ? _lostIn : Configuration };
+
     /// <summary>Whether it has given up its vote since this was asked last.</summary>
     public bool TakeLoss()
     {

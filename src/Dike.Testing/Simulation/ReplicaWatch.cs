@@ -8,29 +8,24 @@ namespace Dike.Testing.Simulation;
 
 /// <summary>
 /// One replica under one id, from one start of its node to the next: how far it had decided, applied and led when it was last seen. Compares that with what is seen now and
-/// tells the <see cref="AgreementChecker"/> the steps in between. Owned by the <see cref="RunObserver"/>, which asks after every turn of the node.
+/// tells the <see cref="AgreementChecker"/> the steps in between. Its owner asks after every turn of the node.
 /// </summary>
 internal sealed class ReplicaWatch
 {
-    private readonly SimulatedWorld _world;
     private readonly AgreementChecker _agreement;
-    private readonly DecidedLog _log;
     private readonly SortedList<Slot, string> _snapshots = [];
     private ConfigurationId _configuration;
+    private Slot _snapshot;
     private (Epoch? Epoch, long At) _lease;
     private (ReplicaRole Role, ConfigurationId Configuration) _place;
 
-    /// <param name="world">The run.</param>
     /// <param name="agreement">Who is told.</param>
-    /// <param name="log">What all replicas have decided.</param>
     /// <param name="replica">The replica.</param>
     /// <param name="before">The same replica under its id before, if its node has run on since.</param>
     /// <param name="core">The replica as it is after its first turn.</param>
-    public ReplicaWatch(SimulatedWorld world, AgreementChecker agreement, DecidedLog log, ObservedReplica replica, ReplicaWatch? before, GroupCore core)
+    public ReplicaWatch(AgreementChecker agreement, ObservedReplica replica, ReplicaWatch? before, GroupCore core)
     {
-        _world = world;
         _agreement = agreement;
-        _log = log;
         Replica = replica;
 
         // What it tells of first lies at the start of its log, not where it is by now; its state starts at the snapshot that the log starts behind.
@@ -38,6 +33,15 @@ internal sealed class ReplicaWatch
         Decided = before?.Decided ?? Slot.None;
         Applied = before?.Applied ?? core.Snapshot?.Slot ?? Slot.None;
     }
+
+    public required Action<string> Fail { get; init; }
+
+    public required Func<long> NowUs { get; init; }
+
+    public RunTrace? Trace { get; init; }
+
+    /// <summary>What all replicas have decided.</summary>
+    public DecidedLog? Log { get; init; }
 
     public ObservedReplica Replica { get; }
 
@@ -60,6 +64,16 @@ internal sealed class ReplicaWatch
         TellSnapshots();
     }
 
+    /// <summary>Tells the hash by which the log names its snapshot, for an owner that does not see the blocks.</summary>
+    public void FollowSnapshot(GroupCore core)
+    {
+        if (core.Snapshot is { } snapshot && snapshot.Slot != _snapshot)
+        {
+            _snapshots[_snapshot = snapshot.Slot] = snapshot.ContentHash.ToString("x32", CultureInfo.InvariantCulture);
+            TellSnapshots();
+        }
+    }
+
     /// <summary>Notes for readers of the trace what it is now: whether it votes, in which configuration, under which id.</summary>
     public void FollowPlace(GroupCore core)
     {
@@ -67,7 +81,7 @@ internal sealed class ReplicaWatch
         if (place != _place)
         {
             _place = place;
-            _world.Trace.Note(
+            Trace?.Note(
                 Replica.Node, TraceEvent.Became, RunTrace.Pack(Replica.Group, (long)place.Role), RunTrace.Pack(place.Configuration.Value, Replica.Id.Value));
         }
     }
@@ -77,7 +91,7 @@ internal sealed class ReplicaWatch
     {
         if (LeadsIn is not null && core.LeadsIn is null)
         {
-            _world.Trace.Note(Replica.Node, TraceEvent.Followed, Replica.Group);
+            Trace?.Note(Replica.Node, TraceEvent.Followed, Replica.Group);
         }
 
         LeadsIn = core.LeadsIn;
@@ -88,7 +102,7 @@ internal sealed class ReplicaWatch
             {
                 if (core.Snapshot is not { } snapshot || snapshot.Slot <= Decided)
                 {
-                    _world.Observer.Fail(string.Create(CultureInfo.InvariantCulture, $"{Replica}: slot {Decided + 1} is decided and neither in the log nor in a snapshot."));
+                    Fail(string.Create(CultureInfo.InvariantCulture, $"{Replica}: slot {Decided + 1} is decided and neither in the log nor in a snapshot."));
                     return;
                 }
 
@@ -108,7 +122,7 @@ internal sealed class ReplicaWatch
         _configuration = core.Members.Configuration;
         if (core.Members.Role == ReplicaRole.Voter && configuration.CompareTo(_configuration) > 0)
         {
-            _world.Observer.Fail(string.Create(
+            Fail(string.Create(
                 CultureInfo.InvariantCulture, $"{Replica}: it votes in configuration {_configuration} although it has decided the stop-sign that leads to {configuration}."));
         }
     }
@@ -124,7 +138,7 @@ internal sealed class ReplicaWatch
 
         if (core.Applied < Applied || core.Applied > core.Decided)
         {
-            _world.Observer.Fail(string.Create(CultureInfo.InvariantCulture, $"{Replica}: it has applied through slot {core.Applied}, before it was {Applied}; decided is {core.Decided}."));
+            Fail(string.Create(CultureInfo.InvariantCulture, $"{Replica}: it has applied through slot {core.Applied}, before it was {Applied}; decided is {core.Decided}."));
             return;
         }
 
@@ -141,9 +155,9 @@ internal sealed class ReplicaWatch
         {
             // Held at two turns in one epoch, it was nobody else's in between: a higher epoch would have ended this one, and a lower one's lease was over before.
             var epoch = new Epoch(core.Members.Configuration, ballot);
-            long since = _lease.Epoch == epoch ? _lease.At : _world.Time.Now;
-            _lease = (epoch, _world.Time.Now);
-            _agreement.LeaseServed(Replica.Group, Replica.Node, since, _world.Time.Now);
+            long since = _lease.Epoch == epoch ? _lease.At : NowUs();
+            _lease = (epoch, NowUs());
+            _agreement.LeaseServed(Replica.Group, Replica.Node, since, NowUs());
         }
     }
 
@@ -163,10 +177,10 @@ internal sealed class ReplicaWatch
     {
         ulong hash = DecidedLog.HashOf(batch);
         _agreement.Decided(Replica, configuration, new ObservedBatch(batch.First, batch.Count, hash, batch.Kind == EntryKind.StopSign));
-        _world.Trace.Note(Replica.Node, TraceEvent.Decided, RunTrace.Pack(Replica.Group, batch.First.Value), (long)hash, batch);
-        if (_log.Take(Replica.Group, batch, hash, _world.Time.Now) is { } difference)
+        Trace?.Note(Replica.Node, TraceEvent.Decided, RunTrace.Pack(Replica.Group, batch.First.Value), (long)hash, batch);
+        if (Log?.Take(Replica.Group, batch, hash, NowUs()) is { } difference)
         {
-            _world.Observer.Fail($"{Replica}: {difference}.");
+            Fail($"{Replica}: {difference}.");
         }
     }
 

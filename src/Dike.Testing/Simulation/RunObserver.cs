@@ -208,7 +208,13 @@ internal sealed class RunObserver
         if (!_seen.TryGetValue((group, node.Index), out ReplicaWatch? seen) || seen.Replica.Id != id)
         {
             var replica = new ObservedReplica(group, node.Index, id);
-            _seen[(group, node.Index)] = seen = new ReplicaWatch(_world, _agreement, _log, replica, seen, core);
+            _seen[(group, node.Index)] = seen = new ReplicaWatch(_agreement, replica, seen, core)
+            {
+                Fail = Fail,
+                NowUs = () => _world.Time.Now,
+                Trace = _world.Trace,
+                Log = _log,
+            };
             if (DiskOf(group, node).TakeLoss())
             {
                 _agreement.LostVote(replica);

@@ -16,6 +16,8 @@ internal sealed class EventLoop(DateTimeOffset start, int seed)
 
     public TimeSpan Elapsed => new(Volatile.Read(ref _ticks));
 
+    public long Microseconds => Elapsed.Ticks / TimeSpan.TicksPerMicrosecond;
+
     public DateTimeOffset Now => start.ToUniversalTime() + Elapsed;
 
     public bool HasWork => Volatile.Read(ref _work) > 0;

@@ -3,12 +3,14 @@ using Microsoft.Extensions.Logging;
 namespace Dike.Testing.Virtual;
 
 /// <summary>Passes the nodes' log on, and keeps the first event that shows a broken node or replica.</summary>
-internal sealed class ProblemLog(ILoggerFactory inner) : ILoggerFactory
+internal sealed class ProblemLog(ILoggerFactory inner, Action<string>? trace) : ILoggerFactory
 {
     private const int MembersDisagree = 2414;
     private const int RestoredCopyDiffers = 2415;
 
-    public (string Text, Exception? Error)? First { get; private set; }
+    public (string Text, Exception? Error)? First { get; set; }
+
+    public Action<string>? Trace => trace;
 
     public ILogger CreateLogger(string categoryName) => categoryName == typeof(Node.DikeNode).FullName
         ? new Watcher(this, inner.CreateLogger(categoryName))
@@ -25,7 +27,7 @@ internal sealed class ProblemLog(ILoggerFactory inner) : ILoggerFactory
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => logger.BeginScope(state);
 
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error || logger.IsEnabled(logLevel);
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error || problems.Trace is not null || logger.IsEnabled(logLevel);
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
@@ -34,6 +36,7 @@ internal sealed class ProblemLog(ILoggerFactory inner) : ILoggerFactory
                 problems.First ??= ($"{formatter(state, exception)}. {exception?.Message}".TrimEnd(), exception);
             }
 
+            problems.Trace?.Invoke($"{formatter(state, exception)} {exception}");
             logger.Log(logLevel, eventId, state, exception, formatter);
         }
     }

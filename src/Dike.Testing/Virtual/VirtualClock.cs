@@ -8,11 +8,13 @@ internal sealed class VirtualClock(EventLoop loop, bool isWork = false) : TimePr
     /// <summary>Whether its process was killed: no timer fires any more.</summary>
     public bool IsStopped { get; set; }
 
+    public HostClock? Host { get; init; }
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override long GetTimestamp() => loop.Elapsed.Ticks;
 
-    public override DateTimeOffset GetUtcNow() => loop.Now;
+    public override DateTimeOffset GetUtcNow() => loop.Now + (Host?.Offset ?? TimeSpan.Zero);
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {

@@ -3,6 +3,7 @@ using Dike.Client;
 using Dike.Node;
 using Dike.Node.Groups;
 using Dike.Paxos;
+using Dike.Testing.Checkers;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -12,6 +13,7 @@ namespace Dike.Testing.Virtual;
 internal sealed class VirtualCluster : IServiceProvider, IDisposable
 {
     private const int DefaultPartitions = 4;
+    private const int DefaultShards = 2;
     private const int MostComparisons = 3;
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
@@ -30,9 +32,10 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         }
 
         (_options, Seed, Latency, Services) = (options, seed, latency, options.Services);
-        _problems = new ProblemLog(options.LoggerFactory ?? NullLoggerFactory.Instance);
+        _problems = new ProblemLog(options.LoggerFactory ?? NullLoggerFactory.Instance, options.Log is { } log ? text => log(Stamp(text)) : null);
+        Hardware = new DeterministicRandom(unchecked((ulong)seed), 6);
         Loop = new EventLoop(options.StartTime, seed);
-        Nodes = [.. Enumerable.Range(1, options.Nodes).Select(number => new VirtualNode($"node-{number}", this))];
+        Nodes = [.. Enumerable.Range(1, options.Nodes).Select(number => new VirtualNode(number, this))];
         (_founders, _everyNode) = ([.. Nodes.Select(node => node.Address)], [.. Nodes]);
         Settings = CreateOptions(Nodes[0]);
         OptionsCheck.Validate(Settings);
@@ -49,6 +52,16 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
     public VirtualNetwork Network { get; } = new();
 
+    /// <summary>Whether nodes run the real journal, lose power, and report to <see cref="Agreement"/>.</summary>
+    public bool HasFaultyHardware { get; init; }
+
+    /// <summary>Decides what disks keep.</summary>
+    public DeterministicRandom Hardware { get; }
+
+    public AgreementChecker Agreement { get; } = new();
+
+    public List<(string Kind, string Line)> Faults { get; } = [];
+
     /// <summary>The nodes that should run. One that is given up is taken out.</summary>
     public ImmutableArray<VirtualNode> Nodes { get; set; }
 
@@ -60,7 +73,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     /// <summary>The services of reply delegates. A web host brings its own after the cluster has started.</summary>
     public IServiceProvider? Services { get; set; }
 
-    public bool IsWhole => !Network.IsPartitioned && Nodes.All(node => node.Runtime is not null);
+    public bool IsWhole => !Network.IsPartitioned && Nodes.All(node => node.Process is not null || node.IsRebooting);
 
     public bool RunsDelegates => Nodes.Any(node => node.Runtime?.Member?.Replies.IsBusy == true);
 
@@ -90,7 +103,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         _options.Apply(options);
 
         // A seed must repeat on any number of cores.
-        options.Shards = options.SimulatedRoundTime is null ? 0 : options.Shards;
+        options.Shards ??= DefaultShards;
+        options.SimulatedRoundTime ??= () => Loop.Jitter(Latency / 4);
 
         // The virtual network has no TLS, so a host's production settings must not ask for it.
         (options.Tls, options.Access) = (new(), new());
@@ -133,7 +147,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     /// <summary>An empty node that joins when it is started.</summary>
     public VirtualNode AddNode(string zone = "")
     {
-        var node = new VirtualNode($"node-{_everyNode.Count + 1}", this) { Zone = zone, Seeds = [.. Nodes.Select(seed => seed.Address)] };
+        var node = new VirtualNode(_everyNode.Count + 1, this) { Zone = zone, Seeds = [.. Nodes.Select(seed => seed.Address)] };
         _everyNode.Add(node);
         Nodes = Nodes.Add(node);
         return node;
@@ -255,8 +269,29 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         }
     }
 
+    /// <summary>Records a fault. Its first word is its kind.</summary>
+    public void NoteFault(string what, params VirtualNode[] nodes)
+    {
+        Faults.Add((what.Split(' ')[0], Stamp($"{what} {string.Join(", ", nodes.Select(node => node.Name))}")));
+        _options.Log?.Invoke(Faults[^1].Line);
+    }
+
+    public void Fail(string text) => _problems.First ??= (text, null);
+
+    /// <summary>Fails the run if a task fails that nobody awaits.</summary>
+    public void Attend(Task task) => _ = task.ContinueWith(
+        failed => Fail(failed.Exception!.InnerException!),
+        CancellationToken.None,
+        TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
+        TaskScheduler.Default);
+
     public void ThrowIfBroken()
     {
+        if (Agreement.Failure is { } failure)
+        {
+            Fail(failure);
+        }
+
         if (_problems.First is var (text, error))
         {
             throw new DikeTestException(Seed, text, error);
@@ -281,6 +316,10 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         $"\n  group {replica.Description.Group} on {node.Name}: {replica.Members.Role} in configuration {replica.Members.Configuration} "
         + $"({string.Join(", ", replica.Members.Current.Select(member => member.Node))}), applied {replica.Applied} of {replica.Last}, "
         + $"leader {replica.LeaderNode ?? "none"}. {replica.Members.Keeper.Obstacle}"));
+
+    private void Fail(Exception error) => _problems.First ??= ((error as DikeTestException)?.Reason ?? error.Message, error);
+
+    private string Stamp(string text) => FormattableString.Invariant($"  {Loop.Elapsed.TotalSeconds:0.000} s: {text}");
 
     private VirtualNode NodeOf(Member member) => _everyNode.First(node => node.Name == member.Node);
 }

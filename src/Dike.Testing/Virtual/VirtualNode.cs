@@ -4,19 +4,22 @@ using Dike.Node.Persistence;
 using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Storage;
+using Dike.Storage.Files;
 
 namespace Dike.Testing.Virtual;
 
 /// <summary>A host with a disk, on which the production node is started and killed. Used on the loop's thread.</summary>
-internal sealed class VirtualNode(string name, VirtualCluster cluster)
+internal sealed class VirtualNode(int number, VirtualCluster cluster)
 {
-    private MemoryFiles _files = new();
+    private static readonly TimeSpan LongestReboot = TimeSpan.FromMilliseconds(800);
+
     private List<LogRecord> _log = [];
-    private VirtualProcess? _process;
+    private NodeWatch _watch = new(number, cluster);
+    private long _kills;
 
-    public string Name => name;
+    public string Name { get; } = $"node-{number}";
 
-    public string Address => $"{name}:{Port}";
+    public string Address => $"{Name}:{Port}";
 
     public int Port { get; set; } = 7400;
 
@@ -28,7 +31,17 @@ internal sealed class VirtualNode(string name, VirtualCluster cluster)
     /// <summary>Whether it has stopped because the cluster refused it.</summary>
     public bool WasRefused { get; private set; }
 
-    public MemoryFiles Files => _files;
+    /// <summary>Whether it has crashed, and is about to start again by itself.</summary>
+    public bool IsRebooting { get; private set; }
+
+    public VirtualDisk Disk { get; private set; } = new(cluster.Hardware);
+
+    public HostClock Clock { get; } = new(cluster.Loop);
+
+    public VirtualProcess? Process { get; private set; }
+
+    /// <summary>The options of its process, or null while it has none.</summary>
+    public DikeNodeOptions? Options { get; private set; }
 
     /// <summary>The node, or null while it is down.</summary>
     public NodeRuntime? Runtime { get; private set; }
@@ -43,37 +56,80 @@ internal sealed class VirtualNode(string name, VirtualCluster cluster)
     public async Task StartAsync()
     {
         Kill();
-        var process = new VirtualProcess(name, cluster.Loop, cluster.Network) { Files = _files, Latency = cluster.Latency, Exit = Exit };
-        DikeNodeOptions options = cluster.CreateOptions(this);
-        options.Platform = _process = process;
-        options.OpenStore = (_, _, _) => new NodeStore(new VirtualLog(process, _log), static () => { });
-        Task<NodeRuntime> start = NodeRuntime.StartAsync(options, CancellationToken.None);
+        if (cluster.HasFaultyHardware && cluster.Hardware.Next(2) == 0)
+        {
+            Disk.LosePower();
+        }
+
+        // Whoever starts a node makes space first.
+        (Disk.Free, Disk.OnDeath) = (null, Die);
+        var process = new VirtualProcess(Name, cluster.Loop, cluster.Network, Clock) { Disk = Disk, Latency = cluster.Latency, Exit = Exit };
+        Options = cluster.CreateOptions(this);
+        Options.Platform = Process = process;
+        Options.OpenStore = (directory, identity, _) =>
+            cluster.HasFaultyHardware ? OpenJournal(process, directory, identity) : new NodeStore(new VirtualLog(process, _log), static () => { });
+        Task<NodeRuntime> start = NodeRuntime.StartAsync(Options, CancellationToken.None);
 
         // A process that is killed while it starts never finishes.
-        if (await Task.WhenAny(start, process.Ended).ConfigureAwait(false) == start)
+        if (await Task.WhenAny(start, process.Ended).ConfigureAwait(false) == start && process.IsAlive)
         {
             Runtime = await start.ConfigureAwait(false);
         }
     }
 
+    /// <summary>Starts a node that may have been removed meanwhile.</summary>
+    public async Task RestartAsync()
+    {
+        try
+        {
+            await StartAsync().ConfigureAwait(false);
+        }
+        catch (DikeConfigurationException error) when (error.Message.Contains("was removed", StringComparison.Ordinal))
+        {
+            Exit();
+        }
+    }
+
     public void Kill()
     {
-        _process?.Kill();
+        Process?.Kill();
         Runtime?.Member?.Abandon();
-        (_process, Runtime) = (null, null);
+        (Process, Options, Runtime, IsRebooting) = (null, null, null, false);
+        _kills++;
+    }
+
+    /// <summary>Kills the process, even within its turn, and soon starts another, unless somebody else kills or starts the node first.</summary>
+    public void Reboot()
+    {
+        (MemberRuntime? member, Runtime) = (Runtime?.Member, null);
+        Kill();
+        IsRebooting = true;
+        long kills = _kills;
+        cluster.Loop.Add(TimeSpan.Zero, () => member?.Abandon());
+        cluster.Loop.Add(cluster.Loop.Jitter(LongestReboot), () => cluster.Attend(StartAgainAsync()));
+
+        async Task StartAgainAsync()
+        {
+            if (kills == _kills)
+            {
+                // An empty node knows only its seeds, and they may all have left meanwhile.
+                Seeds = member is null && Seeds is not null ? [.. cluster.Nodes.Select(node => node.Address)] : Seeds;
+                await RestartAsync().ConfigureAwait(false);
+            }
+        }
     }
 
     public void Wipe()
     {
         Kill();
-        (_files, _log) = (new MemoryFiles(), []);
+        (Disk, _log, _watch) = (new VirtualDisk(cluster.Hardware), [], new NodeWatch(number, cluster));
     }
 
     /// <summary>Makes every replica save what it has applied, so that the next start restores it.</summary>
     public async Task SnapshotAsync()
     {
         (GroupCore Replica, long Slot)[] wanted = [.. Replicas.Select(replica => (replica, replica.Applied.Value))];
-        await cluster.UntilAsync($"{name} to save its snapshots", () =>
+        await cluster.UntilAsync($"{Name} to save its snapshots", () =>
         {
             GroupCore[] behind = [.. wanted.Where(one => (one.Replica.Snapshot?.Slot.Value ?? 0) < one.Slot).Select(one => one.Replica)];
             behind = [.. behind.Intersect(Replicas)];
@@ -96,6 +152,31 @@ internal sealed class VirtualNode(string name, VirtualCluster cluster)
         WasRefused = true;
         cluster.Nodes = cluster.Nodes.Remove(this);
         Kill();
+    }
+
+    private void Die(VirtualDisk left)
+    {
+        Disk = left;
+        Reboot();
+    }
+
+    private NodeStore OpenJournal(VirtualProcess process, DataDirectory directory, StoreIdentity identity)
+    {
+        // Small segments, so that a short run fills, frees and reuses many.
+        int bytes = (cluster.Hardware.Next(2) == 0 ? 16 : 64) * BlockFormat.BlockBytes;
+        var sizes = new WriteAheadLogOptions { SegmentBytes = bytes, TargetBytes = 4 * bytes, PreparesAtOnce = true };
+        var journal = new VirtualJournal(process, JournalFiles.Open(directory, identity, bytes), sizes, _watch, Reboot);
+        return new NodeStore(journal, static () => { }) { Write = AfterTurn };
+
+        bool AfterTurn(bool mayWrite)
+        {
+            if (Shard?.Groups is { IsInTurn: false } groups)
+            {
+                _watch.AfterTurn(groups, process.MonotonicMs);
+            }
+
+            return false;
+        }
     }
 
     private static void TakeSnapshot(GroupCore core, Moment now, GroupOutputs outputs) =>

@@ -5,7 +5,8 @@ using Dike.Transport;
 namespace Dike.Testing.Virtual;
 
 /// <summary>The platform of one node's or client's process. Once it is killed, none of its events runs.</summary>
-internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork network) : NodePlatform(new VirtualClock(loop))
+internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork network, HostClock? clock = null)
+    : NodePlatform(new VirtualClock(loop) { Host = clock })
 {
     private readonly TaskCompletionSource _ended = new();
 
@@ -17,7 +18,11 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
 
     public bool IsAlive => !((VirtualClock)Time).IsStopped;
 
-    public MemoryFiles Files { get; init; } = new();
+    /// <summary>Null for a client.</summary>
+    public VirtualDisk? Disk { get; init; }
+
+    /// <summary>How much longer than usual a sync of the journal may take.</summary>
+    public TimeSpan SyncDelay { get; set; }
 
     /// <summary>The longest time that a frame takes on the connections that this process makes.</summary>
     public TimeSpan Latency { get; init; } = TimeSpan.FromMicroseconds(200);
@@ -30,7 +35,7 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
 
     public override bool HasThreads => false;
 
-    public override long MonotonicMs => (long)loop.Elapsed.TotalMilliseconds;
+    public override long MonotonicMs => (long)(clock?.Monotonic ?? loop.Elapsed).TotalMilliseconds;
 
     public override TaskScheduler Scheduler => field ??= new LoopScheduler(this);
 
@@ -42,7 +47,7 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
 
     public override void OnRefused(Action stop) => Post(TimeSpan.Zero, Exit ?? Kill);
 
-    public override IFileSystem OpenFiles() => Files;
+    public override IFileSystem OpenFiles() => Disk!;
 
     public override IBoundPort Bind(string address, DikeListener? bound) => network.Bind(this, address);
 

@@ -1,4 +1,4 @@
-using Dike.Testing.Membership;
+using Dike.Testing.Workloads;
 using Dike.Testing.Tests.Cli;
 using Dike.Testing.Virtual;
 

@@ -1,4 +1,4 @@
-namespace Dike.Testing.Membership;
+namespace Dike.Testing.Workloads;
 
 /// <summary>A list of unique numbers. Its final order shows every command that was lost, doubled or reordered.</summary>
 [StateMachine]

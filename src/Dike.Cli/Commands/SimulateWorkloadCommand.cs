@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using System.CommandLine;
+using Dike.Testing;
+using Dike.Testing.Workloads;
+
+namespace Dike.Cli.Commands;
+
+/// <summary><c>simulate membership</c>, <c>backup</c> and <c>idempotency</c>: each runs seeds of one <see cref="Workload"/>.</summary>
+internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Func<int, Workload> create)
+{
+    public static Command Membership(Terminal terminal) => new SimulateWorkloadCommand(terminal, "membership", seed => new MembershipWorkload(seed))
+        .Create("Joins, drains and replaces whole nodes under virtual time, with crashes, partitions and faulty disks.");
+
+    public static Command Backup(Terminal terminal) => new SimulateWorkloadCommand(terminal, "backup", seed => new BackupWorkload(seed))
+        .Create("Takes, restores and checks backups of whole nodes under virtual time and faults.");
+
+    public static Command Idempotency(Terminal terminal) =>
+        new SimulateWorkloadCommand(terminal, "idempotency", seed => new IdempotencyWorkload(seed))
+            .Create("Repeats calls with idempotency keys on whole nodes under virtual time and faults.");
+
+    private Command Create(string description)
+    {
+        var from = new Option<int>("--from") { HelpName = "N", Description = "The first seed.", DefaultValueFactory = _ => 1 };
+        var seeds = new Option<int>("--seeds") { HelpName = "COUNT", Description = "How many seeds.", DefaultValueFactory = _ => 100 };
+        OptionNumbers.Require(from, 0, 1 << 30);
+        OptionNumbers.Require(seeds, 1, 1 << 29);
+        var failFast = new Option<bool>("--fail-fast") { Description = "Begins no further seed once one has failed." };
+        var log = new Option<bool>("--log") { Description = "Prints the faults and the nodes' log, one seed at a time." };
+        var command = new Command(name, description) { seeds, from, failFast, log };
+        command.SetAction((parsed, cancellationToken) =>
+            RunAsync(parsed.GetValue(from), parsed.GetValue(seeds), parsed.GetValue(failFast), parsed.GetValue(log), cancellationToken));
+        return command;
+    }
+
+    private async Task<int> RunAsync(int from, int seeds, bool failsFast, bool logs, CancellationToken cancellationToken)
+    {
+        ConcurrentDictionary<string, int> faults = [];
+        ConcurrentDictionary<int, string> failures = [];
+        (int passed, long writes) = (0, 0);
+        IEnumerable<int> wanted = Enumerable.Range(from, seeds)
+            .TakeWhile(_ => !cancellationToken.IsCancellationRequested && (failures.IsEmpty || !failsFast));
+        await Parallel.ForEachAsync(wanted, new ParallelOptions { MaxDegreeOfParallelism = logs ? 1 : -1 }, async (seed, _) =>
+        {
+            try
+            {
+                Workload workload = create(seed);
+                workload.Log = logs ? terminal.Output.WriteLine : null;
+                await workload.RunAsync();
+                Interlocked.Increment(ref passed);
+                Interlocked.Add(ref writes, workload.Acknowledged);
+                foreach (string kind in workload.Faults)
+                {
+                    faults.AddOrUpdate(kind, 1, (_, count) => count + 1);
+                }
+            }
+            catch (DikeTestException error)
+            {
+                failures[seed] = logs ? error.ToString() : error.Message;
+            }
+        });
+        foreach ((int seed, string message) in failures.OrderBy(pair => pair.Key))
+        {
+            await terminal.Output.WriteLineAsync(message);
+            await terminal.Output.WriteLineAsync($"Repeat it: dike simulate {name} --from {seed} --seeds 1");
+        }
+
+        string counts = string.Join(", ", faults.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => $"{pair.Key} {pair.Value}"));
+        await terminal.Output.WriteLineAsync($"Faults: {counts}. Acknowledged writes: {writes}.");
+        await terminal.Output.WriteLineAsync($"{passed} of {seeds} seeds passed.");
+        return passed == seeds ? ExitCode.Done : ExitCode.Failed;
+    }
+}

@@ -1,0 +1,155 @@
+using Dike.Storage.Files;
+using Dike.Testing.Simulation;
+
+namespace Dike.Testing.Virtual;
+
+/// <summary>
+/// A virtual node's files. It keeps what <see cref="IFileSystem"/> promises and no more: a write that has not returned may be torn, and a
+/// name that was not synced may be lost.
+/// </summary>
+internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
+{
+    private readonly SortedDictionary<string, FileContent> _files = new(StringComparer.Ordinal);
+    private readonly List<NameChange> _unsynced = [];
+
+    public IEnumerable<string> Paths => _files.Keys;
+
+    /// <summary>The space that is left, or null for plenty. At 0 no file grows.</summary>
+    public long? Free { get; set; }
+
+    /// <summary>Asked before each change, with its path, whether the process dies there.</summary>
+    public Func<string, bool>? DiesAt { get; set; }
+
+    /// <summary>Gets the disk as the process left it. The dead process finishes its event on this one, which nobody reads again.</summary>
+    public Action<VirtualDisk>? OnDeath { get; set; }
+
+    /// <summary>Each directory forgets any number of its last unsynced changes.</summary>
+    public void LosePower()
+    {
+        foreach (IGrouping<string?, NameChange> directory in _unsynced.GroupBy(change => change.Directory))
+        {
+            IEnumerable<NameChange> lost = directory.Reverse().Take(random.Next(directory.Count() + 1));
+            foreach ((string path, FileContent? content) in lost.SelectMany(change => change.Before))
+            {
+                Name(path, content);
+            }
+        }
+
+        _unsynced.Clear();
+    }
+
+    public void CreateDirectory(string path)
+    {
+    }
+
+    public IReadOnlyList<string> FileNames(string directory) =>
+        [.. _files.Keys.Where(path => Path.GetDirectoryName(path) == directory).Select(path => Path.GetFileName(path))];
+
+    public bool Exists(string path) => _files.ContainsKey(path);
+
+    public IStorageFile Create(string path)
+    {
+        Change((path, new FileContent()));
+        return Open(path, writable: true);
+    }
+
+    public IStorageFile Open(string path, bool writable) => new OpenFile(this, path, Find(path));
+
+    public void Rename(string from, string to) => Change((to, Find(from)), (from, null));
+
+    public void Delete(string path) => Change((path, null));
+
+    public void SyncDirectory(string path)
+    {
+        DieIfDue(path);
+        _unsynced.RemoveAll(change => change.Directory == path);
+    }
+
+    public long FreeBytes(string directory) => Free ?? 1L << 40;
+
+    public IDisposable? TryLock(string path) => Stream.Null;
+
+    private FileContent Find(string path) => _files.GetValueOrDefault(path) ?? throw new FileNotFoundException(null, path);
+
+    private void Change(params (string Path, FileContent? Content)[] names)
+    {
+        DieIfDue(names[0].Path);
+        _unsynced.Add(new NameChange([.. names.Select(name => (name.Path, _files.GetValueOrDefault(name.Path)))]));
+        Array.ForEach(names, name => Name(name.Path, name.Content));
+    }
+
+    private void Name(string path, FileContent? content)
+    {
+        if (content is null)
+        {
+            _files.Remove(path);
+        }
+        else
+        {
+            _files[path] = content;
+        }
+    }
+
+    private void Write(string path, FileContent content, ReadOnlySpan<byte> blocks, long offset)
+    {
+        if (Free == 0 && offset + blocks.Length > content.Length)
+        {
+            throw SimulatedDisk.Full();
+        }
+
+        if (DiesAt?.Invoke(path) == true)
+        {
+            content.Tear(blocks, offset, random);
+            Die();
+        }
+
+        content.Write(blocks, offset);
+    }
+
+    private void DieIfDue(string path)
+    {
+        if (DiesAt?.Invoke(path) == true)
+        {
+            Die();
+        }
+    }
+
+    private void Die()
+    {
+        var left = new VirtualDisk(random);
+        Dictionary<FileContent, FileContent> copies = [];
+        foreach ((string path, FileContent content) in _files)
+        {
+            left.Name(path, Copy(content));
+        }
+
+        left._unsynced.AddRange(_unsynced.Select(change => new NameChange([.. change.Before.Select(name => (name.Path, Copy(name.Content)))])));
+        (DiesAt, Free) = (null, null);
+        OnDeath!(left);
+
+        FileContent? Copy(FileContent? content) => content is null ? null : copies.GetValueOrDefault(content) ?? (copies[content] = content.Copy());
+    }
+
+    /// <summary>What some names meant before one atomic change.</summary>
+    private sealed record NameChange((string Path, FileContent? Content)[] Before)
+    {
+        public string? Directory { get; } = Path.GetDirectoryName(Before[0].Path);
+    }
+
+    private sealed class OpenFile(VirtualDisk disk, string path, FileContent content) : IStorageFile
+    {
+        public string Path => path;
+
+        public long Length => content.Length;
+
+        public int Read(Span<byte> into, long offset) => content.Read(into, offset);
+
+        public void Write(ReadOnlySpan<byte> blocks, long offset) => disk.Write(path, content, blocks, offset);
+
+        public void Sync() => disk.DieIfDue(path);
+
+        public void Dispose()
+        {
+        }
+    }
+}

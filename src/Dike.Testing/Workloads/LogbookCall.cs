@@ -1,0 +1,50 @@
+namespace Dike.Testing.Workloads;
+
+internal enum CallKind
+{
+    Transaction,
+    Count,
+    AppendLater,
+    AppendAndCompute,
+    Append,
+}
+
+/// <summary>One call to logbooks. With an idempotency key it may be sent any number of times.</summary>
+internal sealed record LogbookCall(int Entry, CallKind Kind, string[] Keys, int DelayMs)
+{
+    public string? IdempotencyKey { get; init; }
+
+    /// <summary>A further ring that its transaction writes to.</summary>
+    public string? OtherRing { get; init; }
+
+    /// <returns>How many entries each of its keys has with it.</returns>
+    public async Task<int[]> SendAsync(IDikeClient client, TimeSpan? timeout = null)
+    {
+        var options = new DikeCallOptions { IdempotencyKey = IdempotencyKey, Timeout = timeout };
+        ILogbook book = client.Logbook(Keys[0], options);
+        return Kind switch
+        {
+            CallKind.Transaction => await TransactAsync(client, options).ConfigureAwait(true),
+            CallKind.Count => [await book.CountAsync().ConfigureAwait(true)],
+            CallKind.AppendLater => [await book.AppendLaterAsync(Entry, DelayMs).ConfigureAwait(true)],
+            CallKind.AppendAndCompute => [await book.AppendAndComputeAsync(Entry).ConfigureAwait(true)],
+            CallKind.Append => [await book.AppendAsync(Entry).ConfigureAwait(true)],
+        };
+    }
+
+    private async Task<int[]> TransactAsync(IDikeClient client, DikeCallOptions options) =>
+    [
+        .. (await client.TransactAsync(
+            transaction =>
+            {
+                var counts = Keys.Select(key => transaction.Logbook(key).Append(Entry)).ToList();
+                if (OtherRing is not null)
+                {
+                    transaction.Logbook(Keys[0], OtherRing).Append(Entry);
+                }
+
+                return counts;
+            },
+            options).ConfigureAwait(true)).Select(count => count.Value),
+    ];
+}

@@ -1,0 +1,128 @@
+using Dike.Node;
+
+namespace Dike.Testing.Workloads;
+
+/// <summary>One seed of calls to whole nodes on faulty hardware. The seed also draws the cluster and its settings.</summary>
+internal abstract class Workload
+{
+    private const int Callers = 4;
+
+    /// <summary>The feature level from which some seeds upgrade.</summary>
+    private const int HeldLevel = 3;
+
+    private readonly DeterministicRandom _random;
+    private readonly int _partitions;
+    private bool _isWorking;
+    private bool _isHeld;
+
+    protected Workload(int seed)
+    {
+        (Seed, _random) = (seed, new DeterministicRandom(unchecked((ulong)seed), 4));
+        (_partitions, _isHeld) = (_random.Next(2, 7), _random.Next(3) == 0);
+    }
+
+    /// <summary>Takes the faults and the nodes' log, line by line.</summary>
+    public Action<string>? Log { get; set; }
+
+    /// <summary>The kind of each fault.</summary>
+    public List<string> Faults { get; } = [];
+
+    public int Acknowledged => History.Writes.Count(write => write.Outcome == Outcome.Applied);
+
+    protected int Seed { get; }
+
+    protected LogbookHistory History { get; } = new();
+
+    protected virtual TimeSpan Length => TimeSpan.FromSeconds(8);
+
+    protected virtual bool ChangesMembership => Seed % 3 == 0;
+
+    /// <exception cref="DikeTestException">The seed has failed.</exception>
+    public virtual async Task RunAsync()
+    {
+        DikeTestClusterOptions options = DrawOptions(((int[])[1, 3, 3, 3, 5])[_random.Next(5)]);
+        options.ChangesMembership = ChangesMembership;
+        int checks = 0;
+        Faults.AddRange(await SeededRun.RunAsync(options, Seed, WorkAsync, run => CheckAsync(run, isLast: ++checks == 2)).ConfigureAwait(false));
+    }
+
+    /// <summary>Repeats what may be repeated until it ends with a result or a lasting error.</summary>
+    protected static async Task<T> RetryAsync<T>(SimulationContext run, Func<int, Task<T>> attempt)
+    {
+        TimeSpan deadline = run.Cluster.Loop.Elapsed + TimeSpan.FromMinutes(3);
+        for (int number = 1; ; number++)
+        {
+            try
+            {
+                return await attempt(number).ConfigureAwait(true);
+            }
+            catch (DikeException error) when (error.IsTransient && run.Cluster.Loop.Elapsed < deadline)
+            {
+                await PauseAsync(run, 100).ConfigureAwait(true);
+            }
+        }
+    }
+
+    protected static Task PauseAsync(SimulationContext run, int mostMs) => Task.Delay(TimeSpan.FromMilliseconds(run.Random.Next(mostMs)), run.Time);
+
+    /// <summary>The next call of one caller.</summary>
+    protected abstract Task CallAsync(SimulationContext run);
+
+    /// <summary>What an operator does meanwhile. The callers go on until it has ended.</summary>
+    protected virtual Task OperateAsync(SimulationContext run) => Task.CompletedTask;
+
+    /// <summary>Called when the cluster has healed, and last after all replicas were restored from snapshots.</summary>
+    protected virtual Task CheckAsync(SimulationContext run, bool isLast) => History.CheckAsync(run);
+
+    protected virtual DikeTestClusterOptions DrawOptions(int nodes)
+    {
+        (int moves, int snapshotEvery) = (_random.Next(1, 4), _random.Next(2) == 0 ? 12 : 1000);
+
+        // Heartbeats are most of a seed's work.
+        var heartbeat = TimeSpan.FromMilliseconds(_random.Next(8) == 0 ? 50 : 125);
+        return new DikeTestClusterOptions { Nodes = nodes, InjectsHardwareFaults = true, Log = Log }
+            .AddStateMachine<Logbook>(ring => (ring.Partitions, ring.Replicas) = (_partitions, 3))
+            .Configure(node => (node.HeartbeatInterval, node.Cluster.MaxMoves, node.SnapshotEverySlots) = (heartbeat, moves, snapshotEvery))
+            .Configure(DrawStart);
+    }
+
+    protected Task CallUntilAsync(SimulationContext run, Task end) => Task.WhenAll(Enumerable.Range(0, Callers).Select(async _ =>
+    {
+        while (!end.IsCompleted)
+        {
+            await CallAsync(run).ConfigureAwait(true);
+        }
+    }).Append(end));
+
+    private void DrawStart(DikeNodeOptions node)
+    {
+        (node.Rehearse, node.Shards, node.Cluster.MaxFeatureLevel) = (false, _random.Next(4), _isHeld ? HeldLevel : null);
+
+        // Now and then a handler takes long enough to block its shard.
+        node.SimulatedRoundTime = () => TimeSpan.FromMilliseconds(_random.Next(_isWorking && _random.Next(400) == 0 ? 2000 : 8));
+    }
+
+    private async Task WorkAsync(SimulationContext run)
+    {
+        _isWorking = true;
+        await CallUntilAsync(run, Task.WhenAll(Task.Delay(Length, run.Time), OperateAsync(run), UpgradeAsync(run))).ConfigureAwait(true);
+        _isWorking = false;
+    }
+
+    private async Task UpgradeAsync(SimulationContext run)
+    {
+        if (!_isHeld)
+        {
+            return;
+        }
+
+        await PauseAsync(run, 4000).ConfigureAwait(true);
+        _isHeld = false;
+        while (run.Cluster.Nodes.FirstOrDefault(node => node.Options?.Cluster.MaxFeatureLevel is not null) is { } held)
+        {
+            run.Cluster.NoteFault("upgrade", held);
+            held.Reboot();
+            await PauseAsync(run, 1000).ConfigureAwait(true);
+        }
+    }
+}
