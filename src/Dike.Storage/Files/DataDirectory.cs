@@ -53,7 +53,7 @@ public sealed class DataDirectory : IDisposable
         IDisposable? held;
         try
         {
-            files.CreateDirectory(full);
+            files.OpenDirectory(full);
             held = files.TryLock(Path.Combine(full, LockName));
         }
         catch (NotSupportedException e)

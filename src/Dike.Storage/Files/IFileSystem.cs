@@ -9,6 +9,16 @@ internal interface IFileSystem
     /// <summary>Makes the directory and its parents, durably; nothing happens if it exists.</summary>
     void CreateDirectory(string path);
 
+    /// <summary>
+    /// Makes a directory, or takes it over from an earlier process. That one may have died before it synced a name, which this one would
+    /// rely on and a power loss would take away.
+    /// </summary>
+    void OpenDirectory(string path)
+    {
+        CreateDirectory(path);
+        SyncDirectory(path);
+    }
+
     /// <summary>The names, without path, of the files in a directory.</summary>
     IReadOnlyList<string> FileNames(string directory);
 

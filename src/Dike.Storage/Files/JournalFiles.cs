@@ -70,7 +70,7 @@ internal sealed class JournalFiles
     public static JournalFiles Open(DataDirectory directory, StoreIdentity identity, int segmentBytes)
     {
         string path = Path.Combine(directory.Location, DirectoryName);
-        directory.Files.CreateDirectory(path);
+        directory.Files.OpenDirectory(path);
         JournalManifest? manifest = JournalManifest.Read(directory);
         long[] numbers = [.. Numbers(directory.Files, path)];
         List<Segment> segments =

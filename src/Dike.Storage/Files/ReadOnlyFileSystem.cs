@@ -14,6 +14,10 @@ internal sealed class ReadOnlyFileSystem(Action<int> onRead) : IFileSystem
     {
     }
 
+    public void OpenDirectory(string path)
+    {
+    }
+
     public IReadOnlyList<string> FileNames(string directory) =>
         Directory.Exists(directory) ? [.. _files.FileNames(directory).Where(name => !name.EndsWith(NewSuffix, StringComparison.Ordinal))] : [];
 

@@ -55,7 +55,7 @@ public sealed class SnapshotFiles : ISnapshotStore
     {
         ArgumentNullException.ThrowIfNull(directory);
         var store = new SnapshotFiles(directory);
-        store._files.CreateDirectory(store._path);
+        store._files.OpenDirectory(store._path);
         string[] names = [.. store._files.FileNames(store._path).Order(StringComparer.Ordinal)];
         foreach (string leftOver in names.Where(name => name.EndsWith(PackSuffix + NewSuffix, StringComparison.Ordinal) || name.EndsWith(LeftDrafts.Suffix, StringComparison.Ordinal)))
         {

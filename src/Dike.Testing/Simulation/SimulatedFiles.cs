@@ -49,6 +49,11 @@ internal sealed class SimulatedFiles(SimulatedDisk disk, DeterministicRandom ran
     }
 
     /// <inheritdoc/>
+    public void OpenDirectory(string path)
+    {
+    }
+
+    /// <inheritdoc/>
     public IReadOnlyList<string> FileNames(string directory)
     {
         _disk.Call();
