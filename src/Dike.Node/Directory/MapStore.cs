@@ -1,4 +1,5 @@
 using Dike.Node.Persistence;
+using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
 
@@ -78,6 +79,8 @@ internal sealed class MapStore(DataDirectory directory)
 
     private void Write(ClusterMap map)
     {
+        Invariant.Require(_gate.IsHeldByCurrentThread, "two maps could be written in the wrong order");
+        Invariant.Require(map.Version >= (Of(map.Layout.ClusterId)?.Version ?? 0), $"map {map.Version} would replace map {_current?.Version}");
         try
         {
             directory.WriteDocument(DocumentName, [Format, .. map.Bytes]);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Numerics;
 using Dike.Node.Directory;
+using Dike.Paxos;
 using static Dike.Node.Planning.GroupDraft;
 
 namespace Dike.Node.Planning;
@@ -176,6 +177,10 @@ internal sealed class Planner
     private GroupPlacement Result(GroupDraft draft)
     {
         GroupPlacement group = draft.Placement;
+        Invariant.Require((draft.Nodes & ~draft.Observed & ~draft.Ring.Receivers) == 0, $"group {group.Group} is planned on an unfit node");
+        Invariant.Require(
+            draft.IsStuck || (draft.Count <= draft.Ring.Replicas && draft.Count >= Math.Min(draft.Ring.Replicas, group.Members.Length)),
+            $"group {group.Group} is planned with {draft.Count} of {draft.Ring.Replicas} replicas");
         ImmutableArray<string> desired = draft.IsStuck
             ? group.Nodes()
             : [.. Each(draft.Nodes).OrderBy(node => node != draft.Leader).Select(node => _nodes[node].Name)];

@@ -60,6 +60,7 @@ internal sealed class IdempotencyTable
             _unfinished.Add(record.Origin, record);
         }
 
+        Invariant.Require(_byExpiry.Count == _byId.Count && _unfinished.Count <= _byId.Count, $"the indexes of {_byId.Count} keys differ");
         record.Result.Reply?.OnEnded = reply => _bytes += ReferenceEquals(Find(record.Id), record) ? reply.Value.Length : 0;
     }
 
@@ -68,6 +69,7 @@ internal sealed class IdempotencyTable
     {
         if (_unfinished.TryGetValue(origin, out IdempotencyRecord? record))
         {
+            Invariant.Require(record.Result.IsDeferred && ReferenceEquals(Find(record.Id), record), $"the final result of {origin} would change");
             Put(record with { Result = result with { Print = record.Result.Print } });
         }
     }

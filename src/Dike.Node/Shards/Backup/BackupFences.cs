@@ -1,6 +1,7 @@
 using Dike.Backup;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Backup;
@@ -29,6 +30,17 @@ internal sealed class BackupFences
             .Concat(table.Waiters.Select(waiter => waiter.Message).OfType<BeginTransaction>().SelectMany(begin => begin.Parts.Skip(1)))
             .Any(part => scope.Rings.Contains(part.Address.Ring)),
     };
+
+    /// <summary>The last slot at which a transaction began that a capture could split. A backup is atomic if that is before its fence.</summary>
+    public static long LastBegun(TransactionTable table, FenceScope? scope)
+    {
+        bool isCoordinator = scope is not { AsParticipant: true };
+        long last = isCoordinator ? table.LastCoordinated : table.LastParticipated;
+        Invariant.Require(
+            table.Prepared.All(transaction => transaction.IsCoordinatedHere != isCoordinator || transaction.Slot.Value <= last),
+            $"a transaction is open that began after slot {last}, and the fence would miss it");
+        return last;
+    }
 
     public void Raise(BackupCall call, long nowMs) => _fences[call.Group] = (call.Id, nowMs + Math.Min(call.Number, LongestMs));
 

@@ -147,7 +147,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     private CallResult Unfence(BackupRequest request, TransactionTable transactions)
     {
         Fences.Lift(request.Call.Id, request.Call.Group);
-        return (request.Scope is { AsParticipant: true } ? transactions.LastParticipated : transactions.LastCoordinated) <= request.Call.Number
+        return BackupFences.LastBegun(transactions, request.Scope) <= request.Call.Number
             ? request.Done(request.Call.Payload)
             : request.Interrupted("a transaction began during the capture, because the leader changed or the cluster was slow");
     }

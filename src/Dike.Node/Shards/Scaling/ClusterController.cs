@@ -91,6 +91,8 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
         layout = MoveScheduler.Schedule(layout, facts, scaling.MaxMoves);
         if (order is not null || !ReferenceEquals(layout, map.Layout))
         {
+            LayoutInvariants.Require(map, layout);
+
             // What does not fit is planned or reported again. An order's placement is pinned, so it is never left out.
             IEnumerable<GroupPlacement> changed = layout.Groups.Where(group => group != map.Find(group.Group))
                 .OrderByDescending(group => (group.IsPinned, !group.Next.IsEmpty))

@@ -20,9 +20,12 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
         new(setup.Recovered.Where(pair => pair.Value.IsTombstone).ToDictionary(pair => pair.Key.Value, _ => (LogPosition?)null));
 
     private readonly HashSet<int> _purging = [];
+    private ClusterMap? _map;
 
     public void Follow(ClusterMap map)
     {
+        Invariant.Require(map.Version >= (_map?.Version ?? 0), $"map {map.Version} follows map {_map?.Version}");
+        _map = map;
         IEnumerable<int> here = groups.All.Select(host => host.Description.Group.Value)
             .Concat(setup.Recovered.Where(pair => !pair.Value.IsTombstone).Select(pair => pair.Key.Value))
             .Concat(opener.NotOpened);
@@ -80,6 +83,7 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
             _unsynced[group] = position;
             if (journal.IsSynced(position))
             {
+                Invariant.Require(StateOf(group).IsTombstone, $"group {group} is here again before its snapshots are purged");
                 _unsynced.Remove(group);
                 _purging.Add(group);
                 setup.Marks.Clear(new GroupId(group));
@@ -95,6 +99,7 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
 
     public void Purged(GroupId group, SnapshotsPurged answer)
     {
+        Invariant.Require(_purging.Contains(group.Value) && groups.Find(group.Value) is null, $"group {group} is purged while it is in use");
         if (answer.IsLast)
         {
             _purging.Remove(group.Value);
@@ -125,7 +130,11 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
     private void Delete(int group)
     {
         _doomed.Remove(group, out ConfigurationId configuration);
-        RecoveredState tombstone = RecoveredState.Tombstone(new ConfigurationId(Math.Max(configuration.Value, StateOf(group).Configuration.Value)));
+        RecoveredState state = StateOf(group);
+        Invariant.Require(
+            groups.Find(group) is null || !state.IsVoter || state.Configuration.CompareTo(configuration) < 0 || _map?.IsDeleted(group) == true,
+            $"group {group} votes in configuration {state.Configuration}, which is not known to have ended");
+        RecoveredState tombstone = RecoveredState.Tombstone(new ConfigurationId(Math.Max(configuration.Value, state.Configuration.Value)));
         if (groups.Find(group) is { } host)
         {
             host.Close();
