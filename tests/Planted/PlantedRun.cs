@@ -15,18 +15,23 @@ internal sealed class PlantedRun(Catalogue catalogue, RunOptions options, Action
             catalogue.Bugs,
             areas.Where(area => !area.Simulated || !options.SimulatorAlone).SelectMany(area => area.Tests).Select(test => test.Project).Distinct(StringComparer.Ordinal),
             cancellationToken);
-        var simulator = new SimulatorSearch(new SimulatorProcess(tree, options.Limit).RunAsync, options.Seeds);
-        foreach (long from in options.From)
+        Dictionary<string, SimulatorSearch> simulators = [];
+        foreach (string? workload in areas.Select(area => area.Workload).Distinct())
         {
-            progress($"Running seeds {from} to {from + options.Seeds - 1} without any bug.");
-            await simulator.MeasureBaselineAsync(from, cancellationToken);
+            var simulator = new SimulatorSearch(new SimulatorProcess(tree, options.Limit, workload).RunAsync, options.Seeds);
+            simulators[workload ?? ""] = simulator;
+            foreach (long from in options.From)
+            {
+                progress($"Running {workload ?? "plan"} seeds {from} to {from + options.Seeds - 1} without any bug.");
+                await simulator.MeasureBaselineAsync(from, cancellationToken);
+            }
         }
 
         var tests = new TestSearch(new TestProcess(tree, options.Limit).RunAsync);
         var results = new List<BugResult>();
         foreach (Bug bug in bugs)
         {
-            BugResult result = await RunAsync(bug, simulator, tests, cancellationToken);
+            BugResult result = await RunAsync(bug, simulators[catalogue.AreaOf(bug).Workload ?? ""], tests, cancellationToken);
             progress(ReportText.Line(result));
             results.Add(result);
             if (bug.Id == catalogue.Canary && !result.IsCaught)
@@ -35,7 +40,8 @@ internal sealed class PlantedRun(Catalogue catalogue, RunOptions options, Action
             }
         }
 
-        return new Report(options.Seeds, simulator.BaselineFailures, simulator.BaselineKinds, tests.BaselineFailures, results);
+        string[] kinds = [.. simulators.Values.SelectMany(simulator => simulator.BaselineKinds)];
+        return new Report(options.Seeds, simulators.Values.Sum(simulator => simulator.BaselineFailures), kinds, tests.BaselineFailures, results);
     }
 
     private async Task<BugResult> RunAsync(Bug bug, SimulatorSearch simulator, TestSearch tests, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Dike.Planted;
 
@@ -12,17 +13,23 @@ namespace Dike.Planted;
 internal delegate Task<SimulatorReport?> SeedRunner(Bug? bug, long from, int count, CancellationToken cancellationToken);
 
 /// <summary>The simulator of a planted copy, as a process of its own: a bug may well make it run for ever, or take its process along.</summary>
-internal sealed class SimulatorProcess(ScratchTree tree, TimeSpan limit)
+internal sealed partial class SimulatorProcess(ScratchTree tree, TimeSpan limit, string? workload)
 {
     /// <inheritdoc cref="SeedRunner"/>
     public async Task<SimulatorReport?> RunAsync(Bug? bug, long from, int count, CancellationToken cancellationToken)
     {
-        string[] arguments =
-        [
-            "--from", from.ToString(CultureInfo.InvariantCulture), "--seeds", count.ToString(CultureInfo.InvariantCulture),
-            "--parallel", "1", "--no-shrink", "--keep-going", "--json", "--trace", "planted.trace",
-        ];
+        string[] seeds = ["--from", from.ToString(CultureInfo.InvariantCulture), "--seeds", count.ToString(CultureInfo.InvariantCulture)];
+        string[] arguments = workload is null ? [.. seeds, "--parallel", "1", "--no-shrink", "--keep-going", "--json", "--trace", "planted.trace"]
+            : bug is null ? [workload, .. seeds]
+            : [workload, .. seeds, "--fail-fast"];
         ProcessResult result = await tree.SimulateAsync(bug?.Id, arguments, limit, cancellationToken);
-        return result.ExitCode is 0 or 1 && result.Output.Length > 0 ? JsonSerializer.Deserialize(result.Output, PlantedJson.Default.SimulatorReport) : null;
+        return result.ExitCode is not (0 or 1) || result.Output.Length == 0 ? null
+            : workload is null ? JsonSerializer.Deserialize(result.Output, PlantedJson.Default.SimulatorReport)
+            : new SimulatorReport(count, 0, [.. FailedSeed().Matches(result.Output).Select(FailureOf)]);
     }
+
+    private static SeedFailure FailureOf(Match line) => new(long.Parse(line.Groups[1].Value, CultureInfo.InvariantCulture), line.Groups[2].Value);
+
+    [GeneratedRegex(@"^Seed (\d+) failed in [^:]+: (.*)", RegexOptions.Multiline)]
+    private static partial Regex FailedSeed();
 }

@@ -16,6 +16,9 @@ internal abstract class FaultSource(VirtualCluster cluster, ulong stream = 3)
     /// <summary>Runs until it is stopped, and leaves the cluster whole.</summary>
     public abstract Task RunAsync();
 
+    /// <summary>Waits for what the cluster must reach once all sources have ended.</summary>
+    public virtual Task SettleAsync() => Task.CompletedTask;
+
     protected Task WaitAsync(TimeSpan most) => cluster.Loop.DelayAsync(most * Random.NextDouble());
 
     protected T Pick<T>(IReadOnlyList<T> items) => items[Random.Next(items.Count)];

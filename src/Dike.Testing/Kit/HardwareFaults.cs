@@ -77,7 +77,9 @@ internal sealed class HardwareFaults(VirtualCluster cluster) : FaultSource(clust
     {
         // Any two clocks stay within the drift that leases allow.
         node.Clock.Drift((Random.NextDouble() - 0.5) * 0.9 * Cluster.Settings.LeaseDriftPercent / 100);
-        int jumpMs = Pick([-1, 1]) * Pick([0, 300, 3_000, 3_600_000]);
+
+        // A node that is alone trusts its clock, so a long jump would expire sessions and idempotency keys.
+        int jumpMs = Pick([-1, 1]) * Pick([0, 300, 3_000, Cluster.Settings.Cluster.Seeds.Count > 1 ? 3_600_000 : 0]);
         Note(FormattableString.Invariant($"skew by {jumpMs} ms the clock of"), node);
         node.Clock.Offset = TimeSpan.FromMilliseconds(jumpMs);
         await WaitAsync(Moment).ConfigureAwait(false);

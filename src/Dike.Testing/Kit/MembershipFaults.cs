@@ -1,4 +1,5 @@
 using Dike.Node;
+using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Paxos;
 using Dike.Testing.Virtual;
@@ -29,9 +30,24 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
         }
 
         await Task.WhenAll(RepeatAsync(DestroyAsync), RepeatAsync(ChangeAsync), RepeatAsync(DisturbAsync)).ConfigureAwait(false);
+    }
+
+    public override async Task SettleAsync()
+    {
         await Cluster.BalanceAsync().ConfigureAwait(false);
-        await Cluster.UntilAsync("moved replicas to be deleted", () => Cluster.Replicas.All(one => one.Members.Role == ReplicaRole.Voter))
-            .ConfigureAwait(false);
+        await Cluster.UntilAsync("replicas to spread over the zones", () => Cluster.Nodes.All(SeesSpreadZones)).ConfigureAwait(false);
+        await Cluster.UntilAsync("moved replicas and their snapshots to be deleted", () => Cluster.Nodes.All(IsTidy)).ConfigureAwait(false);
+    }
+
+    private static bool IsTidy(VirtualNode node) =>
+        node.Replicas.All(one => one.Members.Role == ReplicaRole.Voter) && node.SnapshotGroups.All(group => node.ReplicaOf(group) is not null);
+
+    private static bool SeesSpreadZones(VirtualNode node)
+    {
+        return node.Runtime?.Parts.Maps.Current?.Layout is { } layout && layout.Groups.All(group => group.IsPinned
+            || Zones(layout.Nodes.Where(one => group.HasMember(one.Name))) >= Math.Min(group.Members.Length, Zones(layout.ActiveNodes())));
+
+        static int Zones(IEnumerable<LayoutNode> nodes) => nodes.DistinctBy(one => one.Zone.Length > 0 ? one.Zone : one.Name).Count();
     }
 
     private static async Task<bool> TryAsync(Task order)
@@ -41,7 +57,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
             await order.ConfigureAwait(false);
             return true;
         }
-        catch (CommandRejectedException)
+        catch (DikeException error) when (error is CommandRejectedException or DikeOverloadedException { Outcome: Outcome.NotApplied })
         {
             return false;
         }
@@ -49,6 +65,14 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
 
     private static bool Has(ClusterStatus status, VirtualNode node, NodeState? state = null) =>
         status.Nodes.Any(one => one.Name == node.Name && one.State == (state ?? one.State));
+
+    private async Task InsistAsync(Func<Task> order)
+    {
+        for (int attempt = 0; !await TryAsync(order()).ConfigureAwait(false); attempt++)
+        {
+            await (attempt < 100 ? WaitAsync(Moment) : order()).ConfigureAwait(false);
+        }
+    }
 
     private async Task RepeatAsync(Func<Task> fault)
     {
@@ -171,7 +195,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
             Note("drain", node);
             await (Random.Next(2) == 0 ? WaitAsync(Moment) : Cluster.WaitAsync("the drain", status => Has(status, node, NodeState.Drained)))
                 .ConfigureAwait(false);
-            await Cluster.Admin.ActivateNodeAsync(node.Name).ConfigureAwait(false);
+            await InsistAsync(() => Cluster.Admin.ActivateNodeAsync(node.Name)).ConfigureAwait(false);
         }
     }
 
@@ -190,11 +214,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
         node.Kill();
         Cluster.Nodes = Cluster.Nodes.Remove(node);
         await JoinAsync().ConfigureAwait(false);
-        for (int attempt = 0; !await TryAsync(Cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false); attempt++)
-        {
-            await (attempt < 100 ? WaitAsync(Moment) : Cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false);
-        }
-
+        await InsistAsync(() => Cluster.Admin.RemoveNodeAsync(node.Name)).ConfigureAwait(false);
         await Cluster.WaitAsync($"{node.Name} to be removed", status => !Has(status, node)).ConfigureAwait(false);
 
         // Every address that it knew may be gone by now, and then nobody could tell it.

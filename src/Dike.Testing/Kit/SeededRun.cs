@@ -42,6 +42,7 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) 
             Finish("the workload", Begin(workload));
             Array.ForEach(sources, source => source.Stop());
             Finish("the recovery from faults", Task.WhenAll(faults));
+            Finish("the recovery from faults", _faults.SettleAsync());
             Finish("the comparison of replicas", cluster.VerifyReplicasAsync());
             Finish("the invariant", Begin(invariant));
             Finish("the restore of all replicas", cluster.SnapshotAndRestoreAsync(cluster.Nodes));

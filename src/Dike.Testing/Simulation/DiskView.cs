@@ -24,6 +24,8 @@ internal sealed class DiskView
 
     public Ballot Accepted { get; private set; }
 
+    public bool HasSnapshot { get; private set; }
+
     public Slot Last { get; private set; }
 
     public Slot Decided { get; private set; }
@@ -33,6 +35,7 @@ internal sealed class DiskView
 
     public void Apply(LogWrite write)
     {
+        HasSnapshot |= write is SnapshotWrite;
         switch (write)
         {
             case PromiseWrite promise:

@@ -18,7 +18,18 @@ internal sealed class NodeWatch(int node, VirtualCluster cluster)
 
     private AgreementChecker Agreement => cluster.Agreement;
 
-    public void Writing(LogRecord[] records, long position) => _writing = (records, position);
+    public void Writing(LogRecord[] records, long position, VirtualDisk disk)
+    {
+        _writing = (records, position);
+        foreach (LogRecord record in records.Where(one => one.Write is CheckpointWrite { IsReset: true } && DiskOf(one.Group.Value).HasSnapshot))
+        {
+            using var copy = DataDirectory.Open(cluster.Settings.Node.DataDirectory, disk.Clone());
+            if (SnapshotFiles.Open(copy).List(record.Group).Count == 0)
+            {
+                cluster.Fail($"Node {node} has dropped the snapshots of group {record.Group} before its tombstone is durable.");
+            }
+        }
+    }
 
     public void Written()
     {
@@ -99,7 +110,7 @@ internal sealed class NodeWatch(int node, VirtualCluster cluster)
         // Only a stop-sign makes an id unique: after a cancelled move, two learners may have the same.
         bool votes = core.Members.Role == ReplicaRole.Voter;
         var replica = new ObservedReplica(group, node, votes ? core.Members.Here.Id : new ReplicaId(uint.MaxValue - (uint)node));
-        ReplicaWatch? before = _replicas.TryGetValue(group, out (GroupCore Core, ReplicaWatch Watch) known) && known.Core == core ? known.Watch : null;
+        ReplicaWatch? before = _replicas.GetValueOrDefault(group) is var known && known.Core == core ? known.Watch : null;
         if (before?.Replica == replica)
         {
             return before;

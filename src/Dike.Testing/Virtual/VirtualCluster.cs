@@ -261,6 +261,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
             if (Loop.Elapsed > deadline)
             {
                 string running = string.Join(", ", Nodes.Where(node => node.Runtime is not null).Select(node => node.Name).DefaultIfEmpty("none"));
+                _options.Log?.Invoke(string.Concat(Nodes.Select(Describe)));
                 throw new DikeTestException(
                     Seed, $"Waited in vain for {what}. A group needs a connected majority of its replicas. Running nodes: {running}.");
             }

@@ -38,6 +38,8 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
         _unsynced.Clear();
     }
 
+    public bool IsSynced(string path) => !_unsynced.Exists(change => change.Before.Any(name => name.Path == path));
+
     public void CreateDirectory(string path)
     {
     }
@@ -116,6 +118,12 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
 
     private void Die()
     {
+        (DiesAt, Free) = (null, null);
+        OnDeath!(Clone());
+    }
+
+    public VirtualDisk Clone()
+    {
         var left = new VirtualDisk(random);
         Dictionary<FileContent, FileContent> copies = [];
         foreach ((string path, FileContent content) in _files)
@@ -124,8 +132,7 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
         }
 
         left._unsynced.AddRange(_unsynced.Select(change => new NameChange([.. change.Before.Select(name => (name.Path, Copy(name.Content)))])));
-        (DiesAt, Free) = (null, null);
-        OnDeath!(left);
+        return left;
 
         FileContent? Copy(FileContent? content) => content is null ? null : copies.GetValueOrDefault(content) ?? (copies[content] = content.Copy());
     }

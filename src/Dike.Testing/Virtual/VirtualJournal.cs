@@ -65,7 +65,7 @@ internal sealed class VirtualJournal(VirtualProcess process, JournalFiles files,
         LogRecord[] batch = [.. _queued];
         _queued.Clear();
         _synced += batch.Length;
-        watch.Writing(batch, _synced);
+        watch.Writing(batch, _synced, process.Disk!);
         Write(batch, BatchKind.Records);
         if (process.IsAlive)
         {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Dike.Node;
 using Dike.Node.Groups;
 using Dike.Node.Persistence;
@@ -49,6 +50,10 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
     public Shard? Shard => Runtime?.Member?.Shard;
 
     public IEnumerable<GroupCore> Replicas => Shard?.Groups.All.Where(host => !host.IsHalted).Select(host => host.Core) ?? [];
+
+    /// <summary>The groups that have a snapshot file of their own here.</summary>
+    public IEnumerable<int> SnapshotGroups => Disk.Paths.Where(path => Path.GetExtension(path) == ".snapshot")
+        .Select(path => int.Parse(Path.GetFileName(path).Split('-')[0], CultureInfo.InvariantCulture));
 
     public GroupCore? ReplicaOf(int group) => Shard?.Groups.Find(group) is { IsHalted: false } host ? host.Core : null;
 
@@ -166,6 +171,7 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
         int bytes = (cluster.Hardware.Next(2) == 0 ? 16 : 64) * BlockFormat.BlockBytes;
         var sizes = new WriteAheadLogOptions { SegmentBytes = bytes, TargetBytes = 4 * bytes, PreparesAtOnce = true };
         var journal = new VirtualJournal(process, JournalFiles.Open(directory, identity, bytes), sizes, _watch, Reboot);
+        var maps = new MapWatch(this, cluster);
         return new NodeStore(journal, static () => { }) { Write = AfterTurn };
 
         bool AfterTurn(bool mayWrite)
@@ -173,6 +179,7 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
             if (Shard?.Groups is { IsInTurn: false } groups)
             {
                 _watch.AfterTurn(groups, process.MonotonicMs);
+                maps.AfterTurn(Runtime!.Parts, groups);
             }
 
             return false;

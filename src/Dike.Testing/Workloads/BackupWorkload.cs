@@ -1,6 +1,6 @@
 namespace Dike.Testing.Workloads;
 
-/// <summary>Takes backups during transactions and faults. Each is restored into a new cluster, under faults too, and held against the history.</summary>
+/// <summary>Takes backups during transactions and faults. Each is restored into a new cluster, under faults too, and checked.</summary>
 internal sealed class BackupWorkload(int seed) : Workload(seed)
 {
     private const int Attempts = 3;
@@ -63,7 +63,8 @@ internal sealed class BackupWorkload(int seed) : Workload(seed)
     {
         int writesBefore = History.Writes.Count;
         using var file = new MemoryStream();
-        await DikeBackup.CreateAsync(run.Client, file).ConfigureAwait(true);
+        BackupOptions options = run.Random.Next(3) == 0 ? new() { Rings = { nameof(Logbook) } } : new();
+        await DikeBackup.CreateAsync(run.Client, file, options).ConfigureAwait(true);
         _backups.Add((file.ToArray(), writesBefore));
     }
 

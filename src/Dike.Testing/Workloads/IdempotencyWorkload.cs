@@ -22,7 +22,9 @@ internal sealed class IdempotencyWorkload(int seed) : Workload(seed)
         if (isLast && History.Writes is [var (call, _, places), ..])
         {
             await RefuseReuseAsync(run, call).ConfigureAwait(true);
-            run.Cluster.Loop.Skip(Retention);
+
+            // Clocks may run slow.
+            run.Cluster.Loop.Skip(1.2 * Retention);
             await Task.Delay(TimeSpan.FromSeconds(2), run.Time).ConfigureAwait(true);
             int[] again = await SendAsync(run, call).ConfigureAwait(true);
             run.Require(again[0] > places![0], $"The key of entry {call.Entry} has outlived its retention.");

@@ -1,4 +1,5 @@
 using Dike.Node;
+using Dike.Wire;
 
 namespace Dike.Testing.Workloads;
 
@@ -43,7 +44,16 @@ internal abstract class Workload
         DikeTestClusterOptions options = DrawOptions(((int[])[1, 3, 3, 3, 5])[_random.Next(5)]);
         options.ChangesMembership = ChangesMembership;
         int checks = 0;
-        Faults.AddRange(await SeededRun.RunAsync(options, Seed, WorkAsync, run => CheckAsync(run, isLast: ++checks == 2)).ConfigureAwait(false));
+        Faults.AddRange(await SeededRun.RunAsync(options, Seed, WorkAsync, CheckAllAsync).ConfigureAwait(false));
+
+        Task CheckAllAsync(SimulationContext run)
+        {
+            bool isLast = ++checks == 2;
+            run.Require(
+                !isLast || run.Cluster.Nodes.All(node => node.Runtime!.Parts.Local.Features.Active == FeatureLevels.Newest),
+                "The feature level has not risen.");
+            return CheckAsync(run, isLast);
+        }
     }
 
     /// <summary>Repeats what may be repeated until it ends with a result or a lasting error.</summary>
