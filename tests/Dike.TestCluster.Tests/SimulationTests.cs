@@ -28,6 +28,24 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    public async Task HardwareFaults_LoseNothing_AndAreListedInAFailure()
+    {
+        var error = await Assert.ThrowsAsync<DikeTestException>(() => DikeSimulation.RunAsync(
+            new DikeTestClusterOptions { InjectsHardwareFaults = true }.AddStateMachine<Account>(),
+            seeds: 1,
+            async run =>
+            {
+                for (int deposit = 0; deposit < 80; deposit++)
+                {
+                    await run.Client.Account("a").DepositAsync(1);
+                }
+            },
+            async run => Assert.Fail($"The balance is {await run.Client.Account("a").BalanceAsync()}.")));
+
+        Assert.Matches("(?s)The balance is 80.*s: (tear|fill|slow) ", error.Message);
+    }
+
+    [Fact]
     public async Task TransientMember_ThatARestoreLoses_IsFoundAgainUnderItsSeed()
     {
         var found = await Assert.ThrowsAsync<DikeTestException>(() => VisitAsync(1, 20));

@@ -107,7 +107,7 @@ internal sealed class NodeWatch(int node, VirtualCluster cluster)
 
     private ReplicaWatch Meet(int group, GroupCore core)
     {
-        // Only a stop-sign makes an id unique: after a cancelled move, two learners may have the same.
+        // A learner has no vote to keep, and may be deleted and invited again under its id. It is followed under a stand-in.
         bool votes = core.Members.Role == ReplicaRole.Voter;
         var replica = new ObservedReplica(group, node, votes ? core.Members.Here.Id : new ReplicaId(uint.MaxValue - (uint)node));
         ReplicaWatch? before = _replicas.GetValueOrDefault(group) is var known && known.Core == core ? known.Watch : null;

@@ -6,15 +6,18 @@ namespace Dike.Testing.Tests.Simulation;
 
 public sealed class MembershipSimulationTests
 {
-    [Fact]
-    public async Task Seeds_Pass_AndRepeat()
+    [Theory]
+    [InlineData("membership")]
+    [InlineData("backup")]
+    [InlineData("idempotency")]
+    public async Task Seeds_Pass_AndRepeat(string workload)
     {
         using RecordedCommandLine first = new(_ => null), second = new(_ => null);
 
-        Assert.True(await first.RunAsync("simulate", "membership", "--seeds", "2") == 0, first.Output);
-        await second.RunAsync("simulate", "membership", "--seeds", "2");
+        Assert.True(await first.RunAsync("simulate", workload, "--seeds", "2") == 0, first.Output);
+        await second.RunAsync("simulate", workload, "--seeds", "2");
 
-        Assert.Contains("join", first.Output, StringComparison.Ordinal);
+        Assert.Contains("skew", first.Output, StringComparison.Ordinal);
         Assert.Equal(first.Output, second.Output);
     }
 
