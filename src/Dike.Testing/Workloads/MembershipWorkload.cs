@@ -23,12 +23,19 @@ internal sealed class MembershipWorkload(int seed) : Workload(seed)
         string ring = run.Random.Next(2) == 0 ? Scratch : "A" + Scratch;
         if (status.Directory.Members.Length >= 3)
         {
-            await run.Client.Admin.CreateRingAsync(nameof(Logbook), 2, 3, ring).ConfigureAwait(true);
+            await OrderAsync(run, () => run.Client.Admin.CreateRingAsync(nameof(Logbook), 2, 3, ring)).ConfigureAwait(true);
             Task writes = Task.WhenAll(
                 Enumerable.Range(0, 6).Select(_ => History.CallAsync(run, History.Draw(run, CallKind.Transaction) with { OtherRing = ring })));
             await PauseAsync(run, 400).ConfigureAwait(true);
-            await run.Client.Admin.Cluster.DeleteRingAsync(ring).ConfigureAwait(true);
+            await OrderAsync(run, () => run.Client.Admin.Cluster.DeleteRingAsync(ring)).ConfigureAwait(true);
             await writes.ConfigureAwait(true);
         }
     }
+
+    /// <summary>The directory refuses orders while its disks are full.</summary>
+    private static Task<bool> OrderAsync(SimulationContext run, Func<Task> order) => RetryAsync(run, async _ =>
+    {
+        await order().ConfigureAwait(true);
+        return true;
+    });
 }

@@ -46,13 +46,18 @@ internal abstract class Workload
         int checks = 0;
         Faults.AddRange(await SeededRun.RunAsync(options, Seed, WorkAsync, CheckAllAsync).ConfigureAwait(false));
 
-        Task CheckAllAsync(SimulationContext run)
+        async Task CheckAllAsync(SimulationContext run)
         {
             bool isLast = ++checks == 2;
-            run.Require(
-                !isLast || run.Cluster.Nodes.All(node => node.Runtime!.Parts.Local.Features.Active == FeatureLevels.Newest),
-                "The feature level has not risen.");
-            return CheckAsync(run, isLast);
+
+            // A node that has just started may not have heard of the level yet.
+            for (int look = 0; isLast && run.Cluster.Nodes.Any(node => node.Runtime!.Parts.Local.Features.Active < FeatureLevels.Newest); look++)
+            {
+                run.Require(look < 100, "The feature level has not risen.");
+                await PauseAsync(run, 100).ConfigureAwait(true);
+            }
+
+            await CheckAsync(run, isLast).ConfigureAwait(true);
         }
     }
 

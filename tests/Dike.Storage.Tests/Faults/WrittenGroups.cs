@@ -127,7 +127,8 @@ internal sealed class WrittenGroups
     private static ImmutableArray<EntryBatch> Next(Slot last, int bytes) => [new EntryBatch(last + 1, 1, EntryKind.Commands, LogWrites.Payload(bytes, (int)last.Value))];
 
     private static string Text(RecoveredState state) =>
-        $"{state.Configuration} {state.IsTombstone} {state.Promised} {state.Accepted} {state.Decided} {state.Snapshot?.Slot} {string.Join(',', state.Log)}";
+        $"{state.Configuration} {state.IsTombstone} {state.Promised} {state.Accepted} {state.Decided} {state.Snapshot?.Slot} "
+        + string.Join(',', state.Log);
 
     /// <summary>A replica votes once. From then on it is deleted, invited again and learns, in turns.</summary>
     private IEnumerable<LogRecord> Move(int group, int step)
