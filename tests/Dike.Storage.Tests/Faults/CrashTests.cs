@@ -91,7 +91,9 @@ public sealed class CrashTests
         journal.Kill();
         int before = disk.Operations.Count;
         JournalOnFaultyDisk.Start(disk).Kill();
-        Assert.Equal(["sync 0000000001.segment", "write 0000000001.segment 12288+4096"], disk.Operations.Skip(before).Where(operation => !operation.Contains(".new", StringComparison.Ordinal)).Take(2));
+        Assert.Equal(
+            ["sync-directory data", "sync-directory journal", "sync 0000000001.segment", "write 0000000001.segment 12288+4096"],
+            disk.Operations.Skip(before).Where(operation => !operation.Contains(".new", StringComparison.Ordinal)).Take(4));
     }
 
     [Fact]

@@ -18,7 +18,7 @@ public sealed class ProbeFileTests
         file.Write();
         file.Write();
 
-        Assert.Equal(["create probe", "write probe 0+4096", "write probe 0+4096"], _disk.Operations);
+        Assert.Equal(["sync-directory data", "create probe", "write probe 0+4096", "write probe 0+4096"], _disk.Operations);
         Assert.StartsWith("An idle node writes this block", System.Text.Encoding.UTF8.GetString(_disk.BytesOf("/data/probe")), StringComparison.Ordinal);
     }
 

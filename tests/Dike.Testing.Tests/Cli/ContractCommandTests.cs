@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Dike.Testing.Membership;
 using Dike.Testing.Simulation;
+using Dike.Testing.Workloads;
 
 namespace Dike.Testing.Tests.Cli;
 
