@@ -86,8 +86,8 @@ simulate() {
     dotnet run --project src/Dike.Cli --no-build -- simulate --seeds "$1" --from 1 --shrink-runs 100 --trace "$scratch/simulation.trace"
 }
 
-simulate_membership() {
-    dotnet run --project src/Dike.Cli --no-build -- simulate membership --seeds "$1"
+simulate_nodes() {
+    dotnet run --project src/Dike.Cli --no-build -- simulate "$1" --seeds "$2"
 }
 
 finish() {
