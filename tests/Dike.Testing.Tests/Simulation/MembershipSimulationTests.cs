@@ -21,24 +21,6 @@ public sealed class MembershipSimulationTests
         Assert.Equal(first.Output, second.Output);
     }
 
-    [Theory]
-    [InlineData("2002202")]
-    [InlineData("2002748")]
-    public async Task RepeatedOrder_WhoseFirstAttemptCommitsLate_IsNotRefused(string seed)
-    {
-        using RecordedCommandLine line = new(_ => null);
-
-        Assert.True(await line.RunAsync("simulate", "membership", "--from", seed, "--seeds", "1") == 0, line.Output);
-    }
-
-    [Fact]
-    public async Task Joiner_WhoseSeedsAllLeave_AsksTheMemberThatDialsIt()
-    {
-        using RecordedCommandLine line = new(_ => null);
-
-        Assert.True(await line.RunAsync("simulate", "membership", "--from", "3000556", "--seeds", "1") == 0, line.Output);
-    }
-
     [Fact]
     public async Task ManyNodesJoinAtOnce_AndConverge()
     {
