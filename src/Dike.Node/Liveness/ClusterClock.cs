@@ -28,6 +28,7 @@ internal sealed class ClusterClock
     private (long UtcTicks, long Ms)? _seen;
     private (long Ticks, long Ms)? _agreed;
     private (long Ticks, long Ms)? _logged;
+    private bool _wasConfirmed;
 
     /// <param name="pauseMs">Two observations farther apart are a pause.</param>
     /// <param name="jumpMs">Two clocks that part by more than this between two observations have jumped: no more than what a lease leaves for drift.</param>
@@ -47,6 +48,9 @@ internal sealed class ClusterClock
 
     /// <summary>Whether the own wall clock was off the median at the last tick.</summary>
     public bool IsOff { get; private set; }
+
+    /// <summary>How far the time may leap forward once clocks agree, as of the last tick. Zero if they have since the start.</summary>
+    public TimeSpan PossibleLag { get; private set; }
 
     /// <summary>Compares the two clocks with what they were at the last tick. True once for each jump or pause.</summary>
     public bool HasJumped(in Moment now)
@@ -92,6 +96,10 @@ internal sealed class ClusterClock
         {
             _agreed = (agreed, now.MonotonicMs);
         }
+
+        _wasConfirmed |= median is not null;
+        PossibleLag = TimeSpan.FromTicks(
+            _wasConfirmed || Quorum == 1 ? 0 : Math.Max(0, readings[^1] - Ticks(now.UtcTicks, now.MonotonicMs, readings)));
 
         _seen = (now.UtcTicks, now.MonotonicMs);
     }

@@ -97,6 +97,9 @@ internal sealed class NodeCore
         return _clock.Ticks(utcTicksNow, monotonicMs, Readings(utcTicksNow, monotonicMs, readings));
     }
 
+    /// <inheritdoc cref="ClusterClock.PossibleLag"/>
+    public TimeSpan PossibleLag => _clock.PossibleLag;
+
     /// <summary>A group of this node has this log time; see <see cref="ClusterClock.Logged"/>.</summary>
     public void Logged(long logTicks, long monotonicMs) => _clock.Logged(logTicks, monotonicMs);
 

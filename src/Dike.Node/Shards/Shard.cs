@@ -294,7 +294,7 @@ internal sealed class Shard
             // The client retries this answer, because a new cluster reaches the level within moments.
             Dispatch.Answer(input.Ticket, Answer.NoQuorum(input.Ticket, $"a transaction cannot return values yet. {pending}"));
         }
-        else if (call.Extras?.IdempotencyKey is not null && _setup.Features.Refuse(FeatureLevels.Idempotency) is { } held)
+        else if (call.Extras?.IdempotencyKey is not null && RefuseIdempotencyKeys() is { } held)
         {
             Dispatch.Answer(input.Ticket, Answer.NoQuorum(input.Ticket, $"idempotency keys cannot be used yet. {held}"));
         }
@@ -307,6 +307,11 @@ internal sealed class Shard
                 now);
         }
     }
+
+    // A key that is stamped with a late time expires when the time is corrected, and its command could run twice.
+    private string? RefuseIdempotencyKeys() => _node.Core.PossibleLag > _setup.GroupOptions.IdempotencyRetention / 10
+        ? "No two clocks have agreed since this node started, so a key could expire early. Start the other nodes, or correct their clocks."
+        : _setup.Features.Refuse(FeatureLevels.Idempotency);
 
     private void OnPeerMessages(PeerMessagesReceived input, in Moment now)
     {

@@ -96,6 +96,21 @@ public sealed class ClusterClockTests
         Assert.Equal(expected, Ticks(own, 0, other));
     }
 
+    [Fact]
+    public void PossibleLag_LastsUntilClocksHaveAgreedOnce()
+    {
+        Logged(100 * Second, 0);
+        Advance(900 * Second, 0);
+        Assert.Equal(800, _clock.PossibleLag.TotalSeconds);
+
+        Advance(900 * Second, 0, 200 * Second);
+        Assert.Equal(700, _clock.PossibleLag.TotalSeconds);
+
+        Advance(900 * Second, 0, 200 * Second, 900 * Second);
+        Advance(900 * Second, 0, Year);
+        Assert.Equal(TimeSpan.Zero, _clock.PossibleLag);
+    }
+
     /// <summary>The own clock alone is no agreement, however many ticks pass with it: the first other one that answers is not outvoted by it.</summary>
     [Fact]
     public void Advance_AloneAfterAStartWithAMadClock_NothingIsAgreed()

@@ -7,7 +7,7 @@ using Dike.Wire;
 namespace Dike.Testing.Tests.Simulation;
 
 /// <summary>Races that few seeds meet. They are scripted, because any change to the node gives a seed another run.</summary>
-public sealed class MembershipRaceTests
+public sealed class ScriptedRaceTests
 {
     [Fact]
     public Task RepeatedOrder_IsNotRefused_ByALeaderThatCannotCommit() => RunAsync(async cluster =>
@@ -40,6 +40,28 @@ public sealed class MembershipRaceTests
         await cluster.AddNode().StartAsync();
 
         await cluster.UntilAsync("the join", () => joiner.Shard is not null);
+    });
+
+    [Fact]
+    public Task IdempotencyKey_AfterARestartWithContradictingClocks_WaitsForAThird() => RunAsync(async cluster =>
+    {
+        foreach (VirtualNode node in cluster.Nodes)
+        {
+            node.Kill();
+        }
+
+        // Two days have passed, and one clock stood still.
+        cluster.Nodes[1].Clock.Offset = cluster.Nodes[2].Clock.Offset = TimeSpan.FromDays(2);
+        await cluster.StartAsync(cluster.Nodes[0], cluster.Nodes[1]);
+        var process = new VirtualProcess("client", cluster.Loop, cluster.Network, cluster.Nodes[1].Clock);
+        var client = new DikeClient(cluster.CreateShell(process), process.Time);
+        ILogbook once = client.Logbook("book", new DikeCallOptions { IdempotencyKey = "once" });
+
+        var error = await Assert.ThrowsAsync<DikeUnavailableException>(() => once.AppendAsync(1, CancellationToken.None));
+        Assert.Contains("No two clocks have agreed", error.Message, StringComparison.Ordinal);
+
+        await cluster.StartAsync(cluster.Nodes[2]);
+        Assert.Equal((1, 1), (await once.AppendAsync(1, CancellationToken.None), await once.AppendAsync(1, CancellationToken.None)));
     });
 
     private static async Task RunAsync(Func<VirtualCluster, Task> script)
