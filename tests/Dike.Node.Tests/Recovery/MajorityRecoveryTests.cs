@@ -98,7 +98,7 @@ public sealed class MajorityRecoveryTests
             using DataDirectory directory = DataDirectory.Open(Place, disk);
             await MajorityRecovery.ApplyAsync(directory, beginsLostAnew, Options);
         }
-        catch (DikeStorageException)
+        catch (Exception exception) when (exception is DikeStorageException or IOException)
         {
             // Killed: the next process finds what is there.
         }
