@@ -26,5 +26,8 @@ internal static class FeatureLevels
     /// <summary>Each group logs its level. From that entry on, keys have records with their last changed slot, and the hash is a sum.</summary>
     public const int Records = 4;
 
-    public const int Newest = Records;
+    /// <summary>Each group logs the revision of its code, and its state crosses from build to build as a snapshot.</summary>
+    public const int Revisions = 5;
+
+    public const int Newest = Revisions;
 }
