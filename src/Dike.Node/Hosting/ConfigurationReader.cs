@@ -113,6 +113,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             {
                 ["Durability"] = Choice<Durability>(value => machine.Durability = value),
                 ["AcceptedContract"] = Text(value => machine.AcceptedContract = value),
+                ["DropMembers"] = Text(value => machine.DropMembers = value),
                 ["Partitions"] = Number(value => machine.Partitions = value),
                 ["Replicas"] = Number(value => machine.Replicas = value),
             });

@@ -13,6 +13,12 @@ public sealed class StateMachineOptions
     public string? AcceptedContract { get; set; }
 
     /// <summary>
+    /// Stored members that this build lacks and whose data it may delete, separated by commas: <c>_field,Type.Member</c>. It does for a rollback what
+    /// <see cref="StateMachineAttribute.Removed"/> does for a new build. Give all nodes the same value, and remove it afterwards. Default: none.
+    /// </summary>
+    public string? DropMembers { get; set; }
+
+    /// <summary>
     /// The number of partitions of the ring named like the state machine. Setting this or <see cref="Replicas"/> declares that ring: the nodes
     /// create it once the cluster exists. Default: not set; 16 for a declared ring.
     /// </summary>

@@ -74,4 +74,9 @@ public interface IStateMachine<TSelf>
     static virtual void Visit(TSelf machine, SharedObjects shared)
     {
     }
+
+    /// <summary>Lists the migration steps that need access to the class.</summary>
+    /// <returns>Those that <see cref="MachineContract.MigrationSteps"/> lacks.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual MigrationStep[] MigrationSteps() => [];
 }

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Dike.Compatibility;
+using Dike.Migration;
 
 namespace Dike;
 
@@ -103,6 +104,17 @@ public sealed class MachineContract
     /// <summary>Finds the same for the types that only the state has. Clients do not ask: they may have other versions of those, or none.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<string?>? FindFaultOfState { get; init; }
+
+    /// <summary>What migration needs beside <see cref="Text"/>, such as earlier names. It is not part of <see cref="Hash"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string Notes { get; init; } = "";
+
+    /// <summary>Lists the migration steps that need no access to the machine's class.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Func<MigrationStep[]>? MigrationSteps { get; init; }
+
+    /// <summary>This build as a client knows it.</summary>
+    internal MachineSchema Schema => field ??= MachineSchema.Of(this, [], [], []);
 
     internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
 

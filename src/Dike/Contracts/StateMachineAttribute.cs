@@ -31,4 +31,7 @@ public sealed class StateMachineAttribute : Attribute
 
     /// <summary>The name of the generated interface (without its leading <c>I</c>) and accessors; null for the class name.</summary>
     public string? ClientName { get; set; }
+
+    /// <summary>Members of earlier builds whose data is deleted: <c>"_field"</c> of the machine, or <c>"Type.Member"</c> at any depth.</summary>
+    public string[] Removed { get; set; } = [];
 }

@@ -5,6 +5,7 @@ using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Dike.Compatibility;
+using Dike.Migration;
 using MemoryPack;
 
 namespace Dike.Node.Replicated;
@@ -25,6 +26,15 @@ internal abstract class MachineType
 
     /// <summary>Builds with the same layout export one state as the same bytes, unless it is <see cref="OpaqueLayout"/>.</summary>
     public uint Layout => (_layout ??= new(FindLayout())).Value;
+
+    /// <summary>What a conversion from or to this build needs. Its first use fixes the options.</summary>
+    public MachineSchema Schema => field ??= StateMigration.Describe(this, MigrationSteps, FindOptions?.Invoke());
+
+    /// <summary>Deferred, because options can change until the node starts.</summary>
+    public Func<StateMachineOptions?>? FindOptions { get; init; }
+
+    /// <inheritdoc cref="IStateMachine{TSelf}.MigrationSteps"/>
+    public virtual MigrationStep[] MigrationSteps => [];
 
     /// <summary>Whether some command is undone by running others again.</summary>
     public bool Replays => !HasStateCollections && (Contract.Undo == UndoKind.Replay || ProvenCommands.Length > 0);
@@ -140,6 +150,8 @@ internal sealed class MachineType<T> : MachineType
     public override string Build { get; } = $"{typeof(T).Module.ModuleVersionId} {typeof(T)}";
 
     public override bool HasStateCollections { get; } = T.HasStateCollections;
+
+    public override MigrationStep[] MigrationSteps => T.MigrationSteps();
 
     protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
 

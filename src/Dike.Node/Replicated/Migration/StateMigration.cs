@@ -1,0 +1,84 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Dike.Compatibility;
+using Dike.Migration;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Converts the states that another build has stored to the layout of this one. Thread-safe and deterministic.</summary>
+internal sealed class StateMigration
+{
+    private static readonly ConditionalWeakTable<MachineType, ConcurrentDictionary<string, StateMigration?>> Plans = [];
+
+    private readonly MachineType _type;
+    private readonly ValueConverter _converter;
+
+    private StateMigration(MachineType type, ValueConverter converter) => (_type, _converter) = (type, converter);
+
+    /// <summary>What is stored with a state, so that another build can convert it.</summary>
+    public static string SchemaOf(MachineType type) => type.Schema.Text;
+
+    /// <summary>Null if this build reads the stored bytes as they are, or if <c>AcceptedContract</c> claims so.</summary>
+    public static StateMigration? From(string storedSchema, MachineType type) =>
+        type.Schema.Notes(SchemaNote.Accepted).Any() ? null : FromBackup(storedSchema, type);
+
+    /// <summary>As <see cref="From"/>, but <c>AcceptedContract</c> says nothing about a backup.</summary>
+    public static StateMigration? FromBackup(string storedSchema, MachineType type) =>
+        Plans.GetOrCreateValue(type).GetOrAdd(storedSchema, Plan, type);
+
+    /// <summary>Makes <see cref="MachineType.Schema"/>.</summary>
+    public static MachineSchema Describe(MachineType type, MigrationStep[] steps, StateMachineOptions? options)
+    {
+        string[] dropped = options?.DropMembers?.Split([',', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+        List<SchemaNote> settings = [.. dropped.Distinct().Order(StringComparer.Ordinal).Select(name => new SchemaNote(SchemaNote.Removed, "", name))];
+        if (type.Contract.Hash.Equals(options?.AcceptedContract, StringComparison.OrdinalIgnoreCase))
+        {
+            settings.Add(new SchemaNote(SchemaNote.Accepted, "", "true"));
+        }
+
+        return MachineSchema.Of(type.Contract, steps, settings, type.Contract.Sheet is null ? [] : ExportNew(type));
+    }
+
+    /// <summary>Returns bytes that <see cref="MachineType.Import"/> takes.</summary>
+    /// <exception cref="MigrationException">That would take a guess, or lose data.</exception>
+    public byte[] Convert(string key, ReadOnlySpan<byte> state)
+    {
+        try
+        {
+            // A constructor or a comparer may refuse what the layout allows.
+            byte[] converted = _converter.Convert(state);
+            return _type.TryImport(converted, out _, out Exception? failure)
+                ? converted
+                : throw new MigrationException($"Loading the converted state threw {failure.GetType()}: {failure.Message}");
+        }
+        catch (MigrationException refusal)
+        {
+            string which = key.Length == 0 ? "" : $" '{key}'";
+            throw new MigrationException($"The state of {_type.Contract.Name}{which} cannot be migrated. {refusal.Message}");
+        }
+    }
+
+    private static StateMigration? Plan(string storedSchema, MachineType type)
+    {
+        var stored = MachineSchema.Parse(storedSchema, type.Contract.Name);
+        return stored.Sheet.Head is not null && type.Contract.Sheet is not null && ValueConverter.ForState(stored, type.Schema) is { } converter
+            ? new StateMigration(type, converter)
+            : null;
+    }
+
+    /// <summary>Empty if the user's code throws. The initial values are unknown then.</summary>
+    private static ReadOnlySpan<byte> ExportNew(MachineType type)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        try
+        {
+            type.Export(type.Create(), ref output);
+            return output.WrittenSpan;
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,67 @@
+namespace Dike.Compatibility;
+
+/// <summary>
+/// A fact that migration needs and a contract lacks: <c># machine kind place | value</c>. Readers of contracts take it for a comment.
+/// A place is <c>_field</c>, <c>{Type}</c>, <c>{Type}.Member</c>, <c>Method(parameter)</c>, <c>Method()</c> for a result, or <see cref="Snapshot"/>.
+/// </summary>
+internal sealed record SchemaNote(string Kind, string Place, string Value)
+{
+    /// <summary>What orders the members: <see cref="ByFile"/> or <see cref="ByName"/>. Only schemas without generated notes lack it.</summary>
+    public const string Order = "order";
+    public const string ByFile = "file";
+    public const string ByName = "name";
+
+    /// <summary>An earlier name.</summary>
+    public const string Renamed = "renamed";
+
+    /// <summary>A member whose data may be dropped. It has no place.</summary>
+    public const string Removed = "removed";
+
+    /// <summary>A migration method, as <c>Name type</c>. <see cref="ParameterOf"/> gives the place of its parameter.</summary>
+    public const string Migrate = "migrate";
+
+    /// <summary>The element names of a tuple. The place ends in the indices of the type arguments that lead to it, as in <c>_items/1/0</c>.</summary>
+    public const string Tuple = "tuple";
+
+    /// <summary>The element names of all tuples in the type arguments of a generic class or struct.</summary>
+    public const string Generic = "generic";
+
+    /// <summary>An enum has <see cref="FlagsAttribute"/>.</summary>
+    public const string Flags = "flags";
+
+    /// <summary>
+    /// An initial value: its bytes in hexadecimal, a hash of long ones, <see cref="Empty"/> or <see cref="Unknown"/>.
+    /// A member of a type that has no such note starts as zero or null.
+    /// </summary>
+    public const string Initial = "initial";
+    public const string Empty = "empty";
+    public const string Unknown = "?";
+
+    /// <summary>The node's <c>AcceptedContract</c> names this contract.</summary>
+    public const string Accepted = "accepted";
+
+    /// <summary>The place of a custom snapshot.</summary>
+    public const string Snapshot = "Export";
+
+    public static string ParameterOf(string place, string migration) => $"{place}@{migration}";
+
+    public static string MemberOf(string owner, string member) => owner.Length == 0 ? member : $"{owner}.{member}";
+
+    /// <summary>The name of a user's type without namespace, containing types and type arguments.</summary>
+    public static string ShortNameOf(string type) => type.Trim('{', '}').Split('<')[0].Split('.').Last();
+
+    /// <summary>Whether the value of a <see cref="Removed"/> note names a member. The type may be qualified.</summary>
+    public static bool Names(string removed, string owner, string member) => owner.Length == 0
+        ? removed == member
+        : removed != member && $".{owner.Trim('{', '}').Split('<')[0]}.{member}".EndsWith("." + removed, StringComparison.Ordinal);
+
+    public static IEnumerable<SchemaNote> AllIn(string text, string machine) =>
+        from line in text.Split('\n')
+        where line.StartsWith($"# {machine} ", StringComparison.Ordinal)
+        let fields = line.Split(['|'], 2)
+        let head = fields[0].Split([' '], 4)
+        where fields.Length == 2 && head.Length == 4
+        select new SchemaNote(head[2], head[3].Trim(), fields[1].Trim());
+
+    public string ToLine(string machine) => $"# {machine} {$"{Kind} {Place}".TrimEnd()} | {Value}\n";
+}

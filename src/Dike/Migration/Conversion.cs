@@ -1,0 +1,32 @@
+namespace Dike.Migration;
+
+/// <summary>Converts exactly one well-formed value, and appends the result.</summary>
+internal delegate void Rewrite(ReadOnlySpan<byte> value, List<byte> output);
+
+/// <summary>One node of a conversion's plan. The nodes of a recursive type form a cycle, so they are filled after they are made.</summary>
+internal sealed class Conversion
+{
+    public Rewrite Rewrite { get; set; } = (value, output) => output.AddRange(value);
+
+    /// <summary>Whether it may change or refuse a value. After <see cref="ConversionPlanner.Complete"/>, this includes its parts.</summary>
+    public bool Changes { get; set; }
+
+    public List<Conversion> Parts { get; } = [];
+
+    public static Conversion Of(Rewrite rewrite) => new() { Rewrite = rewrite, Changes = true };
+
+    /// <summary>It refuses only when it meets a value, so a change of a type that no data uses needs nothing.</summary>
+    public static Conversion Refusing(string message) => Of((_, _) => throw new MigrationException(message));
+
+    public void Run(ReadOnlySpan<byte> value, List<byte> output)
+    {
+        if (Changes)
+        {
+            Rewrite(value, output);
+        }
+        else
+        {
+            output.AddRange(value);
+        }
+    }
+}

@@ -1,0 +1,130 @@
+using Dike.Compatibility;
+
+namespace Dike.Migration;
+
+/// <summary>One build's contract of a machine, with its <see cref="SchemaNote"/>s. That of the running build also has code. Immutable.</summary>
+internal sealed class MachineSchema
+{
+    private readonly ILookup<(string Kind, string Place), string> _notes;
+    private readonly Dictionary<string, MigrationStep> _steps = [];
+    private readonly Dictionary<string, byte[]?> _initial = [];
+
+    public MachineSchema(ContractSheet sheet)
+        : this(sheet, [])
+    {
+    }
+
+    private MachineSchema(ContractSheet sheet, SchemaNote[] notes)
+    {
+        Sheet = sheet;
+        Text = sheet + string.Concat(notes.Select(note => note.ToLine(sheet.Machine)));
+        _notes = notes.ToLookup(note => (note.Kind, note.Place), note => note.Value);
+    }
+
+    public ContractSheet Sheet { get; }
+
+    /// <summary>The contract and the notes.</summary>
+    public string Text { get; private set; }
+
+    /// <summary>Whether contract files gave the members their ids. Null if the schema has no generated notes.</summary>
+    public bool? IsRecorded => Notes(SchemaNote.Order).FirstOrDefault() is { } order ? order == SchemaNote.ByFile : null;
+
+    /// <summary>Reads the lines of one machine. The text may also have others.</summary>
+    public static MachineSchema Parse(string text, string machine) =>
+        new(new ContractSet(text).Find(machine) ?? new ContractSheet(machine, []), [.. SchemaNote.AllIn(text, machine)]);
+
+    /// <summary>The schema of the running build.</summary>
+    /// <param name="contract">Its contract.</param>
+    /// <param name="steps">The steps in the machine's class.</param>
+    /// <param name="settings">The notes that come from a node's options.</param>
+    /// <param name="newState">The export of a new machine, or nothing.</param>
+    public static MachineSchema Of(MachineContract contract, MigrationStep[] steps, IEnumerable<SchemaNote> settings, ReadOnlySpan<byte> newState)
+    {
+        ContractSheet sheet = contract.Sheet ?? new ContractSheet(contract.Name, []);
+        var schema = new MachineSchema(sheet, [.. SchemaNote.AllIn(contract.Notes, contract.Name), .. settings]);
+        foreach (MigrationStep step in (contract.MigrationSteps?.Invoke() ?? []).Concat(steps))
+        {
+            schema.Add(step);
+        }
+
+        if (!newState.IsEmpty)
+        {
+            schema.AddInitialState(newState[1..]);
+        }
+
+        schema.Text += string.Concat(
+            from pair in schema._initial.OrderBy(pair => pair.Key, StringComparer.Ordinal)
+            let value = contract.HasPackables && schema.MayVary(pair.Key, pair.Value) ? null : InitialValue.Of(pair.Value)
+            select new SchemaNote(SchemaNote.Initial, pair.Key, value?.Text ?? SchemaNote.Unknown).ToLine(contract.Name));
+        return schema;
+    }
+
+    public IEnumerable<string> Notes(string kind, string place = "") => _notes[(kind, place)];
+
+    public MigrationStep? FindStep(string place) => _steps.GetValueOrDefault(place);
+
+    /// <summary>The initial value at a place, or null if it is unknown.</summary>
+    /// <param name="place">See <see cref="SchemaNote"/>.</param>
+    /// <param name="layout">Its type.</param>
+    /// <param name="isZeroByDefault">Whether it is zero or null if the schema says nothing.</param>
+    public InitialValue? InitialOf(string place, Layout layout, bool isZeroByDefault) => _initial.TryGetValue(place, out byte[]? bytes)
+        ? InitialValue.Of(bytes)
+        : Notes(SchemaNote.Initial, place).LastOrDefault() switch
+        {
+            null => isZeroByDefault ? InitialValue.Of(layout.Zero()) : null,
+            SchemaNote.Empty => InitialValue.Of(layout.Empty()),
+            string text => InitialValue.Parse(text),
+        };
+
+    /// <summary>MemoryPack may write padding, and all nodes of one build must have the same <see cref="Text"/>.</summary>
+    private bool MayVary(string place, byte[]? value) => value is not ([_] or [0, 0, 0, 0] or [255, 255, 255, 255])
+        && (Sheet.Find(LineKind.State, place) ?? Sheet.Find(LineKind.Member, place))?.Member.Type.Contains('{') != false;
+
+    private void Add(MigrationStep step)
+    {
+        if (!step.IsInitial)
+        {
+            _steps[step.Place] = step;
+            return;
+        }
+
+        try
+        {
+            _initial[step.Place] = step.Run([], step.Place, out _).ToArray();
+        }
+        catch (MigrationException)
+        {
+            _initial[step.Place] = null;
+        }
+    }
+
+    private void AddInitialState(ReadOnlySpan<byte> state)
+    {
+        try
+        {
+            Layout root = new LayoutReader(this, this).State();
+            AddMembers(root, "", state);
+            if (root.Members is [{ Place: SchemaNote.Snapshot, Layout: { HasMembers: true } snapshot }] && snapshot.IsPlain(state))
+            {
+                AddMembers(snapshot, SchemaNote.Snapshot, state);
+            }
+        }
+        catch (MigrationException)
+        {
+            // The initial values stay unknown, so a conversion that needs one is refused.
+        }
+    }
+
+    private void AddMembers(Layout layout, string owner, ReadOnlySpan<byte> value)
+    {
+        var ranges = new Range[layout.Members.Length];
+        layout.Split(value, ranges);
+        foreach ((LayoutMember member, Range range) in layout.Members.Zip(ranges).Where(pair => !pair.First.IsAppended))
+        {
+            if (!_initial.ContainsKey(SchemaNote.MemberOf(owner, member.Name)))
+            {
+                _initial[SchemaNote.MemberOf(owner, member.Name)] = value[range].ToArray();
+            }
+        }
+    }
+}
