@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Node.Shards.Scaling;
 using Dike.Storage;
 
 namespace Dike.Cli.Status;
@@ -11,7 +12,8 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     public bool IsHealthy => Findings.Count == 0;
 
     /// <summary>They leave the cluster healthy, so that they hold up no rolling restart: that is often their remedy.</summary>
-    public IReadOnlyList<string> Warnings => [.. Nodes.SelectMany(node => node.Warnings, (node, text) => $"Node '{node.Name}': {text}")];
+    public IReadOnlyList<string> Warnings =>
+        [.. DroppedRings.WarningsOf(Nodes), .. Nodes.SelectMany(node => node.Warnings, (node, text) => $"Node '{node.Name}': {text}")];
 
     /// <summary>The most advanced view of any node. A pending level is no finding: a rolling upgrade waits for health after each node.</summary>
     public FeatureLevelStatus? FeatureLevel =>
@@ -23,11 +25,13 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     /// <summary>Judges a cluster whose directory holds the placement. Replicas on their way in or out, and drained nodes, serve no calls.</summary>
     public static StatusDocument Of(RoutingTable table, IReadOnlyList<NodeStatus> nodes, ClusterStatus cluster)
     {
-        Dictionary<int, PartitionPlacement> groups = cluster.Partitions.Prepend(cluster.Directory).ToDictionary(one => one.Group);
+        HashSet<int> dropped = DroppedRings.GroupsOf(nodes);
+        Dictionary<int, PartitionPlacement> groups =
+            cluster.Partitions.ExceptBy(dropped, one => one.Group).Prepend(cluster.Directory).ToDictionary(one => one.Group);
         NodeStatus[] serving =
         [
             .. nodes.ExceptBy(cluster.Nodes.Where(node => node.State == NodeState.Drained).Select(node => node.Name), node => node.Name)
-                .Select(node => node with { Groups = [.. node.Groups.Where(replica => Counts(node, replica))] }),
+                .Select(node => node with { Groups = [.. node.Groups.Where(replica => !dropped.Contains(replica.Group) && Counts(node, replica))] }),
         ];
         HashSet<string> silent = [.. nodes.Where(node => node.Error is not null).Select(node => node.Name)];
         ILookup<int, string> holders =
@@ -62,7 +66,8 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
             from replica in node.Groups
             let problem = replica switch
             {
-                { Problem: { } own, Role: GroupRole.Halted } => $"{own.TrimEnd('.')}. {Remedies.Halted(replica, node.Name)}",
+                { Problem: { } own, Role: GroupRole.Halted } when !DroppedMachine.IsCauseOf(own) =>
+                    $"{own.TrimEnd('.')}. {Remedies.Halted(replica, node.Name)}",
                 { Problem: { } own } => own,
                 { Role: GroupRole.Learner } => $"It is catching up, and has no vote yet. {Remedies.Learner}",
                 { Role: GroupRole.Follower, Leader: null } when led.Contains(replica.Group) => "It is cut off from its leader. If that lasts, the logs of both nodes say why, as for builds that refuse each other.",

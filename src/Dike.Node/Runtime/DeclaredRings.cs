@@ -3,10 +3,14 @@ using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Identity;
+using Dike.Node.Shards.Scaling;
 
 namespace Dike.Node.Runtime;
 
-/// <summary>Creates the rings that a node's options declare. Every node tries; the directory creates each ring once.</summary>
+/// <summary>
+/// Creates the rings that a node's options declare. Every node tries; the directory creates each ring once. A ring waits while a connected node
+/// lacks its machine, so a rolling deploy creates it at its end, and an abandoned one leaves nothing behind.
+/// </summary>
 internal sealed class DeclaredRings(StateMachineCollection machines, Func<RoutingTable> routes)
 {
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(20);
@@ -15,27 +19,39 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
 
     private readonly ImmutableArray<RingDeclaration> _rings = RingDeclaration.AllOf(machines);
     private volatile bool _wereAllSeen;
+    private volatile NodeBuilds? _builds;
 
-    /// <summary>The table for clients. It is marked incomplete while a declared ring is missing, which makes their calls wait.</summary>
+    /// <summary>The table for clients. It is marked incomplete while a declared ring is about to be created, which makes calls wait.</summary>
     public RoutingTable Routes()
     {
         RoutingTable table = routes();
 
         // A ring that goes missing later was deleted.
         _wereAllSeen = _wereAllSeen || _rings.All(ring => ring.FindIn(table) is not null);
-        return _wereAllSeen ? table : table with { Version = RoutingTable.Empty.Version };
+        return _wereAllSeen || _rings.All(ring => ring.FindIn(table) is not null || AwaitsDeploy(ring))
+            ? table
+            : table with { Version = RoutingTable.Empty.Version };
     }
 
     /// <summary>Runs until every declared ring exists.</summary>
     /// <exception cref="DikeConfigurationException">A declaration contradicts the cluster.</exception>
     public async Task CreateAsync(NodeParts parts, ClusterMembership cluster, CancellationToken cancellationToken)
     {
+        _builds = parts.Builds;
         string node = parts.Files.Identity.Name;
         DikeClient client = OwnClients.Create(parts.Options, parts.Addresses.Find(node), () => cluster.ClusterId, maxInFlight: 1);
         await using (client.ConfigureAwait(false))
         {
-            foreach (RingDeclaration ring in _rings)
+            for (List<RingDeclaration> left = [.. _rings]; left.Count > 0;)
             {
+                // A ring that waits for a deploy must not hold up the others.
+                if (left.Find(one => one.FindIn(routes()) is not null || (parts.Builds.IsSettled && !AwaitsDeploy(one))) is not { } ring)
+                {
+                    await Task.Delay(PollPause, parts.Options.Platform.Time, cancellationToken).ConfigureAwait(false);
+                    continue;
+                }
+
+                left.Remove(ring);
                 if (parts.IsAlone && ring.Replicas > 1)
                 {
                     NodeLog.RingNotReplicated(parts.Logger, node, ring.Name, ring.Replicas.Value);
@@ -63,6 +79,8 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
         }
     }
 
+    private bool AwaitsDeploy(RingDeclaration ring) => _builds?.Lacking(ring.Name).Length > 0;
+
     private async Task CreateAsync(RingDeclaration declared, DikeClient client, NodeParts parts, CancellationToken cancellationToken)
     {
         string? reported = null;
@@ -77,7 +95,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
                 return;
             }
 
-            if (table.Version == RoutingTable.Empty.Version)
+            if (table.Version == RoutingTable.Empty.Version || (existing is null && AwaitsDeploy(ring)))
             {
                 await Task.Delay(PollPause, parts.Options.Platform.Time, cancellationToken).ConfigureAwait(false);
                 continue;

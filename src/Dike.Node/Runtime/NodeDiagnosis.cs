@@ -31,7 +31,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     public NodeNotices Read()
     {
         string?[] findings = [Exclusion, MissingRings()];
-        string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, Seedless, .. Refusals()];
+        string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, Seedless, .. Refusals(), .. PostponedRings()];
         return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]);
     }
 
@@ -41,7 +41,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
         string?[] before = [];
         while (true)
         {
-            string?[] now = [Stranded, Seedless];
+            string?[] now = [Stranded, Seedless, .. PostponedRings()];
             foreach (string notice in now.Except(before).OfType<string>())
             {
                 ClusterLog.NeedsOperator(parts.Logger, Local.Identity.Name, notice);
@@ -55,6 +55,13 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     private IEnumerable<string> Refusals() =>
         Local.RefusedLinks.Select(link => $"It cannot link to {link.Key}: {link.Value.TrimEnd('.')}.").Order(StringComparer.Ordinal);
 
+    /// <summary>No finding, because a rolling deploy waits for health after each node.</summary>
+    private IEnumerable<string> PostponedRings() =>
+        from ring in RingDeclaration.AllOf(parts.Options.StateMachines)
+        let lacking = parts.Builds.Lacking(ring.Name)
+        where lacking.Length > 0 && ring.FindIn(parts.Routes()) is null
+        select $"It creates the ring '{ring.Name}' once every node has that machine. Deploy the build to {string.Join(", ", lacking)}.";
+
     private string? MissingRings()
     {
         RoutingTable routes = parts.Routes();
@@ -62,6 +69,6 @@ internal sealed class NodeDiagnosis(NodeParts parts)
         return routes.Version != RoutingTable.Empty.Version || missing.Length == 0
             ? null
             : $"It declares rings that do not exist yet: {string.Join(", ", missing)}. "
-                + "They are created once the directory has a quorum, and its leader runs a build with their machines.";
+                + "They are created once the directory has a quorum, and every connected node has their machines.";
     }
 }

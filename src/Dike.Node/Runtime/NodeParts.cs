@@ -97,6 +97,8 @@ internal sealed class NodeParts
 
     public MapStore Maps { get; }
 
+    public NodeBuilds Builds { get; } = new();
+
     /// <summary>The map by which the node has taken its place. Newer ones may arrive while it reads its journal.</summary>
     public ClusterMap? FirstMap { get; set; }
 
@@ -114,6 +116,7 @@ internal sealed class NodeParts
     public ScalingSetup MakeScaling() => new()
     {
         Maps = Maps,
+        Builds = Builds,
         FirstNodes = FirstMap?.Nodes,
         Claim = Local.Exchanger!.Claim,
         TrustsAddresses = () => Addresses.TrustsMap,

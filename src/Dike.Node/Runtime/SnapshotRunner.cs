@@ -2,6 +2,7 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Replicated;
 using Dike.Node.Shards;
+using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;
@@ -34,6 +35,9 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
         store.DropBehind(group, snapshot?.Slot ?? Slot.None);
         return SnapshotRecovery.Load(store, group, snapshot, machine);
     }
+
+    /// <inheritdoc/>
+    public bool IsEmpty(GroupId group, SnapshotInfo snapshot) => DroppedMachine.IsEmpty(store, group, snapshot);
 
     /// <inheritdoc/>
     public void Run(GroupId group, SnapshotRequest request)

@@ -15,6 +15,9 @@ internal sealed class ThreeNodes(RecordedCommandLine cli) : IAsyncDisposable
     private readonly DikeNode?[] _nodes = new DikeNode?[3];
     private string[] _addresses = [];
 
+    /// <summary>Changes the options of every later start.</summary>
+    public Action<DikeNodeOptions>? Configure { get; set; }
+
     public IDikeClient Client => _nodes.First(node => node is not null)!.Client;
 
     public string AddressOfOneThatRuns => _nodes.First(node => node is not null)!.Address;
@@ -60,8 +63,11 @@ internal sealed class ThreeNodes(RecordedCommandLine cli) : IAsyncDisposable
         };
         Array.ForEach(_addresses, options.Cluster.Seeds.Add);
         options.StateMachines.Add<SimulatedMachine>(machine => machine.Durability = Durability.Buffered);
+        Configure?.Invoke(options);
         _nodes[index] = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken);
     }
+
+    public DikeNode NodeOf(int index) => _nodes[index]!;
 
     public IDikeClient ClientOf(int index) => _nodes[index]!.Client;
 

@@ -19,6 +19,9 @@ internal interface ISnapshotRunner
     /// <exception cref="LogDamagedException">It is damaged.</exception>
     RestoredState? Load(GroupId group, SnapshotInfo? snapshot, MachineType machine);
 
+    /// <summary>Whether a snapshot is known to hold no data. Asked instead of <see cref="Load"/> if this build lacks the machine.</summary>
+    bool IsEmpty(GroupId group, SnapshotInfo snapshot) => false;
+
     /// <summary>Does what a group wants; what comes of it is posted as <see cref="SnapshotAnswered"/>.</summary>
     void Run(GroupId group, SnapshotRequest request);
 }

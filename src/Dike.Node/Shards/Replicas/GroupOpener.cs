@@ -5,6 +5,7 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Identity;
 using Dike.Node.Replicated;
+using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
@@ -71,7 +72,7 @@ internal sealed class GroupOpener
 
         if ((place is null ? new MachineType<DirectoryMachine>() : _setup.Machines.Find(place.Value.Ring.Machine)) is not { } type)
         {
-            NoteUnknownMachine(place!.Value.Ring, [group]);
+            NoteUnknownMachine(place!.Value.Ring, [group], isEmpty: false);
             return null;
         }
 
@@ -109,7 +110,8 @@ internal sealed class GroupOpener
             MachineType? type = _setup.Machines.Find(ring.Machine);
             if (type is null && here.Length > 0)
             {
-                NoteUnknownMachine(ring, [.. here.Select(description => description.Group)]);
+                GroupId[] groups = [.. here.Select(description => description.Group)];
+                NoteUnknownMachine(ring, groups, groups.All(group => DroppedMachine.IsEmpty(_setup, group)));
             }
             else if (type is not null)
             {
@@ -149,9 +151,9 @@ internal sealed class GroupOpener
         return founded is not null && founded.Self != ReplicaId.None && recovered is not { IsTombstone: true } ? founded : null;
     }
 
-    private void NoteUnknownMachine(DirectoryRing ring, GroupId[] groups)
+    private void NoteUnknownMachine(DirectoryRing ring, GroupId[] groups, bool isEmpty)
     {
-        string reason = $"Its machine '{ring.Machine}' is not registered here. Start a build that has it, or run 'dike rings delete {ring.Name}'.";
+        string reason = DroppedMachine.Problem(ring.Name, ring.Machine, isEmpty);
         Array.ForEach(groups, group => _notOpened[group.Value] = reason);
         NodeLog.UnknownMachine(_setup.Logger, _setup.Identity.Name, ring.Name, ring.Machine, string.Join(", ", _setup.Machines.Names), groups.Length);
     }

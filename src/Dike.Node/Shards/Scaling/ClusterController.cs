@@ -132,6 +132,7 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
 
     private Ruling Judge(ClusterOrder order, ClusterLayout layout, ClusterFacts facts, long utcTicks) =>
         order.Action == ClusterAction.DeleteRing && scaling.DeclaredReplicas.ContainsKey(order.Ring) && !order.IsForced
+        && scaling.Builds.Lacking(order.Ring).Length == 0
             ? new Ruling(
                 null,
                 "ring-declared",

@@ -106,6 +106,7 @@ internal sealed class ClusterSide
             _scaling.Maps.WriteLate();
         }
 
+        _scaling.Builds.Update(_control, isTick: true);
         _gossip.Tick();
         _controller.Tick(_groups.Directory, now);
     }
@@ -116,6 +117,11 @@ internal sealed class ClusterSide
         if (_control.Map is { } map && map != _reaped)
         {
             Reaper.Follow(_reaped = map);
+        }
+
+        if (!_scaling.Builds.IsSettled)
+        {
+            _scaling.Builds.Update(_control, isTick: false);
         }
 
         if (!_control.Liveness.MayLead)

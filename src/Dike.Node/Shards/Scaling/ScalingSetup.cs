@@ -10,6 +10,8 @@ internal sealed record ScalingSetup
 {
     public required MapStore Maps { get; init; }
 
+    public NodeBuilds Builds { get; init; } = new();
+
     /// <summary>The nodes by which this one has taken its place; null for the founders.</summary>
     public required NodeTable? FirstNodes { get; init; }
 

@@ -1,6 +1,7 @@
 using Dike.Node.Directory;
 using Dike.Node.Liveness;
 using Dike.Node.Replicated;
+using Dike.Node.Shards.Scaling;
 using Dike.Storage;
 
 namespace Dike.Node.Shards;
@@ -61,7 +62,8 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 
     private Outage? FindOutage()
     {
-        int[] halted = [.. groups.All.Where(host => host.IsHalted).Select(host => host.Description.Group.Value).Concat(opener.NotOpened)];
+        IEnumerable<int> notOpened = opener.NotOpened.Where(group => !DroppedMachine.IsEmpty(opener.WhyNotOpened(group)));
+        int[] halted = [.. groups.All.Where(host => host.IsHalted).Select(host => host.Description.Group.Value).Concat(notOpened)];
         if (halted.Length == 0)
         {
             return null;
@@ -92,7 +94,7 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         }
 
         int[] directory = control.Map?.Find(0)?.HasMember(setup.Identity.Name) == false ? [] : [0];
-        foreach (int group in UsedRings().SelectMany(GroupsHere).Concat(directory))
+        foreach (int group in UsedRings().SelectMany(RunnableGroupsHere).Concat(directory))
         {
             if (groups.Find(group) is not { IsHalted: false, Summary.HasCaughtUp: true } && !IsLost(group))
             {
@@ -106,6 +108,13 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         control.Map is { } map && map.Find(group) is { Configuration: > 0, Members: var all } && 2 * all.Count(map.Layout.IsCurrent) <= all.Length;
 
     private IEnumerable<RingRoute> UsedRings() => control.Routes.Rings.Where(ring => setup.Machines.Find(ring.Machine) is not null);
+
+    /// <summary>While a dropped machine comes back node by node, its groups have no leader until most members have it.</summary>
+    private IEnumerable<int> RunnableGroupsHere(RingRoute ring)
+    {
+        string[] lacking = setup.Scaling?.Builds.Lacking(ring.Machine) ?? [];
+        return GroupsHere(ring with { Partitions = ring.Partitions.RemoveAll(one => 2 * one.Members.Count(lacking.Contains) >= one.Members.Length) });
+    }
 
     private IEnumerable<int> GroupsHere(RingRoute ring) =>
         ring.Partitions.Where(partition => partition.Members.Contains(setup.Identity.Name)).Select(partition => partition.Group);
