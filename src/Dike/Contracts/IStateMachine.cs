@@ -27,6 +27,10 @@ public interface IStateMachine<TSelf>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual uint[] GuardedCommands => [];
 
+    /// <summary>Hashes of the code that the commands run. Empty if a generator before 0.3 compiled the machine.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual string CodeHashes => "";
+
     /// <summary>Whether a member is a <see cref="StateDictionary{TKey, TValue}"/> or another state collection.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual bool HasStateCollections => false;

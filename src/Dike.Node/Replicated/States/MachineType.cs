@@ -24,6 +24,12 @@ internal abstract class MachineType
     /// <summary>Tells its code from that of other builds, as far as it stands in the machine's assembly or that was compiled against it.</summary>
     public virtual string Build => "";
 
+    /// <summary>
+    /// The identity of its code, as lines of a part's name, a space and a hash. A build that has every line of another one applies that
+    /// build's commands with the same results. Empty for a machine without revisions.
+    /// </summary>
+    public virtual string Code => "";
+
     /// <summary>Builds with the same layout export one state as the same bytes, unless it is <see cref="OpaqueLayout"/>.</summary>
     public uint Layout => (_layout ??= new(FindLayout())).Value;
 
@@ -148,6 +154,8 @@ internal sealed class MachineType<T> : MachineType
     public override MachineContract Contract { get; } = T.Contract;
 
     public override string Build { get; } = $"{typeof(T).Module.ModuleVersionId} {typeof(T)}";
+
+    public override string Code => field ??= CodeIdentity.Of(T.CodeHashes, typeof(T).Assembly);
 
     public override bool HasStateCollections { get; } = T.HasStateCollections;
 

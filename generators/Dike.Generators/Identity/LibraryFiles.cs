@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
+using Dike.Compatibility;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Generators.Identity;
+
+/// <summary>A referenced assembly. If its file cannot be read, it has no hash and no module id, and the node uses the id that it loads.</summary>
+internal sealed record Library(string Name, Guid Module, string Hash, string[] Dependencies);
+
+/// <summary>Finds the files of a compilation's libraries and hashes each one once. Thread-safe.</summary>
+/// <param name="compilation">Its references are used for libraries that no list has.</param>
+/// <param name="lists">The paths of the files that run, from <c>Dike.targets</c>.</param>
+internal sealed class LibraryFiles(Compilation compilation, ImmutableArray<AdditionalText> lists)
+{
+    private readonly ConcurrentDictionary<string, Lazy<Library>> _libraries = [];
+
+    public static bool IsList(AdditionalText file) => file.Path.EndsWith(".DikeLibraries.txt", StringComparison.Ordinal);
+
+    /// <summary>These libraries and all that they reference, in order of name.</summary>
+    public Library[] WithDependencies(IEnumerable<string> names)
+    {
+        var found = new SortedDictionary<string, Library>(StringComparer.Ordinal);
+        for (var open = new Stack<string>(names); open.Count > 0;)
+        {
+            string name = open.Pop();
+            if (!found.ContainsKey(name))
+            {
+                found[name] = _libraries.GetOrAdd(name, _ => new(() => Find(name))).Value;
+                Array.ForEach(found[name].Dependencies, open.Push);
+            }
+        }
+
+        return [.. found.Values];
+    }
+
+    private Library Find(string name)
+    {
+        string? path = lists.SelectMany(list => list.GetText()?.Lines.Select(line => line.ToString()) ?? [])
+            .Concat(compilation.References.OfType<PortableExecutableReference>().Select(reference => reference.FilePath))
+            .FirstOrDefault(file => name.Equals(Path.GetFileNameWithoutExtension(file), StringComparison.OrdinalIgnoreCase));
+        return (path is null ? null : Read(name, path)) ?? new(name, Guid.Empty, "", []);
+    }
+
+    private static Library? Read(string name, string path)
+    {
+        try
+        {
+#pragma warning disable RS1035 // The file is an input of the compilation, but the compiler shows generators no method bodies.
+            using var image = new PEReader(File.OpenRead(path));
+#pragma warning restore RS1035
+            MetadataReader metadata = image.GetMetadataReader();
+            IEnumerable<string> dependencies =
+                from reference in metadata.AssemblyReferences.Select(metadata.GetAssemblyReference)
+                where !CodePart.IsPlatform(metadata.GetString(reference.Name), metadata.GetBlobBytes(reference.PublicKeyOrToken))
+                select metadata.GetString(reference.Name);
+            return new(name, metadata.GetGuid(metadata.GetModuleDefinition().Mvid), LibraryHash.Of(image), [.. dependencies]);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or BadImageFormatException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using Dike.Compatibility;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Generators.Identity;
+
+/// <summary>Divides a machine's code into parts, so that a new command or field adds a part and leaves the others as they are.</summary>
+internal sealed class MachineParts(MachineShape machine, SourcePieces sources, LibraryFiles libraries)
+{
+    public CodePart[] All() =>
+    [
+        .. machine.Handlers.Where(handler => handler is { IsQuery: false, Problem: HandlerProblem.None }).Select(OfCommand),
+        OfMachine(),
+        .. machine.State.Select(OfState),
+    ];
+
+    private CodePart OfCommand(HandlerShape command)
+    {
+        var reach = new Reach(machine, sources);
+        reach.Add(command.Method);
+        reach.AddData(command.ClientTypes);
+        return reach.ToPart(CodePart.CommandPrefix + command.WireName, libraries);
+    }
+
+    private CodePart OfState(StateMember member)
+    {
+        var reach = new Reach(machine, sources);
+        reach.Add(member.IsForeign ? member.Field.Level : member.Field.Declared);
+        reach.AddData([member.Field.Type]);
+        return reach.ToPart(CodePart.StatePrefix + member.Name, libraries);
+    }
+
+    private CodePart OfMachine()
+    {
+        var reach = new Reach(machine, sources);
+        reach.AddFact(machine.Types.Compilation.Options.CheckOverflow ? "checked" : "unchecked");
+        reach.AddData(machine.Snapshots.Select(snapshot => snapshot.Type));
+        foreach (INamedTypeSymbol level in MachineLevels.Of(machine.Type))
+        {
+            AddHeader(reach, level.OriginalDefinition);
+            reach.AddAll(level.GetMembers().Where(RunsImplicitly));
+            reach.AddData(level.GetMembers().OfType<IMethodSymbol>().Where(IsMigration).SelectMany(one => one.Parameters).Select(old => old.Type));
+        }
+
+        // Code without source can call these, as Dike calls Export and Import.
+        reach.AddAll(machine.Type.AllInterfaces.Where(role => !sources.Declares(role)).SelectMany(role => role.GetMembers())
+            .Select(machine.Type.FindImplementationForInterfaceMember));
+        reach.AddAll(sources.Hooks);
+        return reach.ToPart(CodePart.Machine, libraries);
+    }
+
+    private void AddHeader(Reach reach, INamedTypeSymbol level)
+    {
+        IEnumerable<SyntaxNode> nodes = level.DeclaringSyntaxReferences.SelectMany(declaration => declaration.GetSyntax().ChildNodes());
+        foreach (SourcePiece piece in nodes.Where(node => node is not MemberDeclarationSyntax).Select(node => sources.Of(level, node)))
+        {
+            // An interface that only lists the handlers grows with every new one, and has no code.
+            reach.AddPiece(piece with { Symbols = [.. piece.Symbols.Where(symbol => !IsInterfaceWithoutCode(symbol))] });
+        }
+    }
+
+    private static bool IsInterfaceWithoutCode(ISymbol symbol) => symbol is INamedTypeSymbol { TypeKind: TypeKind.Interface } role
+        && role.AllInterfaces.Add(role).SelectMany(one => one.GetMembers()).All(member => member.IsAbstract);
+
+    private static bool IsMigration(IMethodSymbol method) => SymbolNames.HasAttribute(method, "Dike.MigrateAttribute");
+
+    private bool RunsImplicitly(ISymbol member) => member switch
+    {
+        IMethodSymbol { MethodKind: MethodKind.Constructor or MethodKind.StaticConstructor } => !member.IsImplicitlyDeclared,
+        IMethodSymbol { MethodKind: MethodKind.Conversion or MethodKind.UserDefinedOperator } or { Name: KnownNames.OnRestored } => true,
+        IMethodSymbol method when IsMigration(method) => true,
+        IMethodSymbol { OverriddenMethod: { } overridden } => !sources.Declares(overridden),
+
+        // The members that the compiler adds to a record read all of these.
+        IFieldSymbol or IPropertySymbol or { Name: WellKnownMemberNames.PrintMembersMethodName } => machine.Type.IsRecord,
+        _ => false,
+    };
+}

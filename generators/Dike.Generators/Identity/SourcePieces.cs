@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using Dike.Compatibility;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Generators.Identity;
+
+/// <summary>One declaration in the project.</summary>
+/// <param name="Hash">Of its tokens and what they bind to.</param>
+/// <param name="Symbols">The types and members that it uses.</param>
+/// <param name="UnboundNames">The names in it that only generated code declares.</param>
+internal sealed record SourcePiece(string Hash, ISymbol[] Symbols, string[] UnboundNames)
+{
+    /// <summary>The prefix of an unbound name that is called on a <c>Schedule</c>.</summary>
+    public const string Scheduled = "Schedule.";
+}
+
+/// <summary>Reads each declaration of a compilation once, for all machines and parts that reach it. Thread-safe.</summary>
+internal sealed class SourcePieces(Compilation compilation, CancellationToken cancellation)
+{
+    private readonly ConcurrentDictionary<SyntaxNode, SourcePiece> _pieces = [];
+    private readonly Lazy<ISymbol?[]> _hooks = new(() => [.. FindHooks(compilation)]);
+
+    /// <summary>Module initializers and interceptors, which run although no source calls them.</summary>
+    public ISymbol?[] Hooks => _hooks.Value;
+
+    public static bool IsPlatform(ISymbol symbol) => symbol.ContainingAssembly is not { } assembly
+        || (assembly is not ISourceAssemblySymbol && CodePart.IsPlatform(assembly.Name, [.. assembly.Identity.PublicKeyToken]));
+
+    public bool Declares(ISymbol symbol) => SymbolEqualityComparer.Default.Equals(symbol.ContainingAssembly, compilation.Assembly);
+
+    /// <summary>All declarations of a type or member. Top-level statements are left out of <c>Program</c>, because no code can call them.</summary>
+    public IEnumerable<SourcePiece> Of(ISymbol symbol)
+    {
+        ISymbol? body = (symbol as IMethodSymbol)?.PartialImplementationPart ?? (symbol as IPropertySymbol)?.PartialImplementationPart
+            ?? (ISymbol?)(symbol as IEventSymbol)?.PartialImplementationPart;
+        return from reference in symbol.DeclaringSyntaxReferences.Concat(body?.DeclaringSyntaxReferences ?? [])
+               let node = reference.GetSyntax(cancellation)
+               where node is not CompilationUnitSyntax && !symbol.IsImplicitlyDeclared && (symbol is ITypeSymbol || node is not TypeDeclarationSyntax)
+               select Of(symbol, node);
+    }
+
+    public SourcePiece Of(ISymbol owner, SyntaxNode node) =>
+        _pieces.GetOrAdd(node, _ => new PieceReader(compilation.GetSemanticModel(node.SyntaxTree), node, cancellation).Read(owner));
+
+    private static IEnumerable<ISymbol?> FindHooks(Compilation compilation) =>
+        from tree in compilation.SyntaxTrees
+        from method in tree.GetRoot().DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax)
+            .OfType<MethodDeclarationSyntax>()
+        from attribute in method.AttributeLists.SelectMany(list => list.Attributes)
+        where attribute.Name.GetLastToken().ValueText.Replace("Attribute", "") is "ModuleInitializer" or "InterceptsLocation"
+        select compilation.GetSemanticModel(tree).GetDeclaredSymbol(method);
+}

@@ -1,0 +1,45 @@
+using System.Reflection;
+using System.Runtime.Loader;
+using Dike.Generators.Tests.Consumers;
+using Dike.Node.Replicated;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Emit;
+
+namespace Dike.Generators.Tests.Identity;
+
+/// <summary>Builds a project with a machine <c>M</c>, and reads the identity of its code as a node does.</summary>
+internal static class BuiltCode
+{
+    public static string Of(CSharpCompilation project, params byte[][] libraries) => Load(Emit(Generate(project)), libraries);
+
+    public static Compilation Generate(CSharpCompilation project)
+    {
+        Consumer.Driver().AddGenerators([new IdentityGenerator().AsSourceGenerator()])
+            .RunGeneratorsAndUpdateCompilation(project, out Compilation output, out var problems, TestContext.Current.CancellationToken);
+        Assert.Empty(problems);
+        return output;
+    }
+
+    public static byte[] Emit(Compilation project, EmitOptions? options = null)
+    {
+        using var image = new MemoryStream();
+        EmitResult result = project.WithOptions(project.Options.WithGeneralDiagnosticOption(ReportDiagnostic.Default))
+            .Emit(image, options: options, cancellationToken: TestContext.Current.CancellationToken);
+        Assert.True(result.Success, string.Join('\n', result.Diagnostics.Where(problem => problem.Severity == DiagnosticSeverity.Error)));
+        return image.ToArray();
+    }
+
+    public static string Load(byte[] project, params byte[][] libraries)
+    {
+        var context = new AssemblyLoadContext("Identity", isCollectible: true);
+        Assembly[] loaded = [.. libraries.Append(project).Select(image => context.LoadFromStream(new MemoryStream(image)))];
+        string code = ((MachineType)Activator.CreateInstance(typeof(MachineType<>).MakeGenericType(loaded[^1].GetType("M")!))!).Code;
+        context.Unload();
+        return code;
+    }
+
+    /// <summary>The names of the parts of the older build that the newer one does not have with the same hash.</summary>
+    public static string Changed(string older, string newer) =>
+        string.Join(", ", older.Split('\n').Except(newer.Split('\n')).Select(line => line[..line.LastIndexOf(' ')]));
+}
