@@ -226,7 +226,7 @@ internal sealed class GroupCore
         _submitting = ticket;
         if (CallCheck.Mismatch(call, _applier.Contract, _options) is { } reason)
         {
-            outputs.Answers.Add((ticket, Answer.ContractMismatch(ticket, reason)));
+            outputs.Answers.Add((ticket, _intake.Refuse(ticket, reason)));
         }
         else if (call.IsQuery)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Text;
 using Dike.Node.Directory;
 using Dike.Node.Identity;
 using Dike.Wire;
@@ -47,6 +48,12 @@ internal sealed class LocalNode(
     /// <summary>The contracts of its machines.</summary>
     public string Contracts { get; init; } = "";
 
+    /// <summary>
+    /// The same with the notes that help a client of another build to convert calls. Older clients take them for comments. Null if a Welcome may
+    /// have no room for them.
+    /// </summary>
+    public string? Schemas { get; init => field = 2 * Encoding.UTF8.GetByteCount(value ?? "") <= maxFrameBytes ? value : null; }
+
     /// <summary>The cluster in which this node takes part, or null: set when its journal is recovered, and then members and clients are let in.</summary>
     public ClusterMembership? Membership { get => Volatile.Read(ref _membership); set => Volatile.Write(ref _membership, value); }
 
@@ -84,7 +91,7 @@ internal sealed class LocalNode(
     {
         EarlierStarts = EarlierStarts,
         Extensions = HandshakeExtensions.OfThisBuild with { Protocol = protocol },
-        Contracts = role == ConnectionRole.Client ? Contracts : "",
+        Contracts = role == ConnectionRole.Client ? Schemas ?? Contracts : "",
     };
 
     private ImmutableArray<ulong> EarlierStarts => identity.Starts.IsEmpty ? [] : identity.Starts[1..];

@@ -1,6 +1,7 @@
 using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
@@ -13,7 +14,7 @@ namespace Dike.Node.Runtime;
 internal delegate void BeginCall(KeyedRequest request, Action<Frame?, Exception?> end);
 
 /// <summary>Sends a group's calls to other groups through a client, which finds leaders and retries.</summary>
-internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, ShardQueue queue, NodeTelemetry telemetry)
+internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, ShardQueue queue, NodeTelemetry telemetry, StateMachineCollection machines)
 {
     public void Call(GroupId from, GroupCall call)
     {
@@ -28,8 +29,27 @@ internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, Shard
             TakesRefusals = true,
             Extras = telemetry.TraceOf(from.Value, call.Origin) is { } trace ? new() { Trace = trace } : null,
         };
-        begin(request, (answer, error) =>
+        begin(WithPlan(request, call), (answer, error) =>
             queue.Post(new GroupCallEnded(from, call, error is null ? ResultOf((CallResult)answer!) : ResultOf(error, to))));
+    }
+
+    /// <summary>Lets the client convert a part for a participant of another build. If it cannot, the mismatch is a vote against.</summary>
+    private KeyedRequest WithPlan(KeyedRequest request, GroupCall call)
+    {
+        if (call is not TransactionCall { Message: PreparePart part, Layout: string layout }
+            || MachineCalls.Of(layout, request.Machine, machines.Find(request.Machine)) is not { } own)
+        {
+            return request;
+        }
+
+        // A build that extends this one may have logged a command that is unknown here. It travels as it is.
+        KeyedRequest[] commands =
+        [
+            .. part.Steps.Select(step => own.Find(step.Method) is { } method
+                ? request with { Key = step.Key, Arguments = step.Arguments, Method = method, Schema = own.Schema }
+                : request with { Key = step.Key, Arguments = step.Arguments, Method = request.Method with { Tag = step.Method } }),
+        ];
+        return request with { Plan = new TransactionPlan(commands, null, stepOf => (part with { Steps = [.. commands.Select(stepOf)] }).Encode()) };
     }
 
     private static StoredResult ResultOf(CallResult answer) => new(answer.Status, answer.Slot, answer.Code, answer.Message, answer.Value, false);

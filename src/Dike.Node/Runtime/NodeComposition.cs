@@ -57,7 +57,7 @@ internal static class NodeComposition
             RunShard = host.RunShard,
             Snapshots = host.Snapshots,
             Replies = replies,
-            CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry).Call,
+            CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines).Call,
             AddressOf = host.AddressOf,
             OnMembersDecided = host.Roster.Decided,
             OnStalled = host.OnStalled,

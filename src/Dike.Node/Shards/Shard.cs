@@ -36,6 +36,7 @@ internal sealed class Shard
     private readonly GroupOpener _opener;
     private readonly ClusterSide? _cluster;
     private readonly ShardScheduler _scheduler;
+    private readonly DescribedParts _parts;
     private Action? _onHandedOver;
     private bool _isWhole;
 
@@ -60,6 +61,7 @@ internal sealed class Shard
             : new ClusterSide(setup, groups, control, new ReplicaReaper(setup, groups, _opener, _journal), (call, now) => OnCall(call, now));
         _backups = new BackupServer(setup, _groups, _space, (call, now) => OnCall(call, now));
         _scheduler = new ShardScheduler(setup, groups, control, _space, (input, now) => Handle(input, now, now));
+        _parts = new DescribedParts(setup.Machines.Find);
         Health = new ReplicaHealth(setup, groups, _opener, control);
     }
 
@@ -301,6 +303,8 @@ internal sealed class Shard
         else
         {
             Shortage? shortage = _space.Of(host) ?? _backups.Fences.Refuse(call, now.MonotonicMs);
+            bool isDescribed = call.Purpose == CallPurpose.Transaction && _setup.Features.Active >= FeatureLevels.Revisions;
+            input = isDescribed ? input with { Call = _parts.Describe(call) } : input;
             host.Step(
                 static (core, received, moment, outputs) => core.Submit(received.input.Ticket, received.input.Call, moment, outputs, received.shortage),
                 (input, shortage),

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Dike.Migration;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -84,6 +85,7 @@ internal sealed class CallFlow(
             (call.Halted ??= []).Add(link.NodeName!);
         }
 
+        answer = call.IsTranslated && answer is CallResult { Status: CallStatus.Done } done ? TranslateBack(call, link, done) : answer;
         Verdict verdict = AnswerJudge.Judge(call, answer, link);
         switch (verdict.Kind)
         {
@@ -286,10 +288,8 @@ internal sealed class CallFlow(
     private bool TrySend(PendingCall call, Placement placement, TimeSpan now)
     {
         NodeLink link = placement.Link!;
-        if (call.Request is KeyedRequest keyed && keyed.Misfit(link.Contracts) is string mismatch)
+        if (Translate(call, link, placement.Group) is not { } request)
         {
-            // The others may have another build: this node may even be one that they refuse.
-            call.Unfit(link, mismatch, isLeader: call.Hint == link.NodeName);
             return false;
         }
 
@@ -317,10 +317,44 @@ internal sealed class CallFlow(
             return TryAwaitTable(call, link, ring, now);
         }
 
-        return TrySendFrame(call, placement, link, now);
+        return TrySendFrame(call, request, placement, link, now);
     }
 
-    private bool TrySendFrame(PendingCall call, Placement placement, NodeLink link, TimeSpan now)
+    /// <summary>The request in the node's layout. Null if it cannot take the call; the others may have another build.</summary>
+    private CallRequest? Translate(PendingCall call, NodeLink link, int group)
+    {
+        try
+        {
+            return call.Request is KeyedRequest keyed && link.Contracts is { } node ? CallTranslation.ToNode(keyed, node) : call.Request;
+        }
+        catch (MigrationException mismatch)
+        {
+            // A node that is never asked gives no hint. Each round fetches a table, so that names the leader instead.
+            bool isLeader = call.Hint == link.NodeName || (call.Rounds > 1 && routes.ListedLeaderOf(group) == link.NodeName);
+            call.Unfit(link, mismatch.Message, isLeader);
+            return null;
+        }
+    }
+
+    /// <summary>The answer in the caller's layout.</summary>
+    private static CallResult TranslateBack(PendingCall call, NodeLink link, CallResult done)
+    {
+        try
+        {
+            return done with { Value = CallTranslation.ToCaller((KeyedRequest)call.Request, link.Contracts!, done.Value) };
+        }
+        catch (Exception error) when (error is MigrationException or InvalidFrameException)
+        {
+            return done with
+            {
+                Status = CallStatus.ContractMismatch,
+                Outcome = call.IsCommand ? Outcome.Applied : Outcome.NotApplied,
+                Message = $"its result cannot be converted for this caller. {error.Message}",
+            };
+        }
+    }
+
+    private bool TrySendFrame(PendingCall call, CallRequest request, Placement placement, NodeLink link, TimeSpan now)
     {
         if (call.IsCommand && call.CommandId == CommandId.None)
         {
@@ -330,7 +364,7 @@ internal sealed class CallFlow(
 
         long correlation = correlations.Next();
         int timeoutMs = (int)Math.Max(1, (call.Deadline - now).TotalMilliseconds);
-        Frame frame = FrameOf(call, correlation, placement.Group, timeoutMs, link.Protocol);
+        Frame frame = FrameOf(call, request, correlation, placement.Group, timeoutMs, link.Protocol);
         if (frame is Call large && Fail.IfTooLarge(large, link.MaxFrameBytes, nameof(Call.Arguments)) is Exception tooLarge)
         {
             End(call, null, tooLarge);
@@ -345,13 +379,14 @@ internal sealed class CallFlow(
         }
 
         call.Sent(link, correlation, placement.Group, now);
+        call.IsTranslated = !ReferenceEquals(request, call.Request);
         shell.Attempted(call.Id, link);
         _inFlight.Add(correlation, call);
         alarm.Set(LinkTable.DueOf(link));
         return true;
     }
 
-    private static Frame FrameOf(PendingCall call, long correlation, int group, int timeoutMs, ushort protocol) => call.Request switch
+    private static Frame FrameOf(PendingCall call, CallRequest request, long correlation, int group, int timeoutMs, ushort protocol) => request switch
     {
         KeyedRequest keyed => new Call(
             correlation,

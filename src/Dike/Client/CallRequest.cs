@@ -1,3 +1,4 @@
+using Dike.Migration;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -38,7 +39,7 @@ internal sealed record KeyedRequest(
     public TimeSpan MaxStaleness { get; init; }
 
     /// <summary>What the caller was built with, to be held against what the node was; null if that is left to the node.</summary>
-    public MachineContract? Contract { get; init; }
+    public MachineSchema? Schema { get; init; }
 
     /// <summary>Null unless it is one of the queries to all partitions or replicas.</summary>
     public Aim? Aim { get; init; }
@@ -52,14 +53,14 @@ internal sealed record KeyedRequest(
     /// <summary>Whether a refusal is an answer like any other, and no exception: one group hands on what another has said.</summary>
     public bool TakesRefusals { get; init; }
 
-    /// <summary>Why a node with these contracts cannot take the call, or null.</summary>
-    public string? Misfit(BuildContracts? other) =>
-        other is null ? null : Contract is { } contract ? other.Refuse(contract, Method, Arguments.Span) : MisfitOfCommands(other);
-
-    private string? MisfitOfCommands(BuildContracts other) => Commands?.Select(command => command.Misfit(other)).FirstOrDefault(reason => reason is not null);
+    public TransactionStep ToStep() => new(Method.Tag, Key, Arguments);
 }
 
-internal sealed record TransactionPlan(IReadOnlyList<KeyedRequest> Commands, IReadOnlyList<RingRoute> Layout);
+/// <param name="Commands">In the order in which the message has them.</param>
+/// <param name="Layout">Null for a call between groups.</param>
+/// <param name="Encode">Makes the message again, with the given step for each command.</param>
+internal sealed record TransactionPlan(
+    IReadOnlyList<KeyedRequest> Commands, IReadOnlyList<RingRoute>? Layout, Func<Func<KeyedRequest, TransactionStep>, ReadOnlyMemory<byte>> Encode);
 
 /// <summary>Where one of the queries to all partitions or replicas goes, and what it wants there.</summary>
 /// <param name="Scan">Null for the query's plain value.</param>

@@ -101,7 +101,7 @@ internal sealed class KeyChannel : ICallChannel
             Timeout = _shell.Settings.WaitsLong?.Invoke() == true && _options?.Timeout is null ? ClientSettings.MaxTimeout : _timeout,
             MaxStaleness = _options?.MaxStaleness ?? TimeSpan.Zero,
             Extras = _options?.IdempotencyKey is { } key && !method.IsQuery ? new CallExtras { IdempotencyKey = key } : null,
-            Contract = _machine,
+            Schema = _machine.Sheet is null ? null : _machine.Schema,
         };
     }
 

@@ -12,7 +12,6 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
 
     // Made when first needed: nearly every call is answered by the first node it asks.
     private Retries? _retries;
-    private bool _wasSentInRound;
 
     public long Id { get; } = id;
 
@@ -52,6 +51,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>Where it is in flight; null while it waits.</summary>
     public NodeLink? Link { get; private set; }
 
+    /// <summary>Whether the attempt in flight went to a node with another layout.</summary>
+    public bool IsTranslated { get; set; }
+
     public long Correlation { get; private set; }
 
     public int Group { get; private set; } = -1;
@@ -80,9 +82,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>What is known of each node from this call's attempts.</summary>
     public IReadOnlyDictionary<string, string> Notes => _retries?.Notes ?? NoNotes;
 
-    /// <summary>Why another round would be of no use: the contract of the leader does not fit, or that of every node that was reached. Otherwise null.</summary>
+    /// <summary>Why another round would be of no use: the contract of the leader does not fit, or that of every member. Otherwise null.</summary>
     public (NodeLink Link, string Reason)? Mismatch =>
-        _retries?.Unfit is var (link, reason, isLeader) && (isLeader || !_wasSentInRound) ? (link, reason) : null;
+        _retries?.Unfit is var (link, reason, isLeader) && (isLeader || _retries.UnfitNodes == _retries.Tried.Count) ? (link, reason) : null;
 
     private Retries Retry => _retries ??= new Retries();
 
@@ -114,9 +116,10 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>A node was not asked, because its contract does not fit the call.</summary>
     /// <param name="link">The link to it.</param>
     /// <param name="reason">What does not fit.</param>
-    /// <param name="isLeader">Whether another one has just named it as the leader.</param>
+    /// <param name="isLeader">Whether another one, or a fresh table, has named it as the leader.</param>
     public void Unfit(NodeLink link, string reason, bool isLeader)
     {
+        Retry.UnfitNodes += WasTried(link.NodeName!) ? 0 : 1;
         Tried(link.NodeName!, reason);
         Hint = null;
         Retry.Unfit = Retry.Unfit is { IsLeader: true } ? Retry.Unfit : (link, reason, isLeader);
@@ -124,7 +127,7 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
 
     public void StartRound()
     {
-        (Retry.Unfit, _wasSentInRound) = (null, false);
+        (Retry.Unfit, Retry.UnfitNodes) = (null, 0);
         Retry.Tried.Clear();
         HopsInRound = 0;
         Hint = null;
@@ -138,7 +141,6 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         Correlation = correlation;
         Group = group;
         Attempts++;
-        _wasSentInRound = true;
         link.Await(now);
     }
 
@@ -172,6 +174,8 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         public HashSet<string>? Halted { get; set; }
 
         public (NodeLink Link, string Reason, bool IsLeader)? Unfit { get; set; }
+
+        public int UnfitNodes { get; set; }
 
         public (LinkRoutes Routes, long Tables)? Confirming { get; set; }
 

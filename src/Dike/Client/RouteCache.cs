@@ -49,6 +49,9 @@ internal sealed class RouteCache
     /// <summary>The node that has last answered as the group's leader, or was said to be it.</summary>
     public string? LeaderOf(int group) => _leaders.TryGetValue(group, out string? node) ? node : null;
 
+    /// <summary>The leader that the newest table names.</summary>
+    public string? ListedLeaderOf(int group) => Table.Rings.SelectMany(ring => ring.Partitions).FirstOrDefault(one => one.Group == group)?.Leader;
+
     /// <summary>A node leads a group, or is said to. Requests that belong to no group have the number -1.</summary>
     public void LearnLeader(int group, string node)
     {

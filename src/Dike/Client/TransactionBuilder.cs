@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using Dike.Wire;
 using Part = System.Collections.Generic.KeyValuePair<int, System.Collections.Generic.List<Dike.Client.KeyedRequest>>;
 
@@ -79,7 +78,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
 
         (Frame answer, Part[] sent) = _commands[0].Extras is { } extras
             ? await SendOnceAsync([.. byGroup], extras, cancellationToken).ConfigureAwait(false)
-            : (await shell.CallAsync(RequestOf([.. byGroup.Values.Select(PartOf)]), cancellationToken).ConfigureAwait(false), [.. byGroup]);
+            : (await shell.CallAsync(RequestOf([.. byGroup]), cancellationToken).ConfigureAwait(false), [.. byGroup]);
         if (_results.Count > 0)
         {
             SetResults(sent.SelectMany(part => part.Value), ((CallResult)answer).Value.Span);
@@ -98,7 +97,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         foreach (IEnumerable<Part>[] order in rings.Length <= RingOrders.MaxRings ? RingOrders.Of(rings) : [rings])
         {
             Part[] sent = [.. order.SelectMany(ring => ring)];
-            KeyedRequest request = RequestOf([.. sent.Select(part => PartOf(part.Value))]);
+            KeyedRequest request = RequestOf(sent);
             try
             {
                 await ClaimAsync(WithTimeLeft(request, start), extras, sent[0].Key, cancellationToken).ConfigureAwait(false);
@@ -157,22 +156,28 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         }
     }
 
-    private static TransactionPart PartOf(List<KeyedRequest> commands) => new(
-        new GroupAddress(commands[0].Ring, commands[0].Machine, commands[0].Key), [.. commands.Select(command => new TransactionStep(command.Method.Tag, command.Key, command.Arguments))]);
+    private static TransactionPart PartOf(List<KeyedRequest> commands, Func<KeyedRequest, TransactionStep> stepOf) =>
+        new(new GroupAddress(commands[0].Ring, commands[0].Machine, commands[0].Key), [.. commands.Select(stepOf)]);
 
-    private KeyedRequest RequestOf(ImmutableArray<TransactionPart> parts)
+    private ReadOnlyMemory<byte> Encode(Part[] parts, Func<KeyedRequest, TransactionStep> stepOf)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
         writer.Byte((byte)(_results.Count > 0 ? TransactionMessageKind.BeginWithValues : TransactionMessageKind.Begin));
-        TransactionPart.WriteAll(writer, parts);
-        GroupAddress first = parts[0].Address;
+        TransactionPart.WriteAll(writer, [.. parts.Select(part => PartOf(part.Value, stepOf))]);
+        return output.WrittenMemory;
+    }
+
+    private KeyedRequest RequestOf(Part[] parts)
+    {
+        KeyedRequest first = parts[0].Value[0];
         CommandId? id = options is { IdempotencyKey: null } ? options.CommandId : null;
-        return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, output.WrittenMemory, id)
+        ReadOnlyMemory<byte> message = Encode(parts, command => command.ToStep());
+        return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, message, id)
         {
             Timeout = _commands[0].Timeout,
             Extras = _commands[0].Extras,
-            Plan = new TransactionPlan(_commands, _layout),
+            Plan = new TransactionPlan([.. parts.SelectMany(part => part.Value)], _layout, stepOf => Encode(parts, stepOf)),
         };
     }
 }

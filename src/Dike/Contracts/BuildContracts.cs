@@ -1,4 +1,5 @@
 using Dike.Compatibility;
+using Dike.Migration;
 
 namespace Dike;
 
@@ -9,10 +10,25 @@ internal sealed class BuildContracts(string node, string text)
 {
     private readonly ContractSet _set = new(text);
     private readonly Dictionary<MethodContract, Judgement> _judged = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<MethodContract, CallFit?> _fits = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<string, MachineSchema> _schemas = new(StringComparer.Ordinal);
+
+    public string Node => node;
 
     public ContractSheet? Find(string machine) => _set.Find(machine);
 
-    /// <summary>Why that node cannot take the call, naming both sides; null if it can, or says nothing of the machine.</summary>
+    /// <summary>What a call needs on its way to that node and back; null if nothing, or if the node does not describe the machine.</summary>
+    public CallFit? FitOf(MachineSchema own, MethodContract method)
+    {
+        if (!_fits.TryGetValue(method, out CallFit? fit))
+        {
+            _fits.Add(method, fit = Find(own.Sheet.Machine) is null ? null : CallFit.Of(own, SchemaOf(own.Sheet.Machine), method.Name, node));
+        }
+
+        return fit;
+    }
+
+    /// <summary>Why that node cannot apply the call as it is, naming both sides; null if it can, or says nothing of the machine.</summary>
     public string? Refuse(MachineContract machine, MethodContract method, ReadOnlySpan<byte> arguments)
     {
         if (!_judged.TryGetValue(method, out Judgement judged))
@@ -22,6 +38,9 @@ internal sealed class BuildContracts(string node, string text)
 
         return judged.Unless?.Check(arguments) == Fit.Yes ? null : judged.Reason;
     }
+
+    private MachineSchema SchemaOf(string machine) =>
+        _schemas.GetValueOrDefault(machine) ?? (_schemas[machine] = MachineSchema.Parse(text, machine));
 
     private Judgement Judge(MachineContract machine, MethodContract method)
     {

@@ -13,10 +13,14 @@ internal sealed class Conversion
 
     public List<Conversion> Parts { get; } = [];
 
+    /// <summary>Why it refuses every value, or null.</summary>
+    public string? Refusal { get; private init; }
+
     public static Conversion Of(Rewrite rewrite) => new() { Rewrite = rewrite, Changes = true };
 
     /// <summary>It refuses only when it meets a value, so a change of a type that no data uses needs nothing.</summary>
-    public static Conversion Refusing(string message) => Of((_, _) => throw new MigrationException(message));
+    public static Conversion Refusing(string message) =>
+        new() { Rewrite = (_, _) => throw new MigrationException(message), Changes = true, Refusal = message };
 
     public void Run(ReadOnlySpan<byte> value, List<byte> output)
     {

@@ -19,6 +19,9 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
     /// <summary>Whether both builds may have contract files, in which a rename keeps the id.</summary>
     public bool TrustsIds => source.IsRecorded != false && target.IsRecorded != false;
 
+    /// <summary>Whether some type in the completed plan has no conversion at all.</summary>
+    public bool HasRefusal => _all.Any(conversion => conversion.Refusal is not null);
+
     /// <summary>Writes null as <paramref name="targetNull"/>, or refuses it if that is empty.</summary>
     public static Conversion AroundNull(Layout from, byte[] targetNull, Rewrite notNull, Site site) => Conversion.Of((value, output) =>
     {

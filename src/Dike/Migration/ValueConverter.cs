@@ -12,6 +12,9 @@ internal sealed class ValueConverter
 
     private ValueConverter(Conversion conversion) => _conversion = conversion;
 
+    /// <inheritdoc cref="ConversionPlanner.HasRefusal"/>
+    public bool HasRefusal { get; private init; }
+
     public static ValueConverter? ForState(MachineSchema from, MachineSchema to)
     {
         if (from.Sheet.Head?.Scope != to.Sheet.Head?.Scope)
@@ -68,6 +71,9 @@ internal sealed class ValueConverter
 
             output.AddRange(value[..formatBytes]);
             conversion.Run(value[formatBytes..], output);
-        }));
+        }))
+        {
+            HasRefusal = planner.HasRefusal,
+        };
     }
 }

@@ -103,6 +103,11 @@ internal sealed record Call(
             return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
         }
 
+        if (Method == TransactionPart.Tag && Arguments.Span is [(byte)TransactionMessageKind.Described, ..])
+        {
+            return "only the node that takes a transaction describes its layout";
+        }
+
         return InvalidId() ?? FrameLimits.InvalidName(Machine, "machine name") ?? KeyRing.Invalid(Key) ?? Extras?.Invalid(this);
     }
 

@@ -26,7 +26,7 @@ internal static class CallPurposes
         ? CallPurpose.Application
         : (TransactionMessageKind)(arguments.IsEmpty ? 0 : arguments[0]) switch
         {
-            TransactionMessageKind.Begin or TransactionMessageKind.BeginWithValues => CallPurpose.Transaction,
+            TransactionMessageKind.Begin or TransactionMessageKind.BeginWithValues or TransactionMessageKind.Described => CallPurpose.Transaction,
             TransactionMessageKind.Finish => CallPurpose.GroupDecision,
             TransactionMessageKind.Ask => CallPurpose.GroupQuestion,
             _ => CallPurpose.GroupWork,

@@ -14,6 +14,9 @@ internal enum TransactionMessageKind : byte
     Resume = 7,
     BeginWithValues = 8,
     PrepareWithValues = 9,
+
+    /// <summary>Only in logs: the layout of the parts of other machines, then a Begin. Needs <see cref="FeatureLevels.Revisions"/>.</summary>
+    Described = 10,
 }
 
 /// <summary>One command of a transaction.</summary>

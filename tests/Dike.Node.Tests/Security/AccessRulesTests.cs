@@ -97,7 +97,7 @@ public sealed class AccessRulesTests : IDisposable
             transaction with { Group = 0, Method = 1 },
             transaction with { Machine = DirectoryMachine.WireName, Method = 1 },
             .. Enum.GetValues<TransactionMessageKind>()
-                .Except([TransactionMessageKind.Begin, TransactionMessageKind.BeginWithValues])
+                .Except([TransactionMessageKind.Begin, TransactionMessageKind.BeginWithValues, TransactionMessageKind.Described])
                 .Select(kind => transaction with { Arguments = new[] { (byte)kind } }),
         ];
 

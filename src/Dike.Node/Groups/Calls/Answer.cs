@@ -89,6 +89,17 @@ internal static class Answer
 
     public static CallResult ContractMismatch(CallTicket ticket, string reason) => Refusal(ticket, CallStatus.ContractMismatch, Outcome.NotApplied, reason);
 
+    /// <summary>Never "reused": a caller that believes it and takes a new key would run a true retry twice.</summary>
+    public static CallResult Incomparable(CallTicket ticket) => Refusal(
+        ticket,
+        CallStatus.ContractMismatch,
+        Outcome.Unknown,
+        "Its command id or idempotency key was first used before the command's signature changed, and the two calls cannot be matched. "
+        + "This attempt did not run. Check whether the first call took effect");
+
+    public static CallResult Unconvertible(CallTicket ticket, string reason) =>
+        Refusal(ticket, CallStatus.ContractMismatch, Outcome.Applied, $"Its result is from an earlier build, and cannot be converted. {reason}");
+
     private static byte[] TimeAsBytes(long ticks)
     {
         byte[] bytes = new byte[sizeof(long)];

@@ -69,6 +69,12 @@ internal sealed class CommandIntake(
         }
     }
 
+    /// <summary>Answers a call that does not fit this build. If the leader may have another, that decides.</summary>
+    public CallResult Refuse(CallTicket ticket, string reason) =>
+        !leadership.CanServe && (OtherBuilds.Length > 0 || leadership.StoppedReason is not null)
+            ? leadership.Elsewhere(ticket)
+            : Answer.ContractMismatch(ticket, reason);
+
     /// <summary>Which limit one more call would break, or null.</summary>
     public string? Limit(Call call)
     {
@@ -109,7 +115,8 @@ internal sealed class CommandIntake(
         IdempotencyTable table = applier.Sessions.Idempotency;
         if (table.Find(stamp.Id) is { } first && first.Expires > time)
         {
-            return first.Result.IsDeferred && first.Result.Print == CommandPrint.Of(call) ? Answer.Of(ticket, Admission.InProgress) : null;
+            bool waits = first.Result.IsDeferred && CommandPrint.MayRepeat(LogEntry.Command(call, default), first.Result);
+            return waits ? Answer.Of(ticket, Admission.InProgress) : null;
         }
 
         return table.Fits(options.MaxIdempotencyBytes - IdempotencyRecord.FixedBytes, time) ? null : Answer.Overloaded(

@@ -1,4 +1,5 @@
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
@@ -19,11 +20,17 @@ internal sealed class DeferredWaits
     /// <summary>The commands that are waited for, in the order in which the waits began.</summary>
     public IEnumerable<CommandId> Commands => InOrder().Select(wait => wait.Key);
 
-    public void Add(CommandId commandId, CallTicket ticket, long deadlineMs)
+    /// <summary>The call that is waited for, or null. A plain command comes without its arguments.</summary>
+    public Call? Find(CommandId commandId) => _byId.GetValueOrDefault(commandId)?.Call;
+
+    public void Add(Call call, CallTicket ticket, long deadlineMs)
     {
+        CommandId commandId = call.CommandId;
         if (!_byId.TryGetValue(commandId, out DeferredWait? wait))
         {
-            _byId.Add(commandId, wait = new DeferredWait(++_lastNumber));
+            // A wait may be long, and no budget counts its bytes.
+            Call kept = call.Method == TransactionPart.Tag ? call : call with { Arguments = default };
+            _byId.Add(commandId, wait = new DeferredWait(++_lastNumber, kept));
         }
 
         wait.Tickets.Add(ticket);
@@ -68,8 +75,10 @@ internal sealed class DeferredWaits
 
     private IOrderedEnumerable<KeyValuePair<CommandId, DeferredWait>> InOrder() => _byId.OrderBy(wait => wait.Value.Number);
 
-    private sealed class DeferredWait(long number)
+    private sealed class DeferredWait(long number, Call call)
     {
+        public Call Call { get; } = call;
+
         public long Number { get; } = number;
 
         public TicketList Tickets { get; } = new();

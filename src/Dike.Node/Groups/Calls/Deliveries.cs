@@ -1,3 +1,4 @@
+using Dike.Migration;
 using Dike.Node.Replicated;
 using Dike.Wire;
 
@@ -26,11 +27,11 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
             _replies.Begin(applied.CommandId, applied.Result);
         }
 
-        if (_waits.Count > 0 && applied.Result is { IsDeferred: false } answer)
+        if (_waits.Count > 0 && applied.Result is { IsDeferred: false } answer && _waits.Find(applied.CommandId) is { } call)
         {
             foreach (CallTicket ticket in _waits.Remove(applied.CommandId))
             {
-                AnswerOrJoin(ticket, answer, outputs);
+                AnswerOrJoin(ticket, call, answer, outputs);
             }
         }
 
@@ -54,17 +55,17 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
     /// <summary>Answers with the result that is kept under a command's id, or lets the ticket wait for what is still to come.</summary>
     public void AnswerOrJoin(CallTicket ticket, Call call, StoredResult result, long deadlineMs, GroupOutputs outputs)
     {
-        if (result.Print != CommandPrint.Of(call))
+        if (RefuseOther(ticket, call, result) is { } refusal)
         {
-            outputs.Answers.Add((ticket, Answer.IdIsTaken(ticket)));
+            outputs.Answers.Add((ticket, refusal));
         }
         else if (result.IsDeferred)
         {
-            _waits.Add(call.CommandId, ticket, deadlineMs);
+            _waits.Add(call, ticket, deadlineMs);
         }
         else
         {
-            AnswerOrJoin(ticket, result, outputs);
+            AnswerOrJoin(ticket, call, result, outputs);
         }
     }
 
@@ -102,9 +103,11 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
                 continue;
             }
 
+            Call call = _waits.Find(commandId)!;
             foreach (CallTicket ticket in _waits.Remove(commandId))
             {
-                outputs.Answers.Add((ticket, result is { IsComputedElsewhere: false } ? Answer.Of(ticket, result) : Answer.LeadershipLost(ticket, null)));
+                CallResult answer = result is { IsComputedElsewhere: false } ? AnswerOf(ticket, call, result) : Answer.LeadershipLost(ticket, null);
+                outputs.Answers.Add((ticket, answer));
             }
         }
     }
@@ -115,6 +118,48 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
         _waits.Abandon(owner);
     }
 
-    private void AnswerOrJoin(CallTicket ticket, StoredResult result, GroupOutputs outputs) =>
-        RunningReplies.AnswerOrJoin(ticket, result, result is { IsComputedElsewhere: true, Reply: null } ? leadership.NodeOf(result.Holder) : null, outputs);
+    private static bool HasLayout(Call call, ulong layout) => layout == LayoutTable.IdOf(call.Method, call.Arguments.Span);
+
+    /// <summary>Null if the result is that of this very call.</summary>
+    private CallResult? RefuseOther(CallTicket ticket, Call call, StoredResult result)
+    {
+        if (HasLayout(call, result.PrintLayout))
+        {
+            return result.Print == CommandPrint.Of(call) ? null : Answer.IdIsTaken(ticket);
+        }
+
+        return new RepeatedCall(call, applier.Tables).Repeats(result) switch
+        {
+            true => null,
+            false => call.Extras?.IdempotencyKey is null ? Answer.IdIsTaken(ticket) : Answer.Of(ticket, IdempotencyTable.Reused(applier.Applied)),
+            null => Answer.Incomparable(ticket),
+        };
+    }
+
+    private void AnswerOrJoin(CallTicket ticket, Call call, StoredResult result, GroupOutputs outputs)
+    {
+        if (result.IsComputedElsewhere)
+        {
+            RunningReplies.AnswerOrJoin(ticket, result, result.Reply is null ? leadership.NodeOf(result.Holder) : null, outputs);
+        }
+        else
+        {
+            outputs.Answers.Add((ticket, AnswerOf(ticket, call, result)));
+        }
+    }
+
+    private CallResult AnswerOf(CallTicket ticket, Call call, StoredResult result) =>
+        result.Status != CallStatus.Done || HasLayout(call, result.ValueLayout) ? Answer.Of(ticket, result) : Converted(ticket, call, result);
+
+    private CallResult Converted(CallTicket ticket, Call call, StoredResult result)
+    {
+        try
+        {
+            return Answer.Of(ticket, result) with { Value = new RepeatedCall(call, applier.Tables).ValueOf(result) };
+        }
+        catch (Exception error) when (error is MigrationException or InvalidFrameException)
+        {
+            return Answer.Unconvertible(ticket, error.Message);
+        }
+    }
 }

@@ -10,6 +10,9 @@ namespace Dike.Node.Groups.Transactions;
 /// <param name="Message">What is said.</param>
 internal sealed record TransactionCall(TransactionId Id, int Part, GroupAddress To, TransactionMessage Message) : GroupCall(To)
 {
+    /// <summary>The text of <see cref="PreparedTransaction.Layout"/>, in which a Prepare has its commands and wants their values.</summary>
+    public string Layout { get; init; } = "";
+
     public override CommandId Origin => (Message as PreparePart)?.CommandId ?? CommandId.None;
 
     public override ReadOnlyMemory<byte> Encode() => Message.Encode();

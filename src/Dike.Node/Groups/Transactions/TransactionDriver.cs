@@ -122,7 +122,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     }
 
     /// <summary>The coordinator asks one group after the other: if it asked all at once, two transactions could each get a key that the other needs.</summary>
-    private static DecideTransaction? Gather(Drive drive, TransactionId decidedBelow, GroupOutputs outputs)
+    private DecideTransaction? Gather(Drive drive, TransactionId decidedBelow, GroupOutputs outputs)
     {
         PreparedTransaction transaction = drive.Transaction;
         if (drive.Refusal is not null || drive.Votes == transaction.Others.Length)
@@ -138,7 +138,9 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
             {
                 Kind = drive.Values.Count > 0 ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
             };
-            outputs.Calls.Add(new TransactionCall(transaction.Id, drive.Votes, part.Address, prepare));
+            string? layout = applier.Tables.Layouts.Find(transaction.Layout);
+            Invariant.Require(layout is not null, $"the layout of the transaction {transaction.Id} is gone");
+            outputs.Calls.Add(new TransactionCall(transaction.Id, drive.Votes, part.Address, prepare) { Layout = layout });
         }
 
         return null;

@@ -324,11 +324,10 @@ internal sealed class Applier
         }
         else
         {
-            ulong print = CommandPrint.Of(entry);
             result = first switch
             {
-                null => StoredResult.Done(at.Slot, default) with { Print = print },
-                _ when first.Print != print => IdempotencyTable.Reused(at.Slot) with { Print = print },
+                null => _tables.Layouts.Sign(StoredResult.Done(at.Slot, default), entry),
+                _ when !CommandPrint.MayRepeat(entry, first) => _tables.Layouts.Sign(IdempotencyTable.Reused(at.Slot), entry),
                 _ => first.IsDeferred ? null : first,
             };
             Admission admission = result is null ? Admission.InProgress : Admission.Known;
@@ -395,7 +394,7 @@ internal sealed class Applier
             outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown));
         }
 
-        result.Print = CommandPrint.Of(entry);
+        _tables.Layouts.Sign(result, entry);
         result.Reply = isHolder && outcome.Computation is not null ? new RunningReply() : null;
         ImmutableArray<Func<ReplyContext, ValueTask>> then = outcome.Tail?.Then ?? [];
         if (isHolder && (outcome.Computation is not null || then.Length > 0))

@@ -11,4 +11,7 @@ internal enum BackupItemKind : byte
 
     /// <summary>An empty key, then an idempotency record.</summary>
     Idempotency = 3,
+
+    /// <summary>An empty key, then the text of a layout that idempotency records name.</summary>
+    Layout = 4,
 }

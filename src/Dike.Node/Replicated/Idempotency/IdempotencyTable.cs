@@ -70,7 +70,7 @@ internal sealed class IdempotencyTable
         if (_unfinished.TryGetValue(origin, out IdempotencyRecord? record))
         {
             Invariant.Require(record.Result.IsDeferred && ReferenceEquals(Find(record.Id), record), $"the final result of {origin} would change");
-            Put(record with { Result = result with { Print = record.Result.Print } });
+            Put(record with { Result = result.Ending(record.Result) });
         }
     }
 

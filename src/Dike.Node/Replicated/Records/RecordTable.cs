@@ -10,7 +10,7 @@ internal sealed class RecordTable(MachineType type)
     public static ImmutableArray<RecordKind> Kinds { get; } =
     [
         new HorizonRecord(), new SessionRecords(), new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
-        new StateRecords(),
+        new LayoutRecords(), new StateRecords(),
     ];
 
     public MachineType Type => type;
@@ -19,6 +19,8 @@ internal sealed class RecordTable(MachineType type)
     public int Level { get; private set; }
 
     public SessionTable Sessions { get; } = new();
+
+    public LayoutTable Layouts => field ??= new(this);
 
     public TimerTable Timers { get; } = new();
 

@@ -15,7 +15,14 @@ internal static class CommandPrint
 
     /// <summary>Whether two calls want the same done.</summary>
     public static bool AreEqual(Call one, Call other) =>
-        one.Method == other.Method && one.Key == other.Key && one.Arguments.Span.SequenceEqual(other.Arguments.Span);
+        one.Method == other.Method && one.Key == other.Key && Bare(one).SequenceEqual(Bare(other));
 
-    private static ulong Of(uint method, string key, ReadOnlySpan<byte> arguments) => XxHash3.HashToUInt64(arguments, unchecked((long)KeyRing.Hash(key, seed: method)));
+    /// <summary>False if a command surely differs from the one that has a result. Across layouts, <see cref="RepeatedCall"/> tells.</summary>
+    public static bool MayRepeat(in LogEntry entry, StoredResult first) =>
+        first.Print == Of(entry) || first.PrintLayout != LayoutTable.IdOf(entry.Method, entry.Arguments.Span);
+
+    private static ReadOnlySpan<byte> Bare(Call call) => DescribedParts.Strip(call.Method, call.Arguments.Span, out _);
+
+    private static ulong Of(uint method, string key, ReadOnlySpan<byte> arguments) =>
+        XxHash3.HashToUInt64(DescribedParts.Strip(method, arguments, out _), unchecked((long)KeyRing.Hash(key, seed: method)));
 }

@@ -53,7 +53,7 @@ internal sealed class Session(SessionId id)
         StoredResult? ticket = Find(sequence);
         Invariant.Require(!result.IsDeferred && ticket is { Status: CallStatus.Deferred }, $"sequence {sequence} of session {Id}");
         Invariant.Require(ticket.Slot == result.Slot, $"ticket of slot {ticket.Slot}, answer for slot {result.Slot}");
-        _open.Replace(sequence, result with { Print = ticket.Print });
+        _open.Replace(sequence, result.Ending(ticket));
     }
 
     /// <summary>Puts what a command has come to in the place of the word that it waits, unless the caller has given that up.</summary>
@@ -63,10 +63,18 @@ internal sealed class Session(SessionId id)
         if (Find(sequence) is { } waiting)
         {
             Invariant.Require(waiting.Status == CallStatus.Waiting, $"sequence {sequence} of session {Id} is {waiting.Status}");
-            _open.Replace(sequence, result with { Print = waiting.Print });
+            _open.Replace(sequence, result.Ending(waiting));
         }
 
         return Find(sequence);
+    }
+
+    public void ReplaceAll(Func<StoredResult, StoredResult> replace)
+    {
+        foreach ((ulong sequence, StoredResult result) in Open)
+        {
+            _open.Replace(sequence, replace(result));
+        }
     }
 
     /// <summary>Takes over the computations of this process from a session that is thrown away.</summary>

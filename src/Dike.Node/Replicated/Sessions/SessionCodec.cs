@@ -7,6 +7,9 @@ internal static class SessionCodec
 {
     private const int MinResultBytes = 8 + 1 + 8 + 4 + 4 + 1 + 8 + 4;
 
+    /// <summary>Stands in place of a status, which follows after two layouts. Needs <see cref="FeatureLevels.Revisions"/>.</summary>
+    private const byte LayoutsMark = 128;
+
     public static void Write(WireWriter writer, Session session, bool hasMessages)
     {
         writer.Int64(session.Id.Start);
@@ -23,6 +26,7 @@ internal static class SessionCodec
 
     public static void WriteResult(WireWriter writer, StoredResult result, bool hasMessages)
     {
+        WriteLayouts(writer, result);
         writer.Byte((byte)result.Status);
         writer.Int64(result.Slot);
         writer.String(result.Code);
@@ -40,10 +44,33 @@ internal static class SessionCodec
 
     public static StoredResult ReadResult(ref WireReader reader)
     {
+        (ulong print, ulong value) = ReadLayouts(ref reader);
         var status = (CallStatus)reader.Byte();
         var result = new StoredResult(status, reader.Int64(), reader.String(int.MaxValue), reader.String(int.MaxValue), default, reader.Bool());
         Holder holder = result.IsComputedElsewhere ? new Holder(reader.UInt64(), reader.UInt64()) : default;
-        return result with { Holder = holder, Print = reader.UInt64(), Value = reader.Bytes(int.MaxValue) };
+        return result with { Holder = holder, Print = reader.UInt64(), Value = reader.Bytes(int.MaxValue), PrintLayout = print, ValueLayout = value };
+    }
+
+    /// <summary>Writes nothing for a result in the group's own layout.</summary>
+    public static void WriteLayouts(WireWriter writer, StoredResult result)
+    {
+        if ((result.PrintLayout | result.ValueLayout) != 0)
+        {
+            writer.Byte(LayoutsMark);
+            writer.UInt64(result.PrintLayout);
+            writer.UInt64(result.ValueLayout);
+        }
+    }
+
+    public static (ulong Print, ulong Value) ReadLayouts(ref WireReader reader)
+    {
+        if (reader.Peek() != LayoutsMark)
+        {
+            return default;
+        }
+
+        reader.Byte();
+        return (reader.UInt64(), reader.UInt64());
     }
 
     /// <exception cref="InvalidFrameException">The bytes are no session.</exception>
@@ -65,13 +92,13 @@ internal static class SessionCodec
         for (int index = 0; index < count; index++)
         {
             ulong sequence = reader.UInt64();
-            var status = (CallStatus)reader.Peek();
-            if (sequence <= previous || !Enum.IsDefined(status))
+            StoredResult result = ReadResult(ref reader);
+            if (sequence <= previous || !Enum.IsDefined(result.Status))
             {
-                throw new InvalidFrameException($"result {sequence} of status {(byte)status} behind {previous}");
+                throw new InvalidFrameException($"result {sequence} of status {(byte)result.Status} behind {previous}");
             }
 
-            session.Store(sequence, ReadResult(ref reader));
+            session.Store(sequence, result);
             previous = sequence;
         }
 

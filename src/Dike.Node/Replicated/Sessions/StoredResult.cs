@@ -33,6 +33,20 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     /// <summary>What the command said, see <see cref="CommandPrint"/>.</summary>
     public ulong Print { get; set; }
 
+    /// <summary>The layout of the arguments in <see cref="Print"/>; see <see cref="LayoutTable"/>.</summary>
+    public ulong PrintLayout
+    {
+        get => _details.PrintLayout;
+        set => _details = value == PrintLayout ? _details : _details with { PrintLayout = value };
+    }
+
+    /// <summary>The layout of <see cref="Value"/>. It is a later one if the answer was given after a switch.</summary>
+    public ulong ValueLayout
+    {
+        get => _details.ValueLayout;
+        set => _details = value == ValueLayout ? _details : _details with { ValueLayout = value };
+    }
+
     /// <summary>The computation of this very process, or null. Not replicated: it is in no hash, and gone after a restart.</summary>
     public RunningReply? Reply { get => _details.Reply; set => _details = value == Reply ? _details : _details with { Reply = value }; }
 
@@ -47,6 +61,9 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
         (Exception? error, Error) = (Error, null);
         return error;
     }
+
+    /// <summary>This result as the answer to a command that has waited for it.</summary>
+    public StoredResult Ending(StoredResult waiting) => this with { Print = waiting.Print, PrintLayout = waiting.PrintLayout };
 
     /// <summary>Whether a command with this result was decided and has changed nothing.</summary>
     public static bool IsRefusal(CallStatus status) =>
@@ -84,5 +101,9 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
         string Code, string Message, Holder Holder = default, RunningReply? Reply = null, string? LocalMessage = null, Exception? Error = null)
     {
         public static Details None { get; } = new("", "");
+
+        public ulong PrintLayout { get; init; }
+
+        public ulong ValueLayout { get; init; }
     }
 }

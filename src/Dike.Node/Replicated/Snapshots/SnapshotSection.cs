@@ -36,6 +36,9 @@ internal enum SnapshotSection : ushort
     /// <summary>One item per idempotency key, in the order in which they expire. Left out where there are none.</summary>
     Idempotency = 11,
 
+    /// <summary>One item per text of the <see cref="LayoutTable"/>. Left out where there are none.</summary>
+    Layouts = 13,
+
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,
 }

@@ -14,6 +14,9 @@ namespace Dike.Node.Replicated;
 internal sealed record PreparedTransaction(TransactionId Id, Slot Slot, CommandId CommandId, GroupAddress Address, ImmutableArray<TransactionPart> Others, TransactionEffects? Effects)
 {
     public bool IsCoordinatedHere => !Others.IsEmpty;
+
+    /// <summary>The layout of <see cref="Others"/> and of all its values, which a switch leaves as they are; see <see cref="LayoutTable"/>.</summary>
+    public ulong Layout { get; init; }
 }
 
 /// <summary>All that the commands of a transaction have done in one group, held back.</summary>

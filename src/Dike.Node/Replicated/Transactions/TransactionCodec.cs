@@ -15,15 +15,20 @@ internal static class TransactionCodec
         DecidedBelow = 3,
         Finished = 4,
         PreparedWithValues = 5,
+
+        /// <summary>The id and the layout of a transaction that stands before it. Needs <see cref="FeatureLevels.Revisions"/>.</summary>
+        Layout = 6,
     }
 
-    public static int CountOf(TransactionTable table) => table.Prepared.Count + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
+    public static int CountOf(TransactionTable table) => table.Prepared.Count + table.Prepared.Count(one => one.Layout != 0)
+        + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
 
     /// <summary>Each is valid until the next is asked for.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> ItemsOf(TransactionTable table) =>
         Items(ItemKind.Prepared, table.Prepared.Where(one => !HasValues(one)), Write)
         .Concat(Items(ItemKind.PreparedWithValues, table.Prepared.Where(HasValues), Write))
-        .Concat(Items(ItemKind.Waiter, table.Waiters, Write))
+        .Concat(Items(ItemKind.Layout, table.Prepared.Where(one => one.Layout != 0), WriteLayout))
+            .Concat(Items(ItemKind.Waiter, table.Waiters, Write))
         .Concat(Items(ItemKind.DecidedBelow, table.Tombstones.DecidedBelow, static (writer, id) => id.Write(writer)))
         .Concat(Items(ItemKind.Finished, table.Tombstones.Finished, static (writer, id) => id.Write(writer)));
 
@@ -45,6 +50,9 @@ internal static class TransactionCodec
                 string[] keys = [.. transaction.Effects?.Changes.Select(change => change.Key) ?? []];
                 bool fits = table.Find(transaction.Id) is null && keys.Distinct().Count() == keys.Length && keys.All(key => key == table.PlaceOf(key) && !table.IsLocked(key));
                 table.Add(fits ? transaction : throw new InvalidFrameException($"the transaction {transaction.Id} or one of its keys is there twice"));
+                break;
+            case ItemKind.Layout:
+                ReadLayout(ref reader, table);
                 break;
             case ItemKind.Waiter:
                 var waiter = new Waiter(new Slot(reader.Int64()), reader.Int64(), ReadCommandId(ref reader), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
@@ -79,6 +87,7 @@ internal static class TransactionCodec
     /// <summary>A result that can be told to a caller as it is.</summary>
     public static void Write(WireWriter writer, StoredResult result)
     {
+        SessionCodec.WriteLayouts(writer, result);
         writer.Byte((byte)result.Status);
         writer.Int64(result.Slot);
         writer.String(result.Code);
@@ -89,7 +98,9 @@ internal static class TransactionCodec
     /// <exception cref="InvalidFrameException">The bytes are no such result.</exception>
     public static StoredResult ReadResult(ref WireReader reader)
     {
+        (ulong Print, ulong Value) layouts = SessionCodec.ReadLayouts(ref reader);
         var result = new StoredResult((CallStatus)reader.Byte(), reader.Int64(), reader.String(int.MaxValue), reader.String(int.MaxValue), reader.Bytes(int.MaxValue), false);
+        (result.PrintLayout, result.ValueLayout) = layouts;
         return result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status) ? result : throw new InvalidFrameException($"no command ends with the status {(byte)result.Status}");
     }
 
@@ -104,6 +115,19 @@ internal static class TransactionCodec
             write(writer, one);
             yield return output.WrittenMemory;
         }
+    }
+
+    private static void WriteLayout(WireWriter writer, PreparedTransaction transaction)
+    {
+        transaction.Id.Write(writer);
+        writer.UInt64(transaction.Layout);
+    }
+
+    private static void ReadLayout(ref WireReader reader, TransactionTable table)
+    {
+        PreparedTransaction transaction = table.Find(TransactionId.Read(ref reader)) ?? throw new InvalidFrameException("a layout has no transaction");
+        table.Remove(transaction);
+        table.Add(transaction with { Layout = reader.UInt64() });
     }
 
     private static void Write(WireWriter writer, Waiter waiter)

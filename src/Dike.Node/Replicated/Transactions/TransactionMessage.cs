@@ -13,6 +13,9 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
     /// <summary>The commands that the group which gets it is to run.</summary>
     public virtual ImmutableArray<TransactionStep> OwnSteps => [];
 
+    /// <summary>See <see cref="DescribedParts"/>. Empty unless it begins a transaction of several machines.</summary>
+    public string Layout { get; init; } = "";
+
     public bool WantsValues => Kind is TransactionMessageKind.BeginWithValues or TransactionMessageKind.PrepareWithValues;
 
     /// <exception cref="InvalidFrameException">The bytes are no such message.</exception>
@@ -20,10 +23,12 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
     {
         var reader = new WireReader(bytes);
         byte kind = reader.Byte();
+        string layout = kind == (byte)TransactionMessageKind.Described ? reader.String(int.MaxValue) : "";
+        kind = layout.Length > 0 ? reader.Byte() : kind;
         TransactionMessage message = (TransactionMessageKind)kind switch
         {
             TransactionMessageKind.Begin or TransactionMessageKind.BeginWithValues => TransactionPart.ReadAll(ref reader) is { Length: > 0 } parts
-                ? new BeginTransaction(parts) { Kind = (TransactionMessageKind)kind }
+                ? new BeginTransaction(parts) { Kind = (TransactionMessageKind)kind, Layout = layout }
                 : throw new InvalidFrameException("a transaction has no part"),
             TransactionMessageKind.Prepare or TransactionMessageKind.PrepareWithValues => new PreparePart(
                 TransactionId.Read(ref reader), TransactionId.Read(ref reader), TransactionCodec.ReadCommandId(ref reader),
@@ -46,6 +51,12 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
+        if (Layout.Length > 0)
+        {
+            writer.Byte((byte)TransactionMessageKind.Described);
+            writer.String(Layout);
+        }
+
         writer.Byte((byte)Kind);
         Write(writer);
         return output.WrittenMemory;

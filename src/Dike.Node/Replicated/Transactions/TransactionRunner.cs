@@ -43,7 +43,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
                 return StoredResult.Aborted(at.Slot, "two of its parts belong to one group");
             case PreparePart part when Table.HasSeen(part.Id):
                 return Table.Find(part.Id) is { } prepared
-                    ? StoredResult.Done(at.Slot, prepared.Effects?.Values ?? default)
+                    ? StoredResult.Done(at.Slot, prepared.Effects?.Values ?? default) with { ValueLayout = prepared.Layout }
                     : StoredResult.Aborted(at.Slot, "it is over");
             case BeginTransaction when waiter?.IsOverdue(at.LogTime) == true:
                 return StoredResult.Aborted(at.Slot, "it has waited too long for keys that other transactions hold");
@@ -90,6 +90,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
 
                 // A failure keeps the slot at which its handler threw.
                 StoredResult result = decision.Result with { Slot = decision.Result.Status == CallStatus.Failed ? decision.Result.Slot : slot.Value };
+                result.ValueLayout = result.ValueLayout == LayoutTable.Lost ? LayoutTable.Lost : transaction.Layout;
                 if (applier.Sessions.EndWait(transaction.CommandId, result) is { } kept)
                 {
                     applied.Add(new AppliedCommand(transaction.CommandId, Admission.Known, kept));
@@ -121,7 +122,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         }
 
         var id = new TransactionId(applier.Description.Group.Value, at.LogTime, at.Slot.Value);
-        Table.Add(new PreparedTransaction(id, at.Slot, entry.CommandId, begin.Parts[0].Address, begin.Parts[1..], effects));
+        ulong layout = applier.Tables.Layouts.Add(entry);
+        Table.Add(new PreparedTransaction(id, at.Slot, entry.CommandId, begin.Parts[0].Address, begin.Parts[1..], effects) { Layout = layout });
         return StoredResult.Waiting(at.Slot);
     }
 

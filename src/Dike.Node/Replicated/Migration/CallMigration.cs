@@ -1,0 +1,155 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Dike.Compatibility;
+using Dike.Migration;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// Carries the calls that another build has stored over to this one. Commands that have yet to run here are converted. Results do not know their
+/// methods, so they are marked with their layout, and converted when a retry asks for them. Thread-safe and deterministic.
+/// </summary>
+internal sealed class CallMigration
+{
+    private static readonly ConditionalWeakTable<MachineType, ConcurrentDictionary<string, CallMigration?>> Plans = [];
+
+    private readonly MachineCalls _stored;
+    private readonly MachineContract _contract;
+    private readonly Dictionary<string, ValueConverter?> _arguments;
+    private readonly bool _changesResults;
+
+    private CallMigration(MachineCalls stored, MachineType type)
+    {
+        (_stored, _contract) = (stored, type.Contract);
+        _arguments = stored.Schema.Sheet.Commands.IntersectBy(type.Schema.Sheet.Commands.Select(line => line.Name), line => line.Name)
+            .ToDictionary(line => line.Name, line => ValueConverter.ForArguments(stored.Schema, type.Schema, line.Name));
+        _changesResults = _arguments.Keys.Any(method => ValueConverter.ForResult(stored.Schema, type.Schema, method) is not null);
+    }
+
+    private bool IsNeeded => _changesResults || _arguments.Values.Count(converter => converter is null) < _stored.Schema.Sheet.Commands.Count();
+
+    /// <summary>Null if this build has every stored command and reads its bytes as they are, or if <c>AcceptedContract</c> claims so.</summary>
+    public static CallMigration? From(string storedSchema, MachineType type) =>
+        type.Schema.Notes(SchemaNote.Accepted).Any() ? null : FromBackup(storedSchema, type);
+
+    /// <summary>As <see cref="From"/>, but <c>AcceptedContract</c> says nothing about a backup.</summary>
+    public static CallMigration? FromBackup(string storedSchema, MachineType type) => Plans.GetOrCreateValue(type).GetOrAdd(storedSchema, Plan, type);
+
+    /// <summary>Converts a table that was loaded from the stored build's records. Call it once.</summary>
+    /// <exception cref="MigrationException">A pending call cannot run on this build. The table is unchanged.</exception>
+    public void Migrate(RecordTable table)
+    {
+        PendingTimer[] timers = [.. table.Timers.All.Select(Convert)];
+        Waiter[] waiters = [.. table.Transactions.Waiters.Select(Convert)];
+        PreparedTransaction[] prepared = [.. table.Transactions.Prepared.Select(Convert)];
+        if (waiters.Length > 1 && waiters.Sum(waiter => (long)waiter.Arguments.Length) > TransactionTable.MostWaitingBytes)
+        {
+            throw new MigrationException($"Too many calls of {_contract.Name} wait for locks. Let the previous build finish their transactions.");
+        }
+
+        foreach (PendingTimer timer in timers)
+        {
+            table.Timers.Take(timer.Id, timer.Id.Due);
+            table.Timers.Add(timer);
+        }
+
+        Array.ForEach([.. table.Transactions.Waiters], table.Transactions.Remove);
+        bool allFit = waiters.All(table.Transactions.TryAdd);
+        Invariant.Require(allFit, $"{waiters.Length} converted waiters do not fit the queue");
+        MarkResults(table, prepared);
+    }
+
+    /// <summary>Converts an entry that was logged under the stored build. False if its command cannot run on this one.</summary>
+    public bool TryConvert(in LogEntry entry, out LogEntry converted)
+    {
+        try
+        {
+            converted = entry.Kind switch
+            {
+                LogEntryKind.Command => entry with { Arguments = Convert(new(entry.Method, entry.Key, entry.Arguments), "logged call") },
+
+                // A decision does not say which commands its values belong to.
+                LogEntryKind.Transaction when _changesResults
+                    && TransactionMessage.Decode(entry.Arguments.Span) is DecideTransaction { Result.Value.IsEmpty: false } decision =>
+                    LogEntry.Transaction(decision with { Result = decision.Result with { ValueLayout = LayoutTable.Lost } }, entry.Holder),
+                _ => entry,
+            };
+            return true;
+        }
+        catch (Exception error) when (error is MigrationException or InvalidFrameException)
+        {
+            converted = entry;
+            return false;
+        }
+    }
+
+    private static CallMigration? Plan(string storedSchema, MachineType type) =>
+        type.Contract.Sheet is not null && MachineCalls.Of(storedSchema, type.Contract.Name) is { } stored
+        && new CallMigration(stored, type) is { IsNeeded: true } migration
+            ? migration
+            : null;
+
+    private static PreparedTransaction WithOutput(PreparedTransaction transaction, Func<CommandOutput, CommandOutput> change) =>
+        transaction.Effects is { } effects ? transaction with { Effects = effects with { Output = change(effects.Output) } } : transaction;
+
+    private void MarkResults(RecordTable table, PreparedTransaction[] prepared)
+    {
+        // A layout that describes this machine is from an earlier switch, and stays.
+        Dictionary<ulong, ulong> marks = table.Layouts.All.Append(new(0, "")).ToArray()
+            .Where(layout => MachineCalls.Of(layout.Value, _contract.Name) is null)
+            .ToDictionary(layout => layout.Key, layout => table.Layouts.Add(layout.Value + _stored.Schema.Text));
+        foreach (Session session in table.Sessions.Sorted())
+        {
+            session.ReplaceAll(Mark);
+        }
+
+        foreach (IdempotencyRecord record in table.Sessions.Idempotency.All.ToArray())
+        {
+            table.Sessions.Idempotency.Put(record with { Result = Mark(record.Result) });
+        }
+
+        foreach (PreparedTransaction transaction in prepared)
+        {
+            table.Transactions.Remove(transaction);
+            table.Transactions.Add(WithOutput(
+                transaction with { Layout = Next(transaction.Layout) },
+                output => output with { Answers = [.. output.Answers.Select(answer => (answer.CommandId, Mark(answer.Result)))] }));
+        }
+
+        table.Layouts.Prune();
+
+        ulong Next(ulong layout) => marks.GetValueOrDefault(layout, layout);
+
+        StoredResult Mark(StoredResult result) => result with { PrintLayout = Next(result.PrintLayout), ValueLayout = Next(result.ValueLayout) };
+    }
+
+    private PendingTimer Convert(PendingTimer timer) => timer with { Arguments = Convert(new(timer.Method, timer.Key, timer.Arguments), "timer") };
+
+    // Not "with", which would keep the decoded message.
+    private Waiter Convert(Waiter was) =>
+        new(was.Slot, was.Since, was.CommandId, was.Key, was.Method, Convert(new(was.Method, was.Key, was.Arguments), "waiting call"));
+
+    private PreparedTransaction Convert(PreparedTransaction transaction) =>
+        WithOutput(transaction, output => output with { Timers = [.. output.Timers.Select(Convert)] });
+
+    private ReadOnlyMemory<byte> Convert(TransactionStep call, string kind) =>
+        MachineCalls.Rewrite(_contract.Name, call, (machine, step) => machine == _contract.Name ? ConvertStep(step, kind) : step.Arguments);
+
+    private ReadOnlyMemory<byte> ConvertStep(TransactionStep step, string kind)
+    {
+        string method = _stored.Find(step.Method)?.Name ?? FormattableString.Invariant($"{step.Method:x8}");
+        try
+        {
+            return _contract.Find(step.Method) is { IsQuery: false }
+                ? _arguments.GetValueOrDefault(method)?.Convert(step.Arguments.Span) ?? step.Arguments
+                : throw new MigrationException("This build lacks that command. Keep it until no such call is pending.");
+        }
+        catch (MigrationException refusal)
+        {
+            throw new MigrationException(
+                $"A {kind} of {_contract.Name}.{method} for key '{ErrorText.ShortKey(step.Key)}' cannot be migrated. {refusal.Message}");
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using System.Buffers.Binary;
+using Dike.Compatibility;
+using Dike.Migration;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// Adds to a transaction the signatures of its commands for other machines. A group's revision describes only its own machine, so without them
+/// a later leader would take those parts, and their values, to have the layout of its own build. Owned by the shard.
+/// </summary>
+internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
+{
+    private readonly Dictionary<MethodContract, string> _signatures = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>Splits checked arguments into those that the caller sent, and the layout that a node has added, if any.</summary>
+    public static ReadOnlySpan<byte> Strip(uint method, ReadOnlySpan<byte> arguments, out ReadOnlySpan<byte> layout)
+    {
+        const int Head = sizeof(byte) + sizeof(int);
+        bool isDescribed = method == TransactionPart.Tag && arguments is [(byte)TransactionMessageKind.Described, ..];
+        layout = isDescribed ? arguments.Slice(Head, BinaryPrimitives.ReadInt32LittleEndian(arguments[1..])) : [];
+        return isDescribed ? arguments[(Head + layout.Length)..] : arguments;
+    }
+
+    /// <summary>Needs <see cref="FeatureLevels.Revisions"/>.</summary>
+    public Call Describe(Call transaction)
+    {
+        try
+        {
+            var begin = (BeginTransaction)TransactionMessage.Decode(transaction.Arguments.Span);
+            string layout = string.Concat(begin.Parts.Where(part => part.Address.Machine != transaction.Machine)
+                .SelectMany(part => part.Steps, (part, step) => SignatureOf(part.Address.Machine, step.Method))
+                .Distinct().Order(StringComparer.Ordinal));
+            return layout.Length == 0 ? transaction : transaction with { Arguments = (begin with { Layout = layout }).Encode() };
+        }
+        catch (InvalidFrameException)
+        {
+            // The group refuses it, and says why.
+            return transaction;
+        }
+    }
+
+    /// <summary>The lines and notes of a method, and of the types that it reaches.</summary>
+    private static string Excerpt(MachineSchema schema, string method)
+    {
+        string machine = schema.Sheet.Machine;
+        SchemaNote[] notes = [.. SchemaNote.AllIn(schema.Text, machine)];
+        List<ContractLine> types = [.. schema.Sheet.Lines.Where(line => line.Kind == LineKind.Type)];
+        string text = $"{schema.Sheet.Find(LineKind.Command, method)}\n{NotesOf(note => note.Place.Split('(')[0] == method || note.Place == "")}";
+        while (types.Find(type => text.Contains(type.Name.Replace("+}", "}", StringComparison.Ordinal), StringComparison.Ordinal)) is { } reached)
+        {
+            types.Remove(reached);
+            text += string.Concat(schema.Sheet.Lines.Where(line => line.Owner == reached.Name).Prepend(reached).Select(line => $"{line}\n"))
+                + NotesOf(note => note.Place.StartsWith(reached.Name, StringComparison.Ordinal));
+        }
+
+        return text;
+
+        string NotesOf(Func<SchemaNote, bool> isWanted) => string.Concat(notes.Where(isWanted).Select(note => note.ToLine(machine)));
+    }
+
+    private string SignatureOf(string machine, uint tag) =>
+        findMachine(machine)?.Contract is { Sheet: not null } contract && contract.Find(tag) is { } method
+            ? _signatures.GetValueOrDefault(method) ?? (_signatures[method] = Excerpt(contract.Schema, method.Name))
+            : "";
+}
