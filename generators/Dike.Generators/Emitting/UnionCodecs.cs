@@ -32,6 +32,8 @@ internal static class UnionCodecs
     {
         if (codec.Subclasses.Count > 0)
         {
+            write.Open($"if (((object)value).GetType() != typeof({codec.Type}))");
+            write.Line($"global::Dike.SubclassScope.Check({Text(codec.ContractType)});").Close().Line();
             read.Open("if (reader.GetSpanReference(1) == 250 && reader.TryReadUnionHeader(out ushort tag))");
             EmitCases(OfSubclasses(codec), emitter, write, read);
             read.Close().Line();

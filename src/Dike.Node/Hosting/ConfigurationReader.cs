@@ -114,6 +114,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
                 ["Durability"] = Choice<Durability>(value => machine.Durability = value),
                 ["AcceptedContract"] = Text(value => machine.AcceptedContract = value),
                 ["DropMembers"] = Text(value => machine.DropMembers = value),
+                ["LoggedBy"] = Text(value => machine.LoggedBy = value),
                 ["Partitions"] = Number(value => machine.Partitions = value),
                 ["Replicas"] = Number(value => machine.Replicas = value),
             });

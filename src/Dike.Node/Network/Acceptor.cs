@@ -70,7 +70,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         Misfits.Note(hello, isRefused: refusal is not null);
         if (refusal is null && hello.Role == ConnectionRole.Peer && !HandshakeRule.IsOwn(hello, local))
         {
-            refusal = Open(hello.NodeName, hello.Incarnation, () => RefuseStart(PeerStart.Of(hello), connected), cut, out link);
+            refusal = Open(hello.NodeName, hello.Incarnation, () => RefusePeer(hello, connected), cut, out link);
         }
 
         // A cluster that is not founded yet refuses everybody for a moment: no news.
@@ -153,6 +153,17 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         {
             connection.Abort(reason);
         }
+    }
+
+    private string? RefusePeer(Hello hello, long connected)
+    {
+        string? refusal = RefuseStart(PeerStart.Of(hello), connected);
+        if (refusal is null)
+        {
+            local.OnPeer?.Invoke(hello);
+        }
+
+        return refusal;
     }
 
     private async Task WatchAsync(IConnection connection, InboundConnection inbound)

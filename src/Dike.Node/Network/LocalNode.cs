@@ -46,7 +46,10 @@ internal sealed class LocalNode(
     public int MaxFrameBytes => maxFrameBytes;
 
     /// <summary>The contracts of its machines.</summary>
-    public string Contracts { get; init; } = "";
+    public string Contracts { get; set; } = "";
+
+    /// <summary>Called with the handshake of a member that is let in, before its frames are read. It may write to the disk.</summary>
+    public Action<Hello>? OnPeer { get; set; }
 
     /// <summary>
     /// The same with the notes that help a client of another build to convert calls. Older clients take them for comments. Null if a Welcome may

@@ -115,6 +115,8 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
                 matches is not [], path, $"is no state machine of this node. Registered are: {registered}. Correct the name or register the class");
             Require(matches.Length < 2, path, $"matches {string.Join(" and ", matches)}, because settings ignore case: remove these options");
             Require(Enum.IsDefined(machine.Durability), $"{path}:Durability", $"is {machine.Durability}: give {durabilities}");
+            bool isRelease = machine.LoggedBy is null or StateMachineOptions.FirstRelease or StateMachineOptions.SecondRelease;
+            Require(isRelease, $"{path}:LoggedBy", $"is '{machine.LoggedBy}': give 0.1 or 0.2");
             Range($"{path}:Partitions", machine.Partitions ?? 1, 1, FrameLimits.MaxPartitions);
             Require(machine.Replicas is null or 1 or 3 or 5, $"{path}:Replicas", $"is {machine.Replicas}: give 1, 3 or 5");
         }

@@ -3,6 +3,9 @@ namespace Dike.Node;
 /// <summary>How this node runs the groups of one state-machine class. Nodes may differ, as they do while a setting is being changed: each answers for its own disk.</summary>
 public sealed class StateMachineOptions
 {
+    internal const string FirstRelease = "0.1";
+    internal const string SecondRelease = "0.2";
+
     /// <summary>What a command has survived when its caller is answered. Default: <see cref="Durability.Synced"/>.</summary>
     public Durability Durability { get; set; }
 
@@ -17,6 +20,12 @@ public sealed class StateMachineOptions
     /// <see cref="StateMachineAttribute.Removed"/> does for a new build. Give all nodes the same value, and remove it afterwards. Default: none.
     /// </summary>
     public string? DropMembers { get; set; }
+
+    /// <summary>
+    /// The release whose results count for commands from before feature level 4: <c>0.1</c>, in which storing or returning a subclass failed,
+    /// or <c>0.2</c>, which also stands for later ones. Set it when a node asks for it; the node remembers it. Default: the data directory tells.
+    /// </summary>
+    public string? LoggedBy { get; set; }
 
     /// <summary>
     /// The number of partitions of the ring named like the state machine. Setting this or <see cref="Replicas"/> declares that ring: the nodes

@@ -80,6 +80,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             });
             LogLevel level = records > 0 ? LogLevel.Information : LogLevel.Debug;
             NodeLog.Recovered(parts.Logger, level, identity.NodeName, records, recovered.Count);
+            new SubclassHistory(parts).Admit(recovered.Keys);
             var snapshots = SnapshotFiles.Open(parts.Files.Directory);
             if (!parts.IsAlone)
             {

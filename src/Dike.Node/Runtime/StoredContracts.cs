@@ -29,20 +29,11 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
     public void Admit()
     {
         Stored[]? stored = Read();
-        Stored[] own = [.. machines.Names.Select(name => new Stored(machines.Find(name)!.Contract.Text, HasStates: true)).Where(one => one.Text.Length > 0)];
+        Stored[] own = [.. machines.Names.Select(name => new Stored(TextOf(name), HasStates: true)).Where(one => one.Text.Length > 0)];
         Stored[] next = [.. (stored ?? []).Except(own).Select(WhatIsLeftOf).OfType<Stored>().Distinct(), .. own];
         if (stored is null || !stored.SequenceEqual(next))
         {
-            Documents.Write(directory, DocumentName, writer =>
-            {
-                writer.Byte(Format);
-                writer.Int32(next.Length);
-                foreach (Stored one in next)
-                {
-                    writer.String(one.Text);
-                    writer.Bool(one.HasStates);
-                }
-            });
+            Write(next);
         }
     }
 
@@ -73,6 +64,32 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
         NodeLog.BreakAccepted(logger, node, contract.Name, conflict);
         return null;
     }
+
+    /// <summary>By machine, the contract of the last build that had it. Null if there is no document.</summary>
+    public Dictionary<string, string>? ReadLatest() => Read()?
+        .GroupBy(one => new ContractSet(one.Text).Sheets.Single().Machine).ToDictionary(builds => builds.Key, builds => builds.Last().Text);
+
+    /// <summary>Replaces a comment, durably.</summary>
+    public void Replace(string before, string after)
+    {
+        if (Read() is { } stored)
+        {
+            Write([.. stored.Select(one => one with { Text = one.Text.Replace(before, after, StringComparison.Ordinal) })]);
+        }
+    }
+
+    private string TextOf(string machine) => machines.Find(machine)!.Contract.Text + SubclassHistory.NoteOf(machines.Find(machine)!);
+
+    private void Write(Stored[] all) => Documents.Write(directory, DocumentName, writer =>
+    {
+        writer.Byte(Format);
+        writer.Int32(all.Length);
+        foreach (Stored one in all)
+        {
+            writer.String(one.Text);
+            writer.Bool(one.HasStates);
+        }
+    });
 
     private Stored[]? Read()
     {

@@ -23,7 +23,7 @@ internal static class NodeHost
             Client = { Timeout = 2 * Expect.Timeout },
             LoggerFactory = log,
         };
-        options.StateMachines.Add<Account>();
+        options.StateMachines.Add<Account>().Add<Wallet>();
         foreach (string seed in seeds)
         {
             options.Cluster.Seeds.Add(seed);

@@ -44,6 +44,9 @@ internal sealed class CommandRunner
     private CommandId _commandId;
     private Occasion _at;
 
+    // The last slot that ran in a SubclassScope.
+    private Slot _refusedThrough;
+
     public CommandRunner(GroupDescription description, MachineType type, StateTable states, SessionTable sessions, TimerTable timers, IHandlerNotes? notes)
     {
         _notes = notes;
@@ -94,7 +97,7 @@ internal sealed class CommandRunner
         finally
         {
             _tracked?.Log.Clear();
-            _notes?.Leave();
+            End();
         }
     }
 
@@ -117,7 +120,7 @@ internal sealed class CommandRunner
         }
         finally
         {
-            _notes?.Leave();
+            End();
         }
     }
 
@@ -174,7 +177,37 @@ internal sealed class CommandRunner
         (_key, _commandId, _at) = (entry.Key, entry.CommandId, at);
         _scratch.Prepare(_makeContext);
         _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, at.Slot));
+        if (!_states.KeepsRecords)
+        {
+            EnterSubclassRule();
+        }
+
         return way;
+    }
+
+    private void EnterSubclassRule()
+    {
+        if (_type.Subclasses == SubclassRule.Open)
+        {
+            _type.Subclasses = SubclassRule.Succeed;
+        }
+        else if (_type.Subclasses is SubclassRule.Fail or SubclassRule.Unknown)
+        {
+            _refusedThrough = _at.Slot;
+            SubclassScope.Enter();
+        }
+    }
+
+    private void End()
+    {
+        _notes?.Leave();
+        if (_refusedThrough == _at.Slot && SubclassScope.Leave() && _type.Subclasses == SubclassRule.Unknown)
+        {
+            throw new GroupHaltedException(
+                _at.Slot,
+                "the command stores or returns a subclass, which failed in Dike 0.1 and succeeds since 0.2, and this node has lost its record of "
+                + $"the release that logged it. Set Dike:StateMachines:{_type.Contract.Name}:LoggedBy to 0.1 or 0.2, and restart the node.");
+        }
     }
 
     private GroupHaltedException OfTheProcess(Exception exception, in LogEntry entry) => new(
@@ -389,10 +422,30 @@ internal sealed class CommandRunner
         _scratch.Prepare(() => MakeContextAgain(command));
         var call = new MachineCall(command.Entry.Method, command.Entry.Arguments.Span, _scratch);
         DeferralScope.Enter(command.Slot.Value, command.Entry.CommandId);
-        _type.Invoke(machine, ref call);
+        InvokeAgain(machine, ref call, command.Slot);
         if (!call.IsKept)
         {
             throw new InvalidOperationException($"The command of slot {command.Slot} is rejected when it runs again: its handler is not deterministic.");
+        }
+    }
+
+    /// <summary>A handler from before the group's level entry may have caught the refusal of a subclass, and must get it again.</summary>
+    private void InvokeAgain(object machine, ref MachineCall call, Slot slot)
+    {
+        if (slot > _refusedThrough || _refusedThrough == _at.Slot)
+        {
+            _type.Invoke(machine, ref call);
+            return;
+        }
+
+        SubclassScope.Enter();
+        try
+        {
+            _type.Invoke(machine, ref call);
+        }
+        finally
+        {
+            SubclassScope.Leave();
         }
     }
 

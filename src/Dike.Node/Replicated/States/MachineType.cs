@@ -30,6 +30,12 @@ internal abstract class MachineType
     /// </summary>
     public virtual string Code => "";
 
+    /// <summary>Whether the generator of release 0.1 or 0.2 compiled it.</summary>
+    public virtual bool HasReleasedCodecs => false;
+
+    /// <summary>Set by the node that runs it, before a group does. Null outside a node, where subclasses succeed.</summary>
+    public SubclassRule? Subclasses { get; set; }
+
     /// <summary>Builds with the same layout export one state as the same bytes, unless it is <see cref="OpaqueLayout"/>.</summary>
     public uint Layout => (_layout ??= new(FindLayout())).Value;
 
@@ -156,6 +162,8 @@ internal sealed class MachineType<T> : MachineType
     public override string Build { get; } = $"{typeof(T).Module.ModuleVersionId} {typeof(T)}";
 
     public override string Code => field ??= CodeIdentity.Of(T.CodeHashes, typeof(T).Assembly);
+
+    public override bool HasReleasedCodecs => T.CodeHashes.Length == 0;
 
     public override bool HasStateCollections { get; } = T.HasStateCollections;
 
