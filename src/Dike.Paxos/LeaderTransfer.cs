@@ -33,6 +33,7 @@ internal sealed class LeaderTransfer(
             : successor < 0 ? $"Replica {to} is no member of this configuration."
             : successor == members.Self ? $"Replica {to} leads already."
             : !members.IsUp(successor) ? $"The node of replica {to} is not reached; name another one."
+            : members.Declines(successor) ? $"Replica {to} cannot serve now; name another one."
             : !streams[successor].IsInSession ? $"Replica {to} is not in session with the leader; wait until it has caught up."
             : null;
         if (reason is null)
@@ -122,7 +123,7 @@ internal sealed class LeaderTransfer(
         int best = None;
         for (int member = 0; member < members.Count; member++)
         {
-            bool canTake = member != members.Self && members.IsUp(member) && streams[member].IsInSession;
+            bool canTake = member != members.Self && members.IsUp(member) && streams[member].IsInSession && !members.Declines(member);
             if (canTake && (best == None || Order(member).CompareTo(Order(best)) > 0))
             {
                 best = member;

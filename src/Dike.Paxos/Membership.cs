@@ -12,6 +12,7 @@ internal sealed class Membership
     private readonly bool[] _isUp;
     private readonly bool[] _reachesQuorum;
     private readonly bool[] _isGone;
+    private readonly bool[] _declines;
     private int _connected = 1;
 
     /// <exception cref="ArgumentException">There is no member, one has no id, two share one, or <paramref name="self"/> is none of them.</exception>
@@ -41,6 +42,7 @@ internal sealed class Membership
         _isUp[Self] = true;
         _reachesQuorum = new bool[_members.Length];
         _isGone = new bool[_members.Length];
+        _declines = new bool[_members.Length];
     }
 
     public int Self { get; }
@@ -67,6 +69,11 @@ internal sealed class Membership
     }
 
     public bool IsUp(int index) => _isUp[index];
+
+    /// <summary>Whether a peer has said that it cannot serve, so that a leadership transfer to it would fail.</summary>
+    public bool Declines(int index) => _declines[index];
+
+    public void SetDeclines(int index, bool declines) => _declines[index] = declines;
 
     /// <summary>Whether a peer is there and says of itself that it reaches a quorum.</summary>
     public bool ReachesQuorum(int index) => _isUp[index] && _reachesQuorum[index];

@@ -202,6 +202,15 @@ internal sealed class Replica
         _place.Inquiries?.DropLeases();
     }
 
+    /// <summary>Says whether a member would decline a leadership transfer. Holds until the configuration ends.</summary>
+    public void PeerDeclines(ReplicaId peer, bool declines)
+    {
+        if (_place.Members is { } members && members.IndexOf(peer) is >= 0 and int index)
+        {
+            members.SetDeclines(index, declines);
+        }
+    }
+
     /// <summary>Whether this replica may lead: not while its build cannot apply, its clock is off, or its node is stopping. A leader that may not hands over.</summary>
     public void SetMayLead(bool mayLead, Effects effects)
     {
