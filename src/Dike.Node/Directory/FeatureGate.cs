@@ -12,9 +12,13 @@ namespace Dike.Node.Directory;
 internal sealed class FeatureGate(int? maxLevel = null)
 {
     private volatile int _active = FeatureLevels.Initial;
+    private volatile bool _isKnown;
     private volatile (string Node, int? Level)[] _offers = [];
 
     public int Active => _active;
+
+    /// <summary>Whether the cluster is known to be below a level. A node that has just joined has to ask its peers first.</summary>
+    public bool IsBelow(int level) => _active < level && (_isKnown || maxLevel < level);
 
     public FeatureLevelStatus Status => new(_active, FeatureLevels.Newest, Refuse(FeatureLevels.Newest));
 
@@ -41,6 +45,16 @@ internal sealed class FeatureGate(int? maxLevel = null)
 
     /// <summary>Takes the applied version of the directory, which starts again from 0 when a replica is rebuilt.</summary>
     public void Applied(int version)
+    {
+        AtLeast(version);
+        if (version > 0)
+        {
+            _isKnown = true;
+        }
+    }
+
+    /// <summary>Takes a level that the cluster has reached at some time.</summary>
+    public void AtLeast(int version)
     {
         // Maps report their level from other threads, and must not undo a higher one.
         for (int seen = _active; seen < version; seen = _active)

@@ -34,6 +34,7 @@ internal sealed class GroupCore
     private readonly Progress _progress;
     private readonly GroupOrders _orders;
     private readonly TransactionDriver _transactions;
+    private readonly LeaderTurn _turn;
     private readonly GroupTelemetry? _telemetry;
     private CallTicket? _submitting;
     private long _steppedAtMs;
@@ -73,10 +74,18 @@ internal sealed class GroupCore
         _deliveries = new Deliveries(_commands, _applier, _leadership);
         _reader = new Reader(_replica, _applier, _leadership);
         _referrals = new Referrals(_commands, _deliveries, _reader, _leadership);
-        _intake = new CommandIntake(_applier, _commands, _deliveries, _reader, _leadership, options);
-        _progress = new Progress(_replica, _loop, Members, _leadership, _deliveries, _referrals, _versions, _snapshots, _reader);
+        Deploy = new GroupDeploy(_replica, _loop, _snapshots, _leadership, options, start);
+        Resting = new RestingSnapshot(_replica, _loop, _snapshots, _leadership);
+        Members.Keeper.Refuse = Deploy.Refuse;
+        _intake = new CommandIntake(_applier, _commands, _deliveries, _reader, _leadership, options)
+        {
+            Deploy = Deploy,
+            Revisions = _proposer.Revisions,
+        };
+        _progress = new Progress(_replica, _loop, Members, _leadership, _deliveries, _referrals, _versions, _snapshots, _reader) { Deploy = Deploy };
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
         _transactions = new TransactionDriver(_replica, _applier, _proposer);
+        _turn = new LeaderTurn(_proposer, _transactions, _progress, _referrals, _leadership, Resting);
         _loop.Telemetry = _commands.Telemetry = _telemetry =
             options.Telemetry?.Open(description.Group.Value, description.Ring, description.Partition);
     }
@@ -89,6 +98,13 @@ internal sealed class GroupCore
     /// <summary>What of its log is in the store alone.</summary>
     public StoredLog Log { get; }
 
+    public GroupDeploy Deploy { get; }
+
+    public RestingSnapshot Resting { get; }
+
+    /// <summary>Whether this leader needs a turn to log the group's first revision.</summary>
+    public bool OwesRevision => IsLeader && _proposer.Revisions.IsOverdue;
+
     public bool IsLeader => _leadership.IsLeader;
 
     /// <summary>The wire name of its machine.</summary>
@@ -96,10 +112,11 @@ internal sealed class GroupCore
 
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
     public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
-        && !_transactions.IsBusy;
+        && !_transactions.IsBusy && !Deploy.IsBusy;
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
-    public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _deliveries.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp;
+    public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _deliveries.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp
+        && !Deploy.IsBusy;
 
     /// <summary>Whether a transaction is prepared here, or a command waits for a lock.</summary>
     public bool HasOpenTransactions => !_applier.Transactions.IsIdle;
@@ -285,7 +302,7 @@ internal sealed class GroupCore
     public void ProposeRestore(RestoreStep step, Moment now, GroupOutputs outputs)
     {
         Enter(now);
-        if (_leadership.CanServe)
+        if (_leadership.CanServe && !_turn.IsHeld())
         {
             _proposer.ProposeRestore(step, now, outputs);
         }
@@ -345,6 +362,11 @@ internal sealed class GroupCore
         Enter(now);
         _loop.PeerChanged(peer, isUp, hasCome: _leadership.OnPeerChanged(peer, isUp), outputs);
         _snapshots.PeerChanged(peer, isUp);
+        if (!isUp)
+        {
+            Deploy.Peers.Forget(peer);
+        }
+
         _replica.PeerChanged(peer, isUp, isQuorumConnected, outputs.Paxos);
         Leave(now, outputs);
     }
@@ -354,7 +376,7 @@ internal sealed class GroupCore
     {
         Enter(now);
         _progress.MayLead = mayLead;
-        _replica.SetMayLead(mayLead && _leadership.StoppedReason is null, outputs.Paxos);
+        _replica.SetMayLead(mayLead && _progress.IsFit, outputs.Paxos);
         Leave(now, outputs);
     }
 
@@ -372,6 +394,7 @@ internal sealed class GroupCore
         _replica.Tick(outputs.Paxos);
         Members.Tick(outputs);
         _snapshots.Tick(outputs);
+        Deploy.Tick();
         if (_loop.CompareOnTick(_leadership.IsUp, outputs) && IsLeader)
         {
             // Nobody asks for its result, so its number is nobody's.
@@ -395,13 +418,7 @@ internal sealed class GroupCore
     public void EndTurn(Moment now, GroupOutputs outputs, bool runsTimers)
     {
         Enter(now);
-        _referrals.Unproposed(_proposer.Propose(now, outputs, runsTimers), outputs);
-        _progress.Absorb(now, outputs);
-        if (runsTimers && !outputs.IsSuspended && _transactions.Advance(now, outputs))
-        {
-            _progress.Absorb(now, outputs);
-        }
-
+        _turn.End(now, outputs, runsTimers);
         _progress.EndTurn(outputs);
         if (!outputs.AppliesLater && !outputs.NeedsShard)
         {
@@ -420,6 +437,7 @@ internal sealed class GroupCore
         _isInside = true;
         _referrals.Halted(_submitting, outputs);
         _snapshots.Drop(outputs);
+        Deploy.Halt();
         _telemetry?.Halt();
     }
 

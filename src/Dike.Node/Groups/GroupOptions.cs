@@ -14,6 +14,9 @@ internal sealed record GroupOptions
     /// <summary>The cluster's active feature level. Only a leader reads it, to propose it: nodes learn of it at different slots.</summary>
     public Func<int> ClusterLevel { get; init; } = static () => 0;
 
+    /// <summary>See <see cref="SwitchPause"/>. Null where a group runs without a node.</summary>
+    public InFlightBudget? Switches { get; init; }
+
     /// <summary>The most calls that may wait for a slot, a decision or a confirmed read at once. 1 or more. Default: 65,536.</summary>
     public int MaxInFlight { get; init; } = 65_536;
 

@@ -42,7 +42,16 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
     /// <param name="isForced">Whether it is taken at once, here alone, and also if another replica is being brought up to date with the log. Otherwise see <see cref="SnapshotDemand"/>.</param>
     /// <param name="outputs">What is to be done.</param>
     /// <returns>Why that is not possible now, or null: it has begun.</returns>
-    public string? TakeSnapshot(bool isForced, GroupOutputs outputs) => isForced ? snapshots.TakeNow(outputs) : _demand.Ask(outputs);
+    public string? TakeSnapshot(bool isForced, GroupOutputs outputs)
+    {
+        if (progress.Deploy.IsWaiting)
+        {
+            progress.Deploy.Refresh();
+            return null;
+        }
+
+        return isForced ? snapshots.TakeNow(outputs) : _demand.Ask(outputs);
+    }
 
     /// <summary>What a group without a leader would lose if it went on with the members that are there.</summary>
     public Standstill SeeStandstill()

@@ -62,6 +62,9 @@ internal sealed class GroupOutputs : ApplyOutputs
     /// <summary>Why a slot was put in quarantine in this turn, for the node's log, or null.</summary>
     public string? Quarantined { get; set; }
 
+    /// <summary>The switch that this leader has proposed in this turn, for the node's log, or null.</summary>
+    public RevisionChange? Switch { get; set; }
+
     /// <summary>Asked before user code runs. True if it must wait for the shard.</summary>
     public bool Defer()
     {
@@ -76,6 +79,7 @@ internal sealed class GroupOutputs : ApplyOutputs
         Calls.Clear();
         StuckTransactions.Clear();
         Quarantined = null;
+        Switch = null;
         SnapshotRequests.Clear();
         SnapshotNotices.Clear();
         GroupSends.Clear();

@@ -112,6 +112,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             ReadSettings(child, new()
             {
                 ["Durability"] = Choice<Durability>(value => machine.Durability = value),
+                ["AcceptReplay"] = Text(value => machine.AcceptReplay = value),
                 ["AcceptedContract"] = Text(value => machine.AcceptedContract = value),
                 ["DropMembers"] = Text(value => machine.DropMembers = value),
                 ["LoggedBy"] = Text(value => machine.LoggedBy = value),

@@ -74,10 +74,11 @@ internal static class HandshakeRule
         return null;
     }
 
-    /// <summary>Two builds that read the same bytes differently would each apply the log in its own way.</summary>
+    /// <summary>Two builds that read the same bytes differently would each apply the log in its own way, unless it names its revision.</summary>
     public static string? RefuseContracts(Hello hello, LocalNode local)
     {
-        if (hello.Role != ConnectionRole.Peer || hello.Contracts == local.Contracts)
+        if (hello.Role != ConnectionRole.Peer || hello.Contracts == local.Contracts
+            || (hello.Extensions.FeatureLevel >= FeatureLevels.Revisions && !local.Features.IsBelow(FeatureLevels.Revisions)))
         {
             return null;
         }

@@ -117,6 +117,9 @@ public sealed class DikeNodeOptions
     /// <summary>After how many slots a snapshot is due. 1 or more, equal on all nodes.</summary>
     internal int SnapshotEverySlots { get; set; } = 65_536;
 
+    /// <summary>Whether groups take snapshots when they go quiet and at a clean stop. Tests of the log turn it off.</summary>
+    internal bool SavesAtRest { get; set; } = true;
+
     /// <summary>
     /// Keeps the node's log in another store than the journal in files: what an adapter's own extension calls. Only for a node with an empty data directory, and from then on for good: the node's
     /// votes are in its log. A store that has synced records and gives back none at a later start counts as a lost log, and an empty one where another has kept the log is refused.

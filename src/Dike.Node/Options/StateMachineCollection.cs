@@ -61,6 +61,13 @@ public sealed class StateMachineCollection
     /// <summary>The contracts of all, as they are named in handshakes.</summary>
     internal string Contracts => string.Concat(Names.Select(name => _byName[name].Contract.Text));
 
+    /// <summary>Whether every build may replay another's commands, as in the Development environment.</summary>
+    internal bool AcceptsAnyReplay { get; set; }
+
+    internal bool AcceptsReplay(MachineType type) => AcceptsAnyReplay
+        || (_options.GetValueOrDefault(type.Contract.Name)?.AcceptReplay is { } revision
+            && revision.Equals(BuildRevision.Of(type).Own?.ToString(), StringComparison.OrdinalIgnoreCase));
+
     internal Durability DurabilityOf(string name) => _options.TryGetValue(name, out StateMachineOptions? options) ? options.Durability : Durability.Synced;
 
     internal string? AcceptedContractOf(string name) => _options.GetValueOrDefault(name)?.AcceptedContract;

@@ -38,4 +38,10 @@ public sealed class StateMachineOptions
     /// Default: not set; 3 for a declared ring, or 1 on a single node.
     /// </summary>
     public int? Replicas { get; set; }
+
+    /// <summary>
+    /// The revision of a build that may replay the commands of another build, when no replica has their results. They may come out differently
+    /// than their callers were told. Copy it from the refusal, so that it does not excuse the next change. Default: none.
+    /// </summary>
+    public string? AcceptReplay { get; set; }
 }

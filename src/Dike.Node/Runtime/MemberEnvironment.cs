@@ -1,4 +1,5 @@
 using Dike.Node.Directory;
+using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Shards;
 using Dike.Node.Shards.Scaling;
@@ -59,4 +60,7 @@ internal sealed class MemberEnvironment
 
     /// <summary>Cancels reply delegates.</summary>
     public required CancellationToken Stopping { get; init; }
+
+    /// <inheritdoc cref="ShardSetup.Stops"/>
+    public Dictionary<GroupId, CleanStop> Stops { get; init; } = [];
 }

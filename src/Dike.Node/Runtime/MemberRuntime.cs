@@ -25,7 +25,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private readonly PeerDialers _dialers;
     private readonly CancellationTokenSource _replies;
     private readonly ApplyMarks _marks;
-    private readonly ReplayChecks _checks;
+    private readonly BuildAdmission _checks;
     private readonly SnapshotRunner _snapshots;
     private readonly EntryReads _reads;
     private readonly DiskProbe _probe;
@@ -34,7 +34,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private readonly GroupClient _caller;
 
     private MemberRuntime(
-        NodeStore store, ApplyMarks marks, ReplayChecks checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue,
+        NodeStore store, ApplyMarks marks, BuildAdmission checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue,
         Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupClient caller, PeerDialers dialers, CancellationTokenSource replies)
     {
         _patrol = patrol;
@@ -88,10 +88,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
                 SnapshotCheck.Run(snapshots, recovered);
             }
 
-            // First what notes nothing: a build that is refused leaves no trace.
-            var checks = new ReplayChecks(parts.Files.Directory, identity.NodeName, parts.Options.StateMachines, parts.Logger);
+            var checks = new BuildAdmission(parts);
             checks.Admit(recovered, snapshots, cancellationToken);
-            new StoredContracts(parts.Files.Directory, identity.NodeName, parts.Options.StateMachines, machine => SnapshotCheck.MayHaveOneOf(machine, snapshots, recovered), parts.Logger).Admit();
             store.Start(records, position => parts.Queue.Post(new PositionSynced(position)), error => onFailed(error, true));
             return Make(parts, membership, store, snapshots, checks, recovered, onFailed);
         }
@@ -125,9 +123,18 @@ internal sealed class MemberRuntime : IAsyncDisposable
     /// <summary>Hands over what this node leads; gives up after <paramref name="patience"/>: then the others elect.</summary>
     public async Task HandOverAsync(TimeSpan patience)
     {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _queue.Post(new HandOverAsked(done.SetResult));
+        var done = new TaskCompletionSource();
+        _queue.Post(new HandOverAsked(() => Complete(done)));
         await Task.WhenAny(done.Task, Task.Delay(patience, _loop.Platform.Time)).ConfigureAwait(false);
+    }
+
+    /// <summary>Has every group save its state for the next build. It never ends if the node fails meanwhile.</summary>
+    public Task SaveAsync()
+    {
+        var done = new TaskCompletionSource();
+        _snapshots.Hurry();
+        _queue.Post(new SaveAsked(() => Complete(done)));
+        return done.Task;
     }
 
     /// <summary>Ends as planned: the turn that runs is finished, what was appended is synced.</summary>
@@ -162,6 +169,9 @@ internal sealed class MemberRuntime : IAsyncDisposable
         await EndLinksAsync().ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="BuildAdmission.Stopped"/>
+    public void NoteStopped() => _checks.Stopped(Shard);
+
     /// <summary>A virtual process was killed and none of its code runs again: releases what it holds in the real one.</summary>
     public void Abandon()
     {
@@ -169,6 +179,9 @@ internal sealed class MemberRuntime : IAsyncDisposable
         _replies.Cancel();
         Shard.Close();
     }
+
+    /// <summary>The stop must not continue within the shard's turn.</summary>
+    private void Complete(TaskCompletionSource done) => _ = _loop.Platform.RunAsync(() => Task.FromResult(done.TrySetResult()));
 
     private async Task EndDataAsync()
     {
@@ -191,7 +204,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             _marks.Stopped();
         }
 
-        _checks.Save(Shard.MakeReplayChecks);
+        NoteStopped();
     }
 
     private async Task EndLinksAsync()
@@ -204,7 +217,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
     }
 
     private static MemberRuntime Make(
-        NodeParts parts, ClusterMembership membership, NodeStore store, SnapshotFiles files, ReplayChecks checks, Dictionary<GroupId, RecoveredState> recovered, Action<Exception, bool> onFailed)
+        NodeParts parts, ClusterMembership membership, NodeStore store, SnapshotFiles files, BuildAdmission checks,
+        Dictionary<GroupId, RecoveredState> recovered, Action<Exception, bool> onFailed)
     {
         DikeNodeOptions options = parts.Options;
         string name = parts.Files.Identity.Name;
@@ -228,6 +242,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Queue = parts.Queue,
             Store = store.Log,
             Recovered = recovered,
+            Stops = checks.Stops,
             Snapshots = snapshots,
             Marks = marks,
             RetryMarks = marks.WriteLate,

@@ -12,6 +12,9 @@ namespace Dike.Node.Runtime;
 /// <summary>The composition root. Real nodes, the test cluster and the fault simulator all get their wiring here, so it cannot drift.</summary>
 internal static class NodeComposition
 {
+    /// <summary>How much state a node hands over to another build at once, unless one group has more.</summary>
+    private const long SwitchBytes = 2 << 20;
+
     /// <summary>The entry for clients' frames. It exists before the node is a member.</summary>
     public static Router MakeRouter(DikeNodeOptions options, LocalNode local, ShardQueue queue, Func<RoutingTable> routes) =>
         new(queue, new RingRequests(queue, options.StateMachines, local), routes, () => local.Diagnose());
@@ -40,7 +43,9 @@ internal static class NodeComposition
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,
-            GroupOptions = tuning.Groups with { Telemetry = telemetry, ClusterLevel = () => host.Features.Active },
+            GroupOptions = tuning.Groups with { Telemetry = telemetry, ClusterLevel = () => host.Features.Active, Switches = new(SwitchBytes) },
+            SavesAtRest = options.SavesAtRest,
+            Stops = host.Stops,
             ElectionTimeout = options.ElectionTimeout,
             TargetFrameBytes = tuning.TargetFrameBytes,
             MaxResultFrameBytes = options.Limits.MaxFrameBytes,

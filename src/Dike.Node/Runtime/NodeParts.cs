@@ -52,7 +52,7 @@ internal sealed class NodeParts
         Routes = routes;
         Maps = new MapStore(files.Directory);
         Read(MapStore.DocumentName, () => Maps.Load(path => NodeLog.DocumentIgnored(Logger, files.Identity.Name, path)));
-        Maps.Watch(_ => Local.Features.Applied(FeatureLevels.Layout));
+        Maps.Watch(_ => Local.Features.AtLeast(FeatureLevels.Layout));
         Addresses = new MemberAddresses(Maps, seeds, files.Identity.Name);
         Boots = Read(PeerBoots.DocumentName, () => new PeerBoots(files.Directory)) ?? new PeerBoots(files.Directory, document: null);
         if (NodeFiles.MissingOf(files.Directory, files.Membership) is { } missing)

@@ -6,6 +6,7 @@ using Dike.Node.Security;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
+using Dike.Wire;
 
 namespace Dike.Node.Runtime;
 
@@ -28,6 +29,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private readonly CancellationTokenSource _founding = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private readonly DeclaredRings _rings;
     private NodeParts _parts;
@@ -117,6 +119,21 @@ internal sealed class NodeRuntime : IAsyncDisposable
         lock (_gate)
         {
             return _ending ??= _options.Platform.RunAsync(() => EndCoreAsync(reason, isPlanned));
+        }
+    }
+
+    /// <summary>The part of a clean stop in which the node still runs.</summary>
+    public async Task RetireAsync()
+    {
+        if (Volatile.Read(ref _member) is { } leading)
+        {
+            // While everything still runs: a follower that is told so leads at once, one that is not waits for the election timeout first.
+            await leading.HandOverAsync(HandOverTimeouts * _options.ElectionTimeout).ConfigureAwait(false);
+            await leading.Replies.DrainAsync(ReplyPatience).ConfigureAwait(false);
+            if (_options.SavesAtRest && _parts.Local.Features.Active >= FeatureLevels.Revisions)
+            {
+                await Task.WhenAny(leading.SaveAsync(), _failed.Task).ConfigureAwait(false);
+            }
         }
     }
 
@@ -306,16 +323,15 @@ internal sealed class NodeRuntime : IAsyncDisposable
         }
 
         _parts.Queue.End();
+        _failed.TrySetResult();
         _ = EndAsync("it failed", isPlanned: false);
     }
 
     private async Task EndCoreAsync(string reason, bool isPlanned)
     {
-        if (isPlanned && Volatile.Read(ref _member) is { } leading)
+        if (isPlanned)
         {
-            // While everything still runs: a follower that is told so leads at once, one that is not waits for the election timeout first.
-            await leading.HandOverAsync(HandOverTimeouts * _options.ElectionTimeout).ConfigureAwait(false);
-            await leading.Replies.DrainAsync(ReplyPatience).ConfigureAwait(false);
+            await RetireAsync().ConfigureAwait(false);
         }
 
         // The port first: nobody new is let in.

@@ -60,6 +60,9 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
         }
     }
 
+    /// <summary>The node stops, so no command needs the disk any more.</summary>
+    public void Hurry() => Interlocked.Increment(ref _hurried);
+
     /// <summary>Waits for what has begun, and drops the rest: nothing may be written after the data directory is closed.</summary>
     public Task EndAsync()
     {

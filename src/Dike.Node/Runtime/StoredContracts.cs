@@ -1,6 +1,7 @@
 using Dike.Compatibility;
 using Dike.Node.Diagnostics;
 using Dike.Node.Persistence;
+using Dike.Node.Replicated;
 using Dike.Storage;
 using Dike.Wire;
 using Microsoft.Extensions.Logging;
@@ -24,13 +25,14 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
     private const byte Format = 1;
 
     /// <summary>Notes the contracts of this build, durably, unless one of them does not fit.</summary>
+    /// <param name="isGuarded">Whether revisions guard all data of a machine, so that its earlier contracts do not matter.</param>
     /// <exception cref="DikeConfigurationException">One does not fit; the document is as it was.</exception>
     /// <exception cref="IOException">The document cannot be read or written.</exception>
-    public void Admit()
+    public void Admit(Predicate<MachineType>? isGuarded = null)
     {
         Stored[]? stored = Read();
         Stored[] own = [.. machines.Names.Select(name => new Stored(TextOf(name), HasStates: true)).Where(one => one.Text.Length > 0)];
-        Stored[] next = [.. (stored ?? []).Except(own).Select(WhatIsLeftOf).OfType<Stored>().Distinct(), .. own];
+        Stored[] next = [.. (stored ?? []).Except(own).Select(one => WhatIsLeftOf(one, isGuarded)).OfType<Stored>().Distinct(), .. own];
         if (stored is null || !stored.SequenceEqual(next))
         {
             Write(next);
@@ -38,12 +40,17 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
     }
 
     /// <summary>Null unless an earlier contract may tell of data that the one of this build does not: behind a build that was taken back, the next one must still fit what that has written.</summary>
-    private Stored? WhatIsLeftOf(Stored stored)
+    private Stored? WhatIsLeftOf(Stored stored, Predicate<MachineType>? isGuarded)
     {
         ContractSheet earlier = new ContractSet(stored.Text).Sheets.Single();
         if (machines.Find(earlier.Machine)?.Contract is not { Sheet: { } own } contract)
         {
             return stored;
+        }
+
+        if (isGuarded?.Invoke(machines.Find(contract.Name)!) == true)
+        {
+            return null;
         }
 
         string? ofState = stored.HasStates ? ContractDiff.FindConflictOfState(earlier, own) : null;
@@ -57,7 +64,8 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
         {
             throw Refusal.Configuration(
                 $"The data in '{directory.Location}' was used by a build whose contract of {contract.Name} does not fit this one, which would misread what that has written: since then, {conflict}. "
-                + "Start that build, or take the change back; to append a member, record the contract of the earlier source first (DIKE0020). If nobody needs the data, start with an empty directory. "
+                + "Data from before feature level 5 is not migrated. Start that build's code on this version of Dike, wait for the level, and then "
+                + "deploy the change. If nobody needs the data, start with an empty directory. "
                 + $"If you know that nothing stored is affected, set Dike:StateMachines:{contract.Name}:AcceptedContract to {contract.Hash}.");
         }
 

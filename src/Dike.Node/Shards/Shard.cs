@@ -31,6 +31,7 @@ internal sealed class Shard
     private readonly Errands _errands;
     private readonly Dispatch _dispatch;
     private readonly Checkpoints _checkpoints;
+    private readonly RestingSnapshots _resting;
     private readonly SpaceWatch _space;
     private readonly BackupServer _backups;
     private readonly GroupOpener _opener;
@@ -55,6 +56,7 @@ internal sealed class Shard
         _errands = new Errands(setup);
         _dispatch = new Dispatch(control.Outboxes, _recent, _errands, _comparisons, setup.MaxResultFrameBytes);
         _checkpoints = new Checkpoints(setup, _groups);
+        _resting = new RestingSnapshots(setup, groups);
         _space = new SpaceWatch(setup, control.Places, _node.Core, _groups);
         _cluster = setup.Scaling is null
             ? null
@@ -135,6 +137,7 @@ internal sealed class Shard
             Tick(now, shared);
         }
 
+        _resting.Advance(shared);
         EndTurn(shared, isTick);
     }
 
@@ -228,6 +231,9 @@ internal sealed class Shard
                 break;
             case StateCheckAnswered answered when _node.Core.IsCurrent(answered.Member, answered.Link):
                 _comparisons.Answered(answered.Member, answered.Answer);
+                break;
+            case SaveAsked asked:
+                _resting.Stop(asked.Done);
                 break;
             case HandOverAsked asked:
                 _onHandedOver = asked.Done;
@@ -397,6 +403,7 @@ internal sealed class Shard
             _regrowth.Tick(_groups, shared);
         }
 
+        _resting.Tick(shared);
         _checkpoints.Tick(_journal.Records, shared);
         if (_space.Tick(shared))
         {

@@ -98,5 +98,11 @@ internal sealed record ShardSetup
     /// <summary>Tries again to write the node's small documents for which a full disk had no space. Called now and then, on the shard's thread.</summary>
     public required Action WriteLate { get; init; }
 
+    /// <inheritdoc cref="DikeNodeOptions.SavesAtRest"/>
+    public bool SavesAtRest { get; init; }
+
+    /// <summary>What the last clean stop says of each group; each is taken out when it is opened.</summary>
+    public Dictionary<GroupId, CleanStop> Stops { get; init; } = [];
+
     public required ILogger Logger { get; init; }
 }

@@ -49,6 +49,9 @@ internal static class GroupMessageCodec
             case SnapshotBlocks blocks:
                 Write(writer, blocks);
                 break;
+            case DeployReport deploy:
+                Write(writer, deploy);
+                break;
             default:
                 throw new InvalidOperationException($"{message.Kind} has no bytes");
         }
@@ -64,10 +67,45 @@ internal static class GroupMessageCodec
             GroupMessageKind.HashReport => new HashReport(Checkpoint(ref reader), reader.Bool()),
             GroupMessageKind.SnapshotBlockAsked => new SnapshotBlockAsked(new Slot(reader.Int64()), UInt128(ref reader), reader.Int32(), reader.Int32()),
             GroupMessageKind.SnapshotBlocks => new SnapshotBlocks(new Slot(reader.Int64()), UInt128(ref reader), reader.Int32(), Blocks(ref reader)),
+            GroupMessageKind.DeployReport => Deploy(ref reader),
             _ => throw new InvalidFrameException($"group message of unknown kind {kind}"),
         };
         return message.Invalid() is { } reason ? throw new InvalidFrameException($"{message.Kind}: {reason}") : message;
     }
+
+    private static void Write(WireWriter writer, DeployReport report)
+    {
+        writer.Byte((byte)report.Role);
+        writer.UInt64(report.Build);
+        writer.Bool(report.Snapshot is not null);
+        if (report.Snapshot is not null)
+        {
+            PaxosCodec.Write(writer, report.Snapshot);
+        }
+
+        writer.UInt64(report.Successor);
+        writer.Int64(report.Applied.Value);
+        writer.Int64(report.Needs.Value);
+        writer.UInt64(report.MigratedHash);
+        writer.Bool(report.IsClean);
+        writer.Bool(report.AcceptsReplay);
+        writer.Bool(report.Revision is not null);
+        report.Revision?.Write(writer);
+        writer.Bool(report.IsQuestion);
+    }
+
+    private static DeployReport Deploy(ref WireReader reader) => new((DeployRole)reader.Byte(), reader.UInt64())
+    {
+        Snapshot = reader.Bool() ? PaxosCodec.Snapshot(ref reader) : null,
+        Successor = reader.UInt64(),
+        Applied = new Slot(reader.Int64()),
+        Needs = new Slot(reader.Int64()),
+        MigratedHash = reader.UInt64(),
+        IsClean = reader.Bool(),
+        AcceptsReplay = reader.Bool(),
+        Revision = reader.Bool() ? Revision.Read(ref reader) : null,
+        IsQuestion = reader.Bool(),
+    };
 
     private static ImmutableArray<Member> Members(ref WireReader reader) =>
         MemberFormat.TryRead(reader.Bytes(MaxMembersBytes), out ImmutableArray<Member> members) is { } fault ? throw new InvalidFrameException(fault) : members;

@@ -274,13 +274,18 @@ internal static class PaxosCodec
     {
         Write(writer, message.Ballot);
         writer.Int64(message.Nonce);
-        writer.Int64(message.Snapshot.Slot.Value);
-        writer.UInt32(message.Snapshot.Configuration.Value);
-        writer.Int64(message.Snapshot.Bytes);
-        writer.UInt64((ulong)(message.Snapshot.ContentHash >> 64));
-        writer.UInt64((ulong)message.Snapshot.ContentHash);
-        writer.Bytes(MemberFormat.ToBytes(message.Snapshot.Members));
+        Write(writer, message.Snapshot);
         return writer;
+    }
+
+    public static void Write(WireWriter writer, SnapshotInfo snapshot)
+    {
+        writer.Int64(snapshot.Slot.Value);
+        writer.UInt32(snapshot.Configuration.Value);
+        writer.Int64(snapshot.Bytes);
+        writer.UInt64((ulong)(snapshot.ContentHash >> 64));
+        writer.UInt64((ulong)snapshot.ContentHash);
+        writer.Bytes(MemberFormat.ToBytes(snapshot.Members));
     }
 
     private static WireWriter Write(WireWriter writer, Superseded message)
@@ -340,7 +345,7 @@ internal static class PaxosCodec
         return value is >= 0 and <= MaxSlot ? new Slot(value) : throw new InvalidFrameException($"slot {value} lies outside 0 to {MaxSlot}");
     }
 
-    private static SnapshotInfo Snapshot(ref WireReader reader)
+    public static SnapshotInfo Snapshot(ref WireReader reader)
     {
         Slot slot = Slot(ref reader);
         var configuration = new ConfigurationId(reader.UInt32());

@@ -14,6 +14,10 @@ internal sealed class CommandIntake(
     /// <summary>The contracts of the members that run another build, as far as they were ever linked to this process.</summary>
     public BuildContracts[] OtherBuilds { get; set; } = [];
 
+    public required GroupDeploy Deploy { get; init; }
+
+    public required RevisionPlan Revisions { get; init; }
+
     /// <summary>Takes a command in: answers it, lets it join what waits already, or gathers it for the end of the turn.</summary>
     public void Submit(CallTicket ticket, Call call, Shortage? shortage, Moment now, GroupOutputs outputs)
     {
@@ -22,7 +26,7 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, Answer.Of(ticket, Admission.AlreadyAnswered));
         }
-        else if (TryAnswerFromSession(ticket, call, deadlineMs, outputs))
+        else if (Deploy.HasFinalResults && TryAnswerFromSession(ticket, call, deadlineMs, outputs))
         {
             // A retry of what was applied. It needs no slot of its own.
         }
@@ -46,7 +50,11 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, Answer.NoQuorum(ticket, RestoreTable.ClosedReason));
         }
-        else if (OtherBuilds.Length > 0 && FindUnable(call) is { } unable)
+        else if (Deploy.IsPaused)
+        {
+            Give(outputs, ticket, Answer.NoQuorum(ticket, "the group is handing its state over to another build"));
+        }
+        else if (OtherBuilds.Length > 0 && !Revisions.Covers(call) && FindUnable(call) is { } unable)
         {
             Give(outputs, ticket, Answer.ContractMismatch(ticket, $"It is taken once all members of the group can apply it, and {unable}."));
         }

@@ -24,6 +24,17 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
 
     public StoredLog Log => log;
 
+    public RevisionGate Gate { get; } = new(applier);
+
+    /// <summary>Whether nothing is applied after the current batch, because the node stops.</summary>
+    public bool IsFrozen { get; set; }
+
+    /// <summary>Whether it has applied all that this build may.</summary>
+    public bool IsAtGate => !_waiting.TryPeek(out EntryBatch? next) || !Gate.Admits(next);
+
+    /// <summary>The last decided slot that is not only for consensus. Another build needs a snapshot that covers it.</summary>
+    public Slot LastWork { get; private set; }
+
     public GroupTelemetry? Telemetry { get; set; }
 
     /// <summary>Takes snapshots at the ends of batches; set once, before anything is applied.</summary>
@@ -79,6 +90,13 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
             watch.Ignore(skipped, batch.First);
         }
 
+        if (Gate.Take(batch) is { Kind: not RevisionChangeKind.Extend } change && change.Base + 1 < batch.First)
+        {
+            // A replica of the old build may have run what is void or replayed now.
+            watch.Ignore(change.Base + 1, new Slot(batch.First.Value - 1));
+        }
+
+        LastWork = batch.Kind == EntryKind.Commands ? batch.Last : LastWork;
         _waiting.Enqueue(batch);
     }
 
@@ -88,7 +106,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     public bool Advance(List<AppliedCommand> applied, GroupOutputs outputs)
     {
         bool wasRebuilt = false;
-        while (!_rebuild.IsWaiting && _waiting.TryPeek(out EntryBatch? batch))
+        while (!_rebuild.IsWaiting && _waiting.TryPeek(out EntryBatch? batch) && Admits(batch, outputs))
         {
             Slot next = applier.Applied + 1;
             Slot limit = guard.Limit(next, applier.Skipped, outputs);
@@ -100,7 +118,8 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
             }
 
             long? start = Telemetry?.BeginApply();
-            applier.Apply(batch, limit < batch.Last ? limit : batch.Last, applied, outputs);
+            applier.Apply(Gate.Pass(batch), limit < batch.Last ? limit : batch.Last, applied, outputs);
+            Gate.Follow();
             Telemetry?.EndApply(start);
             if (StalledReason is not null)
             {
@@ -159,13 +178,18 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
         return isQuarantined;
     }
 
-    /// <summary>A snapshot stands in the log from now on; what was taken before and not applied lies within it.</summary>
+    /// <summary>A snapshot stands in the log from now on. Only for a replica that waits for a deploy may it end before what was taken.</summary>
     public void Install(RestoredState state, GroupOutputs outputs)
     {
-        Invariant.Require(state.Slot > _taken, $"snapshot of {state.Slot}, taken {_taken}");
-        _waiting.Clear();
+        Invariant.Require(state.Slot > _taken || !Gate.IsOpen, $"snapshot of {state.Slot}, taken {_taken}");
+        while (_waiting.TryPeek(out EntryBatch? batch) && batch.Last <= state.Slot)
+        {
+            _waiting.Dequeue();
+        }
+
         applier.Restore(state);
-        _taken = state.Slot;
+        Gate.Follow(isRestored: true);
+        _taken = state.Slot > _taken ? state.Slot : _taken;
         guard.Restored(outputs);
         _rebuild.Restored();
         watch.Restored();
@@ -178,6 +202,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     /// <param name="budget">See <see cref="ReplayCheck.Of"/>.</param>
     public ReplayCheck? MakeCheck(ref long budget) =>
         applier.Applied > (replica.Snapshot?.Slot ?? Slot.None) && !_rebuild.IsWaiting && !applier.Contract.HasPackables && budget > (replica.Snapshot?.Bytes ?? 0)
+        && Gate.IsOpen
             ? ReplayCheck.Of(applier, ref budget)
             : null;
 
@@ -245,6 +270,19 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
         }
 
         return _silent.Count > 0;
+    }
+
+    private bool Admits(EntryBatch batch, GroupOutputs outputs)
+    {
+        if (Gate.Admits(batch))
+        {
+            return !IsFrozen || !applier.IsBetweenBatches;
+        }
+
+        // The wait may be long, and a crash during it must not be held against a command.
+        guard.Restored(outputs);
+        QuarantineReason = null;
+        return false;
     }
 
     private void FollowQuarantine(EntryBatch batch, GroupOutputs outputs)

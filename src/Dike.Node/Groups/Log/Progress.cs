@@ -15,9 +15,15 @@ internal sealed class Progress(
     Replica replica, ApplyLoop loop, GroupMembers members, Leadership leadership, Deliveries deliveries, Referrals referrals, VersionPlan versions, GroupSnapshots snapshots, Reader reader)
 {
     private readonly List<AppliedCommand> _applied = [];
+    private bool _isFit = true;
+
+    public required GroupDeploy Deploy { get; init; }
 
     /// <summary>Whether this replica may lead as far as its node is concerned.</summary>
     public bool MayLead { get; set; } = true;
+
+    /// <summary>Whether it may lead as far as its state is concerned.</summary>
+    public bool IsFit => loop.StoppedReason is null && Deploy.MayLead;
 
     /// <summary>
     /// Takes over what a step of the replica brought. Decided batches first: a command decided in the step that ends the leadership has its true answer.
@@ -101,6 +107,9 @@ internal sealed class Progress(
             case HashReport report:
                 loop.Reported(from, report, outputs);
                 break;
+            case DeployReport deploy:
+                Deploy.Peers.Receive(from, deploy);
+                break;
             case SnapshotBlockAsked asked:
                 snapshots.Receive(from, asked, outputs);
                 break;
@@ -130,14 +139,24 @@ internal sealed class Progress(
             deliveries.Recheck(outputs);
         }
 
-        string? stopped = loop.StoppedReason;
-        if (stopped != leadership.StoppedReason)
+        FollowStop(outputs);
+    }
+
+    private void FollowStop(GroupOutputs outputs)
+    {
+        Deploy.FollowGate();
+        string? stopped = loop.StoppedReason ?? Deploy.Status?.Text ?? (loop.IsFrozen ? "This node is stopping" : null);
+        leadership.NeedsOperator = (loop.StalledReason ?? loop.QuarantineReason) is not null || Deploy.Status?.Stage == DeployStage.Refused;
+        if (stopped != leadership.StoppedReason || IsFit != _isFit)
         {
             // Who waits here would wait for something that is never applied here.
-            leadership.StoppedReason = stopped;
-            leadership.NeedsOperator = (loop.StalledReason ?? loop.QuarantineReason) is not null;
-            replica.SetMayLead(MayLead && stopped is null, outputs.Paxos);
+            (leadership.StoppedReason, _isFit) = (stopped, IsFit);
+            replica.SetMayLead(MayLead && _isFit, outputs.Paxos);
             referrals.EpochEnded(outputs);
+            if (Deploy.IsWaiting || loop.IsFrozen)
+            {
+                reader.ReferAll(outputs);
+            }
         }
     }
 

@@ -32,6 +32,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     /// <summary>This process.</summary>
     public Holder Self => self;
 
+    public RevisionPlan Revisions { get; } = new(replica, applier, options);
+
     /// <summary>Hashes the state behind the commands that are gathered so far in this turn and those that come in the rest of it.</summary>
     public void AddStateCheck(ulong checkId) => _stateChecks.Add(checkId);
 
@@ -55,6 +57,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         IReadOnlyList<PendingCommand> gathered = commands.TakeGathered();
         if (replica.IsLeader)
         {
+            Extend(gathered, isRestore: false, now, outputs);
             RaiseVersion(gathered.Count > 0, now, outputs);
             RaiseLevel(gathered.Count > 0 || (runsTimers && HasDueTimer(now)), now, outputs);
             ProposeSkips(now, outputs);
@@ -94,6 +97,31 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         return _unproposed;
     }
 
+    /// <summary>Takes the place of <see cref="Propose"/> while this leader must log no command.</summary>
+    /// <param name="keeps">Whether what was gathered waits for a later turn. Otherwise it is returned.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="outputs">What is to be done.</param>
+    public IReadOnlyList<Unproposed> Withhold(bool keeps, Moment now, GroupOutputs outputs)
+    {
+        ProposeSkips(now, outputs);
+        return keeps ? [] : [.. commands.TakeGathered().Select(pending => new Unproposed(pending, IsExpired: false))];
+    }
+
+    /// <returns>Whether it got a slot.</returns>
+    public bool ProposeRevision(RevisionChange change, Moment now, GroupOutputs outputs)
+    {
+        Invariant.Require(replica.IsLeader && _entries.Count == 0, $"{_entries.Count} entries come before {change}");
+        Slot last = replica.Last;
+        Add(change.ToEntry(), null, now, outputs);
+        CloseBatch(now, outputs);
+        if (replica.Last > last)
+        {
+            Revisions.Proposed(change);
+        }
+
+        return replica.Last > last;
+    }
+
     /// <summary>Proposes entries that no caller waits for. Timers go first, or a key that transactions take in turns would never be free for them.</summary>
     public void ProposeOwn(List<LogEntry> entries, Moment now, GroupOutputs outputs)
     {
@@ -115,10 +143,20 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         {
             // Time must not go back for the restored state, even if this cluster's clock is earlier.
             _logTime = Math.Max(_logTime, step.Summary?.LogTime ?? 0);
+            Extend([], isRestore: true, now, outputs);
             RaiseVersion(hasCommands: true, now, outputs);
             RaiseLevel(hasWork: true, now, outputs);
             Add(LogEntry.Restore(step.Encode()), null, now, outputs);
             CloseBatch(now, outputs);
+        }
+    }
+
+    private void Extend(IReadOnlyList<PendingCommand> gathered, bool isRestore, Moment now, GroupOutputs outputs)
+    {
+        int version = versions.Next(applier.Version.Number, applier.Applied, gathered.Count > 0) ?? applier.Version.Number;
+        if (Revisions.Next(gathered, version, isRestore) is { } change)
+        {
+            ProposeRevision(change, now, outputs);
         }
     }
 
@@ -136,7 +174,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     /// <summary>In front of every batch until it is applied, because a proposal may be lost. An idle group is not woken for it.</summary>
     private void RaiseLevel(bool hasWork, Moment now, GroupOutputs outputs)
     {
-        if (hasWork && options.ClusterLevel() is >= FeatureLevels.Records and int level && level > applier.Tables.Level)
+        if (hasWork && options.ClusterLevel() is >= FeatureLevels.Records and int level && level > applier.Tables.Level && !Revisions.IsExtending)
         {
             Add(LogEntry.RaiseLevel(level), null, now, outputs);
         }

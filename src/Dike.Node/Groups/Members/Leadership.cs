@@ -44,7 +44,10 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
     /// Whether the applied state includes all that was decided at some moment after this replica started. One that is no member any more has nobody who keeps it up to date:
     /// its state would grow old without end, and it serves nobody.
     /// </summary>
-    public bool HasCaughtUp(Slot applied) => StoppedReason is null && members.Role == ReplicaRole.Voter && _caughtUpAt is { } slot && slot <= applied;
+    public bool HasCaughtUp(Slot applied) => StoppedReason is null && members.Role == ReplicaRole.Voter && HasPassedStart(applied);
+
+    /// <summary>Whether a slot is at or after all that was in the leader's log at some moment after this replica started.</summary>
+    public bool HasPassedStart(Slot slot) => _caughtUpAt <= slot;
 
     /// <returns>Whether the peer has just come.</returns>
     public bool OnPeerChanged(ReplicaId peer, bool isUp) => _peers.Set(peer, isUp);

@@ -35,6 +35,9 @@ internal sealed class MemberKeeper(Replica replica, Member self)
     /// <summary>Whether the members may differ from what is wanted: a tick has something to do.</summary>
     public bool IsBusy { get; private set; }
 
+    /// <summary>Gives the reason why the group must not get some members yet, or null.</summary>
+    public Func<ImmutableArray<Member>, string?>? Refuse { get; set; }
+
     /// <summary>Asks for these members; empty takes the wish back.</summary>
     /// <param name="wanted">The members.</param>
     /// <param name="renews">Whether the configuration must end even if these are its members.</param>
@@ -136,7 +139,7 @@ internal sealed class MemberKeeper(Replica replica, Member self)
             isCaughtUp = !next.SequenceEqual(replica.Members);
         }
 
-        Obstacle = isCaughtUp ? replica.ChangeMembers(next, effects, _renews) ?? "" : "the newcomers have not caught up yet";
+        Obstacle = isCaughtUp ? Refuse?.Invoke(next) ?? replica.ChangeMembers(next, effects, _renews) ?? "" : "the newcomers have not caught up yet";
     }
 
     /// <summary>The members to be with those newcomers alone that are caught up: in the place of each other one the present member of its node stays.</summary>

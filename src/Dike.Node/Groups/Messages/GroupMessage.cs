@@ -19,4 +19,5 @@ internal enum GroupMessageKind : byte
     SnapshotBlocks = 65,
     HashReport = 66,
     Invite = 67,
+    DeployReport = 68,
 }

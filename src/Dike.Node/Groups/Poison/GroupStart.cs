@@ -9,4 +9,10 @@ internal readonly record struct GroupStart(bool IsUnclean, ApplyMark Mark)
 
     /// <summary>How this replica was found to differ from the majority of the members, in this run or one before, or null.</summary>
     public string? Refutation { get; init; }
+
+    /// <summary>Null unless it is known how far earlier runs have applied the log.</summary>
+    public CleanStop? Stop { get; init; }
+
+    /// <inheritdoc cref="Messages.DeployReport.AcceptsReplay"/>
+    public bool AcceptsReplay { get; init; }
 }

@@ -54,8 +54,14 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     /// <summary>Whether a snapshot is being written or saved, or the log is not cut behind it yet.</summary>
     public bool IsUnderWay => _taker.IsBusy || _saving is not null || _standsAt > 0;
 
+    /// <summary>Whether a snapshot is being fetched or loaded.</summary>
+    public bool IsFetching => _fetch is { IsAbandoned: false } or { IsComplete: true } || _saving?.Machine is not null;
+
+    /// <summary>The slot up to which another replica's snapshot brings nothing that the log does not.</summary>
+    private Slot Reach => loop.Gate.IsOpen || loop.StalledReason is not null ? replica.Decided : _applier.Applied;
+
     /// <summary>Whether another replica needs the log, and it is not too long yet to be kept: a snapshot would cut it.</summary>
-    private bool KeepsLog => _laggards.Any && replica.LogBytes < Math.Max(options.MaxBytesKeptForLaggards, replica.Snapshot?.Bytes ?? 0);
+    public bool KeepsLog => _laggards.Any && replica.LogBytes < Math.Max(options.MaxBytesKeptForLaggards, replica.Snapshot?.Bytes ?? 0);
 
     /// <summary>
     /// A snapshot is due behind the batch that was just applied. If one is being written or saved, or another replica needs the log that it would cut, this one is left out; when
@@ -69,7 +75,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             _taker.Abandon(outputs);
         }
 
-        if (!IsUnderWay && !KeepsLog && _applier.Configuration.IsKnown)
+        if (!IsUnderWay && !KeepsLog && _applier.Configuration.IsKnown && loop.Gate.HasOwnState)
         {
             Begin(mayWait: !isLate && !_laggards.Any, outputs);
         }
@@ -81,6 +87,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         KeepsLog && !isForced ? $"The log is kept for replicas that are being brought up to date ({_laggards})."
         : IsUnderWay ? "Another snapshot is on its way; ask again when it is saved."
         : !_applier.Configuration.IsKnown ? "This replica does not know yet in which configuration its log is."
+        : !loop.Gate.HasOwnState ? "This replica waits for a deploy, and gets its snapshots from the other members."
         : loop.IsRebuilding ? "The state holds a command that was skipped and is being made anew."
         : !_applier.IsBetweenBatches ? $"Slot {_applier.Applied} lies within a batch; ask again when the batch is applied."
         : _applier.Applied <= (replica.Snapshot?.Slot ?? Slot.None) ? $"There is a snapshot of slot {_applier.Applied} already."
@@ -170,6 +177,14 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         _fetch?.Ask(outputs);
     }
 
+    /// <summary>Fetches a snapshot of slots that are decided here, and that this build may not apply.</summary>
+    public void Fetch(ReplicaId from, SnapshotInfo snapshot, GroupOutputs outputs)
+    {
+        Invariant.Require(snapshot.Slot <= replica.Decided, $"snapshot {snapshot}, decided {replica.Decided}");
+        outputs.Paxos.SnapshotsWanted.Add(new SnapshotWanted(from, snapshot));
+        Absorb(outputs);
+    }
+
     /// <summary>The store has done what this replica asked for.</summary>
     /// <returns>True if the state was replaced, or made anew.</returns>
     /// <exception cref="GroupHaltedException">It was to be, and cannot be.</exception>
@@ -230,15 +245,17 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         _saved = [info, .. _saved.Take(ISnapshotStore.Kept - 1)];
 
         bool isInstalled = restored is not null && replica.SnapshotInstalled(info, outputs.Paxos);
+        if (!isInstalled)
+        {
+            // Also one that was fetched and that the log has overtaken: it must stand in the log, or the store would drop the one that does for the next.
+            replica.SnapshotTaken(info, outputs.Paxos);
+            isInstalled = restored is not null && info.Slot > Reach;
+        }
+
         if (isInstalled)
         {
             Abandon(outputs);
             loop.Install(restored!, outputs);
-        }
-        else
-        {
-            // Also one that was fetched and that the log has overtaken: it must stand in the log, or the store would drop the one that does for the next.
-            replica.SnapshotTaken(info, outputs.Paxos);
         }
 
         _standsAt = outputs.Paxos.Writes.Where(write => write is SnapshotWrite).Select(write => write.Number).DefaultIfEmpty().Max();
@@ -315,7 +332,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     {
         _taker.Tick();
         _laggards.Tick();
-        if (_fetch is not null && _fetch.Info.Slot <= replica.Decided)
+        if (_fetch is not null && _fetch.Info.Slot <= Reach)
         {
             _fetch.Drop(outputs);
             _fetch = null;
@@ -339,7 +356,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     private void Want(SnapshotWanted wanted)
     {
         bool isOnItsWay = _saving?.Info == wanted.Snapshot;
-        if (wanted.Snapshot.Slot <= replica.Decided || wanted.Snapshot.Bytes is < 1 or > MaxBytes || isOnItsWay)
+        if (wanted.Snapshot.Slot <= Reach || wanted.Snapshot.Bytes is < 1 or > MaxBytes || isOnItsWay)
         {
             return;
         }
@@ -367,7 +384,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     private void Finish(GroupOutputs outputs)
     {
         // One that the log has overtaken is dropped by the next tick.
-        if (_fetch is not { IsComplete: true } fetch || fetch.Info.Slot <= replica.Decided || _saving is not null || _standsAt > 0)
+        if (_fetch is not { IsComplete: true } fetch || fetch.Info.Slot <= Reach || _saving is not null || _standsAt > 0)
         {
             return;
         }

@@ -46,7 +46,7 @@ internal static class SnapshotRecovery
             applier.Restore(state);
 
             // A replica that was found to be wrong only after it had saved this, and died before it heard of it, must hear of it now.
-            applier.Passed.Add(new Checkpoint(state.Slot, state.Chain, state.Hash));
+            applier.Passed.Add(new Checkpoint(state.Slot, state.Chain, state.Tables.Revision.Refusal is null ? state.Hash : null));
         }
     }
 }

@@ -269,6 +269,9 @@ internal sealed class Applier
                 Chain.Advance(slot, entry.Kind, entry.Level);
                 _tables.RaiseLevel(entry.Level);
                 break;
+            case LogEntryKind.Revision:
+                ApplyRevision(RevisionChange.Decode(entry.Arguments.Span), slot);
+                break;
             case LogEntryKind.SkipSlot:
                 Chain.Advance(slot, entry.Kind, entry.SkippedSlot);
                 Skipped.Decided(new Slot(entry.SkippedSlot), slot);
@@ -291,6 +294,18 @@ internal sealed class Applier
         }
 
         Pass(slot, stateHash);
+    }
+
+    private void ApplyRevision(RevisionChange change, Slot slot)
+    {
+        Chain.Advance(slot, LogEntryKind.Revision, unchecked((long)change.To.Id));
+        _tables.RaiseLevel(FeatureLevels.Revisions);
+        _tables.Revision.Apply(change, slot);
+        if (Version.Number > 0)
+        {
+            // Other builds cannot apply the log before this entry.
+            Schedule.Ask(0);
+        }
     }
 
     private void ApplyCommand(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)

@@ -26,6 +26,7 @@ namespace Dike.Node.Replicated;
 ///   Restore: Bytes step, which is Byte action | UInt64 backup id | Int64 offset | payload to the end
 ///   Kind 9: UInt64 high and UInt64 low half of the idempotency id | Int64 retention | Byte is a claim | the fields of Command
 ///   RaiseLevel: Int64 level
+///   Revision: Bytes change, which is Byte kind | Int64 base slot | String code | String schema
 /// </code>
 /// Integers are little-endian, String and Bytes have a UInt32 length, as in <see cref="WireWriter"/>.
 /// </remarks>
@@ -60,7 +61,7 @@ internal static class BatchCodec
         LogEntryKind.FireTimer => FireTimerBytes,
         LogEntryKind.TakeSnapshot => TakeSnapshotBytes,
         LogEntryKind.Transaction => TransactionBytes + entry.Arguments.Length,
-        LogEntryKind.Restore => sizeof(byte) + sizeof(uint) + entry.Arguments.Length,
+        LogEntryKind.Restore or LogEntryKind.Revision => sizeof(byte) + sizeof(uint) + entry.Arguments.Length,
     };
 
     /// <summary>
@@ -105,7 +106,7 @@ internal static class BatchCodec
                 LogEntryKind.FireTimer => WriteFireTimer(writer, entry),
                 LogEntryKind.TakeSnapshot => WriteTakeSnapshot(writer, entry),
                 LogEntryKind.Transaction => WriteTransaction(writer, entry),
-                LogEntryKind.Restore => WriteRestore(writer, entry),
+                LogEntryKind.Restore or LogEntryKind.Revision => WriteArguments(writer, entry),
             };
         }
 
@@ -147,6 +148,7 @@ internal static class BatchCodec
                 LogEntryKind.TakeSnapshot => ReadTakeSnapshot(ref reader),
                 LogEntryKind.Transaction => LogEntry.Transaction(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
                 LogEntryKind.Restore => ReadRestore(ref reader),
+                LogEntryKind.Revision when count == 1 => LogEntry.Revision(reader.Bytes(int.MaxValue)),
                 LogEntryKind.RaiseLevel => LogEntry.RaiseLevel(RecordTable.RequireKnown(reader.Int64())),
                 (LogEntryKind)IdempotencyStamp.EntryKind => ReadStamped(ref reader, payload),
                 _ => throw new InvalidFrameException($"entry {i} of the batch is of kind {kind}, which this build does not know"),
@@ -240,7 +242,7 @@ internal static class BatchCodec
         return writer;
     }
 
-    private static WireWriter WriteRestore(WireWriter writer, in LogEntry entry)
+    private static WireWriter WriteArguments(WireWriter writer, in LogEntry entry)
     {
         writer.Bytes(entry.Arguments.Span);
         return writer;

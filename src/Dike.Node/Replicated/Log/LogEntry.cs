@@ -34,6 +34,9 @@ internal enum LogEntryKind : byte
 
     /// <summary>The feature level under which the following slots are applied, hashed and saved. Needs <see cref="FeatureLevels.Records"/>.</summary>
     RaiseLevel = 10,
+
+    /// <summary>Its arguments are a <see cref="RevisionChange"/>. Needs <see cref="FeatureLevels.Revisions"/>, and raises the group to it.</summary>
+    Revision = 11,
 }
 
 /// <summary>What one slot says. The fields behind <paramref name="Number"/> belong to <see cref="LogEntryKind.Command"/>.</summary>
@@ -96,6 +99,8 @@ internal readonly record struct LogEntry(
     public static LogEntry Transaction(Holder holder, ReadOnlyMemory<byte> message) => new(LogEntryKind.Transaction, 0, default, 0, holder, 0, "", message);
 
     public static LogEntry Restore(ReadOnlyMemory<byte> step) => new(LogEntryKind.Restore, 0, default, 0, default, 0, "", step);
+
+    public static LogEntry Revision(ReadOnlyMemory<byte> change) => new(LogEntryKind.Revision, 0, default, 0, default, 0, "", change);
 
     public static LogEntry StateCheck(ulong checkId) => new(LogEntryKind.StateCheck, checkId, default, 0, default, 0, "", default);
 

@@ -9,6 +9,7 @@ internal sealed class RecordTable(MachineType type)
     /// <summary>The order is part of the snapshot format and of the hash. States are last because they are saved over many turns.</summary>
     public static ImmutableArray<RecordKind> Kinds { get; } =
     [
+        new RevisionRecord(),
         new HorizonRecord(), new SessionRecords(), new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
         new LayoutRecords(), new StateRecords(),
     ];
@@ -17,6 +18,8 @@ internal sealed class RecordTable(MachineType type)
 
     /// <summary>The feature level that the group's own log has reached; 0 before its first such entry, when all is as in release 0.2.</summary>
     public int Level { get; private set; }
+
+    public ActiveRevision Revision { get; } = new(type);
 
     public SessionTable Sessions { get; } = new();
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Migration;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -42,6 +43,41 @@ internal static class SnapshotLoader
         return Header.Read(reader.Single(SnapshotSection.Header)).Machine;
     }
 
+    /// <summary>The revision of a snapshot, if it has one. Only its beginning is read.</summary>
+    /// <exception cref="InvalidFrameException">That cannot be used.</exception>
+    public static Revision? RevisionOf(SnapshotContent content, MachineType type)
+    {
+        var reader = new ContentReader(content);
+        reader.Begin();
+        Array.ForEach([SnapshotSection.Header, SnapshotSection.Version, SnapshotSection.Chain], section => reader.Single(section));
+        ReadSkipped(reader, content.Info.Slot);
+        var tables = new RecordTable(type);
+        new RevisionRecord().Load(tables, new StateHash(), reader, content.Info.Slot);
+        return tables.Revision.Current;
+    }
+
+    /// <summary>A snapshot that this build cannot migrate is still sound: the replica keeps it, and gives it to others.</summary>
+    private static void ReadRecords(ContentReader reader, RecordTable tables, StateHash hash, Slot slot)
+    {
+        try
+        {
+            foreach (RecordKind kind in RecordTable.Kinds)
+            {
+                kind.Load(tables, hash, reader, slot);
+            }
+
+            reader.End();
+            if (tables.Revision.IsForeign)
+            {
+                CallMigration.From(tables.Revision.Current!.Schema, tables.Type)?.Migrate(tables);
+            }
+        }
+        catch (Exception error) when (error is MigrationException or InvalidFrameException && tables.Revision.IsForeign)
+        {
+            tables.Revision.Refusal = error.Message;
+        }
+    }
+
     private static RestoredState Read(ContentReader reader, SnapshotInfo info, int group, MachineType type)
     {
         byte format = reader.Begin();
@@ -53,12 +89,7 @@ internal static class SnapshotLoader
         hash.Append(logTime);
         var tables = new RecordTable(type);
         tables.RaiseLevel(level);
-        foreach (RecordKind kind in RecordTable.Kinds)
-        {
-            kind.Load(tables, hash, reader, info.Slot);
-        }
-
-        reader.End();
+        ReadRecords(reader, tables, hash, info.Slot);
         return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, tables, hash.End());
     }
 

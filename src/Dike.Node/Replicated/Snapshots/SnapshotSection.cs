@@ -18,6 +18,9 @@ internal enum SnapshotSection : ushort
     /// <summary>Slots whose commands count as rejected.</summary>
     Skipped = 4,
 
+    /// <summary>The code and layout that the state belongs to. Left out until the log names them.</summary>
+    Revision = 12,
+
     /// <summary>The greatest start among dropped sessions.</summary>
     Horizon = 5,
 

@@ -74,7 +74,9 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
                 throw new InvalidFrameException($"key '{PlainText.Escape(key)}' is out of order, or was changed after the snapshot's slot");
             }
 
-            if (!table.States.TryImport(key, state, layout, changed, out Exception? failure))
+            // Migrated bytes need not be canonical, so they are not kept.
+            byte[] own = table.Revision.Migrate(key, state);
+            if (!table.States.TryImport(key, own, table.Revision.IsForeign ? MachineType.OpaqueLayout : layout, changed, out Exception? failure))
             {
                 throw new InvalidFrameException(
                     $"the state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message}");

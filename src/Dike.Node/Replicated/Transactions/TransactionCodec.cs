@@ -34,14 +34,14 @@ internal static class TransactionCodec
 
     /// <summary>Adds what an item says to a table.</summary>
     /// <exception cref="InvalidFrameException">The bytes are no item, or contradict those before them.</exception>
-    public static void Read(ReadOnlySpan<byte> item, TransactionTable table, MachineType type)
+    public static void Read(ReadOnlySpan<byte> item, TransactionTable table, MachineType type, ActiveRevision? revision = null)
     {
         var reader = new WireReader(item);
         byte kind = reader.Byte();
         switch ((ItemKind)kind)
         {
             case ItemKind.Prepared or ItemKind.PreparedWithValues:
-                PreparedTransaction transaction = ReadPrepared(ref reader, type);
+                PreparedTransaction transaction = ReadPrepared(ref reader, type, revision);
                 if ((ItemKind)kind == ItemKind.PreparedWithValues && transaction.Effects is { } effects)
                 {
                     transaction = transaction with { Effects = effects with { Values = reader.Bytes(TransactionValues.MostBytes) } };
@@ -171,21 +171,22 @@ internal static class TransactionCodec
 
     private static bool HasValues(PreparedTransaction transaction) => transaction.Effects is { Values.IsEmpty: false };
 
-    private static PreparedTransaction ReadPrepared(ref WireReader reader, MachineType type) => new(
+    private static PreparedTransaction ReadPrepared(ref WireReader reader, MachineType type, ActiveRevision? revision) => new(
         TransactionId.Read(ref reader),
         new Slot(reader.Int64()),
         ReadCommandId(ref reader),
         GroupAddress.Read(ref reader),
         TransactionPart.ReadAll(ref reader),
-        reader.Bool() ? ReadEffects(ref reader, type) : null);
+        reader.Bool() ? ReadEffects(ref reader, type, revision) : null);
 
-    private static TransactionEffects ReadEffects(ref WireReader reader, MachineType type)
+    private static TransactionEffects ReadEffects(ref WireReader reader, MachineType type, ActiveRevision? revision)
     {
         var changes = new KeyChange[reader.Count(2 * sizeof(uint), TransactionStep.MaxCount)];
         List<string> forgotten = [];
         for (int index = 0; index < changes.Length; index++)
         {
             (string key, bool hasState, byte[] state) = (reader.String(KeyRing.MaxKeyBytes), reader.Bool(), reader.Bytes(int.MaxValue));
+            state = hasState && revision is not null ? revision.Migrate(key, state) : state;
             changes[index] = new KeyChange(key, hasState ? Import(type, key, state) : null, state);
             forgotten.AddRange(reader.Bool() ? [key] : []);
         }

@@ -24,7 +24,7 @@ internal sealed class TransactionRecords() : RecordKind(SnapshotSection.Transact
         {
             ReadOnlySpan<byte> item = content.Item();
             hash.Item(item);
-            TransactionCodec.Read(item, table.Transactions, table.Type);
+            TransactionCodec.Read(item, table.Transactions, table.Type, table.Revision);
         }
     }
 }

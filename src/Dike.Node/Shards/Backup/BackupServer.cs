@@ -116,7 +116,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             return null;
         }
 
-        if (host is not { IsHalted: false, IsBlocked: false, Core: { IsLeader: true } core })
+        if (host is not { IsHalted: false, IsBlocked: false, Core: { IsLeader: true, Deploy.IsWaiting: false } core })
         {
             return Answer.NotLeader(request.Ticket, null);
         }

@@ -60,6 +60,27 @@ internal sealed class Errands(ShardSetup setup)
         }
 
         Log(host, outputs);
+        LogDeploy(host, outputs.Switch);
+    }
+
+    private void LogDeploy(GroupHost host, RevisionChange? change)
+    {
+        (string node, GroupDescription group) = (setup.Identity.Name, host.Description);
+        if (change?.Kind == RevisionChangeKind.Replay)
+        {
+            DeployLog.Replays(setup.Logger, node, group.Ring, group.Partition, change.Base.Value, change.To);
+        }
+        else if (change is not null)
+        {
+            DeployLog.Switches(setup.Logger, node, group.Ring, group.Partition, change.To);
+        }
+
+        if (host.Core.Deploy.Status is { Stage: DeployStage.Refused } refusal && refusal != host.Deploy)
+        {
+            DeployLog.Refused(setup.Logger, node, group.Ring, group.Partition, refusal.Text);
+        }
+
+        host.Deploy = host.Core.Deploy.Status;
     }
 
     private void Log(GroupHost host, GroupOutputs outputs)

@@ -107,6 +107,9 @@ internal sealed class GroupHost
     /// <summary>Reply delegates that have yet to return their values to this replica.</summary>
     public int RunningReplies { get; set; }
 
+    /// <summary>The <see cref="GroupDeploy.Status"/> at the end of its last turn.</summary>
+    public DeployStatus? Deploy { get; set; }
+
     /// <summary>Whether the journal waits for a checkpoint of this group.</summary>
     public bool OwesCheckpoint { get; set; }
 

@@ -3,6 +3,7 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Groups.Poison;
 using Dike.Node.Identity;
 using Dike.Node.Replicated;
 using Dike.Node.Shards.Scaling;
@@ -151,6 +152,12 @@ internal sealed class GroupOpener
         return founded is not null && founded.Self != ReplicaId.None && recovered is not { IsTombstone: true } ? founded : null;
     }
 
+    private GroupStart StartOf(GroupId group, MachineType machine) => _setup.Marks.Read(group) with
+    {
+        Stop = _setup.Stops.Remove(group, out CleanStop stop) ? stop : null,
+        AcceptsReplay = _setup.Machines.AcceptsReplay(machine),
+    };
+
     private void NoteUnknownMachine(DirectoryRing ring, GroupId[] groups, bool isEmpty)
     {
         string reason = DroppedMachine.Problem(ring.Name, ring.Machine, isEmpty);
@@ -178,7 +185,7 @@ internal sealed class GroupOpener
         {
             RestoredState? state = _setup.Snapshots.Load(description.Group, recovered.Snapshot, machine);
             var core = new GroupCore(
-                description, machine, _holder, recovered, options, _setup.Marks.Read(description.Group), state, running, InFlight,
+                description, machine, _holder, recovered, options, StartOf(description.Group, machine), state, running, InFlight,
                 (first, last) => _setup.Store.Read(description.Group, first, last));
 
             // Or the log that it started with would stay in memory for as long as the process lives.

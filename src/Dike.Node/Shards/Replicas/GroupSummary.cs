@@ -47,6 +47,13 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public int OldestVersion { get; } = core.Version.OldestBehind(core.Snapshot?.Slot ?? Slot.None);
 
+    /// <inheritdoc cref="GroupDeploy.Status"/>
+    public DeployStatus? Deploy { get; } = core.Deploy.Status;
+
+    /// <inheritdoc cref="RestingSnapshot.IsDone"/>
+    public bool HasRested { get; } = core.Resting.IsDone;
+
     /// <summary>Why it applies nothing, or null.</summary>
-    public string? Problem { get; } = core.QuarantineReason ?? core.StalledReason;
+    public string? Problem { get; } = core.QuarantineReason ?? core.StalledReason
+        ?? (core.Deploy.Status is { Stage: not DeployStage.Standby } deploy ? deploy.Text + "." : null);
 }

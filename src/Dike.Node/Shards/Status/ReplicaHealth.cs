@@ -1,4 +1,5 @@
 using Dike.Node.Directory;
+using Dike.Node.Groups;
 using Dike.Node.Liveness;
 using Dike.Node.Replicated;
 using Dike.Node.Shards.Scaling;
@@ -60,10 +61,12 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         }
     }
 
+    private static bool IsOut(GroupHost host) => host.IsHalted || host.Deploy?.Stage == DeployStage.Refused;
+
     private Outage? FindOutage()
     {
         IEnumerable<int> notOpened = opener.NotOpened.Where(group => !DroppedMachine.IsEmpty(opener.WhyNotOpened(group)));
-        int[] halted = [.. groups.All.Where(host => host.IsHalted).Select(host => host.Description.Group.Value).Concat(notOpened)];
+        int[] halted = [.. groups.All.Where(IsOut).Select(host => host.Description.Group.Value).Concat(notOpened)];
         if (halted.Length == 0)
         {
             return null;
@@ -71,10 +74,10 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 
         // One broken partition, or a ring that the application has dropped, must not take the whole application out of service.
         HashSet<string> working =
-            [.. groups.All.Where(host => !host.IsHalted && host.Description.Group != GroupId.Directory).Select(host => host.Description.Ring)];
+            [.. groups.All.Where(host => !IsOut(host) && host.Description.Group != GroupId.Directory).Select(host => host.Description.Ring)];
         HashSet<int> numbers = [.. halted];
         bool isTotal = working.Count == 0 || UsedRings().Any(ring => !working.Contains(ring.Name) && GroupsHere(ring).Any(numbers.Contains));
-        string cause = groups.Find(halted[0])?.HaltedBy!.Message ?? opener.WhyNotOpened(halted[0]);
+        string cause = groups.Find(halted[0]) is { } first ? first.HaltedBy?.Message ?? first.Summary.Problem! : opener.WhyNotOpened(halted[0]);
         return new Outage(isTotal, $"Halted replicas: {halted.Length}. Group {halted[0]}: {cause} Run 'dike status'.");
     }
 
@@ -96,9 +99,10 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         int[] directory = control.Map?.Find(0)?.HasMember(setup.Identity.Name) == false ? [] : [0];
         foreach (int group in UsedRings().SelectMany(RunnableGroupsHere).Concat(directory))
         {
-            if (groups.Find(group) is not { IsHalted: false, Summary.HasCaughtUp: true } && !IsLost(group))
+            if (groups.Find(group) is not { IsHalted: false, Summary: { HasCaughtUp: true } or { Deploy.Stage: DeployStage.Standby } }
+                && !IsLost(group))
             {
-                yield return $"Its replica of group {group} has not caught up with a leader.";
+                yield return $"Its replica of group {group} has not caught up with a leader. {groups.Find(group)?.Summary.Problem}".TrimEnd();
             }
         }
     }

@@ -1,0 +1,15 @@
+using Dike.Node.Replicated;
+using Dike.Paxos;
+
+namespace Dike.Node.Groups;
+
+/// <summary>How far all earlier runs of a node have applied a group's log. It is known only after a clean stop.</summary>
+/// <param name="Applied">No command after this slot was applied.</param>
+/// <param name="Revision">
+/// If a later run has ended without a clean stop: the id of a revision that its build could not apply. Only commands of that revision
+/// are vouched for then. Otherwise 0.
+/// </param>
+internal readonly record struct CleanStop(Slot Applied, ulong Revision)
+{
+    public bool Covers(Revision? revision) => Revision == 0 || Revision == revision?.Id;
+}

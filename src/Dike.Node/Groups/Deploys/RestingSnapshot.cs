@@ -1,0 +1,75 @@
+using Dike.Node.Groups.Snapshots;
+using Dike.Paxos;
+
+namespace Dike.Node.Groups;
+
+/// <summary>
+/// Saves a replica's state for the next build, which may not replay its log: when the node stops, and when the group goes quiet, because
+/// debuggers kill.
+/// </summary>
+internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnapshots snapshots, Leadership leadership)
+{
+    private const int QuietMs = 500;
+
+    /// <summary>How long a stopping leader waits for its next decision.</summary>
+    private const int DrainMs = 1_000;
+
+    private Slot _seen;
+    private long _seenAtMs;
+    private Slot _tried;
+
+    /// <summary>Whether the node stops, so that this leader proposes nothing more.</summary>
+    public bool IsStopping { get; private set; }
+
+    /// <summary>Whether the node need not wait for this replica any longer.</summary>
+    public bool IsDone { get; private set; }
+
+    /// <summary>About how large the snapshot would be.</summary>
+    public long Bytes => (replica.Snapshot?.Bytes ?? 0) + Math.Min(replica.LogBytes, 1 << 20);
+
+    private Slot Applied => loop.Applier.Applied;
+
+    private bool CanSave => loop.Applier.Tables.Revision.Current is not null && loop.Gate.HasOwnState && loop.StoppedReason is null
+        && leadership.HasPassedStart(Applied);
+
+    private bool IsOwed => CanSave && _tried < Applied && (replica.Snapshot?.Slot ?? Slot.None) is var saved && saved < loop.LastWork
+        && saved < Applied;
+
+    /// <summary>Whether the group has unsaved commands, and has had no new ones for a while.</summary>
+    public bool IsDue(long nowMs) => IsOwed && loop.Gate.IsOpen && QuietFor(nowMs) >= QuietMs && snapshots.Obstacle(isForced: false) is null;
+
+    /// <summary>Each slot is tried once: the disk may be full, or a state may not be exportable.</summary>
+    public void Take(GroupOutputs outputs)
+    {
+        bool mustWait = snapshots.IsUnderWay || !loop.Applier.IsBetweenBatches;
+        snapshots.TakeNow(outputs);
+        _tried = mustWait ? _tried : Applied;
+    }
+
+    /// <summary>Does the next step of a clean stop. Call it until <see cref="IsDone"/>.</summary>
+    public void Stop(long nowMs, GroupOutputs outputs)
+    {
+        _seenAtMs = IsStopping ? _seenAtMs : nowMs;
+        IsStopping = true;
+
+        // Commands that are left after the snapshot can be voided only if every member comes back.
+        if (!loop.IsFrozen && leadership.CanServe && Applied < replica.Last && QuietFor(nowMs) < DrainMs)
+        {
+            return;
+        }
+
+        loop.IsFrozen |= CanSave;
+        if (IsOwed || (loop.IsFrozen && snapshots.IsUnderWay))
+        {
+            Take(outputs);
+        }
+
+        IsDone = !loop.IsFrozen || (!IsOwed && !snapshots.IsUnderWay);
+    }
+
+    private long QuietFor(long nowMs)
+    {
+        (_seen, _seenAtMs) = (Applied, Applied == _seen ? _seenAtMs : nowMs);
+        return nowMs - _seenAtMs;
+    }
+}

@@ -1,0 +1,66 @@
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>Makes sure that a leader logs commands only under a revision that has them. Called by the <see cref="Proposer"/>.</summary>
+internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOptions options)
+{
+    private (ConfigurationId, Ballot) _epoch;
+    private Slot _knownFrom;
+    private Slot _extendedAt;
+    private (Revision Revision, BuildContracts Contracts)? _logged;
+
+    /// <summary>Whether the group has a revision, or gets one with its next command.</summary>
+    public bool IsOn => Active.Current is not null || (Active.Build.Own is not null && options.ClusterLevel() >= FeatureLevels.Revisions);
+
+    /// <summary>Whether the group has data from before revisions. It gets its first one even if it is idle.</summary>
+    public bool IsOverdue => Active.Current is null && applier.Version.Number > 0 && IsOn;
+
+    /// <summary>Whether this leader's entry for its own revision is on its way.</summary>
+    public bool IsExtending => _extendedAt > applier.Applied;
+
+    private ActiveRevision Active => applier.Tables.Revision;
+
+    /// <summary>Whether this leader knows the revision of its next slot. An entry that it has inherited may be a switch.</summary>
+    public bool KnowsRevision()
+    {
+        if (_epoch != (replica.Configuration, replica.Promised))
+        {
+            (_epoch, _knownFrom, _extendedAt) = ((replica.Configuration, replica.Promised), replica.Last, Slot.None);
+        }
+
+        return !IsOn || applier.Applied >= _knownFrom;
+    }
+
+    /// <summary>Whether the group's revision has a call's commands and reads their arguments.</summary>
+    public bool Covers(Call call) => Active.Current is { } current && (current == Active.Build.Own || IsKnownTo(current, call));
+
+    /// <summary>
+    /// The entry that must come before the next proposals, or null. A build that extends the group's revision is logged only when what it adds
+    /// is used. Until then the previous build can return without a handover.
+    /// </summary>
+    /// <param name="commands">The commands that are about to be proposed.</param>
+    /// <param name="version">The version that they will run under.</param>
+    /// <param name="isRestore">Whether states in this build's layout are about to be proposed.</param>
+    public RevisionChange? Next(IReadOnlyList<PendingCommand> commands, int version, bool isRestore) =>
+        Active.Build.Own is { } own && own != Active.Current && IsOn && !IsExtending
+        && (IsOverdue || isRestore || version > Active.Current?.Version || !commands.All(command => Covers(command.Call)))
+            ? new RevisionChange(RevisionChangeKind.Extend, Slot.None, own)
+            : null;
+
+    /// <summary>An entry has been given the log's last slot.</summary>
+    public void Proposed(RevisionChange change)
+    {
+        Invariant.Require(replica.IsLeader && change.Base < replica.Last, $"{change} at slot {replica.Last}");
+        (_extendedAt, _knownFrom) = change.Kind == RevisionChangeKind.Extend ? (replica.Last, _knownFrom) : (_extendedAt, replica.Last);
+    }
+
+    private bool IsKnownTo(Revision revision, Call call)
+    {
+        _logged = _logged?.Revision == revision ? _logged : (revision, new BuildContracts("", revision.Schema));
+        return CallCheck.CommandsOf(call).All(command =>
+            _logged.Value.Contracts.Refuse(applier.Contract, applier.Contract.Find(command.Method)!, command.Arguments.Span) is null);
+    }
+}

@@ -1,0 +1,87 @@
+using Dike.Node.Groups.Messages;
+using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+
+namespace Dike.Node.Groups;
+
+/// <summary>A replica whose build does not apply the log. It votes, and follows the group by loading the other members' snapshots.</summary>
+internal sealed class Standby(Replica replica, ApplyLoop loop, GroupSnapshots snapshots, Leadership leadership, DeployPeers peers)
+{
+    /// <summary>A log that is not applied stays in memory, so one that outgrows this and the snapshot is cut.</summary>
+    private const long LongLogBytes = 4 << 20;
+
+    /// <summary>What a migration refuses may go away: a timer runs, or a command clears a member.</summary>
+    private const int RetryTicks = 200;
+
+    private const int RefetchTicks = 20;
+
+    private Slot _needs;
+    private Slot _fetched;
+    private int _sinceFetched;
+    private Slot? _trial;
+
+    /// <summary>Whether it has served in this run, so that the deploy leads away from its build.</summary>
+    public bool IsSuperseded { get; set; }
+
+    /// <summary>Whether its node's last clean stop has left a recent snapshot.</summary>
+    public bool StartedClean { get; init; }
+
+    /// <summary>The slot that the next snapshot must cover; none if it needs no snapshot.</summary>
+    public Slot Needs => _needs > Applier.Applied ? _needs : Slot.None;
+
+    /// <summary>Whether it has tried its migration on a recent state, or need not.</summary>
+    public bool HasTried => IsSuperseded || StartedClean || _trial <= Applier.Applied;
+
+    /// <summary>Whether the group has switched to this build, and only the state is missing here.</summary>
+    public bool IsBehindSwitch => Active.Build.Applies(loop.Gate.Latest.Revision!);
+
+    public bool HasMajority => peers.IsMajority(peers.Members.Count(report => report.Build == Active.Build.Own!.Id));
+
+    private Applier Applier => loop.Applier;
+
+    private ActiveRevision Active => Applier.Tables.Revision;
+
+    /// <summary>Asks for a snapshot of all that is decided.</summary>
+    public void Refresh() => _needs = Needs == Slot.None ? loop.LastWork : _needs;
+
+    public void Tick() => _sinceFetched = Math.Min(_sinceFetched + 1, RetryTicks);
+
+    /// <summary>Fetches the best snapshot on offer, if it is of use.</summary>
+    public void Advance(GroupOutputs outputs)
+    {
+        if (!loop.IsAtGate || snapshots.IsFetching)
+        {
+            return;
+        }
+
+        NoteNeeds();
+        (ReplicaId from, DeployReport? best) = peers.Others.Where(other => IsUseful(other.Report)).DefaultIfEmpty()
+            .MaxBy(other => other.Report?.Snapshot!.Slot);
+        if (best?.Snapshot is { } snapshot && (snapshot.Slot != _fetched || _sinceFetched >= RefetchTicks))
+        {
+            (_fetched, _sinceFetched) = (snapshot.Slot, 0);
+            snapshots.Fetch(from, snapshot, outputs);
+        }
+    }
+
+    private void NoteNeeds()
+    {
+        if (IsBehindSwitch)
+        {
+            _needs = loop.Gate.Latest.Since;
+        }
+        else if (leadership.HasPassedStart(loop.Taken))
+        {
+            _trial ??= loop.LastWork;
+            bool retries = Active.Refusal is not null && _sinceFetched >= RetryTicks && (!IsSuperseded || HasMajority);
+            if (!HasTried || retries || replica.LogBytes > Math.Max(LongLogBytes, replica.Snapshot?.Bytes ?? 0))
+            {
+                Refresh();
+            }
+        }
+    }
+
+    private bool IsUseful(DeployReport offer) => offer.Snapshot?.Slot is { } slot && slot > Applier.Applied && slot <= loop.Taken
+        && ((Needs != Slot.None && slot >= Needs) || offer.Successor == Active.Build.Own!.Id || (peers.HasHeardAll && !peers.HasApplier));
+}

@@ -1,0 +1,47 @@
+using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+
+namespace Dike.Node.Groups;
+
+/// <summary>When a leader may log a switch. Pure.</summary>
+internal static class SwitchRule
+{
+    /// <param name="reports">Of the members that can be reached, the leader included.</param>
+    /// <param name="members">How many members the group has.</param>
+    /// <param name="log">The leader's position. All of its log is decided.</param>
+    /// <param name="hasWaited">Whether members that are away have had their time to return.</param>
+    /// <returns>The entry, or null.</returns>
+    public static RevisionChange? Decide(DeployReport[] reports, int members, SwitchPosition log, bool hasWaited)
+    {
+        Invariant.Require(log.Applied <= log.Last && reports.Length <= members, $"{log}, {reports.Length} reports of {members} members");
+        DeployReport[] level = Array.FindAll(reports, one => one.Role is DeployRole.Waits or DeployRole.Refuses && one.Applied == log.Applied);
+
+        // A majority must have the state on disk, or the loss of one node could lose it.
+        DeployReport[] ready =
+        [
+            .. level.Where(one => one.Role == DeployRole.Waits).GroupBy(one => (one.Build, one.MigratedHash))
+                .Where(alike => alike.Count() >= Quorum.Of(members)).SelectMany(alike => alike),
+        ];
+        if (ready.Select(one => one.Revision).FirstOrDefault(revision => revision is not null) is not { } next)
+        {
+            return null;
+        }
+
+        // A caller has its answer only from a member that applied the command.
+        if (log.Applied == log.Last || (log.IsUniform && level.Count(one => one.IsClean) == members))
+        {
+            return new RevisionChange(RevisionChangeKind.Switch, log.Applied, next);
+        }
+
+        bool isBest = Array.TrueForAll(reports, one => one.Role != DeployRole.Applies && !(one.Snapshot?.Slot > log.Applied));
+        return isBest && (level.Length == members || hasWaited) && Array.Exists(ready, one => one.AcceptsReplay)
+            ? new RevisionChange(RevisionChangeKind.Replay, log.Applied, next)
+            : null;
+    }
+}
+
+/// <param name="Applied">The slot whose state the leader holds.</param>
+/// <param name="Last">The end of its log.</param>
+/// <param name="IsUniform">See <see cref="RevisionGate.IsUniform"/>.</param>
+internal readonly record struct SwitchPosition(Slot Applied, Slot Last, bool IsUniform);

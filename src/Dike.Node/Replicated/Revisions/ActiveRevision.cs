@@ -1,0 +1,58 @@
+using System.IO.Hashing;
+using Dike.Paxos;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// The revision that a group's state belongs to, and what that means for this build. The state of a revision that the build does not apply is
+/// migrated while it is loaded. It must then be neither served nor saved until the log switches to this build.
+/// </summary>
+internal sealed class ActiveRevision(MachineType type)
+{
+    private StateMigration? _migration;
+
+    public BuildRevision Build { get; } = BuildRevision.Of(type);
+
+    /// <summary>Null until the log names one.</summary>
+    public Revision? Current { get; private set; }
+
+    /// <summary>The slot of the entry that named it.</summary>
+    public Slot Since { get; private set; }
+
+    /// <summary>Whether this build does not apply it. Not replicated, like the properties below.</summary>
+    public bool IsForeign { get; private set; }
+
+    /// <summary>Why the state could not be migrated, or null. The tables are incomplete then.</summary>
+    public string? Refusal { get; set; }
+
+    /// <summary>The hash of the migrated states. Replicas compare it before a switch, because a migration method is user code.</summary>
+    public ulong MigratedHash { get; private set; }
+
+    /// <summary>Starts from what a snapshot says.</summary>
+    public void Restore(Revision revision, Slot since)
+    {
+        (Current, Since, IsForeign) = (revision, since, !Build.Applies(revision));
+        _migration = IsForeign ? StateMigration.From(revision.Schema, type) : null;
+    }
+
+    /// <summary>A key's stored state in the layout of this build.</summary>
+    /// <exception cref="Migration.MigrationException">It cannot be migrated.</exception>
+    public byte[] Migrate(string key, byte[] state)
+    {
+        if (_migration is not null)
+        {
+            state = _migration.Convert(key, state);
+            MigratedHash = XxHash3.HashToUInt64(state, unchecked((long)MigratedHash));
+        }
+
+        return state;
+    }
+
+    public void Apply(RevisionChange change, Slot slot)
+    {
+        bool isOwn = change.Kind == RevisionChangeKind.Extend ? !IsForeign && Build.Applies(change.To) : change.To == Build.Own;
+        Invariant.Require(isOwn && Refusal is null, $"{change} at slot {slot}, from {Current} with the build {Build.Own}");
+        Invariant.Require(change.Base < slot && Since < slot, $"{change} at slot {slot}, the last change at {Since}");
+        (Current, Since, IsForeign, MigratedHash, _migration) = (change.To, slot, false, 0, null);
+    }
+}

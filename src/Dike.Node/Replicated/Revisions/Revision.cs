@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using System.Collections.Frozen;
+using System.Globalization;
+using System.IO.Hashing;
+using System.Text;
+using Dike.Compatibility;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>The code and the data layout of one build of a machine. Equal revisions are one object, which thousands of groups share.</summary>
+internal sealed class Revision
+{
+    private static readonly ConcurrentDictionary<(string Code, string Schema), Revision> Known = [];
+
+    private readonly string _code;
+
+    private Revision(string code, string schema)
+    {
+        (_code, Schema) = (code, schema);
+        Id = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(code + schema));
+        Parts = code.Split('\n', StringSplitOptions.RemoveEmptyEntries).ToFrozenSet(StringComparer.Ordinal);
+        Sheet = new ContractSet(schema).Sheets.ToArray() is [{ Head: not null } sheet]
+            ? sheet
+            : throw new InvalidFrameException("a revision does not have the contract of one machine");
+    }
+
+    public ulong Id { get; }
+
+    /// <summary>The lines of <see cref="MachineType.Code"/>.</summary>
+    public FrozenSet<string> Parts { get; }
+
+    /// <summary>See <see cref="StateMigration.SchemaOf"/>.</summary>
+    public string Schema { get; }
+
+    public ContractSheet Sheet { get; }
+
+    public int Version => field > 0 ? field : field = (int)Sheet.Head!.Version;
+
+    public static Revision Of(string code, string schema) => Known.GetOrAdd((code, schema), static key => new Revision(key.Code, key.Schema));
+
+    /// <exception cref="InvalidFrameException">The bytes are no revision.</exception>
+    public static Revision Read(ref WireReader reader) => Of(reader.String(int.MaxValue), reader.String(int.MaxValue));
+
+    public void Write(WireWriter writer)
+    {
+        writer.String(_code);
+        writer.String(Schema);
+    }
+
+    public override string ToString() => Id.ToString("x16", CultureInfo.InvariantCulture);
+}

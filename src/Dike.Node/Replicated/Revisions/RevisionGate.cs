@@ -1,0 +1,116 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// The rule of deploys: a slot is applied only by code that behaves like the code it was logged under. It looks ahead in the decided log,
+/// because a switch also decides what becomes of the commands since its base.
+/// </summary>
+internal sealed class RevisionGate(Applier applier)
+{
+    private readonly List<(Slot Slot, RevisionChange Change)> _ahead = [];
+
+    // The switch whose base this replica has left, and whose entry it has not reached.
+    private (Slot Slot, RevisionChange Change)? _crossing;
+    private Slot _lastStopSign;
+
+    /// <summary>Whether this build applies the state and all that is decided after it.</summary>
+    public bool IsOpen => !Active.IsForeign && (_ahead.Count == 0 || _ahead.TrueForAll(next => IsExtension(next.Change)));
+
+    /// <summary>Whether the state is the one that the log gives for the applied slot, so that it may be saved and answered from.</summary>
+    public bool HasOwnState => !Active.IsForeign && _crossing is null;
+
+    /// <summary>The last decided revision, and the slot of its entry.</summary>
+    public (Revision? Revision, Slot Since) Latest => _ahead is [.., var last] ? (last.Change.To, last.Slot) : (Active.Current, Active.Since);
+
+    /// <summary>The revision of the next slot. Commands before a group's first revision belong to that one.</summary>
+    public Revision? Needed => Active.Current ?? (_ahead is [var first, ..] ? first.Change.To : null);
+
+    /// <summary>Whether the same members and the same revision hold from the applied slot to the last decided one.</summary>
+    public bool IsUniform => _ahead.Count == 0 && _lastStopSign <= applier.Applied;
+
+    private ActiveRevision Active => applier.Tables.Revision;
+
+    /// <summary>Notes a decided batch, and returns its change, if any.</summary>
+    public RevisionChange? Take(EntryBatch batch)
+    {
+        _lastStopSign = batch.Kind == EntryKind.StopSign ? batch.Last : _lastStopSign;
+        var change = RevisionChange.In(batch);
+        if (change is not null)
+        {
+            _ahead.Add((batch.First, change));
+        }
+
+        return change;
+    }
+
+    /// <summary>Whether the batch after the applied slot may be applied.</summary>
+    public bool Admits(EntryBatch batch)
+    {
+        if (_ahead.Count == 0)
+        {
+            return !Active.IsForeign || batch.Kind != EntryKind.Commands;
+        }
+
+        if (_crossing is not null || FindSwitch() is not null)
+        {
+            return _crossing is not null || CanCross(FindSwitch()!.Value.Change);
+        }
+
+        return batch.Kind != EntryKind.Commands
+            || (Active.Build.Applies(Needed!) && (batch.First < _ahead[0].Slot || IsExtension(_ahead[0].Change)));
+    }
+
+    /// <summary>An admitted batch as it is to be applied.</summary>
+    public EntryBatch Pass(EntryBatch batch)
+    {
+        Invariant.Require(Admits(batch), $"{batch} of revision {Needed}, with the build {Active.Build.Own}");
+        _crossing ??= _ahead.Count == 0 ? null : FindSwitch();
+        return _crossing is var (slot, _) && batch.First < slot && batch.Kind == EntryKind.Commands ? Rewrite(batch, slot) : batch;
+    }
+
+    /// <summary>Follows the applied slot.</summary>
+    /// <param name="isRestored">Whether a snapshot has replaced the state.</param>
+    public void Follow(bool isRestored = false)
+    {
+        _crossing = isRestored || _crossing?.Slot <= applier.Applied ? null : _crossing;
+        while (_crossing is null && _ahead is [var first, ..] && first.Slot <= applier.Applied)
+        {
+            _ahead.RemoveAt(0);
+        }
+    }
+
+    private bool IsExtension(RevisionChange change) => change.Kind == RevisionChangeKind.Extend && Active.Build.Applies(change.To);
+
+    private bool CanCross(RevisionChange change) => change.Base == applier.Applied && change.To == Active.Build.Own && Active.Refusal is null;
+
+    /// <summary>The last switch that decides about the next slot.</summary>
+    private (Slot Slot, RevisionChange Change)? FindSwitch() =>
+        _ahead.FindLastIndex(next => next.Change.Kind != RevisionChangeKind.Extend && next.Change.Base <= applier.Applied) is >= 0 and int index
+            ? _ahead[index]
+            : null;
+
+    private EntryBatch Rewrite(EntryBatch batch, Slot end)
+    {
+        // What a switch has voided stays void in a later replay across it.
+        bool isVoid = _ahead.Exists(one =>
+            one.Change.Kind == RevisionChangeKind.Switch && one.Change.Base < batch.First && batch.First < one.Slot && one.Slot <= end);
+        Revision writer = _ahead.Where(past => past.Slot < batch.First).Select(past => past.Change.To).LastOrDefault(Needed!);
+        CallMigration? calls = CallMigration.From(writer.Schema, applier.Type);
+        LogBatch decoded = BatchCodec.DecodeDecided(batch, []);
+        var nothing = LogEntry.RaiseLevel(FeatureLevels.Revisions);
+        LogEntry[] entries =
+        [
+            .. decoded.Entries.Select(entry => entry.Kind switch
+            {
+                LogEntryKind.RaiseVersion or LogEntryKind.RaiseLevel or LogEntryKind.SkipSlot => entry,
+                _ when isVoid => nothing,
+                LogEntryKind.Revision or LogEntryKind.StateCheck => nothing,
+                _ when calls is not null => calls.TryConvert(entry, out LogEntry converted) ? converted : nothing,
+                _ => entry,
+            }),
+        ];
+        return batch with { Payload = BatchCodec.Encode(decoded.Header, entries) };
+    }
+}

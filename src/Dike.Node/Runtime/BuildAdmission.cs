@@ -1,0 +1,62 @@
+using Dike.Node.Diagnostics;
+using Dike.Node.Groups;
+using Dike.Node.Recovery;
+using Dike.Node.Shards;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Runtime;
+
+/// <summary>Decides at a start whether this build may run on the data directory, and at a clean stop leaves what the next build needs.</summary>
+internal sealed class BuildAdmission(NodeParts parts)
+{
+    private readonly CleanStops _stops = new(parts.Files.Directory, parts.Files.Identity);
+    private readonly ReplayChecks _checks = new(parts.Files.Directory, parts.Files.Identity.Name, parts.Options.StateMachines, parts.Logger);
+
+    /// <inheritdoc cref="ShardSetup.Stops"/>
+    public Dictionary<GroupId, CleanStop> Stops { get; private set; } = [];
+
+    /// <exception cref="DikeConfigurationException">This build would misread the data, or change what its commands came to.</exception>
+    public void Admit(Dictionary<GroupId, RecoveredState> logs, SnapshotFiles snapshots, CancellationToken cancellationToken)
+    {
+        (DataDirectory directory, string node) = (parts.Files.Directory, parts.Files.Identity.Name);
+        Stops = _stops.Read(path => NodeLog.DocumentIgnored(parts.Logger, node, path));
+        var revisions = new StoredRevisions(logs, snapshots, parts.Options.StateMachines, parts.Maps.Current?.Directory);
+        var contracts = new StoredContracts(
+            directory, node, parts.Options.StateMachines, machine => SnapshotCheck.MayHaveOneOf(machine, snapshots, logs), parts.Logger);
+        try
+        {
+            // First what notes nothing: a build that is refused leaves no trace.
+            revisions.Admit(directory.Location, cancellationToken);
+            _checks.Admit(logs.ExceptBy(revisions.Foreign, log => log.Key).ToDictionary(), snapshots, cancellationToken);
+            contracts.Admit(revisions.Guards);
+        }
+        catch (Exception error) when (error is DikeConfigurationException or OperationCanceledException)
+        {
+            _stops.Write(Stops);
+            throw;
+        }
+
+        _stops.Write(revisions.Lasting(Stops));
+        if (revisions.HasAny || revisions.HasUnguardedData)
+        {
+            parts.Local.Features.Applied(revisions.HasAny ? FeatureLevels.Revisions : FeatureLevels.Initial);
+        }
+    }
+
+    /// <summary>Call it once no group runs any more, and the journal is closed.</summary>
+    public void Stopped(Shard shard)
+    {
+        foreach (GroupHost host in shard.Groups.IsInTurn ? [] : shard.Groups.All)
+        {
+            if (!host.IsHalted && host.Core.Deploy.Stop is { } stop)
+            {
+                Stops[host.Description.Group] = stop;
+            }
+        }
+
+        _stops.Write(parts.Local.Features.Active >= FeatureLevels.Revisions ? Stops : []);
+        _checks.Save(shard.MakeReplayChecks);
+    }
+}

@@ -1,0 +1,100 @@
+using Dike.Node.Directory;
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Runtime;
+
+/// <summary>The revisions of the groups in a data directory, read before the node takes part.</summary>
+internal sealed class StoredRevisions
+{
+    private readonly ISnapshotStore _snapshots;
+    private readonly List<Stored> _groups = [];
+
+    // The machines that have data without a revision. Null stands for a machine that is not known.
+    private readonly HashSet<string?> _unguarded = [];
+
+    public StoredRevisions(
+        IReadOnlyDictionary<GroupId, RecoveredState> logs, ISnapshotStore snapshots, StateMachineCollection machines, DirectoryMachine? directory)
+    {
+        _snapshots = snapshots;
+        foreach ((GroupId group, RecoveredState log) in logs.Where(pair => pair.Key != GroupId.Directory && HasData(pair.Value)))
+        {
+            Revision? first = log.Log.Select(RevisionChange.In).FirstOrDefault(change => change is not null)?.To;
+            string? name = first?.Sheet.Machine ?? Read(group, log.Snapshot, SnapshotLoader.MachineOf)
+                ?? (directory is null ? null : DirectoryAgent.Find(directory, group)?.Ring.Machine);
+            MachineType? type = name is null ? null : machines.Find(name);
+            Revision? saved = type is null ? null : Read(group, log.Snapshot, content => SnapshotLoader.RevisionOf(content, type));
+            if (type is not null && (log.Snapshot is null ? first : saved) is { } revision)
+            {
+                _groups.Add(new Stored(group, log.Snapshot, type, revision));
+            }
+            else
+            {
+                _unguarded.Add(name);
+            }
+        }
+    }
+
+    /// <summary>Whether a group has a revision, which shows that the cluster has reached their feature level.</summary>
+    public bool HasAny => _groups.Count > 0;
+
+    public bool HasUnguardedData => _unguarded.Count > 0;
+
+    /// <summary>The groups whose logs this build will not apply.</summary>
+    public IEnumerable<GroupId> Foreign => _groups.Where(stored => stored.IsForeign).Select(stored => stored.Group);
+
+    /// <summary>Whether revisions keep a build from misreading any of a machine's data.</summary>
+    public bool Guards(MachineType type) =>
+        BuildRevision.Of(type).Own is not null && !_unguarded.Contains(type.Contract.Name) && !_unguarded.Contains(null);
+
+    /// <summary>What stays true of the last clean stop, however this run ends.</summary>
+    public Dictionary<GroupId, CleanStop> Lasting(IReadOnlyDictionary<GroupId, CleanStop> stops) => _groups
+        .Where(stored => stored.IsForeign && stops.TryGetValue(stored.Group, out CleanStop stop) && stop.Covers(stored.Revision))
+        .ToDictionary(stored => stored.Group, stored => stops[stored.Group] with { Revision = stored.Revision.Id });
+
+    /// <summary>
+    /// Tries every migration, so that a build which cannot take over all partitions takes none. A build that some group still needs always
+    /// starts: that is the way out of a deploy that was left half done.
+    /// </summary>
+    /// <exception cref="DikeConfigurationException">A snapshot cannot be migrated.</exception>
+    public void Admit(string location, CancellationToken cancellationToken)
+    {
+        foreach (Stored stored in _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign)).SelectMany(all => all))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            string schema = stored.Revision.Schema;
+            if ((StateMigration.From(schema, stored.Type) is not null || CallMigration.From(schema, stored.Type) is not null)
+                && Read(stored.Group, stored.Snapshot, content => SnapshotLoader.Load(content, stored.Group.Value, stored.Type).Tables.Revision)
+                    is { Refusal: not null } refused)
+            {
+                throw Refusal.Configuration(
+                    $"{DeployStatus.CannotMigrate(refused).Text}. Until then, start the previous build on '{location}'.");
+            }
+        }
+    }
+
+    private static bool HasData(RecoveredState log) => log.Snapshot is not null || log.Log.Any(batch => batch.Kind == EntryKind.Commands);
+
+    private T? Read<T>(GroupId group, SnapshotInfo? snapshot, Func<SnapshotContent, T?> read)
+        where T : class
+    {
+        try
+        {
+            using ISnapshotReader? found = snapshot is null ? null : _snapshots.Find(group, snapshot.Slot, snapshot.ContentHash);
+            return found is null ? null : read(SnapshotContent.Of(found));
+        }
+        catch (Exception error) when (error is LogDamagedException or InvalidFrameException)
+        {
+            // Reported when its group is opened.
+            return null;
+        }
+    }
+
+    private sealed record Stored(GroupId Group, SnapshotInfo? Snapshot, MachineType Type, Revision Revision)
+    {
+        public bool IsForeign => !BuildRevision.Of(Type).Applies(Revision);
+    }
+}

@@ -1,0 +1,90 @@
+using Dike.Node.Groups;
+
+namespace Dike.Node.Shards;
+
+/// <summary>The node stops as planned: its groups stop applying, and save their states.</summary>
+/// <param name="Done">Called on the shard's thread when they have.</param>
+internal sealed record SaveAsked(Action Done) : ShardInput;
+
+/// <summary>Paces the <see cref="RestingSnapshot"/>s of a node, so that their cost does not grow with its groups. Owned by the shard.</summary>
+internal sealed class RestingSnapshots(ShardSetup setup, GroupTable groups)
+{
+    private const int LooksPerTick = 32;
+
+    /// <summary>What quiet groups may write in a tick on average, and the least that a snapshot counts for.</summary>
+    private const long BytesPerTick = 64 << 10;
+
+    /// <summary>The largest burst, and so the largest group that is saved when it goes quiet.</summary>
+    private const long MostBytes = 4 << 20;
+
+    /// <summary>Each may hold 4 MiB that the disk has not taken yet.</summary>
+    private const int MostAtOnce = 64;
+
+    private readonly List<GroupHost> _unsaved = [];
+    private long _budget = MostBytes;
+    private int _next;
+    private Action? _onSaved;
+
+    public void Stop(Action done) => _onSaved = done;
+
+    public void Tick(in Moment now)
+    {
+        _budget = Math.Min(MostBytes, _budget + BytesPerTick);
+        for (int looks = Math.Min(LooksPerTick, groups.All.Count); looks > 0; looks--)
+        {
+            _next = (_next + 1) % groups.All.Count;
+            if (groups.All[_next] is { IsHalted: false, IsBusy: false } host)
+            {
+                Look(host, now);
+            }
+        }
+    }
+
+    /// <summary>Drives a stop. The directory has nothing to save, but while it replays its log, other groups may not be open yet.</summary>
+    public void Advance(in Moment now)
+    {
+        if (_onSaved is null)
+        {
+            return;
+        }
+
+        _unsaved.RemoveAll(IsDone);
+        if (_unsaved.Count == 0)
+        {
+            _unsaved.AddRange(groups.All.Where(host => !IsDone(host)));
+        }
+
+        int writing = 0;
+        foreach (GroupHost host in _unsaved.TakeWhile(_ => writing < MostAtOnce))
+        {
+            if (!host.IsBusy)
+            {
+                host.Step(static (core, _, moment, outputs) => core.Resting.Stop(moment.MonotonicMs, outputs), 0, now);
+            }
+
+            writing += IsDone(host) ? 0 : 1;
+        }
+
+        if (writing == 0 && groups.All.All(IsDone))
+        {
+            _onSaved();
+            _onSaved = null;
+        }
+    }
+
+    private static bool IsDone(GroupHost host) => host.IsHalted || host.Summary.HasRested || (host.IsBlocked && !host.Summary.IsTakingSnapshot);
+
+    private void Look(GroupHost host, in Moment now)
+    {
+        RestingSnapshot resting = host.Core.Resting;
+        if (host.Core.OwesRevision)
+        {
+            host.Touch();
+        }
+        else if (setup.SavesAtRest && resting.IsDue(now.MonotonicMs) && resting.Bytes <= MostBytes && _budget > 0 && setup.Store.Shortage is null)
+        {
+            _budget -= Math.Max(BytesPerTick, resting.Bytes);
+            host.Step(static (core, _, _, outputs) => core.Resting.Take(outputs), 0, now);
+        }
+    }
+}
