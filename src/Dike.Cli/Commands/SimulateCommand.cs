@@ -90,6 +90,7 @@ internal sealed class SimulateCommand : ICliVerb
             SimulateWorkloadCommand.Membership(terminal),
             SimulateWorkloadCommand.Backup(terminal),
             SimulateWorkloadCommand.Idempotency(terminal),
+            SimulateWorkloadCommand.Deploy(terminal),
         };
         OptionNumbers.Require(_from, long.MinValue, long.MaxValue);
         OptionNumbers.Require(_seeds, 1, int.MaxValue);

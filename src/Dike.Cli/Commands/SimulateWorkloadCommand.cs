@@ -5,7 +5,7 @@ using Dike.Testing.Workloads;
 
 namespace Dike.Cli.Commands;
 
-/// <summary><c>simulate membership</c>, <c>backup</c> and <c>idempotency</c>: each runs seeds of one <see cref="Workload"/>.</summary>
+/// <summary><c>simulate membership</c> and its siblings: each runs seeds of one <see cref="Workload"/>.</summary>
 internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Func<int, Workload> create)
 {
     public static Command Membership(Terminal terminal) => new SimulateWorkloadCommand(terminal, "membership", seed => new MembershipWorkload(seed))
@@ -17,6 +17,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
     public static Command Idempotency(Terminal terminal) =>
         new SimulateWorkloadCommand(terminal, "idempotency", seed => new IdempotencyWorkload(seed))
             .Create("Repeats calls with idempotency keys on whole nodes under virtual time and faults.");
+
+    public static Command Deploy(Terminal terminal) => new SimulateWorkloadCommand(terminal, "deploy", seed => new DeployWorkload(seed))
+        .Create("Deploys changed code to whole nodes, and rolls it back, under virtual time and faults.");
 
     private Command Create(string description)
     {

@@ -38,6 +38,12 @@ public sealed class DikeTestClusterOptions
     /// <summary>Takes the faults and the nodes' log, with virtual times.</summary>
     internal Action<string>? Log { get; init; }
 
+    /// <summary>Whether a simulation has no faults but those of its workload.</summary>
+    internal bool IsCalm { get; set; }
+
+    /// <summary>Changes the options of one node, at each of its starts.</summary>
+    internal Action<Virtual.VirtualNode, DikeNodeOptions>? ConfigureNode { get; set; }
+
     /// <summary>Registers a state machine and declares its ring: by default 4 partitions, with a replica on every node.</summary>
     /// <typeparam name="T">The class, marked with <see cref="StateMachineAttribute"/>.</typeparam>
     /// <param name="configure">Changes how it is run.</param>

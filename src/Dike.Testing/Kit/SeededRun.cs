@@ -3,7 +3,7 @@ using Dike.Testing.Virtual;
 namespace Dike.Testing;
 
 /// <summary>One seed of a user's simulation. It is also the synchronization context that keeps the user's awaits on the loop.</summary>
-internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) : SynchronizationContext
+internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership, bool isCalm) : SynchronizationContext
 {
     // Slow, so that even a short workload spans several faults and meets them with commands under way.
     private static readonly TimeSpan NodeLatency = TimeSpan.FromMilliseconds(15);
@@ -19,7 +19,7 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) 
         DikeTestClusterOptions options, int seed, Func<SimulationContext, Task> workload, Func<SimulationContext, Task> invariant)
     {
         using var cluster = new VirtualCluster(options, seed, NodeLatency) { HasFaultyHardware = options.InjectsHardwareFaults };
-        var run = new SeededRun(cluster, options.ChangesMembership);
+        var run = new SeededRun(cluster, options.ChangesMembership, options.IsCalm);
         await cluster.Loop.RunAsync(() => run.Run(workload, invariant)).ConfigureAwait(false);
         return cluster.Faults.ConvertAll(fault => fault.Kind);
     }
@@ -36,7 +36,7 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership) 
         try
         {
             Finish("the start", cluster.StartAsync(cluster.Nodes));
-            FaultSource[] sources = cluster.HasFaultyHardware ? [_faults, new HardwareFaults(cluster)] : [_faults];
+            FaultSource[] sources = isCalm ? [] : cluster.HasFaultyHardware ? [_faults, new HardwareFaults(cluster)] : [_faults];
             Task[] faults = Array.ConvertAll(sources, source => source.RunAsync());
             Array.ForEach(faults, cluster.Attend);
             Finish("the workload", Begin(workload));

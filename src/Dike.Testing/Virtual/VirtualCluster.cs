@@ -101,6 +101,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     {
         var options = new DikeNodeOptions { Client = { Timeout = TimeSpan.FromSeconds(30) }, Rehearse = true, Services = this };
         _options.Apply(options);
+        _options.ConfigureNode?.Invoke(node, options);
 
         // A seed must repeat on any number of cores.
         options.Shards ??= DefaultShards;
@@ -194,9 +195,10 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
             }
 
             goals.TryAdd(group, leader.Decided);
-            return leader.Members.Current.All(member => NodeOf(member).ReplicaOf(group) is { HasCaughtUp: true } replica
+            return leader.Members.Current.All(member => NodeOf(member).ReplicaOf(group) is { } replica
                 && replica.LeaderNode == leader.LeaderNode
-                && replica.Applied >= goals[group]);
+                && ((replica.HasCaughtUp && replica.Applied >= goals[group])
+                    || (replica is { Deploy.Status.Stage: DeployStage.Standby, Members.Role: ReplicaRole.Voter } && replica.Decided >= goals[group])));
         }
     }
 
@@ -270,6 +272,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         }
     }
 
+    public string Describe() => string.Concat(Nodes.Select(Describe));
+
     /// <summary>Records a fault. Its first word is its kind.</summary>
     public void NoteFault(string what, params VirtualNode[] nodes)
     {
@@ -316,7 +320,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     private static string Describe(VirtualNode node) => string.Concat(node.Replicas.Select(replica =>
         $"\n  group {replica.Description.Group} on {node.Name}: {replica.Members.Role} in configuration {replica.Members.Configuration} "
         + $"({string.Join(", ", replica.Members.Current.Select(member => member.Node))}), applied {replica.Applied} of {replica.Last}, "
-        + $"leader {replica.LeaderNode ?? "none"}. {replica.Members.Keeper.Obstacle}"));
+        + $"leader {replica.LeaderNode ?? "none"}. {replica.Members.Keeper.Obstacle} {replica.Deploy.Status?.Text}"));
 
     private void Fail(Exception error) => _problems.First ??= ((error as DikeTestException)?.Reason ?? error.Message, error);
 

@@ -95,6 +95,21 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
         }
     }
 
+    /// <summary>Stops the node cleanly, unless it is killed meanwhile.</summary>
+    public async Task StopAsync()
+    {
+        if (this is { Process: { } process, Runtime: { Member: { } member } runtime })
+        {
+            await Task.WhenAny(runtime.RetireAsync(), process.Ended).ConfigureAwait(false);
+            if (process.IsAlive)
+            {
+                member.NoteStopped();
+            }
+        }
+
+        Kill();
+    }
+
     public void Kill()
     {
         Process?.Kill();
@@ -137,7 +152,7 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
         await cluster.UntilAsync($"{Name} to save its snapshots", () =>
         {
             GroupCore[] behind = [.. wanted.Where(one => (one.Replica.Snapshot?.Slot.Value ?? 0) < one.Slot).Select(one => one.Replica)];
-            behind = [.. behind.Intersect(Replicas)];
+            behind = [.. behind.Intersect(Replicas).Where(replica => !replica.Deploy.IsWaiting)];
 
             // Also one that is under way: it may wait for the turn of a member that joined after its slot.
             foreach (GroupCore replica in behind)

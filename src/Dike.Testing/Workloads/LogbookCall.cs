@@ -17,12 +17,15 @@ internal sealed record LogbookCall(int Entry, CallKind Kind, string[] Keys, int 
     /// <summary>A further ring that its transaction writes to.</summary>
     public string? OtherRing { get; init; }
 
+    /// <summary>Takes the place out of a key's result.</summary>
+    public Func<string, int, int> ToPlace { get; init; } = static (_, result) => result;
+
     /// <returns>How many entries each of its keys has with it.</returns>
     public async Task<int[]> SendAsync(IDikeClient client, TimeSpan? timeout = null)
     {
         var options = new DikeCallOptions { IdempotencyKey = IdempotencyKey, Timeout = timeout };
         ILogbook book = client.Logbook(Keys[0], options);
-        return Kind switch
+        int[] results = Kind switch
         {
             CallKind.Transaction => await TransactAsync(client, options).ConfigureAwait(true),
             CallKind.Count => [await book.CountAsync().ConfigureAwait(true)],
@@ -30,6 +33,7 @@ internal sealed record LogbookCall(int Entry, CallKind Kind, string[] Keys, int 
             CallKind.AppendAndCompute => [await book.AppendAndComputeAsync(Entry).ConfigureAwait(true)],
             CallKind.Append => [await book.AppendAsync(Entry).ConfigureAwait(true)],
         };
+        return [.. Keys.Zip(results, ToPlace)];
     }
 
     private async Task<int[]> TransactAsync(IDikeClient client, DikeCallOptions options) =>

@@ -15,6 +15,7 @@ internal abstract class Workload
     private readonly int _partitions;
     private bool _isWorking;
     private bool _isHeld;
+    private bool _isCalm;
 
     protected Workload(int seed)
     {
@@ -38,11 +39,14 @@ internal abstract class Workload
 
     protected virtual bool ChangesMembership => Seed % 3 == 0;
 
+    protected virtual bool UpgradesDike => true;
+
     /// <exception cref="DikeTestException">The seed has failed.</exception>
     public virtual async Task RunAsync()
     {
         DikeTestClusterOptions options = DrawOptions(((int[])[1, 3, 3, 3, 5])[_random.Next(5)]);
         options.ChangesMembership = ChangesMembership;
+        (_isHeld, _isCalm) = (_isHeld && UpgradesDike, options.IsCalm);
         int checks = 0;
         Faults.AddRange(await SeededRun.RunAsync(options, Seed, WorkAsync, CheckAllAsync).ConfigureAwait(false));
 
@@ -96,10 +100,12 @@ internal abstract class Workload
         // Heartbeats are most of a seed's work.
         var heartbeat = TimeSpan.FromMilliseconds(_random.Next(8) == 0 ? 50 : 125);
         return new DikeTestClusterOptions { Nodes = nodes, InjectsHardwareFaults = true, Log = Log }
-            .AddStateMachine<Logbook>(ring => (ring.Partitions, ring.Replicas) = (_partitions, 3))
+            .Configure(DeclareRing)
             .Configure(node => (node.HeartbeatInterval, node.Cluster.MaxMoves, node.SnapshotEverySlots) = (heartbeat, moves, snapshotEvery))
             .Configure(DrawStart);
     }
+
+    protected virtual void AddMachine(StateMachineCollection machines) => machines.Add<Logbook>();
 
     protected Task CallUntilAsync(SimulationContext run, Task end) => Task.WhenAll(Enumerable.Range(0, Callers).Select(async _ =>
     {
@@ -108,6 +114,13 @@ internal abstract class Workload
             await CallAsync(run).ConfigureAwait(true);
         }
     }).Append(end));
+
+    private void DeclareRing(DikeNodeOptions node)
+    {
+        AddMachine(node.StateMachines);
+        StateMachineOptions ring = node.StateMachines.OptionsOf(nameof(Logbook));
+        (ring.Partitions, ring.Replicas) = (_partitions, 3);
+    }
 
     private void DrawStart(DikeNodeOptions node)
     {
@@ -119,7 +132,7 @@ internal abstract class Workload
 
     private async Task WorkAsync(SimulationContext run)
     {
-        _isWorking = true;
+        _isWorking = !_isCalm;
         await CallUntilAsync(run, Task.WhenAll(Task.Delay(Length, run.Time), OperateAsync(run), UpgradeAsync(run))).ConfigureAwait(true);
         _isWorking = false;
     }

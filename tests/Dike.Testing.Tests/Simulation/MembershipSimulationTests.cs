@@ -9,6 +9,7 @@ public sealed class MembershipSimulationTests
     [Theory]
     [InlineData("membership")]
     [InlineData("backup")]
+    [InlineData("deploy")]
     [InlineData("idempotency")]
     public async Task Seeds_Pass_AndRepeat(string workload)
     {

@@ -1,0 +1,57 @@
+using Dike.Node;
+
+namespace Dike.Testing.Workloads;
+
+/// <summary>Commands, transactions and timers while builds are deployed and rolled back. Each entry must keep the stamp of its result.</summary>
+internal sealed class DeployWorkload(int seed) : Workload(seed)
+{
+    private readonly Dictionary<(string Key, int Place), int> _stamps = [];
+    private readonly Deployer _deployer = new(isCalm: seed % 4 == 1);
+
+    protected override TimeSpan Length => TimeSpan.FromSeconds(2);
+
+    protected override bool UpgradesDike => false;
+
+    /// <summary>Then stamps may change, but entries must stay, and replicas agree.</summary>
+    private bool AcceptsReplay => Seed % 8 == 2;
+
+    protected override Task OperateAsync(SimulationContext run) => _deployer.RunAsync(run);
+
+    protected override Task CallAsync(SimulationContext run)
+    {
+        LogbookCall call = History.Draw(run, CallKind.Transaction, CallKind.AppendLater, CallKind.Append, CallKind.Append, CallKind.Count);
+        return History.CallAsync(run, call with { ToPlace = NoteStamp });
+    }
+
+    protected override DikeTestClusterOptions DrawOptions(int nodes)
+    {
+        DikeTestClusterOptions options = base.DrawOptions(nodes);
+        options.IsCalm = _deployer.IsCalm;
+        options.ConfigureNode = _deployer.Install;
+        return options;
+    }
+
+    protected override void AddMachine(StateMachineCollection machines) => machines.AcceptsAnyReplay = AcceptsReplay;
+
+    protected override async Task CheckAsync(SimulationContext run, bool isLast)
+    {
+        await History.CheckAsync(run).ConfigureAwait(true);
+        foreach (((string key, int place), int stamp) in AcceptsReplay ? [] : _stamps)
+        {
+            IStamped book = run.Cluster.Replicas.Select(replica => replica.Peek(key)).OfType<IStamped>().MaxBy(one => one.Stamps.Count())!;
+            int stored = book.Stamps.ElementAt(place - 1);
+            run.Require(stored == stamp, $"Build {stamp} has answered place {place} of key {key}, and build {stored} has run it again.");
+        }
+    }
+
+    private int NoteStamp(string key, int result)
+    {
+        (int stamp, int place) = Math.DivRem(result, IStamped.Unit);
+        if (stamp > 0)
+        {
+            _stamps[(key, place)] = stamp;
+        }
+
+        return place;
+    }
+}

@@ -1,0 +1,123 @@
+using Dike.Node;
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using Dike.Testing.Virtual;
+
+namespace Dike.Testing.Workloads;
+
+/// <summary>An operator who deploys builds of the logbook, and does what a refusal asks for.</summary>
+/// <param name="isCalm">Whether nothing else disturbs the cluster. Then every stop is clean, and no deploy may need the previous build.</param>
+internal sealed class Deployer(bool isCalm)
+{
+    private static readonly MachineType[] Builds =
+        [new MachineType<FirstLogbook>(), new MachineType<EditedLogbook>(), new MachineType<MigratedLogbook>()];
+
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
+
+    private readonly Dictionary<VirtualNode, int> _installed = [];
+    private int _target;
+
+    public bool IsCalm => isCalm;
+
+    /// <summary>A node restarts with the build that it had. A new node gets the one that is being deployed.</summary>
+    public void Install(VirtualNode node, DikeNodeOptions options)
+    {
+        _installed.TryAdd(node, _target);
+        options.StateMachines.Add(Builds[_installed[node]]);
+    }
+
+    /// <summary>Nodes must not start under the workload's synchronization context, so it runs as an event of the loop.</summary>
+    public async Task RunAsync(SimulationContext run)
+    {
+        Task? work = null;
+        run.Cluster.Loop.Add(TimeSpan.Zero, () => work = DeployAllAsync(run));
+        while (work is not { IsCompleted: true })
+        {
+            await Task.Delay(Poll, run.Time).ConfigureAwait(true);
+        }
+
+        await work.ConfigureAwait(true);
+    }
+
+    private static bool HasCaughtUp(VirtualNode node) => node.Shard?.Health is { Lag: null };
+
+    private static async Task<bool> WaitAsync(SimulationContext run, int seconds, Func<bool> condition)
+    {
+        TimeSpan end = run.Cluster.Loop.Elapsed + TimeSpan.FromSeconds(seconds);
+        while (!condition() && run.Cluster.Loop.Elapsed < end)
+        {
+            await run.Cluster.Loop.DelayAsync(Poll).ConfigureAwait(false);
+        }
+
+        return condition();
+    }
+
+    private async Task DeployAllAsync(SimulationContext run)
+    {
+        for (int left = run.Random.Next(2, 4); left > 0; left--)
+        {
+            await run.Cluster.Loop.DelayAsync(Poll * run.Random.Next(15)).ConfigureAwait(false);
+            _target = (_target + run.Random.Next(1, Builds.Length)) % Builds.Length;
+            VirtualNode[] nodes = [.. run.Cluster.Nodes];
+            run.Random.Shuffle(nodes.AsSpan());
+            if (run.Random.Next(3) == 0)
+            {
+                await DeployAsync(run, "deploy-at-once", _target, nodes).ConfigureAwait(false);
+                continue;
+            }
+
+            // A deploy that is given up leaves canaries, and up to three builds at once.
+            foreach (VirtualNode node in nodes.Take(run.Random.Next(3) == 0 ? run.Random.Next(nodes.Length) : nodes.Length))
+            {
+                await DeployAsync(run, "deploy", _target, node).ConfigureAwait(false);
+            }
+        }
+
+        await FinishAsync(run).ConfigureAwait(false);
+    }
+
+    private async Task FinishAsync(SimulationContext run)
+    {
+        for (int step = 0; !run.Cluster.Nodes.All(IsDone); step++)
+        {
+            run.Require(step < 200, $"The deploy does not finish.{run.Cluster.Describe()}");
+            (VirtualNode? stuck, GroupCore? replica) = run.Cluster.Nodes.SelectMany(node => node.Replicas, (node, one) => (node, one))
+                .FirstOrDefault(pair => pair.one is { IsLeader: true, Deploy.Status.Stage: DeployStage.Refused });
+            if (replica?.Deploy.Status!.Text is { } refusal)
+            {
+                int needed = Array.FindIndex(Builds, build => refusal.Contains($"revision {BuildRevision.Of(build).Own}", StringComparison.Ordinal));
+                run.Require(!isCalm && needed >= 0, $"{refusal}.{run.Cluster.Describe()}");
+                await DeployAsync(run, "rescue", needed, stuck!).ConfigureAwait(false);
+            }
+            else if (run.Cluster.Nodes.FirstOrDefault(node => _installed.GetValueOrDefault(node, _target) != _target) is { } behind)
+            {
+                await DeployAsync(run, "deploy", _target, behind).ConfigureAwait(false);
+            }
+            else
+            {
+                await run.Cluster.Loop.DelayAsync(3 * Poll).ConfigureAwait(false);
+            }
+        }
+
+        bool IsDone(VirtualNode node) => HasCaughtUp(node) && _installed[node] == _target && !node.Replicas.Any(one => one.Deploy.IsWaiting);
+    }
+
+    private async Task DeployAsync(SimulationContext run, string kind, int build, params VirtualNode[] nodes)
+    {
+        bool kills = !isCalm && run.Random.Next(5) == 0;
+        run.Cluster.NoteFault($"{kind} build {build + 1}, after a {(kills ? "kill" : "clean stop")}, to", nodes);
+        await Task.WhenAll(nodes.Select(async node =>
+        {
+            await run.Cluster.Loop.DelayAsync(run.Cluster.Loop.Jitter(3 * Poll)).ConfigureAwait(false);
+            await (kills ? Task.CompletedTask : node.StopAsync()).ConfigureAwait(false);
+        })).ConfigureAwait(false);
+        foreach (VirtualNode node in nodes.Intersect(run.Cluster.Nodes))
+        {
+            _installed[node] = build;
+            node.Reboot();
+        }
+
+        bool isReady = await WaitAsync(run, isCalm ? 30 : run.Random.Next(2, 8), () => nodes.All(HasCaughtUp)).ConfigureAwait(false);
+        run.Require(isReady || !isCalm, $"A node with a new build does not get ready.{run.Cluster.Describe()}");
+    }
+}
