@@ -40,8 +40,8 @@ internal sealed record ClusterView(NodeView[] Nodes, GroupView[] Groups, string?
         IEnumerable<ReplicaView> present = reports.Select(report => new ReplicaView(
             report.Node,
             StateOf(report, leader, placement),
-            decided - report.Status.Applied,
-            report.Status.Applied < Math.Min(decidedBefore, decided ?? 0),
+            decided - report.Progress,
+            report.Progress < Math.Min(decidedBefore, decided ?? 0),
             report.Status.Problem));
         IEnumerable<ReplicaView> absent = placement.Members.Except(reports.Select(report => report.Node))
             .Where(node => !(placement.IsMoving && up.Contains(node)))
@@ -65,14 +65,16 @@ internal sealed record ClusterView(NodeView[] Nodes, GroupView[] Groups, string?
         // The leader's own role proves nothing: it keeps it when it is cut off, and during a transfer no answer may show it.
         int led = voters.Count(voter => voter.Leader is { } leader && up.Contains(leader));
         return 2 * voters.Length <= placement.Members.Length ? GroupState.NoQuorum
+            : voters.All(voter => voter.Deploy != DeployState.None) ? GroupState.Deploying
             : 2 * led <= placement.Members.Length ? GroupState.NoLeader
             : GroupState.Available;
     }
 
     private static ReplicaState StateOf(Report report, string? leader, PartitionPlacement placement) => report.Status switch
     {
-        { Role: GroupRole.Halted } or { Problem: not null } => ReplicaState.Halted,
+        { Role: GroupRole.Halted } or { Problem: not null, Deploy: DeployState.None } => ReplicaState.Halted,
         { Role: GroupRole.Learner } => ReplicaState.Learner,
+        { Deploy: not DeployState.None } => ReplicaState.Waiting,
         _ when report.Node == leader => ReplicaState.Leader,
         { Leader: null } when leader is not null && !placement.IsMoving && placement.Members.Contains(report.Node) => ReplicaState.Isolated,
         _ => ReplicaState.Follower,
@@ -80,5 +82,9 @@ internal sealed record ClusterView(NodeView[] Nodes, GroupView[] Groups, string?
 
     private Dictionary<int, long?> DecidedSlots() => Groups.ToDictionary(group => group.Group, group => group.Decided);
 
-    private sealed record Report(string Node, GroupStatus Status);
+    private sealed record Report(string Node, GroupStatus Status)
+    {
+        /// <summary>A replica that waits for a deploy only stores the log.</summary>
+        public long Progress => Status.Deploy == DeployState.None ? Status.Applied : Status.Decided;
+    }
 }

@@ -48,6 +48,7 @@ internal enum GroupState
     Available,
     NoLeader,
     NoQuorum,
+    Deploying,
 }
 
 internal enum ReplicaState
@@ -55,6 +56,7 @@ internal enum ReplicaState
     Leader,
     Follower,
     Learner,
+    Waiting,
     Isolated,
     Halted,
     Missing,

@@ -7,7 +7,9 @@ internal static class Diagnosis
 
     public static Problem[] Of(ClusterReading reading, ClusterView view, ClusterView previous)
     {
-        Problem[] all = reading.Error is { } error ? [OfError(error)] : [.. OfNodes(view), .. OfGroups(view, previous), .. OfCluster(reading)];
+        Problem[] all = reading.Error is { } error
+            ? [OfError(error)]
+            : [.. OfNodes(view), .. OfDeploys(reading, view, previous), .. OfGroups(view, previous), .. OfCluster(reading)];
         return [.. all.Where(problem => problem.Cases.Length > 0).OrderBy(problem => problem.Severity)];
     }
 
@@ -31,6 +33,21 @@ internal static class Diagnosis
             "Disk full",
             "Free some space, and the node resumes. Do not delete journal segments or snapshots.",
             view.Nodes.Where(node => node.Shortage is not null).Select(node => $"{node.Name}: {node.Shortage}")),
+    ];
+
+    private static Problem[] OfDeploys(ClusterReading reading, ClusterView view, ClusterView previous) =>
+    [
+        Make(Severity.Critical, "Deploy refused", "Each case names its remedy.", RingDeploy.ProblemsOf(reading.Nodes, DeployState.Refused)),
+        Make(
+            Severity.Critical,
+            "No replica runs the active build",
+            "These partitions serve no calls until they switch. Start all their members with one build.",
+            Lasting(view, previous, one => one.Groups.Where(group => group.State == GroupState.Deploying).Select(group => group.Name))),
+        Make(
+            Severity.Info,
+            "Deploy in progress",
+            "Restart the next node when 'dike status' passes.",
+            RingDeploy.AllOf(reading.Nodes).SelectMany(deploy => deploy.Lines())),
     ];
 
     private static Problem[] OfGroups(ClusterView view, ClusterView previous) =>

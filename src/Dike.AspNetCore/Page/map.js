@@ -1,6 +1,11 @@
 // The map has a row for each node and a column for each partition. A ring that is wider than the page wraps into bands.
 
-const groupBadges = { Available: ["Good", "Available"], NoLeader: ["Critical", "No leader"], NoQuorum: ["Critical", "No quorum"] };
+const groupBadges = {
+    Available: ["Good", "Available"],
+    NoLeader: ["Critical", "No leader"],
+    NoQuorum: ["Critical", "No quorum"],
+    Deploying: ["Critical", "Waits for deploy"],
+};
 
 let shownGroups = [];
 let selectedGroup = null;

@@ -121,7 +121,7 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         int replicas = (await PartitionsAsync(ring)).Sum(partition => partition.Members.Length);
         var progress = new ThrottledProgress<int>(terminal.Error, done => $"Saved {done} of {replicas}.");
         int saved = await admin.Cluster.SnapshotAsync(ring, progress, cancellationToken);
-        string advice = saved < replicas ? " The others are down, moving or have a problem: see 'dike status'." : "";
+        string advice = saved < replicas ? " The others are down, moving, wait for a deploy or have a problem: see 'dike status'." : "";
         return Report(
             new SnapshotDocument(saved, replicas),
             () => terminal.Output.WriteLine($"{saved} of {replicas} replicas have saved a snapshot.{advice}"),
@@ -133,13 +133,24 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         int partitions = (await PartitionsAsync(ring)).Count();
         var progress = new ThrottledProgress<int>(terminal.Error, done => $"Compared {done} of {partitions}.");
         PartitionCheck[] checks = [.. await admin.Cluster.CheckAsync(ring, progress, cancellationToken)];
-        return Report(checks, Write, checks.All(check => check.Agrees));
+        bool agree = checks.All(check => check.Agrees);
+        HashSet<(string, int, string)> waiting =
+        [
+            .. from node in agree ? [] : await admin.GetStatusAsync(cancellationToken)
+               from replica in node.Groups
+               where replica.Deploy != DeployState.None
+               select (replica.Ring, replica.Partition, node.Name),
+        ];
+        return Report(checks, Write, agree);
+
+        string WhyNot(PartitionCheck check, string node) =>
+            waiting.Contains((check.Ring, check.Partition, node)) ? "waits for a deploy" : "did not answer";
 
         void Write()
         {
             foreach (PartitionCheck check in checks.Where(check => !check.Agrees))
             {
-                string hashes = Join(check.Replicas.Select(replica => $"{replica.Node} {replica.StateHash ?? "did not answer"}"));
+                string hashes = Join(check.Replicas.Select(replica => $"{replica.Node} {replica.StateHash ?? WhyNot(check, replica.Node)}"));
                 terminal.Output.WriteLine($"Partition {check.Partition} of ring '{check.Ring}'{(check.Differs ? " differs" : "")}: {hashes}.");
             }
 

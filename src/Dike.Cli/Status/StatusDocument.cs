@@ -19,6 +19,9 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     public FeatureLevelStatus? FeatureLevel =>
         Nodes.Select(node => node.FeatureLevel).OfType<FeatureLevelStatus>().MaxBy(level => (level.Active, level.Supported));
 
+    /// <summary>A deploy is a finding only while a replica switches or refuses.</summary>
+    public IReadOnlyList<RingDeploy> Deploys => RingDeploy.AllOf(Nodes);
+
     /// <summary>The number of groups whose members have yet to change. A move is no finding.</summary>
     public int MovesLeft { get; init; }
 
@@ -66,6 +69,7 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
             from replica in node.Groups
             let problem = replica switch
             {
+                { Deploy: > DeployState.Standby } => null,
                 { Problem: { } own, Role: GroupRole.Halted } when !DroppedMachine.IsCauseOf(own) =>
                     $"{own.TrimEnd('.')}. {Remedies.Halted(replica, node.Name)}",
                 { Problem: { } own } => own,
@@ -76,11 +80,12 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
             where problem is not null
             select $"{Name(replica)} on node '{node.Name}': {problem}";
         IEnumerable<string> ofGroups = nodes.SelectMany(node => node.Groups).GroupBy(replica => replica.Group).OrderBy(group => group.Key)
-            .Where(group => !led.Contains(group.Key))
+            .Where(group => !led.Contains(group.Key) && group.All(replica => replica.Deploy <= DeployState.Standby))
             .Select(group => $"{Name(group.First())} has no leader among the nodes that answered. {Remedies.NoLeader(group.First())}");
         ILookup<int, GroupStatus> replicas = nodes.SelectMany(node => node.Groups).Where(replica => replica.Role != GroupRole.Retired).ToLookup(replica => replica.Group);
         IEnumerable<string> missing = nodes.Where(node => isFixed && node.Error is null).SelectMany(node => MissingOn(node, table, replicas));
-        return new StatusDocument([.. ofTable, .. ofNodes, .. ofReplicas, .. missing, .. ofGroups], nodes);
+        string[] ofDeploys = [.. RingDeploy.ProblemsOf(nodes, DeployState.Refused), .. RingDeploy.ProblemsOf(nodes, DeployState.Switching)];
+        return new StatusDocument([.. ofTable, .. ofNodes, .. ofDeploys, .. ofReplicas, .. missing, .. ofGroups], nodes);
     }
 
     /// <summary>A leader keeps its role when it loses its quorum, so the voters are counted.</summary>

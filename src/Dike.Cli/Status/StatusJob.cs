@@ -89,6 +89,9 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
         return await ReadAsync(admin, rereads - 1, cancellationToken);
     }
 
+    private static string RoleOf(GroupStatus replica) =>
+        replica.Deploy == DeployState.None ? replica.Role.ToString() : $"{replica.Role}/{replica.Deploy}";
+
     private static string? Number(decimal? value) => value?.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Null for a group that has had no command.</summary>
@@ -110,7 +113,8 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             ["group", "ring", "partition", "durability", "node", "role", "leader", "decided", "applied", "snapshot", "versions"],
             row =>
             [
-                Number(row.Replica.Group), row.Replica.Ring, Number(row.Replica.Partition), row.Replica.Durability, row.Node, row.Replica.Role.ToString(), row.Replica.Leader,
+                Number(row.Replica.Group), row.Replica.Ring, Number(row.Replica.Partition), row.Replica.Durability, row.Node,
+                RoleOf(row.Replica), row.Replica.Leader,
                 Number(row.Replica.Decided), Number(row.Replica.Applied), Number(row.Replica.Snapshot), VersionsOf(row.Replica),
             ]);
         if (status.FeatureLevel is { } level)
@@ -123,7 +127,8 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             terminal.Output.WriteLine($"Moves left: {Number(status.MovesLeft)}. 'dike rebalance status' lists them.");
         }
 
-        foreach (string finding in status.Warnings.Select(text => $"Warning: {text}").Concat(status.Findings.Take(rows)))
+        IEnumerable<string> notes = status.Deploys.SelectMany(deploy => deploy.Lines()).Concat(status.Warnings.Select(text => $"Warning: {text}"));
+        foreach (string finding in notes.Concat(status.Findings.Take(rows)))
         {
             terminal.Output.WriteLine(PlainText.Escape(finding));
         }

@@ -110,7 +110,7 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
         {
             foreach (GroupStatus group in node.Groups.Where(one => one is { Group: > 0, Role: <= GroupRole.Leader, Problem: null }))
             {
-                if (group.Ring == (ring ?? group.Ring))
+                if (group.Ring == (ring ?? group.Ring) && group.Deploy == DeployState.None)
                 {
                     var order = new ClusterOrder(ClusterAction.Snapshot) { Node = node.Name, Number = group.Group, Slot = group.Applied };
                     while ((await SendAsync(order, cancellationToken).ConfigureAwait(false)).Slot < group.Applied)

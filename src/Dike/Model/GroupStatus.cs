@@ -20,4 +20,16 @@ public sealed record GroupStatus(int Group, string Ring, int Partition, string D
     /// The oldest version in its snapshot and the log behind it, up to <see cref="Version"/>. A build whose <see cref="StateMachineAttribute.MinVersion"/> is higher could not start this replica.
     /// </summary>
     public int OldestVersion { get; init; }
+
+    /// <summary>The id of the code and data layout that the group runs, as far as this replica has the log; null if the log names none yet.</summary>
+    public string? Revision { get; init; }
+
+    /// <summary>
+    /// The revision of this node's build of the machine, or null if it has none. It may differ from <see cref="Revision"/> outside a deploy:
+    /// a build that only adds to the machine is logged when an addition is first used.
+    /// </summary>
+    public string? BuildRevision { get; init; }
+
+    /// <summary>Whether the replica waits for a deploy. If so, <see cref="Applied"/> does not follow <see cref="Decided"/>.</summary>
+    public DeployState Deploy { get; init; }
 }

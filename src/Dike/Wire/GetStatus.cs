@@ -30,6 +30,10 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
     /// <summary>For each of the two lists, so that a page fits the smallest frame.</summary>
     private const int MaxNotices = 8;
 
+    private const int MaxRevisionBytes = 16;
+
+    private const int DeployBytes = (2 * (sizeof(uint) + MaxRevisionBytes)) + sizeof(byte);
+
     private const int MinGroupBytes = (4 * sizeof(int)) + (4 * sizeof(uint)) + sizeof(byte) + (3 * sizeof(long));
 
     public override FrameKind Kind => FrameKind.StatusPage;
@@ -37,12 +41,13 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
     /// <summary>Null before <see cref="Protocols.LevelsInStatus"/>.</summary>
     public FeatureLevelStatus? FeatureLevel { get; init; }
 
-    /// <summary>Null before <see cref="Protocols.Findings"/>.</summary>
+    /// <summary>Null before <see cref="Protocols.Findings"/>. The groups' revisions follow it, and are left out with it.</summary>
     public NodeNotices? Notices { get; init; }
 
     /// <summary>How many bytes a group takes in a page, at most.</summary>
     public static int BytesOf(GroupStatus group) =>
-        MinGroupBytes + (3 * (group.Ring.Length + group.Durability.Length + (group.Leader?.Length ?? 0))) + (group.Problem is null ? 0 : MaxReasonBytes);
+        MinGroupBytes + DeployBytes + (3 * (group.Ring.Length + group.Durability.Length + (group.Leader?.Length ?? 0)))
+        + (group.Problem is null ? 0 : MaxReasonBytes);
 
     public static StatusPage Read(ref WireReader reader)
     {
@@ -67,11 +72,17 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
             });
         }
 
-        return new StatusPage(correlation, boot, shortage, groups.MoveToImmutable(), reader.Bool())
+        var page = new StatusPage(correlation, boot, shortage, [], reader.Bool())
         {
             FeatureLevel = reader.Remaining == 0 ? null : new(reader.Int32(), reader.Int32(), OrNull(reader.String(MaxReasonBytes))),
             Notices = reader.Remaining == 0 ? null : new(ReadTexts(ref reader), ReadTexts(ref reader)),
         };
+        for (int index = 0; page.Notices is not null && index < groups.Count; index++)
+        {
+            groups[index] = ReadDeploy(ref reader, groups[index]);
+        }
+
+        return page with { Groups = groups.MoveToImmutable() };
     }
 
     public override Frame ForProtocol(ushort protocol) => this with
@@ -112,6 +123,7 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
             {
                 WriteTexts(writer, notices.Findings);
                 WriteTexts(writer, notices.Warnings);
+                WriteDeploys(writer);
             }
         }
     }
@@ -138,6 +150,23 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
         return HasMore && last is (-1 or int.MaxValue) ? "more groups are announced, but not where they begin" : null;
     }
 
+    private static GroupStatus ReadDeploy(ref WireReader reader, GroupStatus group) => group with
+    {
+        Revision = OrNull(reader.String(MaxRevisionBytes)),
+        BuildRevision = OrNull(reader.String(MaxRevisionBytes)),
+        Deploy = (DeployState)reader.Byte(),
+    };
+
+    private void WriteDeploys(WireWriter writer)
+    {
+        foreach (GroupStatus group in Groups)
+        {
+            writer.String(group.Revision ?? "");
+            writer.String(group.BuildRevision ?? "");
+            writer.Byte((byte)group.Deploy);
+        }
+    }
+
     private static ImmutableArray<string> ReadTexts(ref WireReader reader)
     {
         string[] texts = new string[reader.Count(sizeof(int), MaxNotices)];
@@ -162,6 +191,7 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
 
     private static string? InvalidGroup(GroupStatus group) =>
         group.Role > GroupRole.Halted ? $"the role {(int)group.Role} is unknown"
+        : group.Deploy > DeployState.Refused ? $"the deploy state {(int)group.Deploy} is unknown"
         : group is { Partition: < 0 } or { Decided: < 0 } or { Applied: < 0 } or { Snapshot: < 0 } or { Version: < 0 } or { OldestVersion: < 0 } ? $"a number of group {group.Group} is negative"
         : FrameLimits.InvalidName(group.Ring, "ring name") ?? FrameLimits.InvalidName(group.Durability, "durability") ?? FrameLimits.InvalidName(group.Leader ?? "", "leader's name", mayBeEmpty: true);
 }

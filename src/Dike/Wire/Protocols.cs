@@ -17,7 +17,7 @@ internal static class Protocols
     /// <summary>A <see cref="Call"/> may end with an idempotency key and a trace context.</summary>
     public const ushort Extras = 3;
 
-    /// <summary>A <see cref="StatusPage"/> ends with findings and warnings. Nodes take the orders to inspect and recover a group.</summary>
+    /// <summary>A <see cref="StatusPage"/> ends with notices and revisions. Nodes take the orders to inspect and recover a group.</summary>
     public const ushort Findings = 4;
 
     public const ushort Newest = Findings;

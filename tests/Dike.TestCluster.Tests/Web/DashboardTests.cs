@@ -96,6 +96,47 @@ public sealed class DashboardTests
             status["problems"]!.AsArray().Select(problem => (string?)problem!["cases"]!.AsArray().Single()));
     }
 
+    [Theory]
+    [InlineData(DeployState.Standby, null)]
+    [InlineData(DeployState.Switching, "loading")]
+    public async Task Deploy_ShowsItsProgress_AndNoHaltOrLag(DeployState state, string? problem)
+    {
+        var cluster = new ScriptedCluster("R", 2)
+        {
+            Replica = (node, replica) => replica.Group == 0 ? replica
+                : node == "c" ? replica with { Revision = "old", BuildRevision = "new", Deploy = state, Problem = problem, Decided = 9, Applied = 1 }
+                : replica with { Revision = "old", BuildRevision = "old", Decided = 9, Applied = 9 },
+        };
+        await using WebApplication app = await StartAsync(cluster);
+
+        await PollAsync(app);
+        JsonNode status = await PollAsync(app);
+
+        Assert.Equal(["Deploy in progress"], Titles(status));
+        Assert.Equal(Enumerable.Repeat("Follower Leader Waiting", 2), Partitions(status));
+        Assert.Equal(0, (int?)status["cluster"]!["groups"]![1]!["replicas"]![2]!["lag"]);
+        Assert.Equal("Ring 'R': revision new is on c, and active in 0 of 2 used partitions.", (string?)status["problems"]![0]!["cases"]![1]);
+    }
+
+    [Fact]
+    public async Task Deploy_RefusedInEveryPartition_IsOneCase()
+    {
+        var cluster = new ScriptedCluster("R", 1000)
+        {
+            Replica = (_, replica) => replica.Group == 0
+                ? replica
+                : replica with { Revision = "old", BuildRevision = "new", Deploy = DeployState.Refused, Problem = $"key {replica.Partition}" },
+        };
+        await using WebApplication app = await StartAsync(cluster);
+
+        JsonNode status = await PollAsync(app);
+
+        Assert.Equal(["Deploy refused", "No replica runs the active build", "Deploy in progress"], Titles(status));
+        Assert.Equal(
+            "Ring 'R', partition 0 on node 'a' (the first of 3000 replicas, on a, b, c): key 0",
+            (string?)status["problems"]![0]!["cases"]!.AsArray().Single());
+    }
+
     [Fact]
     public async Task StatesThatAJoinPassesThrough_AreProblemsOnlyIfTheyLast()
     {

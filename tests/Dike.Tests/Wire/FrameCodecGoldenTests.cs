@@ -53,9 +53,10 @@ public sealed class FrameCodecGoldenTests
     }
 
     [Fact]
-    public void StatusPage_OfProtocol4_EndsWithFindingsAndWarnings()
+    public void StatusPage_OfProtocol4_EndsWithNoticesAndRevisions()
     {
         StatusPage page = (StatusPage)SampleFrames.Of(FrameKind.StatusPage) with { FeatureLevel = new(1, 2, "old"), Notices = new(["f"], ["w"]) };
+        page = page with { Groups = [page.Groups[0] with { Revision = "a1", BuildRevision = "b2", Deploy = DeployState.Standby }, page.Groups[1]] };
 
         Assert.Equal(Golden("StatusPage4"), Convert.ToHexStringLower(Encode(page.ForProtocol(4))));
         Assert.Equal(Golden("StatusPage2"), Convert.ToHexStringLower(Encode(page.ForProtocol(3))));

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Shards;
@@ -53,7 +54,14 @@ internal readonly struct GroupSummary(GroupCore core)
     /// <inheritdoc cref="RestingSnapshot.IsDone"/>
     public bool HasRested { get; } = core.Resting.IsDone;
 
-    /// <summary>Why it applies nothing, or null.</summary>
-    public string? Problem { get; } = core.QuarantineReason ?? core.StalledReason
-        ?? (core.Deploy.Status is { Stage: not DeployStage.Standby } deploy ? deploy.Text + "." : null);
+    /// <inheritdoc cref="GroupDeploy.Latest"/>
+    public Revision? Revision { get; } = core.Deploy.Latest;
+
+    public Revision? BuildRevision { get; } = core.Applier.Tables.Revision.Build.Own;
+
+    /// <summary>Why it applies nothing, apart from a deploy; or null.</summary>
+    public string? Fault { get; } = core.QuarantineReason ?? core.StalledReason;
+
+    /// <summary>Why it applies nothing, or null. A standby has no problem, so that a rolling deploy continues.</summary>
+    public string? Problem => Fault ?? (Deploy is { Stage: not DeployStage.Standby } ? Deploy.Text + "." : null);
 }

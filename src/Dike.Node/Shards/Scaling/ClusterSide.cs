@@ -199,7 +199,7 @@ internal sealed class ClusterSide
         }
 
         long saved = (host.Core.Snapshot?.Slot ?? Slot.None).Value;
-        if (saved < input.Order.Slot && (_setup.Store.Shortage ?? host.Core.StalledReason ?? host.Core.QuarantineReason) is { } reason)
+        if (saved < input.Order.Slot && (_setup.Store.Shortage ?? host.Summary.Fault ?? host.Summary.Deploy?.Text) is { } reason)
         {
             return input.Refused("no-snapshot", reason);
         }

@@ -1,4 +1,5 @@
 using Dike.Node.Directory;
+using Dike.Node.Groups;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
@@ -51,8 +52,19 @@ internal static class StatusPages
         {
             Version = core.Version,
             OldestVersion = core.OldestVersion,
+            Revision = core.Revision?.ToString(),
+            BuildRevision = core.BuildRevision?.ToString(),
+            Deploy = host.IsHalted || host.IsBlocked || core.Fault is not null ? DeployState.None : StateOf(core.Deploy),
         };
     }
+
+    private static DeployState StateOf(DeployStatus? deploy) => deploy?.Stage switch
+    {
+        null => DeployState.None,
+        DeployStage.Standby => DeployState.Standby,
+        DeployStage.Refused => DeployState.Refused,
+        _ => DeployState.Switching,
+    };
 
     private static GroupRole RoleOf(GroupHost host) => host switch
     {
