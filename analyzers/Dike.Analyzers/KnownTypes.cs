@@ -62,13 +62,15 @@ internal sealed class KnownTypes
 
     public bool IsHandler(ISymbol method) => IsCommand(method) || IsQuery(method);
 
+    public static bool IsMigration(ISymbol method) => SymbolNames.HasAttribute(method, KnownNames.MigrateAttribute);
+
     public bool IsCommand(ISymbol method) => IsMarked(method, _command);
 
     public bool IsQuery(ISymbol method) => IsMarked(method, _query);
 
     /// <summary>Whether replicas run this member of a machine by themselves: handlers, constructors, initializers, what exports, imports and rebuilds the state.</summary>
     public bool IsRoot(ISymbol member) => member is IMethodSymbol method
-        ? method.MethodKind == MethodKind.Constructor || IsOnRestored(method) || IsHandler(method) || IsOfSnapshot(method)
+        ? method.MethodKind == MethodKind.Constructor || IsOnRestored(method) || IsHandler(method) || IsOfSnapshot(method) || IsMigration(method)
         : member is { IsStatic: false, IsImplicitlyDeclared: false } and (IFieldSymbol or IPropertySymbol);
 
     /// <summary>By its name alone, for who cannot bind it or will not yet.</summary>

@@ -22,6 +22,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
         DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
+        DIKE0076_MigrationInvalid.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -29,6 +30,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
     {
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.RegisterCompilationStartAction(ReportStrayMigrations);
         context.RegisterCompilationStartAction(start =>
         {
             if (KnownTypes.TryCreate(start.Compilation) is { } known && DIKE0068_HandlerWithoutMachine.Find(start.Compilation, known) is { Length: > 0 } stray)
@@ -52,6 +54,15 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 }
             }
         });
+    }
+
+    private static void ReportStrayMigrations(CompilationStartAnalysisContext start)
+    {
+        if (KnownTypes.TryCreate(start.Compilation) is { } types && DIKE0076_MigrationInvalid.FindStray(start.Compilation, types) is { Length: > 0 } all)
+        {
+            start.RegisterSemanticModelAction(file =>
+                all.Where(fault => fault.Location.SourceTree == file.SemanticModel.SyntaxTree).ToList().ForEach(file.ReportDiagnostic));
+        }
     }
 
     /// <summary>To ask for operations has the compiler make them for a whole body, so it is done only beside the types of which a state is made.</summary>
@@ -113,6 +124,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0025_WireNameShared.Check(machine, names))
                 .Concat(DIKE0026_PackableNotCanonical.Check(parts))
                 .Concat(DIKE0027_PackableNotBounded.Check(machine))
-                .Concat(DIKE0028_PackableLosesContent.Check(parts));
+                .Concat(DIKE0028_PackableLosesContent.Check(parts))
+                .Concat(DIKE0076_MigrationInvalid.Check(machine));
     }
 }

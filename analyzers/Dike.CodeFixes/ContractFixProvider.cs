@@ -35,7 +35,7 @@ public sealed class ContractFixProvider : CodeFixProvider
             return Task.CompletedTask;
         }
 
-        string title = context.Diagnostics[0].Id == DIKE0021_ContractBroken.Id ? "Record the break, and give up what earlier builds wrote" : "Record the contract";
+        string title = context.Diagnostics[0].Id == DIKE0021_ContractBroken.Id ? "Record the break" : "Record the contract";
         context.RegisterCodeFix(CodeAction.Create(title, cancellation => RecordAsync(context.Document.Project, context.Diagnostics, cancellation), title), context.Diagnostics);
         return Task.CompletedTask;
     }

@@ -18,13 +18,22 @@ internal sealed class MachineContract
     private readonly ContractSheet? _recorded;
     private readonly IReadOnlyList<ContractChange> _changes;
 
+    /// <summary>Null unless the contract is broken without it.</summary>
+    private readonly MigrationModel? _migration;
+
     public MachineContract(MachineShape machine, ContractSet files, Compilation compilation, CancellationToken cancellation)
     {
-        ContractSheet bare = LinesOf(RecordedIds.Apply(MachineParser.Parse(machine, compilation, cancellation), files), compilation);
+        MachineModel model = RecordedIds.Apply(MachineParser.Parse(machine, compilation, cancellation), files);
+        ContractSheet bare = LinesOf(model, compilation);
         (Machine, Values) = (machine, new InitialValues(machine, compilation, cancellation));
         Present = new ContractSheet(machine.WireName, bare.Lines.Select(Values.AddTo).Concat(TupleNames.Of(machine, bare)));
         _recorded = files.Find(machine.WireName);
-        _changes = ContractDiff.Of(_recorded, Present, isOlderRecord: true);
+        _changes = ChangesTo(Present);
+        if (IsBroken)
+        {
+            _migration = model.Migration;
+            _changes = [.. ChangesTo(Present), new(ChangeVerdict.Compatible, "stored members are migrated", "")];
+        }
     }
 
     public MachineShape Machine { get; }
@@ -56,7 +65,7 @@ internal sealed class MachineContract
 
         var bodies = new BodyHashes(engine.Projects.Find(Machine.Type), engine);
         return Say(
-            from change in ContractDiff.Of(_recorded, bodies.AddTo(Present), isOlderRecord: true).Except(_changes)
+            from change in ChangesTo(bodies.AddTo(Present)).Except(_changes)
             let isCommand = Present.Find(LineKind.Command, change.Subject)!.Kind == LineKind.Command
             select change.Verdict == ChangeVerdict.Behaviour ? change with { Text = change.Text + ", and Version has not" }
                 : isCommand && !bodies.AskingForVersion.Contains(change.Subject) ? change with { Verdict = ChangeVerdict.Behaviour, Text = change.Text + ", and does not ask for the version" }
@@ -71,6 +80,10 @@ internal sealed class MachineContract
             ? new ContractSheet(own.Machine, own.Lines.Where(line => line.Kind != LineKind.Trial).Concat(generated.Lines.Where(line => line.Kind == LineKind.Trial)))
             : own;
     }
+
+    private IReadOnlyList<ContractChange> ChangesTo(ContractSheet present) => _migration is null
+        ? ContractDiff.Of(_recorded, present, isOlderRecord: true)
+        : ContractDiff.Of(MigratedLines.Without(_recorded!, _migration), MigratedLines.Without(present, _migration), isOlderRecord: true);
 
     private IEnumerable<Diagnostic> Say(IEnumerable<ContractChange> changes)
     {

@@ -10,10 +10,10 @@ internal static class DIKE0020_ContractNotRecorded
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Contract is not recorded",
-        "The contract of '{0}' is in no contract file, so nothing can be appended to it and nobody notices a change that breaks stored data: record it",
+        "The contract of '{0}' is in no contract file; record it if the build should report changes that affect stored data or callers",
         RuleCategory.Contract,
         DiagnosticSeverity.Info,
         isEnabledByDefault: true,
-        description: "Contract files keep the commands, member ids and types of a machine, so that later builds read what earlier ones wrote. Record the contract before the first data is stored.",
+        description: "Contract files are optional. Without them, state migrates by name, and a node refuses an unsafe change when it starts.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 }

@@ -10,10 +10,10 @@ internal static class DIKE0021_ContractBroken
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Contract changed incompatibly",
-        "'{0}' cannot read what its recorded contract wrote, or its callers cannot: {1}; undo that, give a renamed member its new name in the contract file, or record the break on purpose",
+        "'{0}' differs from its recorded contract: {1}; undo that, declare it with [RenamedFrom], [Migrate] or Removed, or record the break",
         RuleCategory.Contract,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
-        description: "A command, parameter or member was removed, retyped or moved. Log entries and snapshots written before cannot be read or mean something else, and nodes of both builds refuse each other.",
+        description: "A command, parameter or member was removed, retyped or moved. Stored data must be migrated, and older callers may fail.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 }

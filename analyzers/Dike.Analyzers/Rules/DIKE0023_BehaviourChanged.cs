@@ -10,10 +10,10 @@ internal static class DIKE0023_BehaviourChanged
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Handler changed without a new version",
-        "In '{0}' {1}: if any command may come to something else now, raise Version and ask context.Version; then record it",
+        "In '{0}' {1}: record it; if you raise Version, keep the old behaviour for older values of context.Version",
         RuleCategory.Contract,
         DiagnosticSeverity.Info,
         isEnabledByDefault: true,
-        description: "The body of a command, or of code of the project that it runs, differs from the recorded one. Replicas with the old and the new build, or a replay of the log, may then reach different states.",
+        description: "A command, or code that it runs, differs from the recorded one. A raised Version promises the same results for older commands.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 }

@@ -28,6 +28,7 @@ internal sealed class CodecEmitter
         new CodecEmitter(body, machine).EmitAll(machine.Codecs.Where(codec => !codec.IsPrivate));
         writer.Line(MarksOf(machine)).Open($"file static class {machine.Client.LocalName}Codec");
         writer.Line(body.ToBody()).Line();
+        MigrationEmitter.Emit(writer, new MigrationEmitter(machine).SharedSteps);
         SupportEmitter.Emit(writer, callersAt);
         writer.Close();
     }

@@ -84,7 +84,8 @@ internal static class ContractEmitter
             properties.Add("HasOwnSnapshot = true");
         }
 
-        properties.AddRange(FaultsOf(machine));
+        properties.AddRange(new MigrationEmitter(machine).Properties());
+        properties.AddRange(machine.Migration.Fault is { } fault ? ["Fault = " + Text(fault)] : FaultsOf(machine));
         return properties;
     }
 

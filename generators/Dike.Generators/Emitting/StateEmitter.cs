@@ -38,7 +38,14 @@ internal static class StateEmitter
             writer.Line("partial void OnRestored();");
         }
 
-        EmitPrivateClass(writer, machine, codecs);
+        string[] steps = [.. new MigrationEmitter(machine).PrivateSteps];
+        if (steps.Length > 0)
+        {
+            writer.Line().Line(MarksOf(machine)).Line(HiddenFromEditor);
+            writer.Line($"static global::Dike.MigrationStep[] {self}.{MigrationEmitter.Method}() => {PrivateClass}.{MigrationEmitter.Method}();");
+        }
+
+        EmitPrivateClass(writer, machine, codecs, steps);
     }
 
     /// <summary>Throws what an export would, for the members that are <see cref="StateMemberModel.IsCheckedInPlace"/>.</summary>
@@ -189,13 +196,13 @@ internal static class StateEmitter
         snapshot.RefusesNull ? $"{machine.CodecClass}.RequireSnapshot({value}, {Text(machine.WireName)})" : value;
 
     /// <summary>What may touch private members and types stands in a class of its own, so that the user's class gets one name more and no others.</summary>
-    private static void EmitPrivateClass(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
+    private static void EmitPrivateClass(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs, string[] steps)
     {
         StateMemberModel[] hidden = [.. machine.State.Where(member => member.Access == StateAccess.Accessor)];
         StateMemberModel[] refilled = [.. machine.State.Where(member => IsSeparated(codecs[member.Codec]))];
         bool isCompared = refilled.Length > 0 || machine.HasStateCollections
             || machine.State.Any(member => member.IsAppended || MustCompare(member, codecs[member.Codec]));
-        if (hidden.Length == 0 && !isCompared && !machine.Codecs.Any(codec => codec.IsPrivate))
+        if (hidden.Length == 0 && steps.Length == 0 && !isCompared && !machine.Codecs.Any(codec => codec.IsPrivate))
         {
             return;
         }
@@ -229,6 +236,7 @@ internal static class StateEmitter
             writer.Line($"internal static extern ref {codecs[member.Codec].Type} {AccessorOf(member)}({member.Class} machine);").Line();
         }
 
+        MigrationEmitter.Emit(writer, steps);
         CodecEmitter.EmitPrivate(writer, machine);
         writer.Close();
     }

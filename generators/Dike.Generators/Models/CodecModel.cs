@@ -28,6 +28,9 @@ internal sealed record CodecPart(string Codec, string Member, decimal Id, string
 
     /// <summary>Null unless it is a member of another assembly whose field is assigned if constructor or setters have stored something else.</summary>
     public FieldModel? Correction { get; init; }
+
+    /// <summary>Null unless it is a member.</summary>
+    public InitialModel? Initial { get; init; }
 }
 
 /// <summary>What becomes of one value that a command leaves in two places of a state, apart from what it holds.</summary>

@@ -137,6 +137,8 @@ internal sealed record MachineModel(
 
     public bool HasStateCollections { get; init; }
 
+    public MigrationModel Migration { get; init; } = MigrationModel.None;
+
     /// <inheritdoc cref="ClientModel.Name"/>
     public string ClientName => Client.Name;
 

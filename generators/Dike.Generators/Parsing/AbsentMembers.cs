@@ -46,8 +46,11 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
             : member.IsRequired || (made == PlainValues.Default && TypeNames.ExcludesNull(member.Type)) ? null : made;
 
         bool IsLeftAsInitialized(out EqualsValueClauseSyntax? initializer) => (initializer = member.Initializer as EqualsValueClauseSyntax) is not null
-            && member is { IsRequired: false, Field: not null } && parameter is null && made == Unknown(initializer.Value, [], _ => "");
+            && member is { IsRequired: false, Field: not null } && parameter is null && IsOf(made, initializer);
     }
+
+    /// <summary>Whether a value of <see cref="ValuesOf"/> is that of an initializer which uses no parameter.</summary>
+    public static bool IsOf(string made, EqualsValueClauseSyntax initializer) => made == Unknown(initializer.Value, [], _ => "");
 
     /// <summary>A hidden one beside others, by which commands make their objects: it is empty, as mappers for databases want one, or is where those end.</summary>
     private bool IsAuxiliary(IMethodSymbol constructor) => constructor.DeclaredAccessibility is Accessibility.Private or Accessibility.Protected
@@ -60,12 +63,17 @@ internal sealed class AbsentMembers(ObjectMember member, PlainValues values, Con
         $"{PlainValues.Unknown(code)}({string.Join(", ", parameters.Select(given))})";
 
     /// <summary>Null if the constructors differ. Only the member's own parameter is known to be new: old commands may give any other one, also if it has a default.</summary>
-    private string? Common(ObjectShape shape, IParameterSymbol? own)
+    private string? Common(ObjectShape shape, IParameterSymbol? own) => ValuesOf(shape, own) is { Length: 1 } all ? all[0] : null;
+
+    /// <summary>What the constructors leave in the member, each value once. Empty if all of them take it from their caller.</summary>
+    public string[] ValuesOf(ObjectShape shape, IParameterSymbol? own)
     {
-        ILookup<bool, IMethodSymbol> constructors = shape.Constructor.ContainingType.InstanceConstructors.Where(one => IsReader(one) || !IsAuxiliary(one)).ToLookup(one => !IsReader(one) && TakesItsLike(one));
+        ILookup<bool, IMethodSymbol> constructors = shape.Constructor.ContainingType.InstanceConstructors
+            .Where(one => !(one.IsImplicitlyDeclared && one.ContainingType.IsValueType) && (IsReader(one) || !IsAuxiliary(one)))
+            .ToLookup(one => !IsReader(one) && TakesItsLike(one));
         string[] usual = [.. ValuesOf(constructors[false])];
         string[] all = [.. usual.Concat(ValuesOf(constructors[true].Where(one => !Copies(one, usual.FirstOrDefault())))).Distinct()];
-        return all.Length == 1 ? all[0] : null;
+        return all;
 
         bool IsReader(IMethodSymbol constructor) => !shape.IsNeverConstructed && SymbolEqualityComparer.Default.Equals(constructor, shape.Constructor);
 

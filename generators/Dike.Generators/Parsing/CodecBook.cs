@@ -182,6 +182,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     {
         { Object: { } members } shape => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? AbsentMembers.ValueOf(members, index, types, _calls) : null)
         {
+            Initial = AddedMembers.ValueOf(members, index, types, _calls),
             IsPrivate = !members.Members[index].IsReadable,
             Field = entry.SkipsConstructor ? ToModel(members.Members[index], ComparerSource.Default)
                 : members.FieldMembers.Contains(index) ? ToModel(members.Members[index], MemberComparers.Of(members, index, types))

@@ -26,6 +26,20 @@ internal sealed class ContractLines
     /// <inheritdoc cref="NameOf(CodecModel)"/>
     public static string NameOf(ITypeSymbol type) => "{" + TypeNames.ForCodec(type).Replace("global::", "") + "}";
 
+    /// <summary>The type of a codec as the contract spells it.</summary>
+    public static string TypeOf(string codec, MachineModel machine) => new ContractLines(machine).Spell(codec);
+
+    /// <summary>The contract's word for a kind of collection; null for other forms.</summary>
+    public static string? CollectionOf(TypeForm form) => form switch
+    {
+        < TypeForm.RawArray or TypeForm.Grid or >= TypeForm.KeyValuePair => null,
+        TypeForm.Stack or TypeForm.ImmutableStack => "stack",
+        TypeForm.Memory => "memory",
+        TypeForm.OrderedDictionary => "ordered",
+        TypeForm.PriorityQueue => "heap",
+        _ => CollectionForms.IsSet(form) ? "set" : CollectionForms.IsDictionary(form) ? "map" : "list",
+    };
+
     private IEnumerable<ContractLine> WithSubclasses() => All().Concat(
         from codec in _machine.Codecs
         where codec.Subclasses.Count > 0
@@ -93,13 +107,9 @@ internal sealed class ContractLines
             TypeForm.Scalar => codec.Scalar,
             TypeForm.Nullable => WithParts("nullable"),
             TypeForm.Tuple or TypeForm.KeyValuePair => WithParts("tuple"),
-            TypeForm.Stack or TypeForm.ImmutableStack => WithParts("stack"),
-            TypeForm.Memory => WithParts("memory"),
-            TypeForm.OrderedDictionary => WithParts("ordered"),
-            TypeForm.PriorityQueue => WithParts("heap"),
             TypeForm.Grid => $"tuple<{WithParts("list")}{string.Concat(Enumerable.Repeat(", Int32", codec.Rank))}>",
             _ when FormOf(codec) is not null => NameOf(codec),
-            _ => WithParts(CollectionForms.IsSet(codec.Form) ? "set" : CollectionForms.IsDictionary(codec.Form) ? "map" : "list"),
+            _ => WithParts(CollectionOf(codec.Form) ?? "list"),
         };
 
         string WithParts(string form) => $"{form}<{string.Join(", ", codec.Parts.Select(part => Spell(part.Codec)))}>";

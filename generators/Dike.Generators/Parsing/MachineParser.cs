@@ -29,6 +29,8 @@ internal static class MachineParser
             book.Add(snapshot.Type);
         }
 
+        MigrationParser? migrations = valid ? new MigrationParser(machine) : null;
+        migrations?.AddCodecs(book);
         EquatableArray<CodecModel> codecs = book.Complete();
         EquatableArray<HandlerModel> handlers = new(handlerParser.Parse(machine.Handlers));
         string stateShape = snapshot is null
@@ -63,6 +65,7 @@ internal static class MachineParser
             NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,
             ForeignBase = valid && snapshot is null ? ForeignBaseOf(machine, book) : null,
             HasStateCollections = machine.HasStateCollections,
+            Migration = migrations?.ToModel(book) ?? MigrationModel.None,
             NeedsTrialImport = isTried,
             ExportMayVary = isTried && TrialImports.MayVary(machine),
         };

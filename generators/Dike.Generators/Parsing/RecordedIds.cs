@@ -23,12 +23,13 @@ internal static class RecordedIds
         }
 
         HashSet<string> required = [.. machine.Codecs.Where(codec => codec.ConvertsDefault).Select(codec => codec.Name)];
-        Place[] state = Arrange([.. machine.State.Select(member => (member.Name, !required.Contains(member.Codec)))], recorded, "");
+        Place[] state = Arrange([.. machine.State.Select(member => (member.Name, !required.Contains(member.Codec)))], recorded, "", machine.Migration);
         return machine with
         {
             State = new(state.Select(place => machine.State[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),
             Handlers = new(machine.Handlers.Select(handler => Apply(handler, recorded))),
-            Codecs = new(machine.Codecs.Select(codec => Apply(codec, recorded, required))),
+            Codecs = new(machine.Codecs.Select(codec => Apply(codec, recorded, required, machine.Migration))),
+            Migration = machine.Migration with { IsRecorded = true },
         };
     }
 
@@ -43,7 +44,7 @@ internal static class RecordedIds
         return handler with { Parameters = new(handler.Parameters.Select(parameter => parameter with { IsAppended = appended.Contains(parameter) })) };
     }
 
-    private static CodecModel Apply(CodecModel codec, ContractSheet recorded, HashSet<string> required)
+    private static CodecModel Apply(CodecModel codec, ContractSheet recorded, HashSet<string> required, MigrationModel migration)
     {
         if (codec.IsInferredUnion)
         {
@@ -55,7 +56,8 @@ internal static class RecordedIds
             return codec;
         }
 
-        Place[] places = Arrange([.. codec.Parts.Select(part => (part.Member, part.Absent is not null && !required.Contains(part.Codec)))], recorded, type.Name);
+        Place[] places = Arrange(
+            [.. codec.Parts.Select(part => (part.Member, part.Absent is not null && !required.Contains(part.Codec)))], recorded, type.Name, migration);
         return codec with
         {
             Parts = new(places.Select(place => codec.Parts[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),
@@ -71,20 +73,24 @@ internal static class RecordedIds
     private static EquatableArray<CodecPart> WithRecordedTags(EquatableArray<CodecPart> classes, IReadOnlyList<ContractPart> recorded) =>
         new(classes.Select(part => part with { Id = recorded.FirstOrDefault(known => known.Name == part.Member)?.Id ?? part.Id }));
 
-    private static Place[] Arrange((string Name, bool CanBeAbsent)[] members, ContractSheet recorded, string owner)
+    private static Place[] Arrange((string Name, bool CanBeAbsent)[] members, ContractSheet recorded, string owner, MigrationModel migration)
     {
         Dictionary<string, ContractPart> known = recorded.MembersOf(owner).ToDictionary(member => member.Name, StringComparer.Ordinal);
         decimal last = recorded.LastIdOf(owner);
         Place[] places =
         [
-            .. members.Select((member, index) => known.TryGetValue(member.Name.TrimStart('@'), out ContractPart? part)
+            .. members.Select((member, index) => Find(member.Name.TrimStart('@')) is { } part
                 ? new Place(index, part.Id, member.CanBeAbsent && part.Absent is not null)
                 : new Place(index, ++last, member.CanBeAbsent)).OrderBy(place => place.Id),
         ];
 
         // Only an end can be missing.
-        int lastRequired = Array.FindLastIndex(places, place => !place.IsAppended);
+        int lastRequired = Array.FindLastIndex(places, place =>
+            !place.IsAppended || migration.Initializes(SchemaNote.MemberOf(owner, members[place.Index].Name.TrimStart('@'))));
         return [.. places.Select((place, at) => place with { IsAppended = at > lastRequired })];
+
+        ContractPart? Find(string name) => migration.ValuesOf(SchemaNote.Renamed, SchemaNote.MemberOf(owner, name)).Prepend(name)
+            .Where(known.ContainsKey).Select(found => known[found]).FirstOrDefault();
     }
 
     private sealed record Place(int Index, decimal Id, bool IsAppended);

@@ -8,7 +8,7 @@ namespace Dike.Generators.Shapes;
 internal static class Subclasses
 {
     /// <summary>From here on a tag begins with the byte 250, which no member count is. So a concrete base class keeps its own bytes.</summary>
-    private const int FirstTag = 250;
+    public const int FirstTag = 250;
 
     private static readonly ConditionalWeakTable<IAssemblySymbol, ILookup<ISymbol?, INamedTypeSymbol>> ByBase = new();
 

@@ -17,6 +17,9 @@ public delegate void Transcode(ref MemoryPackReader reader, ref MemoryPackWriter
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MigrationStep(string place, bool isInitial, Transcode code)
 {
+    /// <summary>Whether the initial value comes from code that may not be deterministic.</summary>
+    public bool IsUnchecked { get; init; }
+
     internal string Place => place;
 
     internal bool IsInitial => isInitial;

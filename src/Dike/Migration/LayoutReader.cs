@@ -10,6 +10,7 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
 {
     private readonly Dictionary<(string Type, string? Names), Layout> _types = [];
     private int _depth;
+    private bool _isResult;
 
     /// <summary>The state after its format byte. A custom snapshot is its only member.</summary>
     public Layout State() => new(LayoutForm.State, "the state", "")
@@ -25,7 +26,11 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
         Members = [.. method.Parameters.Select(part => Member(part, $"{method.Name}({part.Name})", $"{method.Name}.{part.Name}"))],
     };
 
-    public Layout Result(ContractLine method) => Of(method.Result, method.Name + "()", method.Name);
+    public Layout Result(ContractLine method)
+    {
+        _isResult = true;
+        return Of(method.Result, method.Name + "()", method.Name);
+    }
 
     private static LayoutForm FormOf(string word, int arguments) => (word, arguments) switch
     {
@@ -68,7 +73,7 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
             IsAppended = part.Absent is not null,
             TakesNull = part.TakesNull,
             OldNames = [.. schema.Notes(SchemaNote.Renamed, place)],
-            FindInitial = () => schema.InitialOf(place, layout, isZeroByDefault),
+            FindInitial = () => schema.InitialOf(place, layout, isZeroByDefault) ?? (_isResult ? schema.UncheckedInitialOf(place) : null),
             Migrations =
             [
                 .. from note in schema.Notes(SchemaNote.Migrate, place)

@@ -8,6 +8,7 @@ internal sealed class MachineSchema
     private readonly ILookup<(string Kind, string Place), string> _notes;
     private readonly Dictionary<string, MigrationStep> _steps = [];
     private readonly Dictionary<string, byte[]?> _initial = [];
+    private readonly Dictionary<string, byte[]> _unchecked = [];
 
     public MachineSchema(ContractSheet sheet)
         : this(sheet, [])
@@ -76,8 +77,13 @@ internal sealed class MachineSchema
             string text => InitialValue.Parse(text),
         };
 
+    /// <summary>An initial value that may differ between processes, and is therefore good only for a result.</summary>
+    public InitialValue? UncheckedInitialOf(string place) => InitialValue.Of(_unchecked.GetValueOrDefault(place));
+
+    private static bool IsBlank(ReadOnlySpan<byte> value) => value is [255] or [255, 255, 255, 255] || !value.ContainsAnyExcept((byte)0);
+
     /// <summary>MemoryPack may write padding, and all nodes of one build must have the same <see cref="Text"/>.</summary>
-    private bool MayVary(string place, byte[]? value) => value is not ([_] or [0, 0, 0, 0] or [255, 255, 255, 255])
+    private bool MayVary(string place, byte[]? value) => !(value?.Length <= sizeof(int) && IsBlank(value))
         && (Sheet.Find(LineKind.State, place) ?? Sheet.Find(LineKind.Member, place))?.Member.Type.Contains('{') != false;
 
     private void Add(MigrationStep step)
@@ -90,7 +96,11 @@ internal sealed class MachineSchema
 
         try
         {
-            _initial[step.Place] = step.Run([], step.Place, out _).ToArray();
+            byte[] value = step.Run([], step.Place, out _).ToArray();
+            _unchecked[step.Place] = value;
+
+            // Replicas must convert alike. Zero, empty and null do not come from a clock or a random number.
+            _initial[step.Place] = !step.IsUnchecked || IsBlank(value) ? value : null;
         }
         catch (MigrationException)
         {

@@ -121,6 +121,12 @@ internal sealed class MemberConversion
         if (stored.IsEmpty && target.Source >= 0)
         {
             stored = _storedInitial[target.Source]?.Bytes;
+            if (stored.IsEmpty && !KeepsInitial(target))
+            {
+                throw new MigrationException(
+                    $"The data omits {target.Member.Name}, and its schema lacks the initial value that this stands for. "
+                    + "Deploy once without changing that member, or set it in a command first.");
+            }
         }
 
         if (!stored.IsEmpty)
@@ -129,10 +135,14 @@ internal sealed class MemberConversion
             return true;
         }
 
-        // An omitted member whose value the stored schema lacks has this build's, because contract files forbid a change of it.
         output.AddRange((target.Initial?.Bytes).AsSpan());
         return target.Initial?.Bytes is not null;
     }
+
+    /// <summary>Whether this build's initial value can stand for an omitted member. Contract files forbid a change of it.</summary>
+    private bool KeepsInitial(Target target) => _storedInitial[target.Source] is { } hashed
+        ? hashed.Text == target.Initial?.Text
+        : target.Member.Migrations.Length <= _from.Members[target.Source].Migrations.Length;
 
     private void RequireNoLoss(ReadOnlySpan<byte> value, scoped ReadOnlySpan<Range> ranges)
     {

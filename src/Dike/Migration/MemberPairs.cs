@@ -64,8 +64,8 @@ internal static class MemberPairs
             // Ids in the order of the names may come from a first recording after the rename, which proves nothing.
             _ => pairs.All(pair => pair.Now.OldNames.Length == 0) && ((was == true && now == true)
                 || (planner.TrustsIds && CannotSwap(pairs))
-                || (now != false && IsArranged(to))
-                || (planner.TrustsIds && IsArranged(from))),
+                || IsArranged(to)
+                || (IsArranged(from) && CannotSwap(pairs))),
         };
     }
 

@@ -19,7 +19,8 @@ internal sealed record Site(string Name, string Advice)
     public static string MethodFor(Layout owner, LayoutMember member, string parameter)
     {
         string target = owner.Form == LayoutForm.State ? $"nameof({member.Name})" : $"typeof({Spell(owner.Type)}), \"{member.Name}\"";
-        return $"[Migrate({target})] static {Spell(member.Layout.Type)} Migrate{owner.Label}{member.Name}({parameter}) => ...;";
+        string name = string.Concat(member.Name.TrimStart('_').Select((letter, index) => index == 0 ? char.ToUpperInvariant(letter) : letter));
+        return $"[Migrate({target})] static {Spell(member.Layout.Type)} Migrate{owner.Label}{name}({parameter}) => ...;";
     }
 
     /// <summary>A type of a contract as C# spells it.</summary>
