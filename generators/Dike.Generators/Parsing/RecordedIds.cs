@@ -29,9 +29,14 @@ internal static class RecordedIds
             State = new(state.Select(place => machine.State[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),
             Handlers = new(machine.Handlers.Select(handler => Apply(handler, recorded))),
             Codecs = new(machine.Codecs.Select(codec => Apply(codec, recorded, required, machine.Migration))),
-            Migration = machine.Migration with { IsRecorded = true },
+            Migration = machine.Migration with { IsRecorded = true, Notes = new(machine.Migration.Notes.Concat(Unrecorded(machine, recorded))) },
         };
     }
+
+    private static IEnumerable<SchemaNote> Unrecorded(MachineModel machine, ContractSheet recorded) =>
+        from line in ContractLines.Of(machine).Lines
+        where line.IsMember && recorded.Find(line.Kind, line.Name) is null
+        select new SchemaNote(SchemaNote.Unrecorded, line.Name, "true");
 
     private static HandlerModel Apply(HandlerModel handler, ContractSheet recorded)
     {

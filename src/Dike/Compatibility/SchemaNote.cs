@@ -11,6 +11,9 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     public const string ByFile = "file";
     public const string ByName = "name";
 
+    /// <summary>The contract files lack a member, so its id comes from its name.</summary>
+    public const string Unrecorded = "unrecorded";
+
     /// <summary>An earlier name.</summary>
     public const string Renamed = "renamed";
 

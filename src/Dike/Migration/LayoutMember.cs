@@ -13,6 +13,9 @@ internal sealed record LayoutMember(string Name, decimal Id, string Place, Layou
     /// <summary>Whether it is a parameter of a nullable reference type.</summary>
     public bool TakesNull { get; init; }
 
+    /// <summary>See <see cref="Compatibility.SchemaNote.Unrecorded"/>.</summary>
+    public bool IsUnrecorded { get; init; }
+
     public string[] OldNames { get; init; } = [];
 
     public MigrationMethod[] Migrations { get; init; } = [];

@@ -71,6 +71,7 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
         return new LayoutMember(part.Name, part.Id, place, layout)
         {
             IsAppended = part.Absent is not null,
+            IsUnrecorded = schema.Notes(SchemaNote.Unrecorded, place).Any(),
             TakesNull = part.TakesNull,
             OldNames = [.. schema.Notes(SchemaNote.Renamed, place)],
             FindInitial = () => schema.InitialOf(place, layout, isZeroByDefault) ?? (_isResult ? schema.UncheckedInitialOf(place) : null),

@@ -60,12 +60,12 @@ internal static class MemberPairs
             LayoutForm.Arguments => true,
             LayoutForm.Tuple => from.Members.Length == to.Members.Length
                 && (now == true || CannotSwap([.. pairs.Where(pair => !IsUnnamed(pair.Was) && !IsUnnamed(pair.Now))])),
+            _ when pairs.Any(pair => planner.WasRemoved(from, to, pair.Now)) => false,
+            _ when planner.TrustsIds && CannotSwap(pairs) => true,
+            _ when pairs.Any(pair => pair.Was.IsUnrecorded || pair.Now.IsUnrecorded) => false,
 
             // Ids in the order of the names may come from a first recording after the rename, which proves nothing.
-            _ => pairs.All(pair => pair.Now.OldNames.Length == 0) && ((was == true && now == true)
-                || (planner.TrustsIds && CannotSwap(pairs))
-                || IsArranged(to)
-                || (IsArranged(from) && CannotSwap(pairs))),
+            _ => (was == true && now == true) || IsArranged(to) || (planner.TrustsIds && IsArranged(from)),
         };
     }
 

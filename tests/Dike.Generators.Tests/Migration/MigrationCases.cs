@@ -66,7 +66,7 @@ internal static class MigrationCases
             public record struct Money(int Cents) { public static readonly Money One = new(100); }
             public class Limits { public int Most { get; set; } = 9; }
             public record I(int M, int A, string B, List<int> C, long D = 7) { public List<int> E { get; } = [1, 2]; public string? F;
-            public Money G = Money.One; public Limits H = new(); public HashSet<string> J = new(StringComparer.OrdinalIgnoreCase); }
+            public Money G = Money.One; public Limits H = new(); public readonly HashSet<string> J = new(StringComparer.OrdinalIgnoreCase); }
             List<I?> l = []; void Fill() => l = [new(1, 0, "", []), null];
             """),
         ["Struct"] = new(

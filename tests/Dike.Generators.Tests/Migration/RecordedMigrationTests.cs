@@ -45,6 +45,13 @@ public sealed class RecordedMigrationTests
     }
 
     [Fact]
+    public void MembersThatTheFileLacks_SwapNothing()
+    {
+        string empty = Build("").Contract.Text;
+        AssertOutcome("RenamedFrom", Build(First, empty), Build(Renamed, empty));
+    }
+
+    [Fact]
     public void RenamedFrom_KeepsTheId() =>
         AssertOutcome(AsIs, Recorded, Build("""[RenamedFrom("_in")] int _z; int _out; void Fill() => (_z, _out) = (100, 30);""", Lines));
 

@@ -28,7 +28,6 @@ public sealed class StateMigrationTests
 
         Assert.Equal(StateMigration.SchemaOf(next.Type), StateMigration.SchemaOf(next.Type));
         Assert.Null(StateMigration.From(StateMigration.SchemaOf(next.Type), next.Type));
-        Assert.Null(StateMigration.From(old.Contract.Text, old.Type));
     }
 
     [Theory]
@@ -43,6 +42,7 @@ public sealed class StateMigrationTests
     {
         (MachineProbe old, MachineProbe next) = BuildsOf(name);
         AssertOutcome(All[name].Forward, old, next, old.Contract.Text);
+        Assert.Null(StateMigration.From(old.Contract.Text, old.Type));
     }
 
     [Fact]
@@ -135,9 +135,7 @@ public sealed class StateMigrationTests
         (MachineProbe old, MachineProbe next) = (Build("record I(int A, string B);" + Rest), Build("record I(long A, string B, int C = 5);" + Rest));
         (ValueConverter converter, byte[] state) = (ValueConverter.ForState(old.Type.Schema, next.Type.Schema)!, old.Filled());
         long before = GC.GetAllocatedBytesForCurrentThread();
-        var sw = System.Diagnostics.Stopwatch.StartNew();
         byte[] converted = converter.Convert(state);
-        File.WriteAllText("/tmp/state-time", $"{state.Length} {sw.Elapsed}");
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 4 * converted.Length);
         Assert.True(next.Filled().AsSpan().SequenceEqual(converted));
     }

@@ -310,6 +310,10 @@ partial class M : global::Dike.IStateMachine<global::M>
     partial void OnRestored();
 
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
+    [global::System.ComponentModel.EditorBrowsableAttribute(global::System.ComponentModel.EditorBrowsableState.Never)]
+    static global::Dike.MigrationStep[] global::Dike.IStateMachine<global::M>.MigrationSteps() => DikeState.MigrationSteps();
+
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     private static class DikeState
     {
         /// <summary>Shows what the constructor makes: comparers, collections that all machines have in common, members that need not be written. Never changed.</summary>
@@ -328,6 +332,14 @@ partial class M : global::Dike.IStateMachine<global::M>
                 global::System.Runtime.CompilerServices.Unsafe.AsRef(in machine.flags) = new global::System.Collections.Generic.HashSet<string>(machine.flags, machine.flags.Comparer);
             }
         }
+
+        internal static global::Dike.MigrationStep[] MigrationSteps() => new global::Dike.MigrationStep[]
+        {
+            new("extra", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
+                global::MCodec.WriteByte(ref writer, (byte)(DikeState.Initial.extra))),
+            new("flags", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
+                global::MCodec.WriteEntriesOfHashSetOfString(ref writer, (global::System.Collections.Generic.HashSet<string>)(DikeState.Initial.flags))),
+        };
     }
 }
 
@@ -357,6 +369,13 @@ file static class MContract
         Text = global::IM.Contract,
         Undo = global::Dike.UndoKind.Export,
         HasPackables = false,
+        Notes = "# M order | file\n"
+            + "# M unrecorded extra | true\n"
+            + "# M unrecorded flags | true\n"
+            + "# M unrecorded {Item}.Price | true\n"
+            + "# M unrecorded {Item}.Remark | true\n"
+            + "# M unrecorded {Note}.Marks | true\n",
+        MigrationSteps = global::MCodec.MigrationSteps,
     };
 
     internal static readonly global::Dike.ClientContract<global::IM> Client = new(
@@ -710,6 +729,16 @@ file static class MCodec
     {
         return ReadText(ref reader);
     }
+
+    internal static global::Dike.MigrationStep[] MigrationSteps() => new global::Dike.MigrationStep[]
+    {
+        new("{Item}.Price", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
+            global::MCodec.WriteDecimal(ref writer, (decimal)(1.0m))),
+        new("{Note}.Marks", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
+            global::MCodec.WriteListOfByte(ref writer, (global::System.Collections.Generic.List<byte>)(new global::Note().Marks))),
+        new("Put(more)", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
+            global::MCodec.WriteByte(ref writer, (byte)(7))),
+    };
 
     internal static T RequireValue<T>(T value, string parameter) =>
         value is not null

@@ -354,6 +354,7 @@ file static class ArithmeticContract
         Text = global::Samples.IArithmetic.Contract,
         Undo = global::Dike.UndoKind.Fields,
         HasPackables = false,
+        Notes = "# Arithmetic order | name\n",
     };
 
     internal static readonly global::Dike.ClientContract<global::Samples.IArithmetic> Client = new(

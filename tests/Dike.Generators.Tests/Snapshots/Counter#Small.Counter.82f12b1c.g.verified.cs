@@ -203,6 +203,7 @@ file static class CounterContract
         Text = global::Small.ICounter.Contract,
         Undo = global::Dike.UndoKind.Fields,
         HasPackables = false,
+        Notes = "# Counter order | name\n",
     };
 
     internal static readonly global::Dike.ClientContract<global::Small.ICounter> Client = new(

@@ -168,6 +168,8 @@ file static class MContract
         Text = global::IM.Contract,
         Undo = global::Dike.UndoKind.Export,
         HasPackables = false,
+        Notes = "# M order | name\n"
+            + "# M initial {Order<int>}.Tags | empty\n",
     };
 
     internal static readonly global::Dike.ClientContract<global::IM> Client = new(

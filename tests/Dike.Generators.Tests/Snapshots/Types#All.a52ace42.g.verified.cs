@@ -764,6 +764,20 @@ file static class AllContract
         HasPackables = true,
         NeedsTrialImport = true,
         ExportMayVary = true,
+        Notes = "# All order | name\n"
+            + "# All tuple Value69 | A,D\n"
+            + "# All tuple Value69/1 | B,C\n"
+            + "# All tuple Value72/0/0 | Name,Values\n"
+            + "# All initial {Shapes.Box<Shapes.Box<int>>}.Content | empty\n"
+            + "# All initial {Shapes.Box<Shapes.Outer.Person>}.Content | empty\n"
+            + "# All initial {Shapes.Cents}._cents | ?\n"
+            + "# All initial {Shapes.Closed}._all | empty\n"
+            + "# All initial {Shapes.Forest}.Trees | empty\n"
+            + "# All initial {Shapes.Holder}.Cell | empty\n"
+            + "# All initial {Shapes.Person}.Name | empty\n"
+            + "# All initial {Shapes.ReadOnly}.Text | empty\n"
+            + "# All initial {Shapes.Wife}.Name | empty\n",
+        MigrationSteps = global::AllCodec.MigrationSteps,
     };
 
     internal static readonly global::Dike.ClientContract<global::IAll> Client = new(
@@ -5123,6 +5137,16 @@ file static class AllCodec
 
         shared.Refuse(value, "Shapes.@class");
     }
+
+    internal static global::Dike.MigrationStep[] MigrationSteps() => new global::Dike.MigrationStep[]
+    {
+        new("{Shapes.Circle}", false, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
+            global::AllCodec.ReadCircle(ref reader)),
+        new("{Shapes.Square}", false, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
+            global::AllCodec.ReadSquare(ref reader)),
+        new("{Shapes.@class}.int", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
+            global::AllCodec.WriteString(ref writer, (string)(""))),
+    };
 
     internal static void WriteText(ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer, string value)
     {

@@ -193,6 +193,7 @@ file static class WindowContract
         Undo = global::Dike.UndoKind.Export,
         HasPackables = false,
         HasOwnSnapshot = true,
+        Notes = "# Window order | name\n",
     };
 
     internal static readonly global::Dike.ClientContract<global::Small.IWindow> Client = new(
