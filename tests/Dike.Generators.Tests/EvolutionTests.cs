@@ -53,8 +53,11 @@ public sealed class EvolutionTests
     [Fact]
     public void Generate_OnceItIsRecorded_NothingChanges()
     {
-        Assert.Equal(Consumer.Of(First).SingleFile(), Consumer.Recorded(Old.Contract.Text, First).SingleFile());
-        Assert.Equal(Next.SingleFile(), Consumer.Recorded(New.Contract.Text, Second).SingleFile());
+        Assert.Equal(WithoutNotes(Consumer.Of(First)), WithoutNotes(Consumer.Recorded(Old.Contract.Text, First)));
+        Assert.Equal(WithoutNotes(Next), WithoutNotes(Consumer.Recorded(New.Contract.Text, Second)));
+
+        static IEnumerable<string> WithoutNotes(Consumer project) =>
+            project.SingleFile().Split('\n').Where(line => !line.Contains("\"# M ", StringComparison.Ordinal));
     }
 
     [Fact]

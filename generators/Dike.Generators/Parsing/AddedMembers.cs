@@ -25,6 +25,10 @@ internal static class AddedMembers
         // No assignment shows the value of a captured parameter, or of a member in another project.
         if (member.Field is null || member.Symbol is IFieldSymbol { IsImplicitlyDeclared: true, AssociatedSymbol: null })
         {
+            // A struct is read without its constructor, which may still have the default.
+            parameter ??= member.Level.InstanceConstructors.Where(one => member.Level.IsValueType && one.DeclaredAccessibility == Accessibility.Public)
+                .SelectMany(one => one.Parameters)
+                .FirstOrDefault(one => one.Name == member.Name && SymbolEqualityComparer.Default.Equals(one.Type, member.Type));
             return parameter is not null ? OfPlain(DefaultValues.Of(parameter) ?? PlainValues.Default, member.Type, types)
                 : member.IsRequired ? Blank(member.Type, types)
                 : shape.IsMadeOfNothing || shape.InitializerMembers.Contains(index) ? OfNewOwner(shape, isChecked: false)

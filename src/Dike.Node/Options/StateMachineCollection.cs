@@ -68,6 +68,9 @@ public sealed class StateMachineCollection
         || (_options.GetValueOrDefault(type.Contract.Name)?.AcceptReplay is { } revision
             && revision.Equals(BuildRevision.Of(type).Own?.ToString(), StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>The contracts of all with their notes, as backups store them.</summary>
+    internal string Schemas => string.Concat(Names.Select(name => _byName[name].Schema.Text));
+
     internal Durability DurabilityOf(string name) => _options.TryGetValue(name, out StateMachineOptions? options) ? options.Durability : Durability.Synced;
 
     internal string? AcceptedContractOf(string name) => _options.GetValueOrDefault(name)?.AcceptedContract;

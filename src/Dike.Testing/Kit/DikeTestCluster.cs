@@ -62,6 +62,33 @@ public sealed class DikeTestCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Starts a cluster and restores a backup into it, to test that this build migrates the data of an earlier one.
+    /// The rings get the partition counts of the backup, and the clock starts at its creation instead of at the start time of the options.
+    /// </summary>
+    /// <param name="path">The backup file. It is read into memory.</param>
+    /// <param name="options">Describes the cluster, which needs all machines of the backup.</param>
+    /// <returns>The cluster, ready for calls.</returns>
+    /// <exception cref="ContractMismatchException">This build cannot migrate the backup. The message says what to add.</exception>
+    public static async Task<DikeTestCluster> StartFromBackupAsync(string path, DikeTestClusterOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        using var backup = new MemoryStream(await File.ReadAllBytesAsync(path).ConfigureAwait(false));
+        BackupInfo info = await DikeBackup.VerifyAsync(backup).ConfigureAwait(false);
+        DikeTestCluster started = await StartAsync(options.For(info)).ConfigureAwait(false);
+        try
+        {
+            backup.Position = 0;
+            await DikeBackup.RestoreAsync(started.Client, backup).ConfigureAwait(false);
+            return started;
+        }
+        catch
+        {
+            await started.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
     /// <summary>The node that leads the group of a key, after an election if one is needed.</summary>
     /// <typeparam name="T">The state machine.</typeparam>
     /// <param name="key">The key.</param>

@@ -6,7 +6,7 @@ namespace Dike.Testing;
 /// <summary>Describes the cluster of a test or a simulation.</summary>
 public sealed class DikeTestClusterOptions
 {
-    private readonly List<Action<DikeNodeOptions>> _configure = [];
+    private List<Action<DikeNodeOptions>> _configure = [];
 
     /// <summary>The number of nodes: 1, 3 or 5. Default: 3.</summary>
     public int Nodes { get; set; } = 3;
@@ -62,4 +62,18 @@ public sealed class DikeTestClusterOptions
     }
 
     internal void Apply(DikeNodeOptions options) => _configure.ForEach(configure => configure(options));
+
+    /// <summary>A copy into which a backup can be restored.</summary>
+    internal DikeTestClusterOptions For(BackupInfo backup)
+    {
+        var copy = (DikeTestClusterOptions)MemberwiseClone();
+        (copy._configure, copy.StartTime) = ([.. _configure], backup.CreatedAt);
+        return copy.Configure(node =>
+        {
+            foreach (BackupRing ring in backup.Rings.IntersectBy(node.StateMachines.Names, ring => ring.Name))
+            {
+                node.StateMachines.OptionsOf(ring.Name).Partitions = ring.Partitions;
+            }
+        });
+    }
 }

@@ -12,6 +12,9 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
 {
     public const byte FormatWithKeys = 2;
 
+    /// <summary>As format 2, but stored results may name the layout of an earlier build.</summary>
+    public const byte FormatWithLayouts = 3;
+
     private const int FirstReadBytes = 4096;
 
     /// <summary>The version of the format follows it.</summary>
@@ -79,10 +82,10 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
     {
         await TakeAsync(_field.AsMemory(0, Magic.Length + 1)).ConfigureAwait(false);
         Format = _field[Magic.Length];
-        if (!_field.AsSpan().StartsWith(Magic) || Format is < 1 or > FormatWithKeys)
+        if (!_field.AsSpan().StartsWith(Magic) || Format is < 1 or > FormatWithLayouts)
         {
             throw new InvalidDataException(_field.AsSpan().StartsWith(Magic)
-                ? $"The backup has format {Format}, and this release reads formats 1 to {FormatWithKeys}. Use the release that wrote it."
+                ? $"The backup has format {Format}, and this release reads formats 1 to {FormatWithLayouts}. Use the release that wrote it."
                 : "This is not a Dike backup. If it is compressed or encrypted, unpack it first.");
         }
     }

@@ -16,8 +16,8 @@ internal sealed record BackupCalls(ToolChannel Tools, string Subject, ulong Id, 
 
     public int MaxPayloadBytes => Math.Min(BackupCall.MaxPayloadBytes, Tools.Settings.MaxFrameBytes / 2);
 
-    public Task<CallResult> ToNodeAsync(string node, BackupAction action, long number = 0) =>
-        Tools.CallAsync(Request($"{Subject} on node '{node}'", action, number) with { Node = node }, Token);
+    public Task<CallResult> ToNodeAsync(string node, BackupAction action, long number = 0, ReadOnlyMemory<byte> payload = default) =>
+        Tools.CallAsync(Request($"{Subject} on node '{node}'", action, number, payload) with { Node = node }, Token);
 
     public Task<CallResult> ToLeaderAsync(RingPartition at, BackupAction action, long number = 0, ReadOnlyMemory<byte> payload = default) =>
         Tools.CallAsync(Request($"{Subject} of {at}", action, number, payload) with { Ring = at.Ring, Partition = at.Partition }, Token);
@@ -61,6 +61,6 @@ internal sealed record BackupCalls(ToolChannel Tools, string Subject, ulong Id, 
         new(name, (correlation, group, timeoutMs) => new BackupCall(correlation, group, action, Id, number, timeoutMs, payload))
         {
             Timeout = Timeout,
-            Writes = action >= BackupAction.Close,
+            Writes = BackupCall.IsLogged(action),
         };
 }

@@ -9,6 +9,11 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
 
     public BackupManifest Manifest => manifest;
 
+    /// <summary>The feature level that a restore needs.</summary>
+    public int Level => blocks.Format == BackupBlocks.FormatWithLayouts ? FeatureLevels.Revisions
+        : manifest.HasIdempotencyKeys ? FeatureLevels.Idempotency
+        : FeatureLevels.Restore;
+
     public BackupInfo Info => manifest.ToInfo(blocks.Position);
 
     public static async Task<BackupReader> OpenAsync(Stream source, CancellationToken cancellationToken)
@@ -17,7 +22,7 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
         try
         {
             ReadOnlyMemory<byte> first = await blocks.ReadAsync(MaxManifestBytes).ConfigureAwait(false);
-            ReadPayload<BackupManifest> read = blocks.Format == BackupBlocks.FormatWithKeys ? BackupManifest.ReadWithKeys : BackupManifest.Read;
+            ReadPayload<BackupManifest> read = blocks.Format >= BackupBlocks.FormatWithKeys ? BackupManifest.ReadWithKeys : BackupManifest.Read;
             return new BackupReader(blocks, Payloads.Decode(first, read));
         }
         catch (InvalidFrameException error)

@@ -56,7 +56,9 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         try
         {
             BackupManifest manifest = await CaptureAsync(calls, cut, table, fenceMs).ConfigureAwait(false);
-            blocks.Format = manifest.HasIdempotencyKeys ? BackupBlocks.FormatWithKeys : blocks.Format;
+            blocks.Format = manifest.Partitions.Any(one => one.HasLayouts) ? BackupBlocks.FormatWithLayouts
+                : manifest.HasIdempotencyKeys ? BackupBlocks.FormatWithKeys
+                : blocks.Format;
             await CopyAsync(calls, manifest, blocks).ConfigureAwait(false);
             return manifest.ToInfo(blocks.Position);
         }

@@ -42,7 +42,7 @@ public static class DikeBackup
 
     /// <summary>
     /// Loads a backup into a new cluster of any size, whose rings are missing or empty. Calls to those rings wait until all data is loaded.
-    /// After an interruption, call it again with the same backup.
+    /// The backup of another build is migrated, as in a deploy. After an interruption, call it again with the same backup.
     /// </summary>
     /// <param name="client">A client of the new cluster.</param>
     /// <param name="source">Must be able to seek, because it is verified before it is loaded. Stays open.</param>
@@ -50,7 +50,7 @@ public static class DikeBackup
     /// <param name="cancellationToken">Interrupts the restore.</param>
     /// <returns>What the backup holds.</returns>
     /// <exception cref="InvalidDataException">The stream is damaged, incomplete or not a backup.</exception>
-    /// <exception cref="ContractMismatchException">A node's build cannot read the backup.</exception>
+    /// <exception cref="ContractMismatchException">A node's build cannot read or migrate the backup.</exception>
     /// <exception cref="DikeConfigurationException">A ring holds data, or has another machine or number of partitions.</exception>
     public static Task<BackupInfo> RestoreAsync(
         IDikeClient client, Stream source, RestoreOptions? options = null, CancellationToken cancellationToken = default)

@@ -18,6 +18,9 @@ internal sealed record PartitionSummary(
     int Group, string Node, long Index, long LogTime, long Horizon, int Version, int Keys, int Timers, ImmutableArray<string> TimerCommands,
     int IdempotencyKeys = 0)
 {
+    /// <summary>Whether the backup needs <see cref="BackupBlocks.FormatWithLayouts"/>. Only the answer to a capture has it.</summary>
+    public bool HasLayouts { get; init; }
+
     public long Items => (long)Keys + Timers + IdempotencyKeys;
 
     public static bool IsTime(long ticks) => ticks >= 0 && ticks <= DateTime.MaxValue.Ticks;
@@ -43,7 +46,7 @@ internal sealed record PartitionSummary(
     public static PartitionSummary ReadCaptured(ref WireReader reader)
     {
         PartitionSummary read = Read(ref reader);
-        return reader.Remaining > 0 ? read.ReadIdempotencyKeys(ref reader) : read;
+        return reader.Remaining > 0 ? read.ReadIdempotencyKeys(ref reader) with { HasLayouts = reader.Remaining > 0 && reader.Bool() } : read;
     }
 
     public PartitionSummary ReadIdempotencyKeys(ref WireReader reader) => reader.Int32() is >= 0 and int count
@@ -57,6 +60,11 @@ internal sealed record PartitionSummary(
         if (IdempotencyKeys > 0)
         {
             writer.Int32(IdempotencyKeys);
+        }
+
+        if (HasLayouts)
+        {
+            writer.Bool(true);
         }
     }
 

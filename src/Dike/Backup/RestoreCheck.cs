@@ -1,4 +1,7 @@
+using System.IO.Hashing;
+using System.Text;
 using Dike.Compatibility;
+using Dike.Migration;
 
 namespace Dike.Backup;
 
@@ -28,6 +31,22 @@ internal static class RestoreCheck
         }
     }
 
+    /// <summary>
+    /// The id under which the groups load a backup: its own, unless it must be converted for the target.
+    /// Converted bytes depend on the build, so another build must not continue from their offsets.
+    /// </summary>
+    public static ulong IdFor(BackupManifest manifest, NodeBuild target)
+    {
+        string converted = string.Concat(
+            from ring in manifest.Rings
+            let reader = MachineSchema.Parse(target.Contracts, ring.Machine)
+            where manifest.Builds.Join(ring.Partitions, build => build.Node, one => one.Node, (build, one) => (build.Contracts, Partition: one))
+                .GroupBy(pair => pair.Contracts, pair => pair.Partition)
+                .Any(written => NeedsConversion(MachineSchema.Parse(written.Key, ring.Machine), reader, [.. written]))
+            select reader.Text);
+        return converted.Length == 0 ? manifest.Id : XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(converted), (long)manifest.Id) | 1;
+    }
+
     public static void RequireLayout(ManifestRing ring, RingRoute existing)
     {
         if (existing.Machine != ring.Machine || existing.Partitions.Length != ring.Partitions.Length)
@@ -36,6 +55,16 @@ internal static class RestoreCheck
                 $"Ring '{ring.Name}' has {existing.Partitions.Length} partitions of {existing.Machine}, and the backup has {ring.Partitions.Length} "
                 + $"of {ring.Machine}. Start a new cluster that lacks the ring, or declares it with Partitions = {ring.Partitions.Length}.");
         }
+    }
+
+    private static bool NeedsConversion(MachineSchema writer, MachineSchema reader, PartitionSummary[] partitions)
+    {
+        IEnumerable<string> answered = partitions.Any(one => one.IdempotencyKeys > 0)
+            ? writer.Sheet.Commands.Select(line => line.Name).Intersect(reader.Sheet.Commands.Select(line => line.Name))
+            : [];
+        return writer.Sheet.Head is not null && (ValueConverter.ForState(writer, reader) is not null
+            || answered.Any(name => ValueConverter.ForResult(writer, reader, name) is not null)
+            || answered.Union(partitions.SelectMany(one => one.TimerCommands)).Any(name => ValueConverter.ForArguments(writer, reader, name) is not null));
     }
 
     private static string? FindConflict(ContractSheet? writer, ContractSheet? reader, PartitionSummary[] partitions)
@@ -51,9 +80,9 @@ internal static class RestoreCheck
             return "the machine is not registered there";
         }
 
-        if (!ContractDiff.ReadsStatesOf(writer, reader))
+        if (writer.Head.Scope != head.Scope)
         {
-            return ContractDiff.FindConflictOfState(writer, reader) ?? "a newer build wrote state that this build does not know";
+            return $"the scope changes from {writer.Head.Scope} to {head.Scope}";
         }
 
         if (partitions.FirstOrDefault(one => one.Version > 0 && (one.Version < head.MinVersion || one.Version > head.Version)) is { } other)
@@ -62,9 +91,8 @@ internal static class RestoreCheck
         }
 
         return partitions.SelectMany(partition => partition.TimerCommands).Distinct()
-            .Where(name => reader.Find(LineKind.Command, name)?.Kind != LineKind.Command
-                || ContractDiff.OfArguments(writer, reader, name).Any(change => change.Verdict == ChangeVerdict.Incompatible))
-            .Select(name => $"a timer runs the command {name}, which is missing or has other parameters")
+            .Where(name => reader.Find(LineKind.Command, name)?.Kind != LineKind.Command)
+            .Select(name => $"a timer runs the command {name}, which is missing")
             .FirstOrDefault();
     }
 }

@@ -12,10 +12,15 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
 {
     private const int WindowBytes = 8 << 20;
 
+    private static readonly TimeSpan RecheckTimeout = TimeSpan.FromSeconds(2);
+
     private readonly Target[] _targets =
         [.. manifest.Rings.SelectMany(ring => ring.Partitions.Select((summary, index) => new Target(new RingPartition(ring.Name, index), summary)))];
 
     private int _payloadBytes;
+    private NodeBuild[] _builds = [];
+
+    private bool Converts => calls.Id != manifest.Id;
 
     public static async Task<BackupInfo> RunAsync(IDikeAdmin admin, Stream source, RestoreOptions options, CancellationToken cancellationToken)
     {
@@ -25,23 +30,29 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         source.Position = start;
         BackupReader reader = await BackupReader.OpenAsync(source, cancellationToken).ConfigureAwait(false);
         var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", reader.Manifest.Id, cancellationToken), reader.Manifest);
-        await run.PrepareRingsAsync(options.Replicas).ConfigureAwait(false);
+        RoutingTable table = await run.CheckAsync(reader.Level).ConfigureAwait(false);
+        if (run.Converts)
+        {
+            await run.ConvertAsync(reader, take: null, options.Progress).ConfigureAwait(false);
+            source.Position = start;
+            reader = await BackupReader.OpenAsync(source, cancellationToken).ConfigureAwait(false);
+        }
+
+        await run.CreateRingsAsync(table, options.Replicas).ConfigureAwait(false);
         await run.CloseAsync().ConfigureAwait(false);
         await run.LoadAsync(reader, options.Progress).ConfigureAwait(false);
+        await run.RequireSameBuildsAsync().ConfigureAwait(false);
         await tools.ForEachAsync(run._targets, run.OpenAsync).ConfigureAwait(false);
         return reader.Info;
     }
 
-    private async Task PrepareRingsAsync(int? replicas)
+    private async Task<RoutingTable> CheckAsync(int level)
     {
         // A node stops if a ring contradicts its declaration, so the nodes create theirs first. Their tables have version 0 until then.
         await calls.UntilAsync(() => admin.GetRoutingTableAsync(calls.Token), routes => routes.Version > 0, "the cluster to start")
             .ConfigureAwait(false);
         RoutingTable table = await calls.ReadRingsAsync().ConfigureAwait(false);
-        int level = manifest.HasIdempotencyKeys ? FeatureLevels.Idempotency : FeatureLevels.Restore;
-        NodeBuild[] builds = await calls.DescribeAsync(table.Nodes.Select(node => node.Name), level).ConfigureAwait(false);
-        _payloadBytes = Math.Clamp(builds.Min(build => build.MaxPayloadBytes), 1, calls.MaxPayloadBytes);
-        RestoreCheck.RequireReadable(manifest, builds);
+        await CheckBuildsAsync([.. table.Nodes.Select(node => node.Name)], level).ConfigureAwait(false);
         Dictionary<string, RingRoute> existing = table.Rings.ToDictionary(ring => ring.Name);
         foreach (ManifestRing ring in manifest.Rings.Where(ring => existing.ContainsKey(ring.Name)))
         {
@@ -55,8 +66,55 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
             throw RestoreCheck.Refusal(obstacle);
         }
 
+        return table;
+    }
+
+    private async Task CheckBuildsAsync(string[] nodes, int level)
+    {
+        _builds = await calls.DescribeAsync(nodes, level).ConfigureAwait(false);
+        _payloadBytes = Math.Clamp(_builds.Min(build => build.MaxPayloadBytes), 1, calls.MaxPayloadBytes);
+        RestoreCheck.RequireReadable(manifest, _builds);
+        ulong[] ids = [.. _builds.DistinctBy(build => build.Contracts).Select(build => RestoreCheck.IdFor(manifest, build)).Distinct()];
+        calls = ids is [ulong id] ? calls with { Id = id } : throw new ContractMismatchException(
+            "The backup must be migrated, but the nodes differ in their builds or in DropMembers. Nothing was restored. Finish the deploy first.",
+            CommandId.None);
+        await calls.DescribeAsync(Converts ? nodes : [], FeatureLevels.Revisions).ConfigureAwait(false);
+    }
+
+    private Task ConvertAsync(BackupReader reader, Func<ReadOnlyMemory<byte>, Task>? take, IProgress<BackupProgress>? progress) =>
+        new RestoreConversion(calls with { Id = calls.Tools.NewId() }, _builds[0].Node, _payloadBytes, take).RunAsync(reader, progress);
+
+    /// <summary>After a deploy during the load, a group may have read the items with another layout than they have.</summary>
+    private async Task RequireSameBuildsAsync()
+    {
+        NodeBuild[] now = await calls.Tools.ForEachAsync(_builds, DescribeAgainAsync).ConfigureAwait(false);
+        if (now.Except(_builds).FirstOrDefault(build => RestoreCheck.IdFor(manifest, build) != calls.Id) is { } other)
+        {
+            throw new ContractMismatchException(
+                $"Node '{other.Node}' got another build during the restore, so the rings stay closed. Restore into a new cluster.",
+                CommandId.None,
+                Outcome.Unknown);
+        }
+    }
+
+    private async Task<NodeBuild> DescribeAgainAsync(NodeBuild known)
+    {
+        try
+        {
+            return (await (calls with { Timeout = RecheckTimeout }).DescribeAsync([known.Node], FeatureLevels.Initial).ConfigureAwait(false))[0];
+        }
+        catch (DikeException)
+        {
+            // A switch takes a majority of new builds, and opening a group takes a majority too, so one of the former answers.
+            return known;
+        }
+    }
+
+    private async Task CreateRingsAsync(RoutingTable table, int? replicas)
+    {
         // In their first order, so that a repeated transaction finds its coordinator at once, also from a client of release 0.2.
-        foreach (ManifestRing ring in manifest.Rings.Where(ring => !existing.ContainsKey(ring.Name)).OrderBy(ring => ring.Partitions[0].Group))
+        IEnumerable<ManifestRing> missing = manifest.Rings.ExceptBy(table.Rings.Select(ring => ring.Name), ring => ring.Name);
+        foreach (ManifestRing ring in missing.OrderBy(ring => ring.Partitions[0].Group))
         {
             int count = replicas ?? ManifestRing.LegalReplicas(Math.Min(ring.Replicas, table.Nodes.Length));
             await admin.CreateRingAsync(ring.Machine, ring.Partitions.Length, count, ring.Name, calls.Token).ConfigureAwait(false);
@@ -68,7 +126,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         if (_targets.FirstOrDefault(target => target.Status.Id != calls.Id && (target.Status.HasData || target.Status.IsClosed)) is { } used)
         {
             return used.Status.IsClosed
-                ? $"The restore of backup {BackupManifest.NameOf(used.Status.Id)} into {used.At} is unfinished. Finish it, or start a new cluster."
+                ? $"The restore of backup {BackupManifest.NameOf(used.Status.Id)} into {used.At} is unfinished. "
+                    + "Finish it with the build that began it, or start a new cluster."
                 : $"There is data in {used.At}, and a restore never overwrites data. Start a new cluster with Dike:Cluster:WaitForRestore.";
         }
 
@@ -98,7 +157,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
     {
         Dictionary<int, Target> byGroup = _targets.ToDictionary(target => target.Summary.Group);
         int buffered = 0;
-        await reader.ReadPagesAsync(TakeAsync, BackupStage.Restoring, progress).ConfigureAwait(false);
+        Task read = Converts ? ConvertAsync(reader, TakeAsync, progress) : reader.ReadPagesAsync(TakeAsync, BackupStage.Restoring, progress);
+        await read.ConfigureAwait(false);
         await FlushAsync().ConfigureAwait(false);
 
         Task TakeAsync(ReadOnlyMemory<byte> page)

@@ -15,6 +15,9 @@ internal sealed record InitialValue(string Text, byte[]? Bytes)
         : text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit) ? new(text, Convert.FromHexString(text))
         : null;
 
+    /// <summary>Whether the bytes are those of zero, null or an empty collection.</summary>
+    public static bool IsBlank(ReadOnlySpan<byte> value) => value is [255] or [255, 255, 255, 255] || !value.ContainsAnyExcept((byte)0);
+
     public bool Is(ReadOnlySpan<byte> value) => Bytes is null ? TextOf(value) == Text : value.SequenceEqual(Bytes);
 
     private static string TextOf(ReadOnlySpan<byte> value) =>

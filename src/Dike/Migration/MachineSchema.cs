@@ -80,10 +80,8 @@ internal sealed class MachineSchema
     /// <summary>An initial value that may differ between processes, and is therefore good only for a result.</summary>
     public InitialValue? UncheckedInitialOf(string place) => InitialValue.Of(_unchecked.GetValueOrDefault(place));
 
-    private static bool IsBlank(ReadOnlySpan<byte> value) => value is [255] or [255, 255, 255, 255] || !value.ContainsAnyExcept((byte)0);
-
     /// <summary>MemoryPack may write padding, and all nodes of one build must have the same <see cref="Text"/>.</summary>
-    private bool MayVary(string place, byte[]? value) => !(value?.Length <= sizeof(int) && IsBlank(value))
+    private bool MayVary(string place, byte[]? value) => !(value?.Length <= sizeof(int) && InitialValue.IsBlank(value))
         && (Sheet.Find(LineKind.State, place) ?? Sheet.Find(LineKind.Member, place))?.Member.Type.Contains('{') != false;
 
     private void Add(MigrationStep step)
@@ -99,8 +97,9 @@ internal sealed class MachineSchema
             byte[] value = step.Run([], step.Place, out _).ToArray();
             _unchecked[step.Place] = value;
 
-            // Replicas must convert alike. Zero, empty and null do not come from a clock or a random number.
-            _initial[step.Place] = !step.IsUnchecked || IsBlank(value) ? value : null;
+            // Replicas must convert alike. Zero, empty and null do not come from a clock or a random number, nor twice from a counter.
+            bool isFixed = !step.IsUnchecked || (InitialValue.IsBlank(value) && step.Run([], step.Place, out _).SequenceEqual(value));
+            _initial[step.Place] = isFixed ? value : null;
         }
         catch (MigrationException)
         {

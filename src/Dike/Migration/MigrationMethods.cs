@@ -59,10 +59,11 @@ internal static class MigrationMethods
 
     private static Conversion Undo(LayoutMember from, LayoutMember to, string refusal)
     {
-        // A member that still has its initial value holds nothing to lose.
+        // A member that is zero, empty or null, as both builds start it, holds nothing to lose.
         (byte[]? was, byte[]? now) = (from.FindInitial()?.Bytes, to.FindInitial()?.Bytes);
+        bool startsBlank = was is not null && now is not null && InitialValue.IsBlank(was) && InitialValue.IsBlank(now);
         return Conversion.Of((value, output) =>
-            output.AddRange(now is not null && value.SequenceEqual(was) ? now : throw new MigrationException(refusal)));
+            output.AddRange(startsBlank && value.SequenceEqual(was) ? now! : throw new MigrationException(refusal)));
     }
 
     private static bool Match(Layout one, Layout other) => Match(one, other, [], byTypeName: false);

@@ -1,6 +1,6 @@
 namespace Dike.Wire;
 
-/// <summary>One step of a backup or restore. Ordinals of the wire and, from <see cref="Close"/> on, of the log: never reused.</summary>
+/// <summary>One step of a backup or restore. Ordinals of the wire and, from <see cref="Close"/> to Cancel, of the log: never reused.</summary>
 internal enum BackupAction : byte
 {
     /// <summary>Asks a node for its contracts and largest payload, once the feature level given as the number is active.</summary>
@@ -15,7 +15,7 @@ internal enum BackupAction : byte
     /// <summary>A linearizable read of the routing table, at the directory's leader.</summary>
     Rings = 4,
 
-    /// <summary>Asks how far a group is restored. This action and all after it go to the group's leader.</summary>
+    /// <summary>Asks how far a group is restored. The actions from here to <see cref="Cancel"/> go to the group's leader.</summary>
     Inspect = 5,
 
     /// <summary>Admits no new two-phase commit for that number of milliseconds. Answered with a slot at which the group coordinates none.</summary>
@@ -38,6 +38,12 @@ internal enum BackupAction : byte
 
     /// <summary>Opens a closed group that has loaded nothing.</summary>
     Cancel = 12,
+
+    /// <summary>
+    /// Gives a node the piece with that number of a backup's blocks, each after its length. The answer is the next page of items in the layout of
+    /// the node's build, or empty if it needs more input. It writes nothing. Needs <see cref="FeatureLevels.Revisions"/>.
+    /// </summary>
+    Convert = 13,
 }
 
 /// <summary>A step of the backup <paramref name="Id"/>, or of its restore. Every step is idempotent. A <see cref="CallResult"/> answers it.</summary>
@@ -50,6 +56,8 @@ internal sealed record BackupCall(
     public const string InterruptedCode = "backup-interrupted";
 
     public override FrameKind Kind => FrameKind.BackupCall;
+
+    public static bool IsLogged(BackupAction action) => action is >= BackupAction.Close and <= BackupAction.Cancel;
 
     public static BackupCall Read(ref WireReader reader) => new(
         reader.Int64(), reader.Int32(), (BackupAction)reader.Byte(), reader.UInt64(), reader.Int64(), reader.Int32(), reader.Bytes(MaxPayloadBytes));
@@ -67,8 +75,8 @@ internal sealed record BackupCall(
 
     public override string? Invalid() => this switch
     {
-        { Action: < BackupAction.Describe or > BackupAction.Cancel } => $"the action {(byte)Action} is unknown",
-        { Action: >= BackupAction.Inspect, Group: < 1 } or { Action: < BackupAction.Inspect, Group: not 0 } => $"{Action} is not for group {Group}",
+        { Action: < BackupAction.Describe or > BackupAction.Convert } => $"the action {(byte)Action} is unknown",
+        _ when Group < 0 || (Group > 0) != (Action is >= BackupAction.Inspect and <= BackupAction.Cancel) => $"{Action} is not for group {Group}",
         { Action: BackupAction.Capture, Payload.Length: not sizeof(int) } => "a capture has no page size",
         { Id: 0 } or { Number: < 0 } or { TimeoutMs: < 1 } => $"the id {Id}, the number {Number} or the timeout {TimeoutMs} ms is out of range",
         _ => null,

@@ -52,3 +52,34 @@ internal sealed partial class NextNote
     [Query]
     public int Length() => _text.Length;
 }
+
+[StateMachine("Note", Version = 2)]
+internal sealed partial class NoteOfLines
+{
+    [RenamedFrom("_text")]
+    private readonly StateList<string> _lines = [];
+
+    [Command]
+    public void Append(string text, int times = 2) => _lines.Add(string.Concat(Enumerable.Repeat(text, times)));
+
+    [Query]
+    public string Read() => string.Join('/', _lines);
+
+    [Migrate(nameof(_lines))]
+    private static string[] FromText(string old) => old == "bad" ? throw new FormatException() : [old, old];
+}
+
+/// <summary>A later build of the machine in the backup of release 0.2. It lacks the member _deposits.</summary>
+[StateMachine("Account")]
+internal sealed partial class LaterAccount
+{
+    [RenamedFrom("_balance")]
+    private decimal _total;
+    private readonly int _bonus = 5;
+
+    [Command]
+    public decimal Deposit(decimal amount, string source) => _total += amount;
+
+    [Query]
+    public decimal Total() => _total + _bonus;
+}

@@ -64,7 +64,7 @@ public sealed class FrameInvalidTests
         (new OrderSlot(1, 1, 1, (SlotAction)6, 1), "action 6 is unknown"),
         (new OrderSlot(1, 1, 1, SlotAction.Skip, 0), "timeout 0 ms"),
         (new SlotOrdered(1, CallStatus.Rejected, "", ""), "no code"),
-        (new BackupCall(1, 1, (BackupAction)13, 1, 0, 1, default), "action 13 is unknown"),
+        (new BackupCall(1, 1, (BackupAction)14, 1, 0, 1, default), "action 14 is unknown"),
         (new BackupCall(1, 0, BackupAction.Close, 1, 0, 1, default), "Close is not for group 0"),
         (new BackupCall(1, 1, BackupAction.Capture, 1, 0, 1, default), "no page size"),
         (new BackupCall(1, 1, BackupAction.Load, 0, 0, 1, default), "the id 0"),

@@ -10,7 +10,7 @@ namespace Dike.Node.Shards.Backup;
 internal sealed record BackupRequest(IAnswerSink Client, BackupCall Call) : ShardInput, IAnswerSink
 {
     /// <summary>Null unless the request writes to the log.</summary>
-    public RestoreStep? Step { get; } = Call.Action >= BackupAction.Close ? new(Call.Action, Call.Id, Call.Number, Call.Payload) : null;
+    public RestoreStep? Step { get; } = BackupCall.IsLogged(Call.Action) ? new(Call.Action, Call.Id, Call.Number, Call.Payload) : null;
 
     /// <summary>Null unless the request raises or lifts a fence for a backup of chosen rings.</summary>
     public FenceScope? Scope { get; } =

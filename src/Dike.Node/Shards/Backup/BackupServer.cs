@@ -18,6 +18,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
 
     private readonly RunningBackups _running = new(setup, groups);
     private readonly Queue<BackupRequest> _waiting = new();
+    private readonly RunningConversion _conversion = new(setup.Machines);
 
     public BackupFences Fences { get; } = new();
 
@@ -28,6 +29,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         {
             BackupAction.Describe => Describe(request),
             BackupAction.Read => null,
+            BackupAction.Convert => _conversion.Take(request, now.MonotonicMs),
             BackupAction.Release => Release(request),
             _ => BeginAtGroup(request, now),
         };
@@ -39,6 +41,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     {
         long nowMs = now.MonotonicMs;
         _running.Expire(nowMs);
+        _conversion.Expire(nowMs);
         for (int left = _waiting.Count; left > 0; left--)
         {
             BackupRequest request = _waiting.Dequeue();
@@ -63,7 +66,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
 
     private CallResult Describe(BackupRequest request) => setup.Features.Refuse(int.CreateSaturating(request.Call.Number)) is { } reason
         ? Answer.NoQuorum(request.Ticket, reason)
-        : request.Done(Payloads.Encode(new NodeBuild(setup.Identity.Name, setup.Machines.Contracts, _running.MaxPayloadBytes).Write));
+        : request.Done(Payloads.Encode(new NodeBuild(setup.Identity.Name, setup.Machines.Schemas, _running.MaxPayloadBytes).Write));
 
     private CallResult Release(BackupRequest request)
     {

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Globalization;
-using System.Text;
 using Dike.Backup;
 using Dike.Node.Replicated;
 using Dike.Wire;
@@ -69,7 +68,10 @@ internal sealed class GroupCapture
             .. applier.Timers.All.Select(timer => timer.Method).Distinct()
                 .Select(tag => applier.Contract.Find(tag)?.Name ?? tag.ToString("x8", CultureInfo.InvariantCulture)),
         ],
-        besidesKeys - applier.Timers.Count);
+        besidesKeys - applier.Timers.Count)
+    {
+        HasLayouts = applier.Sessions.Idempotency.ForBackup.Any(record => record.Result is not { PrintLayout: 0, ValueLayout: 0 }),
+    };
 
     private void BeforeChange(string key) => ExportState(key);
 
@@ -115,9 +117,7 @@ internal sealed class GroupCapture
         ReadOnlySpan<byte> body = item.Body.Span;
         int copied = body.Length <= SmallBytes ? body.Length : 0;
         _head.ResetWrittenCount();
-        _writer.Int32(sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(item.Key) + body.Length);
-        _writer.Byte((byte)item.Kind);
-        _writer.String(item.Key);
+        item.WriteHead(_writer);
         _writer.Raw(body[..copied]);
         _spool.Add(_group.Group.Value, _head.WrittenSpan, body[copied..]);
     }
