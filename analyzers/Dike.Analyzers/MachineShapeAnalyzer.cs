@@ -58,7 +58,8 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
 
     private static void ReportStrayMigrations(CompilationStartAnalysisContext start)
     {
-        if (KnownTypes.TryCreate(start.Compilation) is { } types && DIKE0076_MigrationInvalid.FindStray(start.Compilation, types) is { Length: > 0 } all)
+        if (KnownTypes.TryCreate(start.Compilation) is { } types
+            && DIKE0076_MigrationInvalid.FindStray(start.Compilation, types) is { Length: > 0 } all)
         {
             start.RegisterSemanticModelAction(file =>
                 all.Where(fault => fault.Location.SourceTree == file.SemanticModel.SyntaxTree).ToList().ForEach(file.ReportDiagnostic));

@@ -99,7 +99,8 @@ internal sealed class MigrationEmitter(MachineModel machine)
     private string Read(string codec) => Call(_codecs[codec], "Read", "ref reader");
 
     private string Write(string codec, string value) => Call(
-        _codecs[codec], CollectionForms.HasComparer(_codecs[codec].Form) ? "WriteEntriesOf" : "Write", $"ref writer, ({_codecs[codec].Type})({value})");
+        _codecs[codec], CollectionForms.HasComparer(_codecs[codec].Form) ? "WriteEntriesOf" : "Write",
+        $"ref writer, ({_codecs[codec].Type})({value})");
 
     private string Call(CodecModel codec, string verb, string arguments) =>
         $"{(codec.IsPrivate ? PrivateClass : machine.CodecClass)}.{verb}{codec.Name}({arguments}{(codec.IsRecursive ? ", 0" : "")})";

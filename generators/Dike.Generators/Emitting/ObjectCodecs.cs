@@ -205,7 +205,8 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     private string IfAbsent(CodecModel codec, int index) =>
         AbsentOf(codec, codec.Parts[index]) is { } absent ? $"count <= {Number(index)} ? ({emitter.Part(codec, index).Type})({absent}) : " : "";
 
-    public static string? AbsentOf(CodecModel codec, CodecPart part) => !part.IsAppended ? null : part.Absent == ContractPart.Initial ? MemberOf(codec, part, $"new {codec.Type}()") : part.Absent;
+    public static string? AbsentOf(CodecModel codec, CodecPart part) =>
+        !part.IsAppended ? null : part.Absent == ContractPart.Initial ? MemberOf(codec, part, $"new {codec.Type}()") : part.Absent;
 
     private static bool IsFilledLater(CodecPart part) => part.Field is { Comparer: not ComparerSource.Default };
 

@@ -26,7 +26,8 @@ internal static class AddedMembers
         if (member.Field is null || member.Symbol is IFieldSymbol { IsImplicitlyDeclared: true, AssociatedSymbol: null })
         {
             // A struct is read without its constructor, which may still have the default.
-            parameter ??= member.Level.InstanceConstructors.Where(one => member.Level.IsValueType && one.DeclaredAccessibility == Accessibility.Public)
+            parameter ??= member.Level.InstanceConstructors
+                .Where(one => member.Level.IsValueType && one.DeclaredAccessibility == Accessibility.Public)
                 .SelectMany(one => one.Parameters)
                 .FirstOrDefault(one => one.Name == member.Name && SymbolEqualityComparer.Default.Equals(one.Type, member.Type));
             return parameter is not null ? OfPlain(DefaultValues.Of(parameter) ?? PlainValues.Default, member.Type, types)
@@ -78,7 +79,8 @@ internal static class AddedMembers
     {
         { Form: TypeForm.ImmutableArray } => Empty,
         _ when type.IsReferenceType => TypeNames.ExcludesNull(type) ? Empty : Zero,
-        { Form: TypeForm.Object or TypeForm.Tuple or TypeForm.KeyValuePair } shape when shape.Arguments.Any(part => Blank(part, types) != Zero) => Unknown,
+        { Form: TypeForm.Object or TypeForm.Tuple or TypeForm.KeyValuePair } shape
+            when shape.Arguments.Any(part => Blank(part, types) != Zero) => Unknown,
         _ => Zero,
     };
 }

@@ -19,7 +19,8 @@ internal sealed class FixedValues(Compilation compilation)
             member.Name is ".ctor" or "Add" or "Empty" or "Create" or "this[]",
         "System" or "System.Numerics" => member.ContainingType.Name switch
         {
-            "TimeSpan" or "DateOnly" or "TimeOnly" or "Decimal" or "BigInteger" or "Version" => member.Name is not ("Parse" or "ToString" or "GetHashCode"),
+            "TimeSpan" or "DateOnly" or "TimeOnly" or "Decimal" or "BigInteger" or "Version" =>
+                member.Name is not ("Parse" or "ToString" or "GetHashCode"),
             "DateTime" or "Guid" or "Uri" or "String" => member is IFieldSymbol or { Name: ".ctor" },
             "DateTimeOffset" => member is IFieldSymbol,
             _ => member.Name is "Empty" or "Ordinal" or "OrdinalIgnoreCase",

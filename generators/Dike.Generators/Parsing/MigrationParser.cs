@@ -78,7 +78,8 @@ internal sealed class MigrationParser
     };
 
     private static IEnumerable<string> OldNamesOf(ISymbol symbol) =>
-        AttributesOf(symbol, KnownNames.RenamedFromAttribute).Select(attribute => attribute.ConstructorArguments.FirstOrDefault().Value as string ?? "");
+        AttributesOf(symbol, KnownNames.RenamedFromAttribute)
+            .Select(attribute => attribute.ConstructorArguments.FirstOrDefault().Value as string ?? "");
 
     private static bool Derives(ITypeSymbol? type, ITypeSymbol level) =>
         type is not null && (SymbolEqualityComparer.Default.Equals(type, level) || Derives(type.BaseType, level));
@@ -87,7 +88,8 @@ internal sealed class MigrationParser
     {
         TypedConstant removed = SymbolNames.FindAttribute(_machine.Type, KnownNames.StateMachineAttribute)!
             .NamedArguments.FirstOrDefault(argument => argument.Key == "Removed").Value;
-        foreach (string name in removed is { Kind: TypedConstantKind.Array, IsNull: false } ? removed.Values.Select(one => one.Value as string ?? "") : [])
+        foreach (string name in removed is { Kind: TypedConstantKind.Array, IsNull: false }
+            ? removed.Values.Select(one => one.Value as string ?? "") : [])
         {
             string? problem = !IsName(name) ? $"Removed lists \"{name}\", which is no name. Write \"_field\" or \"Type.Member\""
                 : _places.All.Exists(place => place.Holder is not null && SchemaNote.Names(name, place.Owner, place.Name))
@@ -106,7 +108,8 @@ internal sealed class MigrationParser
 
         foreach ((ITypeSymbol type, string name) in _places.Types.SelectMany(type => OldNamesOf(type).Select(name => (type, name))))
         {
-            string? problem = SyntaxFacts.IsValidIdentifier(name) ? null : $"\"{name}\" is no name. Write the earlier class name without its namespace";
+            string? problem = SyntaxFacts.IsValidIdentifier(name) ? null
+                : $"\"{name}\" is no name. Write the earlier class name without its namespace";
             Add(new(SchemaNote.Renamed, ContractLines.NameOf(type), name), type, problem);
         }
 
@@ -172,7 +175,8 @@ internal sealed class MigrationParser
         || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
             ? "a migration method is static and not generic, takes the old value or nothing, and returns the new value"
             : !_machine.Types.Compilation.IsSymbolAccessibleWithin(method, _machine.Type) ? "the machine cannot call it. Make it protected"
-            : method.Parameters.Select(parameter => parameter.Type).Append(method.ReturnType).Select(FindProblem).FirstOrDefault(one => one is not null);
+            : method.Parameters.Select(parameter => parameter.Type).Append(method.ReturnType)
+                .Select(FindProblem).FirstOrDefault(one => one is not null);
 
     private string? FindProblem(ITypeSymbol type) => StateCollectionRules.Is(type)
         ? $"it uses {type.Name}. Use a Dictionary, HashSet, List or Queue, which is stored alike"

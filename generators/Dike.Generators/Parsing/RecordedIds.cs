@@ -23,7 +23,8 @@ internal static class RecordedIds
         }
 
         HashSet<string> required = [.. machine.Codecs.Where(codec => codec.ConvertsDefault).Select(codec => codec.Name)];
-        Place[] state = Arrange([.. machine.State.Select(member => (member.Name, !required.Contains(member.Codec)))], recorded, "", machine.Migration);
+        Place[] state =
+            Arrange([.. machine.State.Select(member => (member.Name, !required.Contains(member.Codec)))], recorded, "", machine.Migration);
         return machine with
         {
             State = new(state.Select(place => machine.State[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),
@@ -62,7 +63,8 @@ internal static class RecordedIds
         }
 
         Place[] places = Arrange(
-            [.. codec.Parts.Select(part => (part.Member, part.Absent is not null && !required.Contains(part.Codec)))], recorded, type.Name, migration);
+            [.. codec.Parts.Select(part => (part.Member, part.Absent is not null && !required.Contains(part.Codec)))],
+            recorded, type.Name, migration);
         return codec with
         {
             Parts = new(places.Select(place => codec.Parts[place.Index] with { Id = place.Id, IsAppended = place.IsAppended })),

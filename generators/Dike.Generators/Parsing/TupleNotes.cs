@@ -29,7 +29,8 @@ internal static class TupleNotes
         }
 
         string parent = shape.Form == TypeForm.Grid ? place + "/0" : place;
-        IEnumerable<SchemaNote> inner = shape.Arguments.SelectMany((part, index) => Of(part, FormattableString.Invariant($"{parent}/{index}"), types));
+        IEnumerable<SchemaNote> inner =
+            shape.Arguments.SelectMany((part, index) => Of(part, FormattableString.Invariant($"{parent}/{index}"), types));
         return type is INamedTypeSymbol { IsTupleType: true } tuple
             ? inner.Prepend(new(SchemaNote.Tuple, place, string.Join(",", tuple.TupleElements.Select(element => element.Name))))
             : inner;

@@ -64,7 +64,8 @@ internal static class RestoreCheck
             : [];
         return writer.Sheet.Head is not null && (ValueConverter.ForState(writer, reader) is not null
             || answered.Any(name => ValueConverter.ForResult(writer, reader, name) is not null)
-            || answered.Union(partitions.SelectMany(one => one.TimerCommands)).Any(name => ValueConverter.ForArguments(writer, reader, name) is not null));
+            || answered.Union(partitions.SelectMany(one => one.TimerCommands))
+                .Any(name => ValueConverter.ForArguments(writer, reader, name) is not null));
     }
 
     private static string? FindConflict(ContractSheet? writer, ContractSheet? reader, PartitionSummary[] partitions)

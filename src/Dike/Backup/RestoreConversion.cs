@@ -44,7 +44,7 @@ internal sealed class RestoreConversion(BackupCalls calls, string node, int payl
         }
         catch (CommandRejectedException error) when (take is null && error.RejectionCode != BackupCall.InterruptedCode)
         {
-            throw new ContractMismatchException($"Nothing was restored. {error.Message}", CommandId.None);
+            throw new ContractMismatchException($"Nothing was restored. {error.RejectionMessage}", CommandId.None);
         }
         catch (CommandRejectedException error)
         {

@@ -114,7 +114,7 @@ public sealed class MachineContract
     public Func<MigrationStep[]>? MigrationSteps { get; init; }
 
     /// <summary>This build as a client knows it.</summary>
-    internal MachineSchema Schema => field ??= MachineSchema.Of(this, [], [], []);
+    internal MachineSchema Schema => field ??= SchemaWith([], [], []);
 
     internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
 
@@ -122,6 +122,14 @@ public sealed class MachineContract
     /// <param name="tag">The number.</param>
     /// <returns>The method, or null if this contract has none with that number.</returns>
     public MethodContract? Find(uint tag) => _byTag.TryGetValue(tag, out MethodContract? method) ? method : null;
+
+    /// <summary>The schema, with what only a node has: the steps in the machine's class, settings, and the export of a new machine.</summary>
+    internal MachineSchema SchemaWith(MigrationStep[] steps, IEnumerable<SchemaNote> settings, ReadOnlySpan<byte> newState) => MachineSchema.Of(
+        Sheet ?? new ContractSheet(Name, []),
+        [.. SchemaNote.AllIn(Notes, Name), .. settings],
+        [.. MigrationSteps?.Invoke() ?? [], .. steps],
+        HasPackables,
+        newState);
 
     /// <summary>This contract, unless it has a <see cref="Fault"/>.</summary>
     /// <param name="user">The class or client that is asked for.</param>

@@ -31,7 +31,8 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
             return;
         }
 
-        output.AddRange(targetNull.Length > 0 ? targetNull : throw new MigrationException(site.Refusal("holds null, which this build does not allow")));
+        output.AddRange(
+            targetNull.Length > 0 ? targetNull : throw new MigrationException(site.Refusal("holds null, which this build does not allow")));
     });
 
     /// <summary>Whether the target declares that a stored member is deleted.</summary>
@@ -114,7 +115,7 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
         (LayoutForm.Enum, LayoutForm.Enum) => EnumConversion.Plan(from, to, site, this),
         (LayoutForm.Collection, LayoutForm.Collection) => CollectionConversion.Plan(from, to, site, this),
         _ when MovesGenericNames(from, to) => Conversion.Refusing(
-            $"{site.Name} has tuple elements with new names or places in a type argument of {to.Label}. Keep their order, and rename one per deploy."),
+            $"{site.Name} has renamed or moved tuple elements in a type argument of {to.Label}. Keep their order, and rename one per deploy."),
         (LayoutForm.Union, _) => to.HasHeader ? CaseConversion.Plan(from, to, new(), site, this) : null,
         _ when from.Cases.Length > 0 => CaseConversion.Plan(from, to, PlanMembers(from, to, site) ?? Retyped(from, to, site), site, this),
         _ => PlanMembers(from, to, site),

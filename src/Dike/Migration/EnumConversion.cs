@@ -21,7 +21,8 @@ internal sealed class EnumConversion
         (_from, _site, _isFlags) = (from, site, from.IsFlags || to.IsFlags);
         foreach (IGrouping<decimal, LayoutMember> aliases in from.Members.GroupBy(member => member.Id))
         {
-            decimal[] found = [.. aliases.SelectMany(alias => MemberPairs.Successors(alias, from.Members, to.Members)).Select(one => one.Id).Distinct()];
+            decimal[] found =
+                [.. aliases.SelectMany(alias => MemberPairs.Successors(alias, from.Members, to.Members)).Select(one => one.Id).Distinct()];
             LayoutMember[] holders = [.. to.Members.Where(member => member.Id == aliases.Key)];
             bool keepsNumber = holders.Length == 0
                 ? planner.IsLenient || planner.TrustsIds

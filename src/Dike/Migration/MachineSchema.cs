@@ -35,15 +35,15 @@ internal sealed class MachineSchema
         new(new ContractSet(text).Find(machine) ?? new ContractSheet(machine, []), [.. SchemaNote.AllIn(text, machine)]);
 
     /// <summary>The schema of the running build.</summary>
-    /// <param name="contract">Its contract.</param>
-    /// <param name="steps">The steps in the machine's class.</param>
-    /// <param name="settings">The notes that come from a node's options.</param>
+    /// <param name="sheet">Its contract.</param>
+    /// <param name="notes">The generated notes, and those from a node's options.</param>
+    /// <param name="steps">Its generated steps.</param>
+    /// <param name="hasPackables">Whether it has <c>[MemoryPackable]</c> types.</param>
     /// <param name="newState">The export of a new machine, or nothing.</param>
-    public static MachineSchema Of(MachineContract contract, MigrationStep[] steps, IEnumerable<SchemaNote> settings, ReadOnlySpan<byte> newState)
+    public static MachineSchema Of(ContractSheet sheet, SchemaNote[] notes, MigrationStep[] steps, bool hasPackables, ReadOnlySpan<byte> newState)
     {
-        ContractSheet sheet = contract.Sheet ?? new ContractSheet(contract.Name, []);
-        var schema = new MachineSchema(sheet, [.. SchemaNote.AllIn(contract.Notes, contract.Name), .. settings]);
-        foreach (MigrationStep step in (contract.MigrationSteps?.Invoke() ?? []).Concat(steps))
+        var schema = new MachineSchema(sheet, notes);
+        foreach (MigrationStep step in steps)
         {
             schema.Add(step);
         }
@@ -55,8 +55,8 @@ internal sealed class MachineSchema
 
         schema.Text += string.Concat(
             from pair in schema._initial.OrderBy(pair => pair.Key, StringComparer.Ordinal)
-            let value = contract.HasPackables && schema.MayVary(pair.Key, pair.Value) ? null : InitialValue.Of(pair.Value)
-            select new SchemaNote(SchemaNote.Initial, pair.Key, value?.Text ?? SchemaNote.Unknown).ToLine(contract.Name));
+            let value = hasPackables && schema.MayVary(pair.Key, pair.Value) ? null : InitialValue.Of(pair.Value)
+            select new SchemaNote(SchemaNote.Initial, pair.Key, value?.Text ?? SchemaNote.Unknown).ToLine(sheet.Machine));
         return schema;
     }
 

@@ -33,7 +33,8 @@ internal sealed class MemberConversion
         bool dropsAll = planner.IsLenient && _targets.All(target => target.Source >= 0 || planner.WasRemoved(from, to, target.Member));
         _vanished =
         [
-            .. Enumerable.Range(0, from.Members.Length).Except(sources).Where(index => !dropsAll && !planner.IsRemoved(from, to, from.Members[index])),
+            .. Enumerable.Range(0, from.Members.Length).Except(sources)
+                .Where(index => !dropsAll && !planner.IsRemoved(from, to, from.Members[index])),
         ];
     }
 

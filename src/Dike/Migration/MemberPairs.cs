@@ -70,7 +70,8 @@ internal static class MemberPairs
     }
 
     private static bool CannotSwap((LayoutMember Was, LayoutMember Now)[] pairs) => pairs.Length < 2
-        || (pairs.All(pair => pair.Was.Layout.Type == pair.Now.Layout.Type) && pairs.DistinctBy(pair => pair.Now.Layout.Type).Count() == pairs.Length);
+        || (pairs.All(pair => pair.Was.Layout.Type == pair.Now.Layout.Type)
+            && pairs.DistinctBy(pair => pair.Now.Layout.Type).Count() == pairs.Length);
 
     /// <summary>Whether the first recorded members are out of the order of their names, which takes an edit of the contract file.</summary>
     private static bool IsArranged(Layout layout)

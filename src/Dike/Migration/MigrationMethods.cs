@@ -30,7 +30,8 @@ internal static class MigrationMethods
         bool isOfUser = to.Layout.Type.Contains('{');
         if (Array.Find(past, one => Match(one.Parameter, to.Layout) ? isRenamedBack || isRetyped : isRetyped && !isOfUser) is { } done)
         {
-            return Undo(from, to, site.Refusal($"was converted by {done.Name}, which this build cannot reverse. Deploy a build that has that method"));
+            return Undo(from, to, site.Refusal(
+                $"was converted by {done.Name}, which this build cannot reverse. Deploy a build that has that method"));
         }
 
         return !isRetyped || pending.Length == 0 ? null : Conversion.Refusing(site.Refusal(

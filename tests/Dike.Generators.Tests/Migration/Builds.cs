@@ -36,6 +36,7 @@ internal static class Builds
             return;
         }
 
-        Assert.Contains(expected, Assert.Throws<MigrationException>(() => migration!.Convert("key", from.Filled())).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            expected, Assert.Throws<MigrationException>(() => migration!.Convert("key", from.Filled())).Message, StringComparison.Ordinal);
     }
 }

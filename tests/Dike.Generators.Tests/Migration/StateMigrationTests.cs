@@ -59,7 +59,7 @@ public sealed class StateMigrationTests
         MachineType With(StateMachineOptions options)
         {
             MachineType type = next.Type;
-            typeof(MachineType).GetProperty(nameof(MachineType.FindOptions))!.SetValue(type, () => options);
+            typeof(MachineType).GetProperty(nameof(MachineType.FindOptions))!.SetValue(type, () => (options.DropMembers, options.AcceptedContract));
             return type;
         }
     }
@@ -75,7 +75,8 @@ public sealed class StateMigrationTests
             {
                 byte[] state = old.Filled();
                 state[random.Next(state.Length)] = (byte)random.Next(-8, 8);
-                var migration = StateMigration.From(round % 2 == 0 ? schema : schema.Remove(random.Next(schema.Length - 4), random.Next(1, 5)), target);
+                var migration =
+                    StateMigration.From(round % 2 == 0 ? schema : schema.Remove(random.Next(schema.Length - 4), random.Next(1, 5)), target);
                 Exception? error = Record.Exception(() => migration?.Convert("key", state.AsSpan(..^random.Next(2))));
                 Assert.True(error is null or MigrationException, error?.ToString());
             }
@@ -110,7 +111,8 @@ public sealed class StateMigrationTests
             {
                 public short N;
                 public static void RegisterFormatter() { }
-                static void IMemoryPackable<P>.Serialize<T>(ref MemoryPackWriter<T> writer, scoped ref P? value) => writer.WriteUnmanaged(value?.N ?? 0);
+                static void IMemoryPackable<P>.Serialize<T>(ref MemoryPackWriter<T> writer, scoped ref P? value) =>
+                    writer.WriteUnmanaged(value?.N ?? 0);
                 static void IMemoryPackable<P>.Deserialize(ref MemoryPackReader reader, scoped ref P? value) =>
                     value = new() { N = reader.ReadUnmanaged<short>() };
             }

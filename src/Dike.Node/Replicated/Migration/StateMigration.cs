@@ -28,16 +28,18 @@ internal sealed class StateMigration
         Plans.GetOrCreateValue(type).GetOrAdd(storedSchema, Plan, type);
 
     /// <summary>Makes <see cref="MachineType.Schema"/>.</summary>
-    public static MachineSchema Describe(MachineType type, MigrationStep[] steps, StateMachineOptions? options)
+    public static MachineSchema Describe(MachineType type)
     {
-        string[] dropped = options?.DropMembers?.Split([',', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
-        List<SchemaNote> settings = [.. dropped.Distinct().Order(StringComparer.Ordinal).Select(name => new SchemaNote(SchemaNote.Removed, "", name))];
-        if (type.Contract.Hash.Equals(options?.AcceptedContract, StringComparison.OrdinalIgnoreCase))
+        (string? dropMembers, string? acceptedContract) = type.FindOptions?.Invoke() ?? default;
+        string[] dropped = dropMembers?.Split([',', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+        List<SchemaNote> settings =
+            [.. dropped.Distinct().Order(StringComparer.Ordinal).Select(name => new SchemaNote(SchemaNote.Removed, "", name))];
+        if (type.Contract.Hash.Equals(acceptedContract, StringComparison.OrdinalIgnoreCase))
         {
             settings.Add(new SchemaNote(SchemaNote.Accepted, "", "true"));
         }
 
-        return MachineSchema.Of(type.Contract, steps, settings, type.Contract.Sheet is null ? [] : ExportNew(type));
+        return type.Contract.SchemaWith(type.MigrationSteps, settings, type.Contract.Sheet is null ? [] : ExportNew(type));
     }
 
     /// <summary>Returns bytes that <see cref="MachineType.Import"/> takes.</summary>

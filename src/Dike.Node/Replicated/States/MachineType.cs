@@ -40,10 +40,10 @@ internal abstract class MachineType
     public uint Layout => (_layout ??= new(FindLayout())).Value;
 
     /// <summary>What a conversion from or to this build needs. Its first use fixes the options.</summary>
-    public MachineSchema Schema => field ??= StateMigration.Describe(this, MigrationSteps, FindOptions?.Invoke());
+    public MachineSchema Schema => field ??= StateMigration.Describe(this);
 
     /// <summary>Deferred, because options can change until the node starts.</summary>
-    public Func<StateMachineOptions?>? FindOptions { get; init; }
+    public Func<(string? DropMembers, string? AcceptedContract)>? FindOptions { get; init; }
 
     /// <inheritdoc cref="IStateMachine{TSelf}.MigrationSteps"/>
     public virtual MigrationStep[] MigrationSteps => [];

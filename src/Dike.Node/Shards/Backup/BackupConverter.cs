@@ -72,7 +72,8 @@ internal sealed class BackupConverter(StateMachineCollection machines)
         {
             foreach (BackupChunk chunk in BackupChunk.AllOf(block))
             {
-                Partition partition = _partitions.GetValueOrDefault(chunk.Group) ?? throw new InvalidFrameException("A group is not in the manifest.");
+                Partition partition = _partitions.GetValueOrDefault(chunk.Group)
+                    ?? throw new InvalidFrameException("A group is not in the manifest.");
                 partition.Partial = Cut(partition.Partial, chunk.Bytes.Span, item => TakeItem(partition, item));
             }
         }
@@ -103,7 +104,8 @@ internal sealed class BackupConverter(StateMachineCollection machines)
         {
             Add(partition, new(kind, key, kind == BackupItemKind.State && partition.States is { } states ? states.Convert(key, body.Span) : body));
         }
-        else if (RecordTable.Kinds.FirstOrDefault(one => one.InBackup == kind)?.Restore(partition.Table, key, ref reader, item.Span, Slot.First) != true)
+        else if (RecordTable.Kinds.FirstOrDefault(one => one.InBackup == kind)
+            ?.Restore(partition.Table, key, ref reader, item.Span, Slot.First) != true)
         {
             throw new InvalidFrameException($"An item has the unknown kind {(byte)kind}.");
         }

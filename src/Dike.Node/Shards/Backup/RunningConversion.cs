@@ -3,7 +3,7 @@ using Dike.Wire;
 
 namespace Dike.Node.Shards.Backup;
 
-/// <summary>Answers <see cref="BackupAction.Convert"/> for one restore at a time. A repeated piece gets the same answer. Owned by the shard.</summary>
+/// <summary>Answers <see cref="BackupAction.Convert"/> for one restore at a time. A repeated piece gets the same answer.</summary>
 internal sealed class RunningConversion(StateMachineCollection machines)
 {
     private const int IdleMs = 10 * 60_000;
