@@ -501,16 +501,6 @@ file static class RegisterCodec
 
     internal static global::Dike.MigrationStep[] MigrationSteps() => new global::Dike.MigrationStep[]
     {
-        new("{Dike.CommandId}.Sequence", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
-            { var owner = new global::Dike.CommandId() { }; global::Shop.@event.RegisterCodec.WriteUInt64(ref writer, (ulong)(owner.Sequence)); }) { IsUnchecked = true },
-        new("{Dike.CommandId}.SessionNonce", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
-            { var owner = new global::Dike.CommandId() { }; global::Shop.@event.RegisterCodec.WriteUInt64(ref writer, (ulong)(owner.SessionNonce)); }) { IsUnchecked = true },
-        new("{Dike.CommandId}.SessionStart", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
-            { var owner = new global::Dike.CommandId() { }; global::Shop.@event.RegisterCodec.WriteInt64(ref writer, (long)(owner.SessionStart)); }) { IsUnchecked = true },
-        new("{Dike.Deferred<int>}.CommandId", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
-            { var owner = new global::Dike.Deferred<int>() { }; global::Shop.@event.RegisterCodec.WriteCommandId(ref writer, (global::Dike.CommandId)(owner.CommandId)); }) { IsUnchecked = true },
-        new("{Dike.Deferred<int>}.Slot", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
-            { var owner = new global::Dike.Deferred<int>() { }; global::Shop.@event.RegisterCodec.WriteInt64(ref writer, (long)(owner.Slot)); }) { IsUnchecked = true },
         new("pay(note)", true, static (ref global::MemoryPack.MemoryPackReader reader, ref global::MemoryPack.MemoryPackWriter<global::System.Buffers.ArrayBufferWriter<byte>> writer) =>
             global::Shop.@event.RegisterCodec.WriteString(ref writer, (string)("none"))),
     };
