@@ -78,7 +78,7 @@ internal static class AnswerJudge
             CallStatus.Failed => Fail.Failed(call, code, message, slot, value),
             CallStatus.Aborted => Fail.Aborted(call, message),
             CallStatus.ReplyFailed or CallStatus.AlreadyAnswered => Fail.ReplyLost(call, status, outcome, message),
-            CallStatus.ContractMismatch => Fail.Mismatch(call, Claim(call, outcome), message, link),
+            CallStatus.ContractMismatch => Fail.Mismatch(call, Claim(call, outcome), message, link, code),
             _ => null,
         };
         return status switch

@@ -349,7 +349,7 @@ internal sealed class CallFlow(
             {
                 Status = CallStatus.ContractMismatch,
                 Outcome = call.IsCommand ? Outcome.Applied : Outcome.NotApplied,
-                Message = $"its result cannot be converted for this caller. {error.Message}",
+                Message = $"its result cannot be converted for this caller: {CallFit.CauseOf(error)}",
             };
         }
     }

@@ -123,11 +123,14 @@ internal static class Fail
             outcome);
     }
 
-    public static ContractMismatchException Mismatch(PendingCall call, Outcome outcome, string message, NodeLink link) => new(
+    public static ContractMismatchException Mismatch(PendingCall call, Outcome outcome, string message, NodeLink link, string code = "") => new(
         $"{Name(call)} does not fit the machine on node '{link.NodeName}'{Detail(message)}. {Words(outcome)} "
         + "Build caller and nodes from the same version of the machine.",
         call.RetryId,
-        outcome);
+        outcome)
+    {
+        IsIncomparable = code == CallResult.IncomparableCode,
+    };
 
     public static ContractMismatchException RingOfOtherMachine(RingRoute ring, string machine, CommandId id, Outcome outcome) => new(
         $"The ring '{ring.Name}' holds machines '{ring.Machine}', the call is for '{machine}'. {Unsent(id, outcome)} "

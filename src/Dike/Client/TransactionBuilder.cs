@@ -94,6 +94,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         long start = shell.Platform.Time.GetTimestamp();
         IEnumerable<Part>[] rings = [.. parts.GroupBy(part => part.Value[0].Ring)];
         CommandRejectedException? refusal = null;
+        ContractMismatchException? mismatch = null;
         foreach (IEnumerable<Part>[] order in rings.Length <= RingOrders.MaxRings ? RingOrders.Of(rings) : [rings])
         {
             Part[] sent = [.. order.SelectMany(ring => ring)];
@@ -107,6 +108,15 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             {
                 refusal ??= error;
             }
+            catch (ContractMismatchException error) when (error.IsIncomparable)
+            {
+                mismatch ??= error;
+            }
+        }
+
+        if (mismatch is not null)
+        {
+            throw mismatch;
         }
 
         throw rings.Length <= RingOrders.MaxRings ? refusal! : new CommandRejectedException(

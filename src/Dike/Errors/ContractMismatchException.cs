@@ -7,4 +7,7 @@ public sealed class ContractMismatchException : DikeException
         : base(DikeErrorCode.ContractMismatch, outcome, false, commandId, message, inner)
     {
     }
+
+    /// <summary>Whether the call did not run because its id or key belongs to one in another layout, which may be the same.</summary>
+    internal bool IsIncomparable { get; init; }
 }

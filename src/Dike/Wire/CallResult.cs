@@ -70,6 +70,9 @@ internal sealed record CallResult(
     /// <summary>With <see cref="CallStatus.LeadershipLost"/>: the first call under this idempotency key has no result yet.</summary>
     public const string InProgressCode = "in-progress";
 
+    /// <summary>With <see cref="CallStatus.ContractMismatch"/>: the call may repeat one that was made in another layout.</summary>
+    public const string IncomparableCode = "incomparable";
+
     /// <summary>The message of a node that is shutting down. Nodes of 0.1 send it with <see cref="CallStatus.Overloaded"/>.</summary>
     public const string NodeStops = "This node stops.";
 

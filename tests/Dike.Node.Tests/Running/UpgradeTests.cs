@@ -36,7 +36,7 @@ public sealed class UpgradeTests
         await using TestCluster cluster = await StartAsync();
         ContractMismatchException refused = await Assert.ThrowsAsync<ContractMismatchException>(() => cluster.Client.BrokenPurse("k").AddAsync(1.5));
         Assert.Equal(Outcome.NotApplied, refused.Outcome);
-        Assert.Matches("from the build of node 'node-.' to this one, parameter n of Add changes from Int64 to Double", refused.Message);
+        Assert.Matches("node 'node-.' cannot read these arguments: The parameter n of Add holds a value of type double", refused.Message);
         Assert.Equal(0, await cluster.Client.BrokenPurse("k").ReadAsync());
 
         await cluster.StopNodeAsync(2);

@@ -50,6 +50,9 @@ internal sealed class FakeShell : IClientShell
     /// <summary>Addresses where nobody listens.</summary>
     public HashSet<string> Dead { get; } = [];
 
+    /// <summary>The contracts that the node at an address names in its handshake.</summary>
+    public Dictionary<string, string> Contracts { get; } = [];
+
     public static RoutingTable Table(string? leader = "a", long version = 1, params string[] members) => new(
         version,
         [.. members.Select(member => new NodeRoute(member, member + ":1"))],
@@ -118,7 +121,7 @@ internal sealed class FakeShell : IClientShell
 
             Core.OnConnected(linkId, Now);
             Assert.IsType<Hello>(Take(address));
-            Core.OnFrame(linkId, WelcomeOf(address), Now);
+            Core.OnFrame(linkId, WelcomeOf(address) with { Contracts = Contracts.GetValueOrDefault(address, "") }, Now);
         }
 
         Connects.Clear();

@@ -95,7 +95,10 @@ internal static class Answer
         CallStatus.ContractMismatch,
         Outcome.Unknown,
         "Its command id or idempotency key was first used before the command's signature changed, and the two calls cannot be matched. "
-        + "This attempt did not run. Check whether the first call took effect");
+        + "This attempt did not run. Check whether the first call took effect") with
+    {
+        Code = CallResult.IncomparableCode,
+    };
 
     public static CallResult Unconvertible(CallTicket ticket, string reason) =>
         Refusal(ticket, CallStatus.ContractMismatch, Outcome.Applied, $"Its result is from an earlier build, and cannot be converted. {reason}");

@@ -159,7 +159,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
         }
         catch (Exception error) when (error is MigrationException or InvalidFrameException)
         {
-            return Answer.Unconvertible(ticket, error.Message);
+            return Answer.Unconvertible(ticket, CallFit.CauseOf(error));
         }
     }
 }

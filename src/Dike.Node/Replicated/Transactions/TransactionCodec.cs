@@ -125,7 +125,8 @@ internal static class TransactionCodec
 
     private static void ReadLayout(ref WireReader reader, TransactionTable table)
     {
-        PreparedTransaction transaction = table.Find(TransactionId.Read(ref reader)) ?? throw new InvalidFrameException("a layout has no transaction");
+        PreparedTransaction transaction = table.Find(TransactionId.Read(ref reader))
+            ?? throw new InvalidFrameException("a layout has no transaction");
         table.Remove(transaction);
         table.Add(transaction with { Layout = reader.UInt64() });
     }
