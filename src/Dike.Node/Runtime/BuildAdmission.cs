@@ -23,6 +23,11 @@ internal sealed class BuildAdmission(NodeParts parts)
         (DataDirectory directory, string node) = (parts.Files.Directory, parts.Files.Identity.Name);
         Stops = _stops.Read(path => NodeLog.DocumentIgnored(parts.Logger, node, path));
         var revisions = new StoredRevisions(logs, snapshots, parts.Options.StateMachines, parts.Maps.Current?.Directory);
+        if (revisions.HasAny || revisions.HasUnguardedData)
+        {
+            parts.Local.Features.Applied(revisions.HasAny ? FeatureLevels.Revisions : FeatureLevels.Initial);
+        }
+
         var contracts = new StoredContracts(
             directory, node, parts.Options.StateMachines, machine => SnapshotCheck.MayHaveOneOf(machine, snapshots, logs), parts.Logger);
         try
@@ -30,7 +35,7 @@ internal sealed class BuildAdmission(NodeParts parts)
             // First what notes nothing: a build that is refused leaves no trace.
             revisions.Admit(directory.Location, cancellationToken);
             _checks.Admit(logs.ExceptBy(revisions.Foreign, log => log.Key).ToDictionary(), snapshots, cancellationToken);
-            contracts.Admit(revisions.Guards);
+            contracts.Admit(parts.Local.Features.IsBelow(FeatureLevels.Revisions) ? null : revisions.Guards);
         }
         catch (Exception error) when (error is DikeConfigurationException or OperationCanceledException)
         {
@@ -39,10 +44,6 @@ internal sealed class BuildAdmission(NodeParts parts)
         }
 
         _stops.Write(revisions.Lasting(Stops));
-        if (revisions.HasAny || revisions.HasUnguardedData)
-        {
-            parts.Local.Features.Applied(revisions.HasAny ? FeatureLevels.Revisions : FeatureLevels.Initial);
-        }
     }
 
     /// <summary>Call it once no group runs any more, and the journal is closed.</summary>

@@ -1,4 +1,5 @@
 using Dike.Node.Tests.Running;
+using Dike.Wire;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -59,17 +60,17 @@ public sealed class HostingTests
     public async Task AddDike_BuildThatDoesNotFitItsData_StartsOnlyWithTheSettingThatItsRefusalNames()
     {
         using var directory = new TemporaryDirectory();
-        using (IHost first = Build<OldPurse>(directory.Path, null))
+        using (IHost first = Build<OldPurse>(directory.Path, null, ("Dike:Cluster:MaxFeatureLevel", "4")))
         {
             await first.StartAsync();
             await first.StopAsync();
         }
 
-        using IHost refused = Build<BrokenPurse>(directory.Path, null);
+        using IHost refused = Build<BrokenPurse>(directory.Path, null, ("Dike:Cluster:MaxFeatureLevel", "4"));
         string[] words = (await Assert.ThrowsAsync<DikeConfigurationException>(() => refused.StartAsync())).Message.TrimEnd('.').Split(' ');
 
         using var log = new RecordingLoggers();
-        using IHost host = Build<BrokenPurse>(directory.Path, log, (words[^3], words[^1]));
+        using IHost host = Build<BrokenPurse>(directory.Path, log, (words[^3], words[^1]), ("Dike:Cluster:MaxFeatureLevel", "4"));
         await host.StartAsync();
         await host.StopAsync();
         Assert.Equal(1, log.Count(2117));
@@ -80,12 +81,18 @@ public sealed class HostingTests
     {
         bool isRolled = false;
         await using TestCluster cluster = await TestCluster.StartAsync(3, (node, options) =>
-            _ = isRolled ? options.StateMachines.Add<FloatingPurse>() : options.StateMachines.Add<OldPurse>());
+        {
+            options.Cluster.MaxFeatureLevel = FeatureLevels.Records;
+            _ = isRolled ? options.StateMachines.Add<FloatingPurse>() : options.StateMachines.Add<OldPurse>();
+        });
         await cluster.StopNodeAsync(2);
         using IHost host = Build<FloatingPurse>(
             cluster.DirectoryOf(2),
             null,
-            [("Dike:Node:Name", TestCluster.NameOf(2)), ("Dike:Node:Listen", cluster.Addresses[2]), .. cluster.Addresses.Select((seed, place) => ($"Dike:Cluster:Seeds:{place}", seed))]);
+            [
+                ("Dike:Node:Name", TestCluster.NameOf(2)), ("Dike:Node:Listen", cluster.Addresses[2]), ("Dike:Cluster:MaxFeatureLevel", "4"),
+                .. cluster.Addresses.Select((seed, place) => ($"Dike:Cluster:Seeds:{place}", seed)),
+            ]);
         await host.StartAsync();
 
         HealthReportEntry refused = await ReadinessAsync(HealthStatus.Unhealthy);

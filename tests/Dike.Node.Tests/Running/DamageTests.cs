@@ -40,7 +40,7 @@ public sealed class DamageTests
     [Fact]
     public async Task Start_HeaderOfARecordLost_OnlyItsGroupLearnsAnew()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.OpenStore = OpenSmall);
+        await using TestCluster cluster = await TestCluster.StartAsync(3, KeepInSmallJournal);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.RequireEqualReplicasAsync("the ring was made");
         await cluster.Client.Admin.CreateRingAsync("Tally", 3, 1, "alone");
@@ -70,7 +70,7 @@ public sealed class DamageTests
     [Fact]
     public async Task Start_PayloadOfAnEntryLost_IsRepairedWithoutSettingAnythingAside()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.OpenStore = OpenSmall);
+        await using TestCluster cluster = await TestCluster.StartAsync(3, KeepInSmallJournal);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.RequireEqualReplicasAsync("the ring was made");
         await AddAsync(cluster, after: 0);
@@ -91,7 +91,7 @@ public sealed class DamageTests
     [Fact]
     public async Task Start_TwoOfThreeLostDifferentEntries_GoOnWithoutTheThird()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.OpenStore = OpenSmall);
+        await using TestCluster cluster = await TestCluster.StartAsync(3, KeepInSmallJournal);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.RequireEqualReplicasAsync("the ring was made");
         await AddAsync(cluster, after: 0);
@@ -162,4 +162,6 @@ public sealed class DamageTests
         await File.WriteAllBytesAsync(file, bytes, TestContext.Current.CancellationToken);
         return file;
     }
+
+    private static void KeepInSmallJournal(int node, DikeNodeOptions options) => (options.OpenStore, options.SavesAtRest) = (OpenSmall, false);
 }

@@ -1,4 +1,5 @@
 using Dike.Node.Shards;
+using Dike.Wire;
 
 namespace Dike.Node.Tests.Running;
 
@@ -116,6 +117,8 @@ public sealed class ProofTests
     {
         TestCluster cluster = await TestCluster.StartAsync(nodes, (node, options) =>
         {
+            // These two classes stand for one source, but would be two revisions.
+            options.Cluster.MaxFeatureLevel = FeatureLevels.Records;
             if (isProven(node))
             {
                 options.StateMachines.Add<TrustedRacks>();

@@ -2,6 +2,7 @@ using Dike.Node.Groups.Divergence;
 using Dike.Node.Persistence;
 using Dike.Node.Runtime;
 using Dike.Storage;
+using Dike.Wire;
 
 namespace Dike.Node.Tests.Running;
 
@@ -227,6 +228,8 @@ public sealed class ReplayCheckTests
     {
         TestCluster cluster = await TestCluster.StartAsync(nodes, (_, options) =>
         {
+            // With revisions, other code never gets to replay.
+            options.Cluster.MaxFeatureLevel = FeatureLevels.Records;
             _build(options.StateMachines);
             options.SnapshotEverySlots = beforeASnapshot > 0 ? beforeASnapshot : options.SnapshotEverySlots;
         });

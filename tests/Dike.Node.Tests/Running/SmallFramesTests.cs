@@ -104,6 +104,7 @@ public sealed class SmallFramesTests
     private void Configure(int index, DikeNodeOptions options)
     {
         options.StateMachines.Add<Scroll>();
+        options.SavesAtRest = _frameBytes == Smallest;
         (options.Limits.MaxFrameBytes, options.Limits.MaxCommandBytes) = (_frameBytes, _frameBytes / 2);
     }
 }

@@ -35,7 +35,7 @@ public sealed class SnapshotTests
     [Fact]
     public async Task StartAsync_FarBehindTheOthers_IsFedFromTheirJournalsWithoutASnapshot()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.SavesAtRest = false);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.StopNodeAsync(2);
         for (int command = 0; command < 48; command++)

@@ -1,3 +1,5 @@
+using Dike.Wire;
+
 namespace Dike.Node.Tests.Running;
 
 /// <summary>Builds with different contracts meet: as members, and as caller and node.</summary>
@@ -8,7 +10,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task Upgrade_NodeByNode_OldCallsGoOnAndNewOnesWaitForTheLastNode()
     {
-        await using TestCluster cluster = await StartAsync();
+        await using TestCluster cluster = await StartAsync(maxLevel: FeatureLevels.Records);
         int first = await cluster.LeaderOfAsync("Purse", 0);
         long sum = 0;
         foreach (int node in Enumerable.Range(first, 3).Select(node => node % 3))
@@ -33,7 +35,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task Incompatible_CallAndNode_AreRefusedNamingBothSides()
     {
-        await using TestCluster cluster = await StartAsync();
+        await using TestCluster cluster = await StartAsync(maxLevel: FeatureLevels.Records);
         ContractMismatchException refused = await Assert.ThrowsAsync<ContractMismatchException>(() => cluster.Client.BrokenPurse("k").AddAsync(1.5));
         Assert.Equal(Outcome.NotApplied, refused.Outcome);
         Assert.Matches("node 'node-.' cannot read these arguments: The parameter n of Add holds a value of type double", refused.Message);
@@ -54,7 +56,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task Incompatible_OnAllNodesAtOnce_NoneStartsAndNothingIsLost()
     {
-        await using TestCluster cluster = await StartAsync();
+        await using TestCluster cluster = await StartAsync(maxLevel: FeatureLevels.Records);
         Assert.Equal(7, await cluster.Client.OldPurse("k").AddAsync(7));
         await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.StopNodeAsync));
 
@@ -79,6 +81,7 @@ public sealed class UpgradeTests
         {
             _builds[node](options.StateMachines);
             options.SnapshotEverySlots = 16;
+            options.Cluster.MaxFeatureLevel = FeatureLevels.Records;
         });
         await cluster.Client.Admin.CreateRingAsync("Purse", 1, 1);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
@@ -200,11 +203,12 @@ public sealed class UpgradeTests
         Assert.Equal(Outcome.NotApplied, (await Assert.ThrowsAsync<ContractMismatchException>(() => purse.AddAsync(10, fee: 3))).Outcome);
     }
 
-    private async Task<TestCluster> StartAsync(int partitions = 1)
+    private async Task<TestCluster> StartAsync(int partitions = 1, int? maxLevel = null)
     {
         TestCluster cluster = await TestCluster.StartAsync(3, (node, options) =>
         {
             _builds[node](options.StateMachines);
+            options.Cluster.MaxFeatureLevel = maxLevel;
         });
         await cluster.Client.Admin.CreateRingAsync("Purse", partitions, 3);
         return cluster;

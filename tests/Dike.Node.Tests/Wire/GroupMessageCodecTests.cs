@@ -15,6 +15,7 @@ namespace Dike.Node.Tests.Wire;
 public sealed class GroupMessageCodecTests
 {
     private static readonly ImmutableArray<Member> Members = [new(new ReplicaId(9), 2, "node-é", 0xFEDCBA9876543210), new(new ReplicaId(0x01000002), 3, "b", 5)];
+    private static readonly Revision Edited = Revision.Of("machine 01\n", "Purse machine | key | 1 | 1\n");
     private static readonly Member Newcomer = new(new ReplicaId(192), 0, "c", 0x0102030405060708);
     private static readonly Checkpoint Passed = new(new Slot(0x1122), new UInt128(0x0102030405060708, 0x1112131415161718), null);
 
@@ -25,6 +26,20 @@ public sealed class GroupMessageCodecTests
         new("HashReportWithoutState", new HashReport(Passed, IsQuestion: false)),
         new("SnapshotBlockAsked", new SnapshotBlockAsked(new Slot(0x1122), new UInt128(1, 2), 3, 4)),
         new("SnapshotBlocks", new SnapshotBlocks(new Slot(0x1122), new UInt128(1, 2), 3, [new(0x0102030405060708, new byte[] { 9, 8, 7 }), new(5, new byte[] { 1 })])),
+        new("DeployOffer", new DeployReport(DeployRole.Applies, 7)
+        {
+            Snapshot = new SnapshotInfo(new Slot(0x1122), new ConfigurationId(2), Members, 100, new UInt128(1, 2)),
+            Successor = 8,
+        }),
+        new("DeployReport", new DeployReport(DeployRole.Waits, Edited.Id)
+        {
+            Applied = new Slot(5),
+            Needs = new Slot(6),
+            MigratedHash = 9,
+            IsClean = true,
+            Revision = Edited,
+            IsQuestion = true,
+        }),
         new("SnapshotGone", new SnapshotBlocks(new Slot(0x1122), new UInt128(1, 2), 3, [])),
     ]);
 

@@ -75,3 +75,18 @@ internal sealed partial class RandomWallet
     [Migrate(nameof(_spent))]
     private static decimal FromCents(int old) => old + Interlocked.Increment(ref s_calls);
 }
+
+[StateMachine("Wallet")]
+internal sealed partial class RefundWallet
+{
+    private int _spent;
+
+    [Command]
+    public long Pay(int amount) => _spent += amount + 1;
+
+    [Command]
+    public long Refund(int amount) => _spent -= amount;
+
+    [Query]
+    public long Spent() => _spent;
+}

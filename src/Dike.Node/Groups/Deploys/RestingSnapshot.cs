@@ -14,6 +14,10 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
     /// <summary>How long a stopping leader waits for its next decision.</summary>
     private const int DrainMs = 1_000;
 
+    /// <summary>A journal that hangs must not keep the node from stopping.</summary>
+    private const int JournalMs = 3_000;
+
+    private long? _journalSinceMs;
     private Slot _seen;
     private long _seenAtMs;
     private Slot _tried;
@@ -64,7 +68,8 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
             Take(outputs);
         }
 
-        IsDone = !loop.IsFrozen || (!IsOwed && !snapshots.IsUnderWay);
+        _journalSinceMs = snapshots.AwaitsJournal ? _journalSinceMs ?? nowMs : null;
+        IsDone = !loop.IsFrozen || (!IsOwed && !snapshots.IsUnderWay) || nowMs - _journalSinceMs > JournalMs;
     }
 
     private long QuietFor(long nowMs)

@@ -54,6 +54,9 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     /// <summary>Whether a snapshot is being written or saved, or the log is not cut behind it yet.</summary>
     public bool IsUnderWay => _taker.IsBusy || _saving is not null || _standsAt > 0;
 
+    /// <summary>Whether the last snapshot is saved, and the journal has yet to sync the record that names it.</summary>
+    public bool AwaitsJournal => _standsAt > 0;
+
     /// <summary>Whether a snapshot is being fetched or loaded.</summary>
     public bool IsFetching => _fetch is { IsAbandoned: false } or { IsComplete: true } || _saving?.Machine is not null;
 

@@ -1,0 +1,44 @@
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using Dike.Node.Tests.Groups.Snapshots;
+using Dike.Node.Tests.Running;
+using Dike.Node.Tests.Wire;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Tests.Groups;
+
+public sealed class RevisionFormatTests
+{
+    private const string SnapshotFile = "Groups/Snapshots/revision.hex";
+
+    [Fact]
+    public void Entry_HasTheGoldenBytes()
+    {
+        var change = new RevisionChange(RevisionChangeKind.Switch, new Slot(7), Revision.Of("machine 01\n", "Purse machine | key | 1 | 1\n"));
+        byte[] payload = BatchCodec.Encode(new BatchHeader(1, 1, 1, 1, 1), [change.ToEntry()]);
+
+        GoldenFile.Matches("Groups/revision-entry.hex", payload);
+        Assert.Equal(change, RevisionChange.In(new EntryBatch(new Slot(9), 1, EntryKind.Commands, payload)));
+    }
+
+    /// <summary>The bytes hold the hashes of the code, so this also shows that a later generator gives the same source the same revision.</summary>
+    [Fact]
+    public void Snapshot_HasTheGoldenBytes_AndAnotherBuildMigratesThem()
+    {
+        var old = new MachineType<OldPurse>();
+        var group = new GroupHarness(1, options: new GroupOptions { ClusterLevel = () => FeatureLevels.Revisions }, machine: old);
+        uint add = old.Contract.Methods.Single(method => !method.IsQuery).Tag;
+        group.CallLeader(group.NewCaller().Command(add, 7, "key") with { Machine = "Purse" });
+        SnapshotContent content = RestoreEquivalenceTests.Write(group.Leader!.Core.Applier, 1);
+        byte[] bytes = new byte[content.Info.Bytes + content.BlockBytes];
+        for (int block = 0; block * content.BlockBytes < content.Info.Bytes; block++)
+        {
+            content.Read(block, bytes.AsSpan(block * content.BlockBytes));
+        }
+
+        GoldenFile.Matches(SnapshotFile, bytes[..(int)content.Info.Bytes]);
+        RecordTable migrated = SnapshotLoader.Load(content, 1, new MachineType<FloatingPurse>()).Tables;
+        Assert.Equal((true, 7), (migrated.Revision.IsForeign, ((FloatingPurse)migrated.States.Find("key")!).Read()));
+    }
+}
