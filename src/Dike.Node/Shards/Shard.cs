@@ -137,7 +137,11 @@ internal sealed class Shard
             Tick(now, shared);
         }
 
-        _resting.Advance(shared);
+        if (_resting.IsStopping)
+        {
+            _resting.Advance(shared);
+        }
+
         EndTurn(shared, isTick);
     }
 

@@ -24,6 +24,7 @@ public sealed class AddedCommandTests
     public Task UsedAddition_IsGuardedLikeAnyCommand_AndCanBeDropped() => RunAsync(3, async run =>
     {
         await AddAsync(run, "first", run.Nodes);
+        await run.Cluster.SettleAsync();
         Assert.Equal((1000, 999), (await RefundAsync(run), await RefundAsync(run)));
 
         await AddAsync(run, "edited", run.Nodes);

@@ -28,6 +28,9 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
     /// <summary>Whether the node need not wait for this replica any longer.</summary>
     public bool IsDone { get; private set; }
 
+    /// <summary>Whether the stop waits for the snapshot store alone.</summary>
+    public bool IsWriting => loop.IsFrozen && _tried == Applied && snapshots.IsUnderWay && !snapshots.AwaitsJournal;
+
     /// <summary>About how large the snapshot would be.</summary>
     public long Bytes => (replica.Snapshot?.Bytes ?? 0) + Math.Min(replica.LogBytes, 1 << 20);
 

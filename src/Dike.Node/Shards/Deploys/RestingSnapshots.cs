@@ -1,4 +1,5 @@
 using Dike.Node.Groups;
+using Dike.Paxos;
 
 namespace Dike.Node.Shards;
 
@@ -20,10 +21,13 @@ internal sealed class RestingSnapshots(ShardSetup setup, GroupTable groups)
     /// <summary>Each may hold 4 MiB that the disk has not taken yet.</summary>
     private const int MostAtOnce = 64;
 
-    private readonly List<GroupHost> _unsaved = [];
+    private readonly List<GroupHost> _saving = [];
+    private Queue<GroupHost> _unsaved = [];
     private long _budget = MostBytes;
     private int _next;
     private Action? _onSaved;
+
+    public bool IsStopping => _onSaved is not null;
 
     public void Stop(Action done) => _onSaved = done;
 
@@ -41,35 +45,40 @@ internal sealed class RestingSnapshots(ShardSetup setup, GroupTable groups)
     }
 
     /// <summary>Drives a stop. The directory has nothing to save, but while it replays its log, other groups may not be open yet.</summary>
-    public void Advance(in Moment now)
+    public void Advance(Moment now)
     {
-        if (_onSaved is null)
+        Invariant.Require(_onSaved is not null, "the node does not stop");
+        _saving.RemoveAll(host => Save(host, now));
+        if (_saving.Count + _unsaved.Count == 0)
         {
-            return;
+            _unsaved = new Queue<GroupHost>(groups.All.Where(host => !IsDone(host)));
         }
 
-        _unsaved.RemoveAll(IsDone);
-        if (_unsaved.Count == 0)
+        while (_saving.Count < MostAtOnce && _unsaved.TryDequeue(out GroupHost? host))
         {
-            _unsaved.AddRange(groups.All.Where(host => !IsDone(host)));
-        }
-
-        int writing = 0;
-        foreach (GroupHost host in _unsaved.TakeWhile(_ => writing < MostAtOnce))
-        {
-            if (!host.IsBusy)
+            if (!Save(host, now))
             {
-                host.Step(static (core, _, moment, outputs) => core.Resting.Stop(moment.MonotonicMs, outputs), 0, now);
+                _saving.Add(host);
             }
-
-            writing += IsDone(host) ? 0 : 1;
         }
 
-        if (writing == 0 && groups.All.All(IsDone))
+        if (_saving.Count == 0 && groups.All.All(IsDone))
         {
             _onSaved();
             _onSaved = null;
         }
+    }
+
+    /// <returns>Whether the group is done.</returns>
+    private static bool Save(GroupHost host, in Moment now)
+    {
+        // One that is writing needs no step, and a turn must not cost a step of each.
+        if (!host.IsBusy && !host.Core.Resting.IsWriting)
+        {
+            host.Step(static (core, _, moment, outputs) => core.Resting.Stop(moment.MonotonicMs, outputs), 0, now);
+        }
+
+        return IsDone(host);
     }
 
     private static bool IsDone(GroupHost host) => host.IsHalted || host.Summary.HasRested || (host.IsBlocked && !host.Summary.IsTakingSnapshot);
