@@ -422,7 +422,8 @@ internal sealed class GroupCore
         _progress.EndTurn(outputs);
         if (!outputs.AppliesLater && !outputs.NeedsShard)
         {
-            _telemetry?.Publish(IsLeader, _leadership.HasQuorum, Math.Max(_replica.FollowerLag, Decided.Value - Applied.Value));
+            long unapplied = Deploy.IsWaiting ? 0 : Decided.Value - Applied.Value;
+            _telemetry?.Publish(IsLeader, _leadership.HasQuorum, Math.Max(_replica.FollowerLag, unapplied));
         }
 
         Leave();
