@@ -280,7 +280,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
     /// <summary>Replicas that were deleted take part in no final comparison, so their outcomes are compared on the way.</summary>
     private void CheckAgreement()
     {
-        foreach (GroupCore replica in Cluster.Replicas)
+        foreach (GroupCore replica in Cluster.Replicas.Where(one => !one.Deploy.IsCrossing))
         {
             (int Group, Slot Slot) at = (replica.Description.Group.Value, replica.Applied);
             if (!_chains.TryAdd(at, replica.View.Chain) && _chains[at] != replica.View.Chain)

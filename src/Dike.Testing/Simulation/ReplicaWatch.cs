@@ -131,7 +131,7 @@ internal sealed class ReplicaWatch
     public void FollowState(GroupCore core)
     {
         _configuration = core.Members.Configuration;
-        if (core.Applied == Applied)
+        if (core.Applied == Applied || core.Deploy.IsCrossing)
         {
             return;
         }

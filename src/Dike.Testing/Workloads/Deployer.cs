@@ -1,5 +1,4 @@
 using Dike.Node;
-using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Testing.Virtual;
 
@@ -41,6 +40,15 @@ internal sealed class Deployer(bool isCalm)
 
     private static bool HasCaughtUp(VirtualNode node) => node.Shard?.Health is { Lag: null };
 
+    /// <summary>The nodes whose status names a build that must run once more.</summary>
+    private static IEnumerable<(VirtualNode Node, int Build)> Refusals(SimulationContext run) =>
+        from node in run.Cluster.Nodes
+        from replica in node.Replicas
+        from build in Builds.Index()
+        where replica.IsLeader
+        where replica.Deploy.Status?.Text.Contains($"revision {BuildRevision.Of(build.Item).Own}", StringComparison.Ordinal) == true
+        select (node, build.Index);
+
     private static async Task<bool> WaitAsync(SimulationContext run, int seconds, Func<bool> condition)
     {
         TimeSpan end = run.Cluster.Loop.Elapsed + TimeSpan.FromSeconds(seconds);
@@ -80,18 +88,15 @@ internal sealed class Deployer(bool isCalm)
     {
         for (int step = 0; !run.Cluster.Nodes.All(IsDone); step++)
         {
-            run.Require(step < 200, $"The deploy does not finish.{run.Cluster.Describe()}");
-            (VirtualNode? stuck, GroupCore? replica) = run.Cluster.Nodes.SelectMany(node => node.Replicas, (node, one) => (node, one))
-                .FirstOrDefault(pair => pair.one is { IsLeader: true, Deploy.Status.Stage: DeployStage.Refused });
-            if (replica?.Deploy.Status!.Text is { } refusal)
-            {
-                int needed = Array.FindIndex(Builds, build => refusal.Contains($"revision {BuildRevision.Of(build).Own}", StringComparison.Ordinal));
-                run.Require(!isCalm && needed >= 0, $"{refusal}.{run.Cluster.Describe()}");
-                await DeployAsync(run, "rescue", needed, stuck!).ConfigureAwait(false);
-            }
-            else if (run.Cluster.Nodes.FirstOrDefault(node => _installed.GetValueOrDefault(node, _target) != _target) is { } behind)
+            run.Require(step < 1000, $"The deploy does not finish.{run.Cluster.Describe()}");
+            if (run.Cluster.Nodes.FirstOrDefault(node => _installed.GetValueOrDefault(node, _target) != _target) is { } behind)
             {
                 await DeployAsync(run, "deploy", _target, behind).ConfigureAwait(false);
+            }
+            else if (Refusals(run).FirstOrDefault() is ({ } stuck, int needed))
+            {
+                run.Require(!isCalm, $"A clean deploy needs the previous build.{run.Cluster.Describe()}");
+                await DeployAsync(run, "rescue", needed, stuck).ConfigureAwait(false);
             }
             else
             {

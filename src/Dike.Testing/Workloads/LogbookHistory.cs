@@ -35,6 +35,7 @@ internal sealed class LogbookHistory
         catch (DikeException error) when (send is null)
         {
             outcome = error.Outcome;
+            run.Cluster.Note($"Entry {call.Entry}: {error.Message}");
         }
 
         // To the checker's model, a logbook is a counter of its entries.

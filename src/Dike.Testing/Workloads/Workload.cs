@@ -132,6 +132,11 @@ internal abstract class Workload
 
     private async Task WorkAsync(SimulationContext run)
     {
+        while (!UpgradesDike && !run.Cluster.Nodes.All(node => node.Runtime?.Parts.Local.Features.Active == FeatureLevels.Newest))
+        {
+            await PauseAsync(run, 100).ConfigureAwait(true);
+        }
+
         _isWorking = !_isCalm;
         await CallUntilAsync(run, Task.WhenAll(Task.Delay(Length, run.Time), OperateAsync(run), UpgradeAsync(run))).ConfigureAwait(true);
         _isWorking = false;

@@ -50,6 +50,9 @@ internal sealed class GroupDeploy
 
     public bool IsWaiting => !_loop.Gate.IsOpen;
 
+    /// <inheritdoc cref="RevisionGate.IsCrossing"/>
+    public bool IsCrossing => _loop.Gate.IsCrossing;
+
     public bool IsBusy => IsWaiting || !Peers.IsIdle;
 
     /// <summary>Whether this leader takes no commands, because it hands its state over.</summary>

@@ -21,6 +21,9 @@ internal sealed class RevisionGate(Applier applier)
     /// <summary>Whether the state is the one that the log gives for the applied slot, so that it may be saved and answered from.</summary>
     public bool HasOwnState => !Active.IsForeign && _crossing is null;
 
+    /// <summary>Whether the applied slot lies among commands that a switch voids or replays.</summary>
+    public bool IsCrossing => _crossing is not null;
+
     /// <summary>The last decided revision, and the slot of its entry.</summary>
     public (Revision? Revision, Slot Since) Latest => _ahead is [.., var last] ? (last.Change.To, last.Slot) : (Active.Current, Active.Since);
 
