@@ -33,9 +33,6 @@ internal static class MachineParser
         migrations?.AddCodecs(book);
         EquatableArray<CodecModel> codecs = book.Complete();
         EquatableArray<HandlerModel> handlers = new(handlerParser.Parse(machine.Handlers));
-        string stateShape = snapshot is null
-            ? string.Join("; ", state.Select(member => $"{member.Name}:{book.ContractTypeOf(member.Field.Type)}"))
-            : $"ISnapshotState<{book.ContractTypeOf(snapshot.Type)}>";
         return new MachineModel(
             HintNameOf(type),
             ClientOf(machine),
@@ -50,7 +47,7 @@ internal static class MachineParser
             machine.Scope,
             machine.Version,
             machine.MinVersion,
-            stateShape,
+            StateShapeOf(state, snapshot, book),
             undo,
             handlers,
             new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1, Ranking = Array.IndexOf(ranked, member) + 1, IsCheckedInPlace = IsChecked(member) })),
@@ -127,6 +124,10 @@ internal static class MachineParser
             }
         }
     }
+
+    private static string StateShapeOf(StateMember[] state, SnapshotShape? snapshot, CodecBook book) => snapshot is null
+        ? string.Join("; ", state.Select(member => $"{member.Name}:{book.ContractTypeOf(member.Field.Type)}"))
+        : $"ISnapshotState<{book.ContractTypeOf(snapshot.Type)}>";
 
     private static ForeignBaseModel? ForeignBaseOf(MachineShape machine, CodecBook book) => MachineLevels.ForeignOf(machine.Type).FirstOrDefault() is { } level && book.GrowingOf(level) is { } name
         ? new(name, new(machine.State.Where(member => member.IsForeign).Select(member => member.Name)), new(HiddenFields.TransientsOf(level, machine.Types.Compilation)))
