@@ -132,7 +132,8 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
             {
                 DirectiveTriviaSyntax? last = model.SyntaxTree.GetCompilationUnitRoot(cancellation).GetLastDirective(one => one.IsActive
                     && ((one as DefineDirectiveTriviaSyntax)?.Name ?? (one as UndefDirectiveTriviaSyntax)?.Name)?.Text == condition);
-                Write(Format(last is null ? model.SyntaxTree.Options.PreprocessorSymbolNames.Contains(condition) : last is DefineDirectiveTriviaSyntax));
+                bool isOfProject = model.SyntaxTree.Options.PreprocessorSymbolNames.Contains(condition);
+                Write(Format(last is null ? isOfProject : last is DefineDirectiveTriviaSyntax));
             }
         }
 

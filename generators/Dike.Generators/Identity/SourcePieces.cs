@@ -45,7 +45,8 @@ internal sealed class SourcePieces(Compilation compilation, CancellationToken ca
 
     private static IEnumerable<ISymbol?> FindHooks(Compilation compilation) =>
         from tree in compilation.SyntaxTrees
-        from method in tree.GetRoot().DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax)
+        from method in tree.GetRoot()
+            .DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax)
             .OfType<MethodDeclarationSyntax>()
         from attribute in method.AttributeLists.SelectMany(list => list.Attributes)
         where attribute.Name.GetLastToken().ValueText.Replace("Attribute", "") is "ModuleInitializer" or "InterceptsLocation"

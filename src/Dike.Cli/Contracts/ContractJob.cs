@@ -38,6 +38,14 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
                select (machine, change),
         ];
         ChangeDocument[] documents = [.. changes.Select(one => new ChangeDocument(one.Change.Verdict.ToString().ToLowerInvariant(), one.Machine, one.Change.Text))];
+        documents =
+        [
+            .. documents,
+            .. from was in BuiltMachine.AllIn(olderPath, older)
+               join now in BuiltMachine.AllIn(newerPath ?? olderPath, newer) on was.Key equals now.Key
+               from document in BuildDiff.Of(was.Key, was.Value, now.Value)
+               select document,
+        ];
         terminal.Output.WriteLine(isJson
             ? JsonSerializer.Serialize(documents, ReportJson.Readable.ChangeDocumentArray)
             : string.Join('\n', documents.Select(one => $"{one.Verdict}: {one.Machine}: {one.Change}").DefaultIfEmpty("No changes.")));

@@ -15,7 +15,7 @@ public static class SubclassScope
 
     /// <summary>Called before a subclass is written in the place of a concrete class.</summary>
     /// <param name="baseClass">The name of that class.</param>
-    /// <exception cref="MemoryPackSerializationException">The command on this thread must fail. The type is part of its replicated result.</exception>
+    /// <exception cref="MemoryPackSerializationException">The command must fail. The type is part of its replicated result.</exception>
     public static void Check(string baseClass)
     {
         if (s_refuses)

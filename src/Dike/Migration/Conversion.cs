@@ -11,6 +11,9 @@ internal sealed class Conversion
     /// <summary>Whether it may change or refuse a value. After <see cref="ConversionPlanner.Complete"/>, this includes its parts.</summary>
     public bool Changes { get; set; }
 
+    /// <summary>Why a node of the target build refuses any data that this meets, for tools that have no data to try; or null.</summary>
+    public string? Obstacle { get; set; }
+
     public List<Conversion> Parts { get; } = [];
 
     /// <summary>Why it refuses every value, or null.</summary>
@@ -20,7 +23,7 @@ internal sealed class Conversion
 
     /// <summary>It refuses only when it meets a value, so a change of a type that no data uses needs nothing.</summary>
     public static Conversion Refusing(string message) =>
-        new() { Rewrite = (_, _) => throw new MigrationException(message), Changes = true, Refusal = message };
+        new() { Rewrite = (_, _) => throw new MigrationException(message), Changes = true, Refusal = message, Obstacle = message };
 
     public void Run(ReadOnlySpan<byte> value, List<byte> output)
     {

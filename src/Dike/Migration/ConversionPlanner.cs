@@ -22,6 +22,9 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
     /// <summary>Whether some type in the completed plan has no conversion at all.</summary>
     public bool HasRefusal => _all.Any(conversion => conversion.Refusal is not null);
 
+    /// <summary>Those of all conversions, after <see cref="Complete"/>.</summary>
+    public IEnumerable<string> Obstacles => _all.Select(one => one.Obstacle).OfType<string>().Distinct().Order(StringComparer.Ordinal);
+
     /// <summary>Writes null as <paramref name="targetNull"/>, or refuses it if that is empty.</summary>
     public static Conversion AroundNull(Layout from, byte[] targetNull, Rewrite notNull, Site site) => Conversion.Of((value, output) =>
     {

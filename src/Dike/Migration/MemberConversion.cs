@@ -49,6 +49,7 @@ internal sealed class MemberConversion
 
         var members = new MemberConversion(from, to, site, planner);
         var conversion = new Conversion { Rewrite = members.Rewrite, Changes = !members.KeepsBytes() };
+        conversion.Obstacle = members._vanished is [] ? null : members.Loss([.. members._vanished.Select(index => from.Members[index].Name)]);
         conversion.Parts.AddRange(members._targets.Select(target => target.Conversion));
         return conversion;
     }

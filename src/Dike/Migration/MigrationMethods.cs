@@ -50,7 +50,14 @@ internal static class MigrationMethods
     private static Conversion Call(MigrationMethod method, Conversion argument, Site site)
     {
         string what = $"The migration method {method.Name} of {site.Name}";
-        return method.Step is not { } step ? Conversion.Refusing($"{what} runs only on a node of its own build.") : Conversion.Of((value, output) =>
+        if (method.Step is not { } step)
+        {
+            var elsewhere = Conversion.Refusing($"{what} runs only on a node of its own build.");
+            elsewhere.Obstacle = null;
+            return elsewhere;
+        }
+
+        return Conversion.Of((value, output) =>
         {
             var old = new List<byte>(value.Length);
             argument.Run(value, old);
@@ -63,8 +70,10 @@ internal static class MigrationMethods
         // A member that is zero, empty or null, as both builds start it, holds nothing to lose.
         (byte[]? was, byte[]? now) = (from.FindInitial()?.Bytes, to.FindInitial()?.Bytes);
         bool startsBlank = was is not null && now is not null && InitialValue.IsBlank(was) && InitialValue.IsBlank(now);
-        return Conversion.Of((value, output) =>
+        var undo = Conversion.Of((value, output) =>
             output.AddRange(startsBlank && value.SequenceEqual(was) ? now! : throw new MigrationException(refusal)));
+        undo.Obstacle = refusal;
+        return undo;
     }
 
     private static bool Match(Layout one, Layout other) => Match(one, other, [], byTypeName: false);

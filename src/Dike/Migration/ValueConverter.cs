@@ -15,6 +15,9 @@ internal sealed class ValueConverter
     /// <inheritdoc cref="ConversionPlanner.HasRefusal"/>
     public bool HasRefusal { get; private init; }
 
+    /// <summary>The refusals that are certain wherever the changed part holds data. Others depend on the values.</summary>
+    public string[] Obstacles { get; private init; } = [];
+
     public static ValueConverter? ForState(MachineSchema from, MachineSchema to)
     {
         if (from.Sheet.Head?.Scope != to.Sheet.Head?.Scope)
@@ -47,7 +50,7 @@ internal sealed class ValueConverter
         return [.. output];
     }
 
-    private static ValueConverter Refusing(string message) => new(Conversion.Refusing(message));
+    private static ValueConverter Refusing(string message) => new(Conversion.Refusing(message)) { Obstacles = [message] };
 
     private static ValueConverter? ForCall(ConversionPlanner planner, string method, string name, Func<LayoutReader, ContractLine, Layout> read)
     {
@@ -74,6 +77,7 @@ internal sealed class ValueConverter
         }))
         {
             HasRefusal = planner.HasRefusal,
+            Obstacles = [.. planner.Obstacles],
         };
     }
 }

@@ -92,6 +92,7 @@ public sealed partial class SourceIdentityTests
     [InlineData("", "List<S> _a = [];", "abstract record S; record T : S { public override int GetHashCode() => «1|2»; }", "state _a")]
     [InlineData("", "S? _a;", "record S; «|record T : S;»", "state _a")]
     [InlineData("", "S? _a; [Command«|(Proven = true)»] public void Other() { }", "record S; record T : S;", "state _a")]
+    [InlineData("", "[Migrate(nameof(_n))] static int FromText(string old) => «1|2»;", "", "machine")]
     [InlineData("", "public M() => _n = «1|2»;", "", "machine")]
     [InlineData("", "«|partial void OnRestored() { }»", "", "machine")]
     [InlineData("", "partial void OnRestored() => A(); int A() => «1|2»;", "", "machine")]

@@ -1,0 +1,37 @@
+using Dike.Compatibility;
+using Dike.Migration;
+
+namespace Dike.Cli.Contracts;
+
+/// <summary>What a deploy does between two builds of a machine: which code changes, and how the state migrates.</summary>
+internal static class BuildDiff
+{
+    private const string Migration = "migration";
+
+    public static IEnumerable<ChangeDocument> Of(string machine, BuiltMachine older, BuiltMachine newer)
+    {
+        // A raised version declares that the old behaviour is kept for old commands.
+        bool isVersioned = newer.Schema.Sheet.Head?.Version > older.Schema.Sheet.Head?.Version;
+        ChangeVerdict verdict = isVersioned ? ChangeVerdict.Compatible : ChangeVerdict.Behaviour;
+        IEnumerable<ChangeDocument> ofCode =
+            from part in older.Code.Keys.Order(StringComparer.Ordinal)
+            where newer.Code.TryGetValue(part, out string? hash) && hash != older.Code[part]
+            select new ChangeDocument(verdict.ToString().ToLowerInvariant(), machine, Describe(part));
+        return ofCode.Concat(OfState(older, newer).Select(text => new ChangeDocument(Migration, machine, text)));
+    }
+
+    private static string Describe(string part) => part switch
+    {
+        CodePart.Machine => "code that all commands depend on has changed: constructors, restore and migration methods, attributes or build options",
+        _ when part.StartsWith(CodePart.StatePrefix, StringComparison.Ordinal) =>
+            $"the declaration, initial value or types of state member {part[CodePart.StatePrefix.Length..]} have changed",
+        _ => $"the code of {part} has changed",
+    };
+
+    private static IEnumerable<string> OfState(BuiltMachine older, BuiltMachine newer) => ValueConverter.ForState(older.Schema, newer.Schema) switch
+    {
+        null => [],
+        { Obstacles: [] } => ["the state migrates by name in a deploy; nodes check the stored values first"],
+        var converter => converter.Obstacles.Select(obstacle => $"a node with such data refuses the deploy: {obstacle}"),
+    };
+}

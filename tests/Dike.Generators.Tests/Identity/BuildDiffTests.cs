@@ -1,0 +1,69 @@
+using Dike.Cli;
+using Dike.Cli.Contracts;
+using Dike.Generators.Tests.Consumers;
+using Microsoft.CodeAnalysis;
+
+namespace Dike.Generators.Tests.Identity;
+
+/// <summary><c>dike contract diff</c> between two assemblies.</summary>
+public sealed class BuildDiffTests : IDisposable
+{
+    private const string Migrates = "migration: M: the state migrates by name";
+    private const string Refused = "migration: M: a node with such data refuses the deploy: ";
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("dike-diff-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("1 /* why */", 1, "No changes.")]
+    [InlineData("2", 1, "behaviour: M: the code of command Pay has changed")]
+    [InlineData("2", 2, "compatible: M: the versions change from 1..1 to 1..2\ncompatible: M: the code of command Pay has changed")]
+    public void Changed_code_is_named_and_does_not_fail(string fee, int version, string output) =>
+        Assert.Equal((0, output), Diff(Build(Source()), Build(Source(fee: fee, version: version))));
+
+    [Theory]
+    [InlineData("long _a;", 1, Migrates)]
+    [InlineData("[RenamedFrom(\"_a\")] int _z;", 1, Migrates)]
+    [InlineData("bool _a; [Migrate(nameof(_a))] static bool FromNumber(int old) => old > 0;", 1, Migrates)]
+    [InlineData("bool _a;", 1, Refused + "_a changes from int to bool")]
+    [InlineData("", 1, Refused + "This build lacks _a")]
+    [InlineData("int _b;", 0, Refused + "This build lacks _a")]
+    public void A_changed_layout_keeps_its_exit_code_and_says_how_it_migrates(string member, int exitCode, string line)
+    {
+        (int code, string output) = Diff(Build(Source()), Build(Source(member)));
+        Assert.StartsWith(line, output.Split('\n')[^1], StringComparison.Ordinal);
+        Assert.Equal(exitCode, code);
+    }
+
+    [Fact]
+    public void An_assembly_of_a_released_generator_is_compared_by_its_contract() =>
+        Assert.Equal((0, "No changes."), Diff(Consumer.Generated(Consumer.Compile(Source())), Build(Source(fee: "2"))));
+
+    private static string Source(string member = "int _a;", string fee = "1", int version = 1) => $$"""
+        [StateMachine(Version = {{version}})]
+        public sealed partial class M
+        {
+            private int _n;
+            {{member}}
+            [Command] public void Clear() => _n = 0;
+            [Command] public void Pay() => _n += {{fee}};
+        }
+        """;
+
+    private static Compilation Build(string source) => BuiltCode.Generate(Consumer.Compile(source));
+
+    private (int ExitCode, string Output) Diff(Compilation older, Compilation newer)
+    {
+        using var output = new StringWriter();
+        var job = new ContractJob(new Terminal(output, TextWriter.Null, isOutputSeen: false, isErrorSeen: false), isJson: false);
+        return (job.Diff(Save(older, "old.dll"), Save(newer, "new.dll")), output.ToString().TrimEnd());
+    }
+
+    private string Save(Compilation project, string name)
+    {
+        string path = Path.Combine(_folder.FullName, name);
+        File.WriteAllBytes(path, BuiltCode.Emit(project));
+        return path;
+    }
+}
