@@ -24,10 +24,12 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
     private readonly HashSet<ISymbol?> _symbols = new(SymbolEqualityComparer.Default);
     private readonly HashSet<IOperation> _operations = [];
     private readonly List<string> _unbound = [];
+    private SyntaxNode[] _delegates = [];
 
     public SourcePiece Read(ISymbol owner)
     {
         Write(owner.ToDisplayString(FullName));
+        _delegates = [.. _root.DescendantNodes(IsIncluded).Where(IsReplyDelegate)];
         foreach (SyntaxNodeOrToken item in _root.DescendantNodesAndTokensAndSelf(IsIncluded))
         {
             if (item.AsNode() is { } node)
@@ -56,6 +58,20 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
     private bool IsSeparator(SyntaxToken token) =>
         token.Parent is AttributeArgumentListSyntax || (token.Parent is VariableDeclarationSyntax fields && fields.Parent == _root);
 
+    /// <summary>No replay runs these, and they call the app's services. Following them would make most of the app part of the command.</summary>
+    private bool IsReplyDelegate(SyntaxNode node) =>
+        node is LambdaExpressionSyntax { Parent: ArgumentSyntax { Parent.Parent: InvocationExpressionSyntax call } }
+        && MeaningsOf(call) is { Length: > 0 } methods
+        && methods.All(method => method is { Name: "Then" or "From", ContainingType.Name: "Reply", ContainingAssembly.Name: "Dike" });
+
+    private bool IsReplayed(SyntaxNode node) => !_delegates.Any(lambda => lambda.Contains(node));
+
+    private ISymbol[] MeaningsOf(ExpressionSyntax expression)
+    {
+        SymbolInfo info = model.GetSymbolInfo(expression, cancellation);
+        return info.Symbol is { } bound ? [bound] : [.. info.CandidateSymbols];
+    }
+
     private void Write(string? text) => _text.Append(text).Append('\0');
 
     private void ReadNode(SyntaxNode node)
@@ -66,14 +82,14 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
             Write("#nullable disable");
         }
 
-        if (node is SimpleNameSyntax name)
+        if (node is SimpleNameSyntax name && IsReplayed(name))
         {
             ReadName(name);
         }
         else if (node is BlockSyntax or ArrowExpressionClauseSyntax or EqualsValueClauseSyntax or ConstructorInitializerSyntax
             or PrimaryConstructorBaseTypeSyntax && model.GetOperation(node, cancellation) is { } body && !_operations.Contains(body))
         {
-            foreach (IOperation operation in body.DescendantsAndSelf().Where(_operations.Add))
+            foreach (IOperation operation in body.DescendantsAndSelf().Where(one => _operations.Add(one) && IsReplayed(one.Syntax)))
             {
                 ReadOperation(operation);
             }
@@ -82,8 +98,7 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
 
     private void ReadName(SimpleNameSyntax name)
     {
-        SymbolInfo info = model.GetSymbolInfo(name, cancellation);
-        ISymbol[] meanings = info.Symbol is { } bound ? [bound] : [.. info.CandidateSymbols];
+        ISymbol[] meanings = MeaningsOf(name);
         if (meanings.All(symbol => symbol is IErrorTypeSymbol) && MustBind(name))
         {
             bool isScheduled = name.Parent is MemberAccessExpressionSyntax access

@@ -30,6 +30,10 @@ public sealed partial class SourceIdentityTests
     [InlineData("var (a, _) = (p: x, q: nameof(Math.Max)); _n = new { V = a }.V; goto end; end: ;", "", "«|class C;»")]
     [InlineData("_n = (from i in new[] { x } let j = i where j is > 0 select j).Sum(global::System.Math.Abs);", "", "«|class C;»")]
     [InlineData("\n#if NEVER\n_n = «1|2»;\n#endif\n", "", "")]
+    [InlineData(
+        "",
+        "[Command] public Reply<int> Ask() => Reply.From(_ => new Mail().Ask()).Then(async _ => await Mail.Client!.ClearAsync());",
+        "class Mail { public static IM? Client; public ValueTask<int> Ask() => new(«1|2»); }")]
     public void An_edit_that_no_command_can_notice_changes_no_part(string body, string members, string outside) =>
         Assert.Equal("", ChangedBy(Source(body, members, outside)));
 
@@ -82,6 +86,7 @@ public sealed partial class SourceIdentityTests
         "partial class M : B; public abstract class B { protected int Total() => Fee(); protected virtual int Fee() => 1; }")]
     [InlineData("c.After(this, TimeSpan.Zero).Pay(Fee());", "int Fee() => «1|2»;", "")]
     [InlineData("c.After(this, TimeSpan.Zero).Again();", "", "static class E { public static void Again(this Schedule<M> s) => s.Pay(«1|2»); }")]
+    [InlineData("Reply.With(Fee()).Then(async _ => await Task.Yield());", "int Fee() => «1|2»;", "")]
     public void An_edit_in_what_a_command_reaches_changes_only_its_part(string body, string members, string outside) =>
         Assert.Equal("command Pay", ChangedBy(Source(body, members, outside)));
 
