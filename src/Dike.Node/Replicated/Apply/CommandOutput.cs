@@ -88,7 +88,10 @@ internal sealed record CommandOutput(
             if (table.Sessions.IsOpenTicket(answer.Slot, commandId))
             {
                 table.Sessions.Complete(commandId, answer);
-                applied.Add(new AppliedCommand(commandId, Admission.Known, answer));
+
+                // Only the session's copy has the print of the command, which a retry that still waits for a slot is compared with.
+                StoredResult? kept = table.Sessions.Find(commandId)?.Find(commandId.Sequence);
+                applied.Add(new AppliedCommand(commandId, Admission.Known, kept?.Slot == answer.Slot ? kept : answer));
             }
         }
     }
