@@ -20,18 +20,20 @@ internal sealed class StoredRevisions
         IReadOnlyDictionary<GroupId, RecoveredState> logs, ISnapshotStore snapshots, StateMachineCollection machines, DirectoryMachine? directory)
     {
         _snapshots = snapshots;
-        foreach ((GroupId group, RecoveredState log) in logs.Where(pair => pair.Key != GroupId.Directory && HasData(pair.Value)))
+        foreach ((GroupId group, RecoveredState log) in logs.Where(pair => pair.Key != GroupId.Directory))
         {
+            // An operator's order gives even an unused group a snapshot or a state check.
+            bool isSaved = log.Snapshot is not null && !Read(group, log.Snapshot, SnapshotLoader.IsUnused);
             Revision? first = log.Log.Select(RevisionChange.In).FirstOrDefault(change => change is not null)?.To;
             string? name = first?.Sheet.Machine ?? Read(group, log.Snapshot, SnapshotLoader.MachineOf)
                 ?? (directory is null ? null : DirectoryAgent.Find(directory, group)?.Ring.Machine);
             MachineType? type = name is null ? null : machines.Find(name);
             Revision? saved = type is null ? null : Read(group, log.Snapshot, content => SnapshotLoader.RevisionOf(content, type));
-            if (type is not null && (log.Snapshot is null ? first : saved) is { } revision)
+            if (type is not null && (isSaved ? saved : saved ?? first) is { } revision)
             {
                 _groups.Add(new Stored(group, log.Snapshot, type, revision));
             }
-            else
+            else if (isSaved || log.Log.Any(HasCommands))
             {
                 _unguarded.Add(name);
             }
@@ -76,20 +78,21 @@ internal sealed class StoredRevisions
         }
     }
 
-    private static bool HasData(RecoveredState log) => log.Snapshot is not null || log.Log.Any(batch => batch.Kind == EntryKind.Commands);
+    private static bool HasCommands(EntryBatch batch) => batch.Kind == EntryKind.Commands
+        && (batch.Lost is not null
+            || BatchCodec.Decode(batch.Payload).Entries.Any(entry => entry.Kind is not (LogEntryKind.StateCheck or LogEntryKind.TakeSnapshot)));
 
     private T? Read<T>(GroupId group, SnapshotInfo? snapshot, Func<SnapshotContent, T?> read)
-        where T : class
     {
         try
         {
             using ISnapshotReader? found = snapshot is null ? null : _snapshots.Find(group, snapshot.Slot, snapshot.ContentHash);
-            return found is null ? null : read(SnapshotContent.Of(found));
+            return found is null ? default : read(SnapshotContent.Of(found));
         }
         catch (Exception error) when (error is LogDamagedException or InvalidFrameException)
         {
             // Reported when its group is opened.
-            return null;
+            return default;
         }
     }
 

@@ -43,6 +43,16 @@ internal static class SnapshotLoader
         return Header.Read(reader.Single(SnapshotSection.Header)).Machine;
     }
 
+    /// <summary>Whether its group had no command yet: the first one makes a version active.</summary>
+    /// <exception cref="InvalidFrameException">Its beginning cannot be used.</exception>
+    public static bool IsUnused(SnapshotContent content)
+    {
+        var reader = new ContentReader(content);
+        byte format = reader.Begin();
+        reader.Single(SnapshotSection.Header);
+        return ReadVersion(reader.Single(SnapshotSection.Version), format).Version == 0;
+    }
+
     /// <summary>The revision of a snapshot, if it has one. Only its beginning is read.</summary>
     /// <exception cref="InvalidFrameException">That cannot be used.</exception>
     public static Revision? RevisionOf(SnapshotContent content, MachineType type)
