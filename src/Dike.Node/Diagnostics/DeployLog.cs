@@ -1,4 +1,3 @@
-using Dike.Node.Replicated;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Diagnostics;
@@ -6,13 +5,13 @@ namespace Dike.Node.Diagnostics;
 /// <summary>The log events of deploys.</summary>
 internal static partial class DeployLog
 {
-    [LoggerMessage(2900, LogLevel.Information, "Node {Node}: ring {Ring}, partition {Partition} switches to revision {Revision}")]
-    public static partial void Switches(ILogger logger, string node, string ring, int partition, Revision revision);
+    [LoggerMessage(2900, LogLevel.Information, "Node {Node}: ring {Ring}, partition {Partition} switches to revision {Revision:x16}")]
+    public static partial void Switches(ILogger logger, string node, string ring, int partition, ulong revision);
 
     [LoggerMessage(2901, LogLevel.Warning, "Node {Node}: ring {Ring}, partition {Partition} runs the commands after slot {Slot} again with changed "
-        + "code (revision {Revision}), because the previous build did not stop cleanly. Their results may change. "
+        + "code (revision {Revision:x16}), because the previous build did not stop cleanly. Their results may change. "
         + "Only the Development environment and the setting AcceptReplay allow this")]
-    public static partial void Replays(ILogger logger, string node, string ring, int partition, long slot, Revision revision);
+    public static partial void Replays(ILogger logger, string node, string ring, int partition, long slot, ulong revision);
 
     [LoggerMessage(2902, LogLevel.Error, "Node {Node}: the replica of ring {Ring}, partition {Partition} serves no calls. {Reason}")]
     public static partial void Refused(ILogger logger, string node, string ring, int partition, string reason);

@@ -68,11 +68,11 @@ internal sealed class Errands(ShardSetup setup)
         (string node, GroupDescription group) = (setup.Identity.Name, host.Description);
         if (change?.Kind == RevisionChangeKind.Replay)
         {
-            DeployLog.Replays(setup.Logger, node, group.Ring, group.Partition, change.Base.Value, change.To);
+            DeployLog.Replays(setup.Logger, node, group.Ring, group.Partition, change.Base.Value, change.To.Id);
         }
         else if (change is not null)
         {
-            DeployLog.Switches(setup.Logger, node, group.Ring, group.Partition, change.To);
+            DeployLog.Switches(setup.Logger, node, group.Ring, group.Partition, change.To.Id);
         }
 
         if (host.Core.Deploy.Status is { Stage: DeployStage.Refused } refusal && refusal != host.Deploy)
