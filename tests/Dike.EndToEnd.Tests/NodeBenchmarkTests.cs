@@ -26,6 +26,7 @@ public sealed class NodeBenchmarkTests
             "pause --state-mb 1 --value-bytes 16384 --object-mb 1 --callers 8 --snapshots 1",
             ["keys longest_ms", "keys longest_before_ms", "keys snapshot_s", "keys snapshot_mb", "object longest_ms", "object longest_before_ms", "object snapshot_mb"]
         },
+        { "deploy --state-mb 1 --partitions 4 --callers 8 --runs 1", ["restart slowest_ms", "code slowest_ms", "migration slowest_ms"] },
         { "generator --machines 1 --runs 1 --warm-seconds 0", ["dike cold_ms", "dike body_ms", "dike command_ms", "memorypack cold_ms"] },
         { "analyzers --machines 1 --edits 4 --runs 1 --warm-seconds 0", ["dike edit_ms", "dike heap_after_mb"] },
         { "codec --runs 1 --warm-seconds 0", ["dike bytes", "memorypack bytes", " ratio_encode", " ratio_decode", "dike undo_fields_ns", "dike undo_export_ns", "dike guarded_ns", "dike undone_late_ms"] },

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Dike.Benchmarks.Deploys;
 using Dike.Benchmarks.Generated;
 using Dike.Benchmarks.Journal;
 using Dike.Benchmarks.Pause;
@@ -19,4 +20,5 @@ namespace Dike.Benchmarks.Figures;
 [JsonSerializable(typeof(PauseOptions))]
 [JsonSerializable(typeof(GeneratedOptions))]
 [JsonSerializable(typeof(ScaleOptions))]
+[JsonSerializable(typeof(DeployOptions))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

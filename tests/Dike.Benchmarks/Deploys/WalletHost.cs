@@ -1,0 +1,71 @@
+using System.CommandLine;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Dike.Benchmarks.Deploys;
+
+/// <summary>
+/// An application with one build of the wallet. It reads the wallets that a line of its input names through its own client, and stops cleanly
+/// when the input ends.
+/// </summary>
+internal static class WalletHost
+{
+    public const string Verb = "wallet-host";
+
+    public static Command Make()
+    {
+        Argument<string> build = new("build");
+        Argument<string[]> settings = new("settings");
+        var command = new Command(Verb) { build, settings };
+        command.Hidden = true;
+        command.SetAction((parsed, _) => RunAsync(parsed.GetRequiredValue(build), parsed.GetRequiredValue(settings)));
+        return command;
+    }
+
+    private static async Task RunAsync(string build, string[] settings)
+    {
+        HostApplicationBuilder builder = Host.CreateApplicationBuilder(settings);
+        builder.AddDike(dike => _ = build switch
+        {
+            nameof(Wallet) => dike.AddStateMachine<Wallet>(),
+            nameof(CappedWallet) => dike.AddStateMachine<CappedWallet>(),
+            nameof(FeeWallet) => dike.AddStateMachine<FeeWallet>(),
+            nameof(WideWallet) => dike.AddStateMachine<WideWallet>(),
+            nameof(SlimWallet) => dike.AddStateMachine<SlimWallet>(),
+            nameof(MarkedSlimWallet) => dike.AddStateMachine<MarkedSlimWallet>(),
+            nameof(RenamedWallet) => dike.AddStateMachine<RenamedWallet>(),
+            nameof(MarkedRenamedWallet) => dike.AddStateMachine<MarkedRenamedWallet>(),
+            nameof(RichWallet) => dike.AddStateMachine<RichWallet>(),
+            _ => throw new BenchmarkException($"There is no build '{build}'."),
+        });
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        _ = AnswerAsync(build, host.Services);
+        await host.WaitForShutdownAsync();
+    }
+
+    private static async Task AnswerAsync(string build, IServiceProvider services)
+    {
+        IDikeClient client = services.GetRequiredService<IDikeClient>();
+
+        // A blocking read must not take a pool thread from the node.
+        while (await Task.Factory.StartNew(Console.ReadLine, default, TaskCreationOptions.LongRunning, TaskScheduler.Default) is { } keys)
+        {
+            await Console.Out.WriteLineAsync($"Read: {string.Join('|', await Task.WhenAll(keys.Split(' ').Select(ReadAsync)))}");
+        }
+
+        services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+
+        async Task<string> ReadAsync(string key)
+        {
+            try
+            {
+                return build == nameof(RichWallet) ? $"{await client.RichWallet(key).ReadAsync()}" : $"{await client.Wallet(key).ReadAsync()}";
+            }
+            catch (DikeException error)
+            {
+                return error.Message;
+            }
+        }
+    }
+}
