@@ -4,12 +4,6 @@ using MemoryPack;
 
 namespace Dike;
 
-/// <summary>The generated code of a <see cref="MigrationStep"/>.</summary>
-/// <param name="reader">The stored value, if the step takes one.</param>
-/// <param name="writer">For the new value, if the step makes one.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate void Transcode(ref MemoryPackReader reader, ref MemoryPackWriter<ArrayBufferWriter<byte>> writer);
-
 /// <summary>For generated code. It writes an initial value, calls a migration method, or reads past a <c>[MemoryPackable]</c> value.</summary>
 /// <param name="place">The member, the migration method's parameter, or the type.</param>
 /// <param name="isInitial">Whether it writes an initial value.</param>

@@ -37,7 +37,7 @@ public sealed class RevisionFormatTests
             content.Read(block, bytes.AsSpan(block * content.BlockBytes));
         }
 
-        GoldenFile.Matches(SnapshotFile, bytes[..(int)content.Info.Bytes]);
+        GoldenFile.Matches(SnapshotFile, bytes.AsSpan(0, (int)content.Info.Bytes));
         RecordTable migrated = SnapshotLoader.Load(content, 1, new MachineType<FloatingPurse>()).Tables;
         Assert.Equal((true, 7), (migrated.Revision.IsForeign, ((FloatingPurse)migrated.States.Find("key")!).Read()));
     }
