@@ -29,7 +29,7 @@ public sealed class StateMachineCollection
                 $"Two state machines have the wire name '{name}'. Give one of them another name: [StateMachine(\"...\")].", nameof(T));
         }
 
-        _byName[name] = new MachineType<T> { FindOptions = () => (_options.GetValueOrDefault(name)?.DropMembers, AcceptedContractOf(name)) };
+        _byName[name] = new MachineType<T> { FindDropMembers = () => _options.GetValueOrDefault(name)?.DropMembers };
         configure?.Invoke(OptionsOf(name));
         return this;
     }

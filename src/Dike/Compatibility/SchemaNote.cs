@@ -40,9 +40,6 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     public const string Empty = "empty";
     public const string Unknown = "?";
 
-    /// <summary>The node's <c>AcceptedContract</c> names this contract.</summary>
-    public const string Accepted = "accepted";
-
     /// <summary>The place of a custom snapshot.</summary>
     public const string Snapshot = "Export";
 

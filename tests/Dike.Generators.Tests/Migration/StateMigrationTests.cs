@@ -53,13 +53,11 @@ public sealed class StateMigrationTests
         Assert.Equal(next.Filled(), StateMigration.From(StateMigration.SchemaOf(old.Type), dropping)!.Convert("key", old.Filled()));
         Assert.NotEqual(StateMigration.SchemaOf(next.Type), StateMigration.SchemaOf(dropping));
         Assert.Equal(StateMigration.SchemaOf(With(new() { DropMembers = "a,z" })), StateMigration.SchemaOf(dropping));
-        Assert.Null(StateMigration.From(old.Contract.Text, With(new() { AcceptedContract = next.Contract.Hash })));
-        Assert.NotNull(StateMigration.From(old.Contract.Text, With(new() { AcceptedContract = old.Contract.Hash })));
 
         MachineType With(StateMachineOptions options)
         {
             MachineType type = next.Type;
-            typeof(MachineType).GetProperty(nameof(MachineType.FindOptions))!.SetValue(type, () => (options.DropMembers, options.AcceptedContract));
+            typeof(MachineType).GetProperty(nameof(MachineType.FindDropMembers))!.SetValue(type, () => options.DropMembers);
             return type;
         }
     }

@@ -30,12 +30,8 @@ internal sealed class CallMigration
 
     private bool IsNeeded => _changesResults || _arguments.Values.Count(converter => converter is null) < _stored.Schema.Sheet.Commands.Count();
 
-    /// <summary>Null if this build has every stored command and reads its bytes as they are, or if <c>AcceptedContract</c> claims so.</summary>
-    public static CallMigration? From(string storedSchema, MachineType type) =>
-        type.Schema.Notes(SchemaNote.Accepted).Any() ? null : FromBackup(storedSchema, type);
-
-    /// <summary>As <see cref="From"/>, but <c>AcceptedContract</c> says nothing about a backup.</summary>
-    public static CallMigration? FromBackup(string storedSchema, MachineType type) => Plans.GetOrCreateValue(type).GetOrAdd(storedSchema, Plan, type);
+    /// <summary>Null if this build has every stored command and reads its bytes as they are.</summary>
+    public static CallMigration? From(string storedSchema, MachineType type) => Plans.GetOrCreateValue(type).GetOrAdd(storedSchema, Plan, type);
 
     /// <summary>Converts a table that was loaded from the stored build's records. Call it once.</summary>
     /// <exception cref="MigrationException">A pending call cannot run on this build. The table is unchanged.</exception>

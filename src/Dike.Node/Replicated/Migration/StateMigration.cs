@@ -19,26 +19,17 @@ internal sealed class StateMigration
     /// <summary>What is stored with a state, so that another build can convert it.</summary>
     public static string SchemaOf(MachineType type) => type.Schema.Text;
 
-    /// <summary>Null if this build reads the stored bytes as they are, or if <c>AcceptedContract</c> claims so.</summary>
+    /// <summary>Null if this build reads the stored bytes as they are.</summary>
     public static StateMigration? From(string storedSchema, MachineType type) =>
-        type.Schema.Notes(SchemaNote.Accepted).Any() ? null : FromBackup(storedSchema, type);
-
-    /// <summary>As <see cref="From"/>, but <c>AcceptedContract</c> says nothing about a backup.</summary>
-    public static StateMigration? FromBackup(string storedSchema, MachineType type) =>
         Plans.GetOrCreateValue(type).GetOrAdd(storedSchema, Plan, type);
 
     /// <summary>Makes <see cref="MachineType.Schema"/>.</summary>
     public static MachineSchema Describe(MachineType type)
     {
-        (string? dropMembers, string? acceptedContract) = type.FindOptions?.Invoke() ?? default;
+        string? dropMembers = type.FindDropMembers?.Invoke();
         string[] dropped = dropMembers?.Split([',', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
         List<SchemaNote> settings =
             [.. dropped.Distinct().Order(StringComparer.Ordinal).Select(name => new SchemaNote(SchemaNote.Removed, "", name))];
-        if (type.Contract.Hash.Equals(acceptedContract, StringComparison.OrdinalIgnoreCase))
-        {
-            settings.Add(new SchemaNote(SchemaNote.Accepted, "", "true"));
-        }
-
         return type.Contract.SchemaWith(type.MigrationSteps, settings, type.Contract.Sheet is null ? [] : ExportNew(type));
     }
 

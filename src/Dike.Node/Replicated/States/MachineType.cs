@@ -43,7 +43,7 @@ internal abstract class MachineType
     public MachineSchema Schema => field ??= StateMigration.Describe(this);
 
     /// <summary>Deferred, because options can change until the node starts.</summary>
-    public Func<(string? DropMembers, string? AcceptedContract)>? FindOptions { get; init; }
+    public Func<string?>? FindDropMembers { get; init; }
 
     /// <inheritdoc cref="IStateMachine{TSelf}.MigrationSteps"/>
     public virtual MigrationStep[] MigrationSteps => [];

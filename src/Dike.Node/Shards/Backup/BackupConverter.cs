@@ -90,7 +90,7 @@ internal sealed class BackupConverter(StateMachineCollection machines)
             {
                 string schema = manifest.Builds.First(build => build.Node == summary.Node).Contracts;
                 _partitions[summary.Group] =
-                    new(summary.Group, StateMigration.FromBackup(schema, type), CallMigration.FromBackup(schema, type), new RecordTable(type));
+                    new(summary.Group, StateMigration.From(schema, type), CallMigration.From(schema, type), new RecordTable(type));
             }
         }
     }
