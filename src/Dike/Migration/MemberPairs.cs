@@ -57,17 +57,22 @@ internal static class MemberPairs
         (bool? was, bool? now) = (planner.From.IsRecorded, planner.To.IsRecorded);
         return to.Form switch
         {
+            // From int cents to decimal euros, the number must not stay.
+            _ when pairs.Any(pair => !IsUnnamed(pair.Was) && !IsUnnamed(pair.Now) && IsRetyped(pair.Was.Layout.Type, pair.Now.Layout.Type)) => false,
             LayoutForm.Arguments => true,
             LayoutForm.Tuple => from.Members.Length == to.Members.Length
                 && (now == true || CannotSwap([.. pairs.Where(pair => !IsUnnamed(pair.Was) && !IsUnnamed(pair.Now))])),
             _ when pairs.Any(pair => planner.WasRemoved(from, to, pair.Now)) => false,
-            _ when planner.TrustsIds && CannotSwap(pairs) => true,
             _ when pairs.Any(pair => pair.Was.IsUnrecorded || pair.Now.IsUnrecorded) => false,
+            _ when planner.TrustsIds && CannotSwap(pairs) => true,
 
             // Ids in the order of the names may come from a first recording after the rename, which proves nothing.
             _ => (was == true && now == true) || IsArranged(to) || (planner.TrustsIds && IsArranged(from)),
         };
     }
+
+    /// <summary>A type of the user's may only have been renamed, and its members are matched by name anyway.</summary>
+    private static bool IsRetyped(string was, string now) => was != now && !was.Contains('{', StringComparison.Ordinal);
 
     private static bool CannotSwap((LayoutMember Was, LayoutMember Now)[] pairs) => pairs.Length < 2
         || (pairs.All(pair => pair.Was.Layout.Type == pair.Now.Layout.Type)
