@@ -23,6 +23,7 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     private readonly IOptions<DikeNodeOptions> _options;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly Lazy<DikeClient> _client;
+    private readonly Lazy<Task> _stop;
     private volatile DikeNode? _node;
     private bool _hasLifecycle;
     private bool _isStopped;
@@ -32,6 +33,7 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
         _options = options;
         _lifetime = lifetime;
         _client = new Lazy<DikeClient>(CreateClient);
+        _stop = new Lazy<Task>(StopOnceAsync);
     }
 
     /// <summary>Makes the host run the node. A test cluster removes it.</summary>
@@ -70,13 +72,14 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     }
 
     /// <summary>Also reached without a stop, when another service fails the host's start.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (Interlocked.Exchange(ref _isStopped, true))
-        {
-            return;
-        }
+    public ValueTask DisposeAsync() => new(_stop.Value);
 
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    /// <summary>The host's disposal waits for it even after the shutdown timeout, because the next build needs the node's snapshots.</summary>
+    private async Task StopOnceAsync()
+    {
+        Volatile.Write(ref _isStopped, true);
         if (_node is { } node)
         {
             await node.DisposeAsync().ConfigureAwait(false);
@@ -87,8 +90,6 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
             await _client.Value.DisposeAsync().ConfigureAwait(false);
         }
     }
-
-    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     private static bool IsRemoval(Exception? error) => error is DikeConfigurationException { IsRemoval: true };
 

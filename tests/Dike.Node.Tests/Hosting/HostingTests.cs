@@ -109,6 +109,21 @@ public sealed class HostingTests
     }
 
     [Fact]
+    public async Task AddDike_ShutdownTimeoutHasPassed_DisposalWaitsForTheStop()
+    {
+        using var directory = new TemporaryDirectory();
+        DikeNode node;
+        using (IHost host = Build<OldPurse>(directory.Path, null))
+        {
+            await host.StartAsync();
+            node = host.Services.GetRequiredService<HostedNode>().Node!;
+            await Record.ExceptionAsync(() => host.StopAsync(new CancellationToken(canceled: true)));
+        }
+
+        Assert.True(node.Completion.IsCompletedSuccessfully);
+    }
+
+    [Fact]
     public async Task AddDike_UnknownSetting_RefusedWithItsPath()
     {
         using var directory = new TemporaryDirectory();
