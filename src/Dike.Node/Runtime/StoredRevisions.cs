@@ -67,10 +67,10 @@ internal sealed class StoredRevisions
         foreach (Stored stored in _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign)).SelectMany(all => all))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            string schema = stored.Revision.Schema;
-            if ((StateMigration.From(schema, stored.Type) is not null || CallMigration.From(schema, stored.Type) is not null)
-                && Read(stored.Group, stored.Snapshot, content => SnapshotLoader.Load(content, stored.Group.Value, stored.Type).Tables.Revision)
-                    is { Refusal: not null } refused)
+
+            // Even with the same layout, a stricter constructor or comparer may refuse a state.
+            if (Read(stored.Group, stored.Snapshot, content => SnapshotLoader.Load(content, stored.Group.Value, stored.Type).Tables.Revision)
+                is { Refusal: not null } refused)
             {
                 throw Refusal.Configuration(
                     $"{DeployStatus.CannotMigrate(refused).Text}. Until then, start the previous build on '{location}'.");
