@@ -315,7 +315,7 @@ internal sealed class GroupCore
     {
         Enter();
         _versions.Support = support;
-        _intake.OtherBuilds = others;
+        _intake.OtherBuilds = _proposer.Revisions.OtherBuilds = others;
         Leave();
     }
 

@@ -61,6 +61,10 @@ public sealed class StateMachineCollection
     /// <summary>The contracts of all, as they are named in handshakes.</summary>
     internal string Contracts => string.Concat(Names.Select(name => _byName[name].Contract.Text));
 
+    /// <summary>The revisions of all, as they are named to peers.</summary>
+    internal string Revisions =>
+        string.Concat(Names.Select(name => BuildContracts.RevisionLine(name, $"{BuildRevision.Of(_byName[name]).Own}")));
+
     /// <summary>Whether every build may replay another's commands, as in the Development environment.</summary>
     internal bool AcceptsAnyReplay { get; set; }
 

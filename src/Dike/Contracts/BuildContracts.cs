@@ -15,6 +15,13 @@ internal sealed class BuildContracts(string node, string text)
 
     public string Node => node;
 
+    /// <summary>The line by which a node tells its peers the revision of a machine. Older releases take it for a comment.</summary>
+    public static string RevisionLine(string machine, string revision) => $"# {machine} revision | {revision}\n";
+
+    /// <summary>That line; null if the node has sent none.</summary>
+    public string? RevisionLineOf(string machine) =>
+        Array.Find(text.Split('\n'), line => line.StartsWith($"# {machine} revision |", StringComparison.Ordinal)) is { } found ? found + '\n' : null;
+
     public ContractSheet? Find(string machine) => _set.Find(machine);
 
     /// <summary>What a call needs on its way to that node and back; null if nothing, or if the node does not describe the machine.</summary>

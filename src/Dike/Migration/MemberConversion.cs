@@ -173,7 +173,7 @@ internal sealed class MemberConversion
         string[] full = [.. names.Select(name => SchemaNote.MemberOf(_from.Label, name))];
         string added = string.Join(" or ", _targets.Where(target => target.Source < 0).Select(target => target.Member.Name));
         string rename = added.Length == 0 ? ""
-            : _to.Form == LayoutForm.Tuple ? "Rename tuple elements one per deploy, without moving them. "
+            : _to.Form == LayoutForm.Tuple ? "Rename tuple elements one per deploy, without moving or retyping them. "
             : $"For a rename, add {string.Join(" or ", names.Select(name => $"[RenamedFrom(\"{name}\")]"))} to {added}. ";
         return $"This build lacks {string.Join(" and ", full)}, whose data would be lost. {rename}"
             + $"To delete the data, add [StateMachine(Removed = [\"{string.Join("\", \"", full)}\"])], "

@@ -123,6 +123,10 @@ internal static class MigrationCases
             "(int In, int Out) t; void Fill() => t = (1, 2);",
             "(int Got, int Out) t; void Fill() => t = (1, 2);",
             AsIs, AsIs),
+        ["TupleRenamedAndRetyped"] = new(
+            "(int Id, int Cents) t; void Fill() => t = (1, 200);",
+            "(int Id, decimal Euros) t; void Fill() => t = (1, 2);",
+            "one per deploy", "one per deploy"),
         ["TupleAmbiguous"] = new(
             "(int In, int Out) t; void Fill() => t = (1, 2);",
             "(int Paid, int Got) t; void Fill() => t = (2, 1);",

@@ -1,3 +1,4 @@
+using Dike.Node.Hosting;
 using Dike.Node.Tests.Running;
 using Dike.Wire;
 using Microsoft.Extensions.Configuration;

@@ -46,6 +46,17 @@ public sealed class RollingDeployTests
     });
 
     [Fact]
+    public Task Canary_LeavesUnusedPartitionsToTheMajoritysBuild() => RunAsync(3, async run =>
+    {
+        await run.RollAsync<FeeWallet>(run.Nodes[0]);
+        await run.Client.Admin.CreateRingAsync("Wallet", 6, 3, "unused");
+        await run.Cluster.UntilAsync("the canary to lead", () => Enumerable.Range(2, 6).Any(group => run.Cluster.LeaderOf(group) == run.Nodes[0]));
+
+        long[] fees = await Task.WhenAll(Enumerable.Range(0, 40).Select(key => run.Client.Wallet($"k{key}", ring: "unused").PayAsync(0)));
+        Assert.Equal((1, 0), (fees.Max(), run.Switches));
+    });
+
+    [Fact]
     public Task Canary_CompactsItsLog_WithTheLeadersSnapshot() => RunAsync(3, async run =>
     {
         await run.RollAsync<WideWallet>(run.Nodes[0]);

@@ -10,6 +10,7 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
     private (ConfigurationId, Ballot) _epoch;
     private Slot _knownFrom;
     private Slot _extendedAt;
+    private bool _hasYielded;
     private (Revision Revision, BuildContracts Contracts)? _logged;
 
     /// <summary>Whether the group has a revision, or gets one with its next command.</summary>
@@ -21,6 +22,9 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
     /// <summary>Whether this leader's entry for its own revision is on its way.</summary>
     public bool IsExtending => _extendedAt > applier.Applied;
 
+    /// <inheritdoc cref="CommandIntake.OtherBuilds"/>
+    public BuildContracts[] OtherBuilds { get; set; } = [];
+
     private ActiveRevision Active => applier.Tables.Revision;
 
     /// <summary>Whether this leader knows the revision of its next slot. An entry that it has inherited may be a switch.</summary>
@@ -28,7 +32,7 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
     {
         if (_epoch != (replica.Configuration, replica.Promised))
         {
-            (_epoch, _knownFrom, _extendedAt) = ((replica.Configuration, replica.Promised), replica.Last, Slot.None);
+            (_epoch, _knownFrom, _extendedAt, _hasYielded) = ((replica.Configuration, replica.Promised), replica.Last, Slot.None, false);
         }
 
         return !IsOn || applier.Applied >= _knownFrom;
@@ -49,6 +53,27 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
         && (IsOverdue || isRestore || version > Active.Current?.Version || !commands.All(command => Covers(command.Call)))
             ? new RevisionChange(RevisionChangeKind.Extend, Slot.None, own)
             : null;
+
+    /// <summary>
+    /// Leaves the first command of an unused group to the build that a majority runs. Otherwise a canary would be the only replica that applies
+    /// it. It is tried once in an epoch, because the others may be unable to lead.
+    /// </summary>
+    public void YieldToMajority(Effects effects)
+    {
+        if (OtherBuilds.Length == 0 || Active.Current is not null || applier.Version.Number > 0 || _hasYielded)
+        {
+            return;
+        }
+
+        string machine = applier.Contract.Name;
+        IEnumerable<Member> majority =
+            from build in OtherBuilds.GroupBy(other => other.RevisionLineOf(machine))
+            where build.Key is not null && build.Key != BuildContracts.RevisionLine(machine, $"{Active.Build.Own}")
+            where build.Count() >= Quorum.Of(replica.Members.Length)
+            from member in replica.Members.IntersectBy(build.Select(other => other.Node), member => member.Node)
+            select member;
+        _hasYielded = majority.Any(member => replica.Transfer(member.Id, effects) is null);
+    }
 
     /// <summary>An entry has been given the log's last slot.</summary>
     public void Proposed(RevisionChange change)

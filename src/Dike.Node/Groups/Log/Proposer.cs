@@ -156,6 +156,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         int version = versions.Next(applier.Version.Number, applier.Applied, gathered.Count > 0) ?? applier.Version.Number;
         if (Revisions.Next(gathered, version, isRestore) is { } change)
         {
+            Revisions.YieldToMajority(outputs.Paxos);
             ProposeRevision(change, now, outputs);
         }
     }
@@ -164,7 +165,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     private void RaiseVersion(bool hasCommands, Moment now, GroupOutputs outputs)
     {
         int active = applier.Version.Number;
-        if (versions.Next(active, applier.Applied, hasCommands) is { } version)
+        if (!replica.IsTransferring && versions.Next(active, applier.Applied, hasCommands) is { } version)
         {
             Add(LogEntry.RaiseVersion(active, version), null, now, outputs);
             versions.Proposed(replica.Last + 1);
