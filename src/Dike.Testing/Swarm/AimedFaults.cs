@@ -69,7 +69,9 @@ internal static class AimedFaults
             return (long)Frequent[draw.Random.Next(Frequent.Length)];
         }
 
-        long[] all = [.. Enum.GetValues<MessageKind>().Select(kind => (long)kind), .. Enum.GetValues<GroupMessageKind>().Select(kind => (long)kind)];
+        // The machine of plans has no revisions, so its replicas send no deploy reports.
+        IEnumerable<GroupMessageKind> ofGroups = Enum.GetValues<GroupMessageKind>().Except([GroupMessageKind.DeployReport]);
+        long[] all = [.. Enum.GetValues<MessageKind>().Select(kind => (long)kind), .. ofGroups.Select(kind => (long)kind)];
         return all[draw.Random.Next(all.Length)];
     }
 }

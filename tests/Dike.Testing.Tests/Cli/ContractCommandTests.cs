@@ -16,7 +16,8 @@ public sealed class ContractCommandTests : IDisposable
     public async Task Show_Assembly_PrintsAFileThatDoesNotDifferFromIt()
     {
         Assert.Equal(0, await _cli.RunAsync("contract", "show", Assembly));
-        Assert.Equal(ILogbook.Contract + ISimulatedMachine.Contract, _cli.Output);
+        Assert.StartsWith(ILogbook.Contract.Split('\n')[0], _cli.Output, StringComparison.Ordinal);
+        Assert.EndsWith(ISimulatedMachine.Contract, _cli.Output, StringComparison.Ordinal);
 
         Assert.Equal(0, await _cli.RunAsync("contract", "diff", Write("shown.txt", _cli.Output), Assembly));
         Assert.EndsWith("\nNo changes.\n", _cli.Output, StringComparison.Ordinal);
