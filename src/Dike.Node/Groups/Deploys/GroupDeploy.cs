@@ -197,7 +197,7 @@ internal sealed class GroupDeploy
         return own.Role == DeployRole.Refuses ? DeployStatus.CannotMigrate(Active)
             : !_leadership.HasQuorum ? DeployStatus.Switching
             : Applied < _loop.Taken && !isClean && !own.AcceptsReplay
-                ? DeployStatus.NeedsOldCode(_loop.Gate.Needed!, Active.Build.Own!, isFinal ? DeployStage.Refused : DeployStage.Switching)
+                ? DeployStatus.NeedsOldCode(_loop.Gate.Rescuer!, Active.Build.Own!, isFinal ? DeployStage.Refused : DeployStage.Switching)
             : Peers.Successors().Length == 0 ? DeployStatus.NoMajority
             : DeployStatus.Switching;
     }

@@ -30,6 +30,10 @@ internal sealed class RevisionGate(Applier applier)
     /// <summary>The revision of the next slot. Commands before a group's first revision belong to that one.</summary>
     public Revision? Needed => Active.Current ?? (_ahead is [var first, ..] ? first.Change.To : null);
 
+    /// <summary>The build that gets furthest from the applied slot.</summary>
+    public Revision? Rescuer => FindSwitch()?.Change.To
+        ?? _ahead.TakeWhile(next => next.Change.Kind == RevisionChangeKind.Extend).Select(next => next.Change.To).LastOrDefault(Active.Current);
+
     /// <summary>Whether the same members and the same revision hold from the applied slot to the last decided one.</summary>
     public bool IsUniform => _ahead.Count == 0 && _lastStopSign <= applier.Applied;
 
