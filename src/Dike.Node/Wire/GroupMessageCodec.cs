@@ -85,6 +85,7 @@ internal static class GroupMessageCodec
 
         writer.UInt64(report.Successor);
         writer.Int64(report.Applied.Value);
+        writer.Int64(report.LastChange.Value);
         writer.Int64(report.Needs.Value);
         writer.UInt64(report.MigratedHash);
         writer.Bool(report.IsClean);
@@ -99,6 +100,7 @@ internal static class GroupMessageCodec
         Snapshot = reader.Bool() ? PaxosCodec.Snapshot(ref reader) : null,
         Successor = reader.UInt64(),
         Applied = new Slot(reader.Int64()),
+        LastChange = new Slot(reader.Int64()),
         Needs = new Slot(reader.Int64()),
         MigratedHash = reader.UInt64(),
         IsClean = reader.Bool(),

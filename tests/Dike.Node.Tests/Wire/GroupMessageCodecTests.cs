@@ -34,6 +34,7 @@ public sealed class GroupMessageCodecTests
         new("DeployReport", new DeployReport(DeployRole.Waits, Edited.Id)
         {
             Applied = new Slot(5),
+            LastChange = new Slot(2),
             Needs = new Slot(6),
             MigratedHash = 9,
             IsClean = true,

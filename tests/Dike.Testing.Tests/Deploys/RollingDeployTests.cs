@@ -1,4 +1,5 @@
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
 using Dike.Testing.Virtual;
 using static Dike.Testing.Tests.Deploys.DeployScript;
 
@@ -30,6 +31,16 @@ public sealed class RollingDeployTests
             await run.RollAsync<FeeWallet>(run.Nodes);
             await run.RollAsync<Wallet>(run.Nodes);
         }
+    });
+
+    [Fact]
+    public Task AcceptedReplay_IsNotUsed_WhileAMemberHasTheState() => RunAsync(3, async run =>
+    {
+        run.AcceptReplay = $"{BuildRevision.Of(new MachineType<FeeWallet>()).Own}";
+        await run.RollAsync<FeeWallet>(run.Nodes);
+
+        Assert.Equal(1013, await run.PayAsync(10));
+        Assert.DoesNotContain(run.Log, line => line.Contains("again with changed code", StringComparison.Ordinal));
     });
 
     [Fact]

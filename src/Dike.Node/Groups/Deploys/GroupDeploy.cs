@@ -13,8 +13,8 @@ namespace Dike.Node.Groups;
 /// </summary>
 internal sealed class GroupDeploy
 {
-    /// <summary>How long members that are away may take to bring the state, before a replay is offered or done.</summary>
-    private const int GraceTicks = 200;
+    /// <summary>How many election timeouts members that are away may take to bring the state, before a replay is offered or done.</summary>
+    private const int GraceTimeouts = 10;
 
     /// <summary>Reports pass through odd combinations while a switch is decided.</summary>
     private const int SettleTicks = 20;
@@ -26,12 +26,14 @@ internal sealed class GroupDeploy
     private readonly Standby _standby;
     private readonly SwitchPause _pause;
     private readonly GroupStart _start;
+    private readonly int _graceTicks;
     private int _stuckTicks;
     private int _untilSnapshot;
 
     public GroupDeploy(Replica replica, ApplyLoop loop, GroupSnapshots snapshots, Leadership leadership, GroupOptions options, GroupStart start)
     {
         (_replica, _loop, _snapshots, _leadership, _start) = (replica, loop, snapshots, leadership, start);
+        _graceTicks = Math.Max(SettleTicks, GraceTimeouts * options.Paxos.ElectionTimeoutTicks);
         Peers = new DeployPeers(replica, leadership);
         _pause = new SwitchPause(options.Switches ?? InFlightBudget.Unlimited);
         _standby = new Standby(replica, loop, snapshots, leadership, Peers)
@@ -96,7 +98,7 @@ internal sealed class GroupDeploy
             _standby.Tick();
             _pause.Tick();
             _untilSnapshot = Math.Max(0, _untilSnapshot - 1);
-            _stuckTicks = IsWaiting && !Peers.HasApplier && !_snapshots.IsFetching && _loop.IsAtGate ? Math.Min(_stuckTicks + 1, GraceTicks) : 0;
+            _stuckTicks = IsWaiting && !Peers.HasApplier && !_snapshots.IsFetching && _loop.IsAtGate ? Math.Min(_stuckTicks + 1, _graceTicks) : 0;
         }
     }
 
@@ -126,8 +128,8 @@ internal sealed class GroupDeploy
         Peers.Publish(MakeReport(), outputs);
         Status = IsWaiting ? FindStatus() : null;
         bool mayDecide = _replica.IsLeader && _replica.Last == _loop.Taken && (IsWaiting ? _loop.IsAtGate : IsPaused && Final is not null);
-        var position = new SwitchPosition(Applied, _replica.Last, _loop.Gate.IsUniform);
-        return mayDecide ? SwitchRule.Decide([.. Peers.Members], _replica.Members.Length, position, _stuckTicks >= GraceTicks) : null;
+        var position = new SwitchPosition(Applied, _replica.Last, _loop.Gate.Latest.Since, _loop.Gate.IsUniform);
+        return mayDecide ? SwitchRule.Decide([.. Peers.Members], _replica.Members.Length, position, _stuckTicks >= _graceTicks) : null;
     }
 
     public void Halt() => _pause.End();
@@ -159,6 +161,7 @@ internal sealed class GroupDeploy
         {
             Role = isBehind || !_loop.IsAtGate ? DeployRole.Busy : Active.Refusal is null ? DeployRole.Waits : DeployRole.Refuses,
             Applied = _snapshots.IsUnderWay ? Slot.None : Applied,
+            LastChange = _loop.Gate.Latest.Since,
             Needs = _standby.Needs,
             MigratedHash = Active.MigratedHash,
             IsClean = Stop is { } stop && stop.Applied <= Applied && stop.Covers(Active.Current),
@@ -192,7 +195,7 @@ internal sealed class GroupDeploy
 
     private DeployStatus FindStuck(DeployReport own)
     {
-        bool isFinal = _stuckTicks >= GraceTicks || Peers.Members.Count(one => one.Applied == Applied) == _replica.Members.Length;
+        bool isFinal = _stuckTicks >= _graceTicks || Peers.Members.Count(one => one.Applied == Applied) == _replica.Members.Length;
         bool isClean = _loop.Gate.IsUniform && Peers.Members.Count(one => one.IsClean) == _replica.Members.Length;
         return own.Role == DeployRole.Refuses ? DeployStatus.CannotMigrate(Active)
             : !_leadership.HasQuorum ? DeployStatus.Switching

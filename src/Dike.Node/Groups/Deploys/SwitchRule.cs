@@ -15,7 +15,8 @@ internal static class SwitchRule
     public static RevisionChange? Decide(DeployReport[] reports, int members, SwitchPosition log, bool hasWaited)
     {
         Invariant.Require(log.Applied <= log.Last && reports.Length <= members, $"{log}, {reports.Length} reports of {members} members");
-        DeployReport[] level = Array.FindAll(reports, one => one.Role is DeployRole.Waits or DeployRole.Refuses && one.Applied == log.Applied);
+        DeployReport[] level = Array.FindAll(reports, one =>
+            one.Role is DeployRole.Waits or DeployRole.Refuses && (one.Applied, one.LastChange) == (log.Applied, log.LastChange));
 
         // A majority must have the state on disk, or the loss of one node could lose it.
         DeployReport[] ready =
@@ -43,5 +44,6 @@ internal static class SwitchRule
 
 /// <param name="Applied">The slot whose state the leader holds.</param>
 /// <param name="Last">The end of its log.</param>
+/// <param name="LastChange">The slot of its last revision entry.</param>
 /// <param name="IsUniform">See <see cref="RevisionGate.IsUniform"/>.</param>
-internal readonly record struct SwitchPosition(Slot Applied, Slot Last, bool IsUniform);
+internal readonly record struct SwitchPosition(Slot Applied, Slot Last, Slot LastChange, bool IsUniform);

@@ -33,6 +33,9 @@ internal sealed record DeployReport(DeployRole Role, ulong Build) : GroupMessage
     /// <summary>From a waiting replica, as are the properties below: the slot whose state it holds.</summary>
     public Slot Applied { get; init; }
 
+    /// <summary>The slot of the last revision entry that it knows. A report from before a switch must not bring about another.</summary>
+    public Slot LastChange { get; init; }
+
     /// <summary>It asks for a snapshot that covers this slot.</summary>
     public Slot Needs { get; init; }
 
