@@ -44,6 +44,7 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
     {
         lock (_gate)
         {
+            Interlocked.Add(ref _hurried, request.IsUrgent ? 1 : 0);
             if (request.IsLong)
             {
                 _lastLong = Behind(_lastLong, () => Do(group, request));
@@ -106,6 +107,8 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
         {
             onFailed(error);
         }
+
+        Interlocked.Add(ref _hurried, request.IsUrgent ? -1 : 0);
     }
 
     private SnapshotAnswer? RunOrTell(GroupId group, SnapshotRequest request)

@@ -11,6 +11,9 @@ internal abstract record SnapshotRequest
     /// <summary>Whether it may take seconds, because a state is built: others that want a few blocks do not wait for that.</summary>
     public virtual bool IsLong => false;
 
+    /// <summary>Whether a deploy waits for it, so that it must not rest between writes.</summary>
+    public bool IsUrgent { get; init; }
+
     /// <summary>What the group is told if the store cannot read what it wants; null if that cannot happen.</summary>
     public virtual SnapshotAnswer? Unreadable => null;
 

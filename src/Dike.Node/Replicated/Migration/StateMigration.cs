@@ -33,15 +33,15 @@ internal sealed class StateMigration
         return type.Contract.SchemaWith(type.MigrationSteps, settings, type.Contract.Sheet is null ? [] : ExportNew(type));
     }
 
-    /// <summary>Returns bytes that <see cref="MachineType.Import"/> takes.</summary>
+    /// <summary>Returns bytes that <see cref="MachineType.Import"/> takes. A caller that imports them anyway needs no trial.</summary>
     /// <exception cref="MigrationException">That would take a guess, or lose data.</exception>
-    public byte[] Convert(string key, ReadOnlySpan<byte> state)
+    public byte[] Convert(string key, ReadOnlySpan<byte> state, bool triesImport = true)
     {
         try
         {
             // A constructor or a comparer may refuse what the layout allows.
             byte[] converted = _converter.Convert(state);
-            return _type.TryImport(converted, out _, out Exception? failure)
+            return !triesImport || _type.TryImport(converted, out _, out Exception? failure)
                 ? converted
                 : throw new MigrationException($"Loading the converted state threw {failure.GetType()}: {failure.Message}");
         }

@@ -41,7 +41,7 @@ internal sealed class ActiveRevision(MachineType type)
     {
         if (_migration is not null)
         {
-            state = _migration.Convert(key, state);
+            state = _migration.Convert(key, state, triesImport: false);
             MigratedHash = XxHash3.HashToUInt64(state, unchecked((long)MigratedHash));
         }
 

@@ -42,7 +42,8 @@ internal sealed class Errands(ShardSetup setup)
         _marks.Update(host);
         foreach (SnapshotRequest request in outputs.SnapshotRequests)
         {
-            setup.Snapshots.Run(host.Description.Group, request);
+            bool isUrgent = host.Core.Deploy is { IsPaused: true } or { Status.Stage: DeployStage.Switching };
+            setup.Snapshots.Run(host.Description.Group, isUrgent ? request with { IsUrgent = true } : request);
         }
 
         foreach (LogWrite write in outputs.Paxos.Writes)
