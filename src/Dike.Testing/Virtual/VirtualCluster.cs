@@ -198,7 +198,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
             return leader.Members.Current.All(member => NodeOf(member).ReplicaOf(group) is { } replica
                 && replica.LeaderNode == leader.LeaderNode
                 && ((replica.HasCaughtUp && replica.Applied >= goals[group])
-                    || (replica is { Deploy.Status.Stage: DeployStage.Standby, Members.Role: ReplicaRole.Voter } && replica.Decided >= goals[group])));
+                    || (replica is { Deploy.Status.Stage: DeployStage.Standby, Members.Role: ReplicaRole.Voter }
+                        && replica.Decided >= goals[group])));
         }
     }
 
