@@ -63,9 +63,10 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
 
     /// <summary>
     /// Whether a log has all that lies between its snapshot and the slot, and takes none of it back later: the states may or may not have had a command that is skipped behind the slot,
-    /// and the new build need not run it as the old one did.
+    /// and the new build need not run it as the old one did. No single build applies a log across a change of revision.
     /// </summary>
     public bool CanReplay(RecoveredState log) => log.Log.TakeWhile(batch => batch.Lost is null).Any(batch => batch.First <= Slot && Slot <= batch.Last)
+        && !log.Log.Any(batch => batch.First <= Slot && RevisionChange.In(batch) is not null)
         && !log.Log.Any(batch => batch.First > Slot && batch.Lost is null && BatchCodec.SkippedSlot(batch) <= Slot);
 
     /// <summary>Applies a log through the slot, aside: nothing of it leaves, and no delegate runs.</summary>

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using Dike.Compatibility;
 using Dike.Migration;
 using Dike.Paxos;
 using Dike.Wire;
