@@ -164,7 +164,7 @@ internal sealed class GroupDeploy
             LastChange = _loop.Gate.Latest.Since,
             Needs = _standby.Needs,
             MigratedHash = Active.MigratedHash,
-            IsClean = Stop is { } stop && stop.Applied <= Applied && stop.Covers(Active.Current),
+            IsClean = Stop is { } stop && stop.Applied <= Applied && stop.Covers(_loop.Gate.Needed),
             AcceptsReplay = _start.AcceptsReplay,
             Revision = _standby.HasMajority ? Active.Build.Own : null,
         };

@@ -34,8 +34,8 @@ internal sealed class RevisionGate(Applier applier)
     public Revision? Rescuer => FindSwitch()?.Change.To
         ?? _ahead.TakeWhile(next => next.Change.Kind == RevisionChangeKind.Extend).Select(next => next.Change.To).LastOrDefault(Active.Current);
 
-    /// <summary>Whether the same members and the same revision hold from the applied slot to the last decided one.</summary>
-    public bool IsUniform => _ahead.Count == 0 && _lastStopSign <= applier.Applied;
+    /// <summary>Whether no switch and no change of members is decided after the applied slot.</summary>
+    public bool IsUniform => _ahead.TrueForAll(next => next.Change.Kind == RevisionChangeKind.Extend) && _lastStopSign <= applier.Applied;
 
     private ActiveRevision Active => applier.Tables.Revision;
 
