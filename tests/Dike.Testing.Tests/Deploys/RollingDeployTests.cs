@@ -63,7 +63,8 @@ public sealed class RollingDeployTests
         await run.Client.Admin.CreateRingAsync("Wallet", 6, 3, "unused");
         await run.Cluster.UntilAsync("the canary to lead", () => Enumerable.Range(2, 6).Any(group => run.Cluster.LeaderOf(group) == run.Nodes[0]));
 
-        long[] fees = await Task.WhenAll(Enumerable.Range(0, 40).Select(key => run.Client.Wallet($"k{key}", ring: "unused").PayAsync(0)));
+        var ring = new DikeCallOptions { Ring = "unused" };
+        long[] fees = await Task.WhenAll(Enumerable.Range(0, 40).Select(key => run.Client.Wallet($"k{key}", ring).PayAsync(0)));
         Assert.Equal((1, 0), (fees.Max(), run.Switches));
     });
 

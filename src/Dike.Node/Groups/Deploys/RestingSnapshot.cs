@@ -65,7 +65,8 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
             return;
         }
 
-        loop.IsFrozen |= CanSave;
+        // Also a replica with nothing to save: it could still get a command while other groups save.
+        loop.IsFrozen = loop.Applier.Tables.Revision.Build.Own is not null;
         if (IsOwed || (loop.IsFrozen && snapshots.IsUnderWay))
         {
             Take(outputs);
