@@ -33,7 +33,7 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
     public bool WasRefused { get; private set; }
 
     /// <summary>Whether it has crashed, and is about to start again by itself.</summary>
-    public bool IsRebooting { get; private set; }
+    public bool IsRebooting { get; set; }
 
     public VirtualDisk Disk { get; private set; } = new(cluster.Hardware);
 

@@ -115,6 +115,9 @@ internal sealed class Deployer(bool isCalm)
         {
             await run.Cluster.Loop.DelayAsync(run.Cluster.Loop.Jitter(3 * Poll)).ConfigureAwait(false);
             await (kills ? Task.CompletedTask : node.StopAsync()).ConfigureAwait(false);
+
+            // Other faults must wait for it, or they would wipe a second disk before the first has healed.
+            node.IsRebooting |= !kills;
         })).ConfigureAwait(false);
         foreach (VirtualNode node in nodes.Intersect(run.Cluster.Nodes))
         {
