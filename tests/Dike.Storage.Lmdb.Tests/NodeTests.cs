@@ -12,6 +12,7 @@ public sealed class NodeTests : IDisposable
     private readonly string _root = Directory.CreateTempSubdirectory("dike-lmdb-node-").FullName;
     private LmdbStorageOptions? _storage;
     private bool _isChanged;
+    private int? _maxLevel;
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
@@ -41,16 +42,13 @@ public sealed class NodeTests : IDisposable
     }
 
     [Fact]
-    public async Task StartAsync_BuildWithAChangedCommand_IsRefusedAndTheEarlierOneHasItsData()
+    public async Task StartAsync_BuildWithAChangedCommand_KeepsTheEarlierResults()
     {
         (string[] seeds, DikeNode[] running) = await FoundAsync(1, partitions: 1);
         await running[0].Client.Sum("key").AddAsync(7).WaitAsync(Bound);
         await StopAsync(running);
 
         _isChanged = true;
-        await Assert.ThrowsAsync<DikeConfigurationException>(() => StartAsync(seeds));
-
-        _isChanged = false;
         running = await StartAsync(seeds);
         Assert.Equal(7, await running[0].Client.Sum("key").ReadAsync().WaitAsync(Bound));
         await StopAsync(running);
@@ -60,6 +58,8 @@ public sealed class NodeTests : IDisposable
     [Fact]
     public async Task StartAsync_PayloadOfACommandLost_GetsItFromTheOthers()
     {
+        // From level 5, a clean stop replaces the commands by a snapshot.
+        _maxLevel = 4;
         (string[] seeds, DikeNode[] running) = await FoundAsync(nodes: 3, partitions: 1);
 
         // A node that joins late gets the commands in a record of another kind, and one that is behind may be stopped without them.
@@ -186,6 +186,7 @@ public sealed class NodeTests : IDisposable
                 options.Cluster.Seeds.Add(seed);
             }
 
+            options.Cluster.MaxFeatureLevel = _maxLevel;
             _ = _isChanged ? options.StateMachines.Add<DoubledSum>() : options.StateMachines.Add<Sum>();
             nodes[i] = await DikeNode.StartAsync(options.UseLmdbStorage(_storage));
         }

@@ -1,13 +1,12 @@
 using System.Text.Json;
-using Dike.Testing.Simulation;
-using Dike.Testing.Workloads;
+using Dike.Node.Directory;
 
 namespace Dike.Testing.Tests.Cli;
 
 public sealed class ContractCommandTests : IDisposable
 {
     private const string Shipped = "M machine | key | 1 | 1\r\nM state sum | 1 | Int64\r\n";
-    private static readonly string Assembly = typeof(SimulatedMachine).Assembly.Location;
+    private static readonly string Assembly = typeof(DirectoryMachine).Assembly.Location;
     private readonly RecordedCommandLine _cli = new(_ => null);
 
     public void Dispose() => _cli.Dispose();
@@ -16,8 +15,7 @@ public sealed class ContractCommandTests : IDisposable
     public async Task Show_Assembly_PrintsAFileThatDoesNotDifferFromIt()
     {
         Assert.Equal(0, await _cli.RunAsync("contract", "show", Assembly));
-        Assert.StartsWith(ILogbook.Contract.Split('\n')[0], _cli.Output, StringComparison.Ordinal);
-        Assert.EndsWith(ISimulatedMachine.Contract, _cli.Output, StringComparison.Ordinal);
+        Assert.Equal(IDirectoryMachine.Contract, _cli.Output);
 
         Assert.Equal(0, await _cli.RunAsync("contract", "diff", Write("shown.txt", _cli.Output), Assembly));
         Assert.EndsWith("\nNo changes.\n", _cli.Output, StringComparison.Ordinal);

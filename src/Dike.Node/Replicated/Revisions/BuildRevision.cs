@@ -12,14 +12,17 @@ internal sealed class BuildRevision
     private readonly ConcurrentDictionary<Revision, bool> _applies = [];
     private readonly MachineType _type;
 
+    // Lazy, because making the schema runs user code.
+    private readonly Lazy<Revision?> _own;
+
     private BuildRevision(MachineType type)
     {
         _type = type;
-        Own = type.Code.Length == 0 || type.Contract.Sheet is null ? null : Revision.Of(type.Code, StateMigration.SchemaOf(type));
+        _own = new(() => type.Code.Length == 0 || type.Contract.Sheet is null ? null : Revision.Of(type.Code, StateMigration.SchemaOf(type)));
     }
 
     /// <summary>Null for a machine without generated code, and for the directory.</summary>
-    public Revision? Own { get; }
+    public Revision? Own => _own.Value;
 
     public static BuildRevision Of(MachineType type) => Known.GetValue(type, static type => new BuildRevision(type));
 
