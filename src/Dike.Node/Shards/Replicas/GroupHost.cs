@@ -126,7 +126,9 @@ internal sealed class GroupHost
     public bool Accepts(ReplicaId from, int place, out bool isNew)
     {
         isNew = false;
-        if (Core.Members.NodeOf(from) is { } node)
+
+        // A former leader still knows whom it invited, but must be told that they are up, or it would never ask them for the log.
+        if (Core.Members.NodeOf(from) is { } node && (Core.IsLeader || Core.Members.IsMember(from)))
         {
             return _placeOf(node) == place;
         }
