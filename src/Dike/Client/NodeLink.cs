@@ -78,7 +78,7 @@ internal sealed class NodeLink(string address)
     {
         LinkState.Down => Problem ?? "not tried",
         LinkState.Connecting => "no connection yet" + (Problem is null ? "" : $" ({Problem})"),
-        LinkState.Greeting => "connected, no greeting yet",
+        LinkState.Greeting => "connected, no greeting yet" + (IsRefused ? $" ({Problem})" : ""),
         LinkState.Ready => "connected",
     };
 }
