@@ -50,7 +50,7 @@ public sealed class NodeTests : IDisposable
 
         _isChanged = true;
         running = await StartAsync(seeds);
-        Assert.Equal(7, await running[0].Client.Sum("key").ReadAsync().WaitAsync(Bound));
+        Assert.Equal(9, await running[0].Client.Sum("key").AddAsync(1).WaitAsync(Bound));
         await StopAsync(running);
     }
 
