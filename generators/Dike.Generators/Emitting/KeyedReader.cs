@@ -18,7 +18,7 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
         string entry = isSet ? emitter.Part(codec, 0).Type : $"({emitter.Part(codec, 0).Type}, {emitter.Part(codec, 1).Type})";
         string entries = $"global::System.Collections.Generic.List<{entry}>";
         var read = new CodeWriter();
-        read.Open($"if (!{hasLength})").Line("return null;").Close().Line();
+        read.Open($"if (!{hasLength})").Line(codec.IsStateCollection ? "length = 0;" : "return null;").Close().Line();
         read.Line($"var entries = new {entries}(length);").Open("for (int index = 0; index < length; index++)");
         read.Line($"entries.Add({(isSet ? emitter.ReadPart(codec, 0) : $"({emitter.ReadPart(codec, 0)}, {emitter.ReadPart(codec, 1)})")});").Close().Line().Line("return entries;");
         emitter.EmitMethod($"{entries} ReadEntriesOf{codec.Name}(ref {Reader} reader{CodecEmitter.DepthParameter(codec)})", read.ToBody());
@@ -66,7 +66,6 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
         }
 
         bool isSet = CollectionForms.IsSet(codec.Form);
-        string malformed = $"throw {emitter.Shared(codec, $"Malformed({Text(codec.ContractType)})")};";
         read.Open("for (int index = 0; index < length; index++)");
         read.Line($"{key.Type} key = {partOfEntry(0)};");
         if (codec.Form == TypeForm.PriorityQueue)
@@ -76,7 +75,7 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
         }
 
         string isNull = (key.IsReference || key.Form == TypeForm.Nullable) && !isSet ? "key is null || " : "";
-        read.Open($"if ({isNull}{(isSet ? "!items.Add(key)" : "items.ContainsKey(key)")})").Line(malformed).Close();
+        read.Open($"if ({isNull}{(isSet ? "!items.Add(key)" : "items.ContainsKey(key)")})").Line($"throw {DuplicateError()};").Close();
         if (!isSet)
         {
             read.Line().Line($"items.Add(key, {partOfEntry(1)});");
@@ -97,6 +96,10 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
             _ => codec.Conversion.Length == 0 ? "return items;" : $"return {codec.Conversion}(items);",
         });
     }
+
+    private string DuplicateError() => codec.IsStateCollection && CollectionForms.IsSorted(codec.Form)
+        ? $"global::Dike.StateCollections.Collision({Text(codec.ContractType)})"
+        : emitter.Shared(codec, $"Malformed({Text(codec.ContractType)})");
 
     private string Make(CodecModel key)
     {

@@ -16,6 +16,11 @@ internal static class Rankings
         return [.. sorted.Where(member => member.IsForeign).Except(own).OrderBy(member => IsSet(member, machine)), .. own];
     }
 
+    public static bool GetsComparerInConstructor(LevelField field) => field.Level.InstanceConstructors
+        .SelectMany(constructor => constructor.DeclaringSyntaxReferences).Select(reference => reference.GetSyntax())
+        .OfType<ConstructorDeclarationSyntax>().SelectMany(constructor => constructor.DescendantNodes().OfType<AssignmentExpressionSyntax>())
+        .Any(assignment => assignment.Parent is not InitializerExpressionSyntax && Assigns(assignment, field) && !IsPlain(assignment.Right));
+
     private static bool IsSet(StateMember member, MachineShape machine) => CollectionForms.IsSet(machine.Types.Classify(member.Field.Type).Form);
 
     private static StateMember[] MadeHere(MachineShape machine, StateMember[] sorted)
@@ -32,8 +37,8 @@ internal static class Rankings
         ];
         AssignmentExpressionSyntax[] assignments = [.. code.OfType<AssignmentExpressionSyntax>().Where(assignment => assignment.Parent is not InitializerExpressionSyntax)];
         bool callsHelper = code.OfType<IdentifierNameSyntax>().Any(name => MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers(name.Identifier.ValueText)).Any(member => member is IMethodSymbol { IsStatic: false }));
-        IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member)));
-        ILookup<bool, StateMember> isUnset = sorted.Where(member => !member.IsForeign && !assignments.Any(assignment => Assigns(assignment, member))).ToLookup(member =>
+        IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member.Field)));
+        ILookup<bool, StateMember> isUnset = sorted.Where(member => !member.IsForeign && !assignments.Any(assignment => Assigns(assignment, member.Field))).ToLookup(member =>
             ObjectMember.InitializerOf(member.Field.Declared) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax });
 
         // What a helper does is not looked at, for a model is kept while only the bodies of methods are edited. A set is more likely ranked by a dictionary than the other way round.
@@ -58,6 +63,6 @@ internal static class Rankings
     private static bool IsPlain(ExpressionSyntax value) => HasNoComparer(value) || (value is BaseObjectCreationExpressionSyntax { ArgumentList: { } given }
         && given.Arguments.All(argument => argument.Expression is MemberAccessExpressionSyntax { Expression: SimpleNameSyntax { Identifier.ValueText: "StringComparer" or "Comparer" } }));
 
-    private static bool Assigns(AssignmentExpressionSyntax assignment, StateMember member) => assignment.Left.DescendantNodesAndSelf(node => node is not ElementAccessExpressionSyntax)
+    private static bool Assigns(AssignmentExpressionSyntax assignment, LevelField member) => assignment.Left.DescendantNodesAndSelf(node => node is not ElementAccessExpressionSyntax)
         .Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name);
 }

@@ -13,13 +13,16 @@ internal static class StateCollectionRules
         "StateList" => TypeForm.List,
         "StateSet" => TypeForm.HashSet,
         "StateQueue" => TypeForm.Queue,
+        "StateSortedDictionary" => TypeForm.SortedDictionary,
+        "StateSortedSet" => TypeForm.SortedSet,
         _ => null,
     };
 
     /// <summary>The state collection that replaces a .NET one, or null.</summary>
     public static string? ReplacementOf(string collection) => collection switch
     {
-        "Dictionary" or "List" or "Queue" => "State" + collection,
+        "Dictionary" or "List" or "Queue" or "SortedDictionary" or "SortedSet" => "State" + collection,
+        "SortedList" => "StateSortedDictionary",
         "HashSet" => "StateSet",
         _ => null,
     };
@@ -30,7 +33,7 @@ internal static class StateCollectionRules
     /// <summary>Why a member of a machine is not a valid state collection, or null.</summary>
     public static string? FindProblem(LevelField field, MachineShape machine) =>
         !field.Symbol.IsReadOnly ? $"a {field.Type.Name} cannot be replaced; make it readonly, and call Clear() to empty it"
-        : FindProblemOfContent(machine.Types.Classify(field.Type), machine);
+        : FindProblemOfContent(machine.Types.Classify(field.Type), machine) ?? SortedStateRules.FindProblem(field, machine.Types);
 
     /// <summary>Why a state collection could not hold the entries of this collection, or null.</summary>
     public static string? FindProblemOfContent(TypeShape collection, MachineShape machine)
@@ -47,7 +50,7 @@ internal static class StateCollectionRules
             return $"changes inside the [MemoryPackable] {packable.Type.Name} cannot be tracked; remove the attribute, or use a {collection.Form}";
         }
 
-        if (CollectionForms.HasComparer(collection.Form) && !types.Reach([collection.Arguments[0]]).All(part => IsKey(part, types)))
+        if (collection.Form is TypeForm.HashSet or TypeForm.Dictionary && !types.Reach([collection.Arguments[0]]).All(part => IsKey(part, types)))
         {
             return "its keys must be immutable and compare by value; use a string, number, Guid, enum, tuple or immutable record";
         }

@@ -6,7 +6,7 @@ namespace Dike;
 /// <summary>What generated code and the compiler need of the state collections.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 [SuppressMessage("Design", "CA1062", Justification = "Only generated code calls these, and Bind refuses a null member.")]
-public static class StateCollections
+public static partial class StateCollections
 {
     /// <summary>Builds a queue from a collection expression.</summary>
     public static StateQueue<T> CreateQueue<T>(ReadOnlySpan<T> items) => new(items.ToArray());
@@ -19,21 +19,21 @@ public static class StateCollections
         member.Store.Bind(keys, values);
     }
 
-    /// <inheritdoc cref="Bind{TKey, TValue}"/>
+    /// <inheritdoc cref="Bind{T}(StateSortedSet{T}, object, StateCodec{T})"/>
     public static void Bind<T>(StateList<T> member, object initial, StateCodec<T> items)
     {
         RequireOwn(member, initial, member?.Store.Codec, items.Member);
         member.Store.Bind(items);
     }
 
-    /// <inheritdoc cref="Bind{TKey, TValue}"/>
+    /// <inheritdoc cref="Bind{T}(StateSortedSet{T}, object, StateCodec{T})"/>
     public static void Bind<T>(StateQueue<T> member, object initial, StateCodec<T> items)
     {
         RequireOwn(member, initial, member?.Store.Codec, items.Member);
         member.Store.Bind(items);
     }
 
-    /// <inheritdoc cref="Bind{TKey, TValue}"/>
+    /// <inheritdoc cref="Bind{T}(StateSortedSet{T}, object, StateCodec{T})"/>
     public static void Bind<T>(StateSet<T> member, object initial, StateCodec<T> items)
     {
         RequireOwn(member, initial, member?.Store.KeyCodec, items.Member);
@@ -44,20 +44,20 @@ public static class StateCollections
     public static void Share<TKey, TValue>(StateDictionary<TKey, TValue> member, StateDictionary<TKey, TValue> original)
         where TKey : notnull => member.Store = original.Store;
 
-    /// <inheritdoc cref="Share{TKey, TValue}"/>
+    /// <inheritdoc cref="Share{T}(StateSortedSet{T}, StateSortedSet{T})"/>
     public static void Share<T>(StateList<T> member, StateList<T> original) => member.Store = original.Store;
 
-    /// <inheritdoc cref="Share{TKey, TValue}"/>
+    /// <inheritdoc cref="Share{T}(StateSortedSet{T}, StateSortedSet{T})"/>
     public static void Share<T>(StateQueue<T> member, StateQueue<T> original) => member.Store = original.Store;
 
-    /// <inheritdoc cref="Share{TKey, TValue}"/>
+    /// <inheritdoc cref="Share{T}(StateSortedSet{T}, StateSortedSet{T})"/>
     public static void Share<T>(StateSet<T> member, StateSet<T> original) => member.Store = original.Store;
 
     /// <summary>The entries in any order, for an export, which sorts them by their bytes.</summary>
     public static IEnumerable<KeyValuePair<TKey, TValue>> Unordered<TKey, TValue>(StateDictionary<TKey, TValue> member)
         where TKey : notnull => member.Store.Entries;
 
-    /// <inheritdoc cref="Unordered{TKey, TValue}"/>
+    /// <inheritdoc cref="Unordered{T}(StateSortedSet{T})"/>
     public static IEnumerable<T> Unordered<T>(StateSet<T> member) => member.Store.Entries;
 
     internal static InvalidOperationException Modified() => new("The collection was modified during an enumeration. Enumerate a copy of it.");

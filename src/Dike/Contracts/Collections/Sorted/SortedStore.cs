@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+
+namespace Dike;
+
+/// <summary>The entries of a sorted state collection. It logs its writes by index, so a rollback or commit never calls the comparer.</summary>
+/// <typeparam name="TKey">The keys.</typeparam>
+/// <typeparam name="TValue">What is stored with each key.</typeparam>
+internal sealed class SortedStore<TKey, TValue>(IComparer<TKey>? comparer) : IComparer<KeyValuePair<TKey, TValue>>
+{
+    /// <summary>A balanced tree with access by index. The builder is never frozen, so it changes its nodes in place.</summary>
+    public ImmutableList<KeyValuePair<TKey, TValue>>.Builder Entries { get; set; } = ImmutableList.CreateBuilder<KeyValuePair<TKey, TValue>>();
+
+    public IComparer<TKey> Comparer { get; } = comparer ?? DefaultOrder<TKey>.Instance;
+
+    /// <summary>Null unless the collection is a member of a machine on a node.</summary>
+    public StateCodec<TKey>? KeyCodec { get; private set; }
+
+    /// <summary>Lets an enumeration notice an insertion.</summary>
+    public int Insertions { get; private set; }
+
+    private ChangeLog? Log => KeyCodec is null ? null : ChangeLog.Current;
+
+    public void Bind(StateCodec<TKey> codec)
+    {
+        KeyCodec = codec;
+        Entries.ForEach(entry => codec.Check(entry.Key));
+    }
+
+    public int Compare(KeyValuePair<TKey, TValue> x, KeyValuePair<TKey, TValue> y) => Comparer.Compare(x.Key, y.Key);
+
+    /// <summary>The index of the key, or the complement of the index that it would get.</summary>
+    public int Find(TKey key) => Entries.BinarySearch(new(key, default!), this);
+
+    public int CountBefore(TKey key) => Find(key) is var index && index < 0 ? ~index : index;
+
+    public int CountThrough(TKey key) => Find(key) is var index && index < 0 ? ~index : index + 1;
+
+    public void Insert(int index, TKey key, TValue value)
+    {
+        TKey restored = key;
+        if (Log is not null)
+        {
+            KeyCodec!.Check(key);
+            restored = KeyCodec.Copy(key);
+        }
+
+        // A restore compares other pairs than the search did. This runs every tie-breaker on the key while the command can still fail.
+        if (Comparer.Compare(key, restored) != 0)
+        {
+            throw new InvalidOperationException(
+                $"The comparer of '{KeyCodec?.Member ?? "a sorted state collection"}' must return 0 for a key and its copy, "
+                + "or a restore would change the order. To keep duplicates, add a sequence number to the key.");
+        }
+
+        Insertions++;
+        Apply(new Change(Entries, index, new(key, value), inserts: true));
+    }
+
+    public TValue RemoveAt(int index)
+    {
+        KeyValuePair<TKey, TValue> entry = Entries[index];
+        Apply(new Change(Entries, index, entry, inserts: false));
+        return entry.Value;
+    }
+
+    private void Apply(Change change)
+    {
+        if (Log is { } log)
+        {
+            log.Apply(change);
+        }
+        else
+        {
+            change.Swap();
+        }
+    }
+
+    private sealed class Change(IList<KeyValuePair<TKey, TValue>> entries, int index, KeyValuePair<TKey, TValue> entry, bool inserts) : IChange
+    {
+        public void Swap()
+        {
+            if (inserts)
+            {
+                entries.Insert(index, entry);
+            }
+            else
+            {
+                entries.RemoveAt(index);
+            }
+
+            inserts = !inserts;
+        }
+    }
+}

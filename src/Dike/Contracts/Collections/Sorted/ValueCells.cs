@@ -1,0 +1,96 @@
+namespace Dike;
+
+/// <summary>Reads and writes the values of a sorted state dictionary, and knows which ones the running command has borrowed.</summary>
+internal sealed class ValueCells<T> : IBorrowedValues
+{
+    private StateCodec<T>? _codec;
+    private List<Cell>? _borrowed;
+
+    private ChangeLog? Log => _codec is null ? null : ChangeLog.Current;
+
+    /// <summary>The entry was removed, so the command may store its value elsewhere.</summary>
+    public static void Detach(Cell cell) => cell.IsBorrowed = false;
+
+    public void Bind(StateCodec<T> codec, IEnumerable<Cell> cells)
+    {
+        _codec = codec;
+        foreach (Cell cell in cells)
+        {
+            codec.Check(cell.Value);
+            cell.Value = codec.Copy(cell.Value);
+        }
+    }
+
+    /// <summary>Throws for an immutable value that a snapshot cannot hold. Mutable ones are checked when the command ends.</summary>
+    public void Check(T value)
+    {
+        if (_codec is { IsMutable: false } && Log is not null)
+        {
+            _codec.Check(value);
+        }
+    }
+
+    public T Read(Cell cell)
+    {
+        if (_codec is { IsMutable: true } && !cell.IsBorrowed && Log is not null)
+        {
+            Write(cell, _codec.Copy(cell.Value));
+        }
+
+        return cell.Value;
+    }
+
+    public void Write(Cell cell, T value)
+    {
+        if (Log is not { } log)
+        {
+            cell.Value = value;
+            return;
+        }
+
+        log.Apply(new Change(cell, value));
+        if (_codec!.IsMutable && !cell.IsBorrowed)
+        {
+            Borrow(cell, log);
+        }
+    }
+
+    public void Settle(ChangeLog log, SharedObjects shared)
+    {
+        foreach (Cell cell in _borrowed!.Where(static cell => cell.IsBorrowed))
+        {
+            log.Apply(new Change(cell, _codec!.Settle(cell.Value, shared)));
+        }
+    }
+
+    public void Release()
+    {
+        _borrowed!.ForEach(Detach);
+        _borrowed = null;
+    }
+
+    private void Borrow(Cell cell, ChangeLog log)
+    {
+        if (_borrowed is null)
+        {
+            _borrowed = [];
+            log.Enlist(this);
+        }
+
+        cell.IsBorrowed = true;
+        _borrowed.Add(cell);
+    }
+
+    /// <summary>Holds one value, so that replacing it needs no search.</summary>
+    internal sealed class Cell
+    {
+        public T Value { get; set; } = default!;
+
+        public bool IsBorrowed { get; set; }
+    }
+
+    private sealed class Change(Cell cell, T value) : IChange
+    {
+        public void Swap() => (cell.Value, value) = (value, cell.Value);
+    }
+}
