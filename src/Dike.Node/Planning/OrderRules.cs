@@ -74,6 +74,9 @@ internal sealed class OrderRules(ClusterLayout layout, ClusterFacts facts, long 
 
     private static string Join(IEnumerable<string> names) => string.Join(", ", names.DefaultIfEmpty("none"));
 
+    private static bool IsReseeding(GroupPlacement group, string node) =>
+        group.Desired.Contains(node) && (!group.HasMember(node) || (!group.Next.IsEmpty && group.Next.SequenceEqual(group.Nodes().Remove(node))));
+
     private Ruling UnknownNode(string name) =>
         Refuse("unknown-node", $"There is no node '{name}'. Nodes: {Join(layout.Nodes.Select(node => node.Name))}.");
 
@@ -96,6 +99,7 @@ internal sealed class OrderRules(ClusterLayout layout, ClusterFacts facts, long 
             _ when layout.FindNode(target) is null => UnknownNode(target),
             ClusterAction.Recover => Recover(group, layout.FindNode(target)!, order.Slot),
             ClusterAction.Reseed when facts.HaltedLearner(group) == target => Reseed(group, target),
+            ClusterAction.Reseed when order.IsRepeat && IsReseeding(group, target) => new(layout),
             ClusterAction.Move when nodes.Contains(target) && !nodes.Contains(order.Node) => new(layout),
             _ when !nodes.Contains(order.Node) => Refuse("no-replica", $"Node '{order.Node}' has no replica of {what}. It is on {Join(nodes)}."),
             _ when layout.FindNode(target)!.State != NodeState.Active || facts[target] is not { IsUp: true, CanReceive: true } =>
@@ -121,7 +125,7 @@ internal sealed class OrderRules(ClusterLayout layout, ClusterFacts facts, long 
         ImmutableArray<string> others = group.Nodes().Remove(node);
         string what = layout.Describe(group.Group);
         int working = group.Members.Count(member => member.Node != node && facts.Works(layout, group.Group, member));
-        return group.Desired.Contains(node) && (!group.HasMember(node) || (!others.IsEmpty && group.Next.SequenceEqual(others))) ? new(layout)
+        return IsReseeding(group, node) ? new(layout)
             : !group.HasMember(node) ? Refuse("no-replica", $"Node '{node}' has no replica of {what}.")
             : 2 * working <= group.Members.Length ? Refuse("no-quorum", $"Without its replica on '{node}', {what} has no quorum. Fix the others.")
             : !group.Next.IsEmpty || !group.IsOn(group.Desired) || group.Configuration == 0 ? Refuse("busy", $"Wait until {what} has moved.")

@@ -260,7 +260,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
                 Note($"recover group {partition.Group} from {survivor}");
                 break;
             }
-            catch (DikeException error) when (error.Outcome != Outcome.Unknown)
+            catch (DikeException error) when (error is CommandRejectedException or { Outcome: not Outcome.Unknown })
             {
                 // The survivor is down, or a node left while it was asked.
             }

@@ -70,8 +70,17 @@ internal static class Fail
             : new DikeConfigurationException(message, call.RetryId, call.OutcomeIfNotNow);
     }
 
-    public static CommandRejectedException Rejected(PendingCall call, string code, string message, ReadOnlyMemory<byte> culprit) =>
-        new(code, message.Length == 0 ? null : message, call.RetryId, Subject(culprit) ?? (call.Request as ToolRequest)?.Name);
+    public static CommandRejectedException Rejected(PendingCall call, string code, string message, ReadOnlyMemory<byte> culprit)
+    {
+        // The directory stores no result for an order, and judges each attempt by the cluster as it is then.
+        if (call is { Request: ClusterRequest { ChangesState: true }, MayBeApplied: true })
+        {
+            const string Doubt = "An earlier attempt got no answer and may have taken effect, so check the cluster's status.";
+            return new(code, $"{message} {Doubt}", call.RetryId, "A retry of the order", Outcome.Unknown);
+        }
+
+        return new(code, message.Length == 0 ? null : message, call.RetryId, Subject(culprit) ?? (call.Request as ToolRequest)?.Name);
+    }
 
     public static CommandFailedException Failed(PendingCall call, string type, string message, long slot, ReadOnlyMemory<byte> culprit)
     {

@@ -3,6 +3,7 @@ namespace Dike;
 /// <summary>
 /// Grows, shrinks and repairs a cluster. The cluster carries out a committed order by itself; follow it with <see cref="WaitAsync"/>.
 /// An order that is unsafe or names something unknown throws <see cref="CommandRejectedException"/> and changes nothing.
+/// Its outcome is <see cref="Outcome.Unknown"/> if an earlier attempt got no answer.
 /// </summary>
 public interface IDikeClusterAdmin
 {

@@ -3,10 +3,11 @@ namespace Dike;
 /// <summary>The handler refused the command; the state is as it was before.</summary>
 public sealed class CommandRejectedException : DikeException
 {
-    internal CommandRejectedException(string rejectionCode, string? rejectionMessage, CommandId commandId, string? subject = null)
+    internal CommandRejectedException(
+        string rejectionCode, string? rejectionMessage, CommandId commandId, string? subject = null, Outcome outcome = Outcome.Refused)
         : base(
             DikeErrorCode.CommandRejected,
-            Outcome.Refused,
+            outcome,
             false,
             commandId,
             $"{subject ?? "The command"} was rejected: {rejectionCode}{(rejectionMessage is null ? "" : $" ({rejectionMessage})")}.")

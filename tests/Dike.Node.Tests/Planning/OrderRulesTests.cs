@@ -87,4 +87,16 @@ public sealed class OrderRulesTests
 
         Ruling Judge(ClusterOrder given, params string[] away) => new OrderRules(layout, layout.Facts(away), 0).Judge(given);
     }
+
+    [Fact]
+    public void Reseed_ThatIsUnderWay_IsConfirmedToARetry_WhileItsNodeIsDown()
+    {
+        ClusterLayout layout = Layouts.Of(3, 1);
+        var order = new ClusterOrder(ClusterAction.Reseed) { Ring = "r", Node = "n0", IsRepeat = true };
+        Assert.Equal("node-unusable", new OrderRules(layout, layout.Facts("n0"), 0).Judge(order).Code);
+
+        layout = new OrderRules(layout, layout.Facts(), 0).Judge(order).Layout!;
+
+        Assert.Same(layout, new OrderRules(layout, layout.Facts("n0"), 0).Judge(order).Layout);
+    }
 }

@@ -52,4 +52,15 @@ public sealed class RecoveryChoiceTests
         Assert.Equal(Outcome.Unknown, error.Outcome);
         Assert.Contains("may still be carried out", error.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void RefusedOrder_HasAnUnknownOutcome_AfterALostAnswer()
+    {
+        var call = new PendingCall(1, new ClusterRequest(new(ClusterAction.Reseed)) { Timeout = TimeSpan.Zero }, TimeSpan.Zero);
+        Assert.Equal(Outcome.Refused, Fail.Rejected(call, "busy", "Wait.", default).Outcome);
+
+        call.LoseSight();
+
+        Assert.Equal(Outcome.Unknown, Fail.Rejected(call, "busy", "Wait.", default).Outcome);
+    }
 }
