@@ -13,7 +13,8 @@ internal sealed record Library(string Name, Guid Module, string Hash, string[] D
 /// <summary>Finds the files of a compilation's libraries and hashes each one once. Thread-safe.</summary>
 /// <param name="compilation">Its references are used for libraries that no list has.</param>
 /// <param name="lists">The paths of the files that run, from <c>Dike.targets</c>.</param>
-internal sealed class LibraryFiles(Compilation compilation, ImmutableArray<AdditionalText> lists)
+/// <param name="isEditor">Whether only edits to referenced projects count, so that no file is read.</param>
+internal sealed class LibraryFiles(Compilation compilation, ImmutableArray<AdditionalText> lists, bool isEditor = false)
 {
     private readonly ConcurrentDictionary<string, Lazy<Library>> _libraries = [];
 
@@ -28,12 +29,26 @@ internal sealed class LibraryFiles(Compilation compilation, ImmutableArray<Addit
             string name = open.Pop();
             if (!found.ContainsKey(name))
             {
-                found[name] = _libraries.GetOrAdd(name, _ => new(() => Find(name))).Value;
+                found[name] = _libraries.GetOrAdd(name, _ => new(() => isEditor ? FindProject(name) : Find(name))).Value;
                 Array.ForEach(found[name].Dependencies, open.Push);
             }
         }
 
         return [.. found.Values];
+    }
+
+    private static IEnumerable<Compilation> ProjectsOf(Compilation owner) =>
+        owner.References.OfType<CompilationReference>().Select(reference => reference.Compilation);
+
+    private Library FindProject(string name)
+    {
+        if (ProjectsOf(compilation).FirstOrDefault(one => one.AssemblyName == name) is not { } project)
+        {
+            return new(name, Guid.Empty, "", []);
+        }
+
+        string sources = Convert.ToBase64String([.. project.SyntaxTrees.SelectMany(tree => tree.GetText().GetContentHash())]);
+        return new(name, Guid.Empty, sources, [.. ProjectsOf(project).Select(one => one.AssemblyName ?? "")]);
     }
 
     private Library Find(string name)
