@@ -50,7 +50,7 @@ internal sealed class ValueConverter
         return [.. output];
     }
 
-    private static ValueConverter Refusing(string message) => new(Conversion.Refusing(message)) { Obstacles = [message] };
+    public static ValueConverter Refusing(string message) => new(Conversion.Refusing(message)) { Obstacles = [message] };
 
     private static ValueConverter? ForCall(ConversionPlanner planner, string method, string name, Func<LayoutReader, ContractLine, Layout> read)
     {

@@ -63,6 +63,20 @@ public sealed class StateMigrationTests
     }
 
     [Fact]
+    public void LeftoverDropMembers_RefusesTheBuildThatAddsTheMemberAgain()
+    {
+        (MachineProbe with, MachineProbe without) = BuildsOf("AddedAndUsed");
+        MachineType type = with.Type;
+        typeof(MachineType).GetProperty(nameof(MachineType.FindDropMembers))!.SetValue(type, () => "a");
+
+        StateMigration again = StateMigration.From(StateMigration.SchemaOf(without.Type), type)!;
+
+        string refusal = Assert.Throws<MigrationException>(() => again.Convert("key", without.Filled())).Message;
+        Assert.Contains("Remove that setting", refusal, StringComparison.Ordinal);
+        Assert.Null(StateMigration.From(StateMigration.SchemaOf(with.Type), type));
+    }
+
+    [Fact]
     public void DamagedBytesOrSchemas_AreConvertedOrRefused()
     {
         var random = new Random(1);

@@ -26,10 +26,8 @@ internal sealed class StateMigration
     /// <summary>Makes <see cref="MachineType.Schema"/>.</summary>
     public static MachineSchema Describe(MachineType type)
     {
-        string? dropMembers = type.FindDropMembers?.Invoke();
-        string[] dropped = dropMembers?.Split([',', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
         List<SchemaNote> settings =
-            [.. dropped.Distinct().Order(StringComparer.Ordinal).Select(name => new SchemaNote(SchemaNote.Removed, "", name))];
+            [.. DroppedBy(type).Distinct().Order(StringComparer.Ordinal).Select(name => new SchemaNote(SchemaNote.Removed, "", name))];
         return type.Contract.SchemaWith(type.MigrationSteps, settings, type.Contract.Sheet is null ? [] : ExportNew(type));
     }
 
@@ -55,10 +53,25 @@ internal sealed class StateMigration
     private static StateMigration? Plan(string storedSchema, MachineType type)
     {
         var stored = MachineSchema.Parse(storedSchema, type.Contract.Name);
-        return stored.Sheet.Head is not null && type.Contract.Sheet is not null && ValueConverter.ForState(stored, type.Schema) is { } converter
+        return stored.Sheet.Head is not null && type.Contract.Sheet is not null
+            && (RefuseLeftover(stored.Sheet, type) ?? ValueConverter.ForState(stored, type.Schema)) is { } converter
             ? new StateMigration(type, converter)
             : null;
     }
+
+    private static string[] DroppedBy(MachineType type) =>
+        type.FindDropMembers?.Invoke()?.Split([',', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+
+    /// <summary>The consent to one rollback must not cover the next one.</summary>
+    private static ValueConverter? RefuseLeftover(ContractSheet stored, MachineType type) =>
+        Array.Find(DroppedBy(type), name => Has(type.Contract.Sheet!, name) && !Has(stored, name)) is { } added
+            ? ValueConverter.Refusing(
+                $"This build adds {added}, but Dike:StateMachines:{type.Contract.Name}:DropMembers names it, "
+                + "so a rollback would delete its data without asking. Remove that setting.")
+            : null;
+
+    private static bool Has(ContractSheet sheet, string member) =>
+        sheet.Lines.Any(line => line is { IsMember: true, IsRetired: false } && SchemaNote.Names(member, line.Owner, line.Member.Name));
 
     /// <summary>Empty if the user's code throws. The initial values are unknown then.</summary>
     private static ReadOnlySpan<byte> ExportNew(MachineType type)
