@@ -27,6 +27,7 @@ public static class JsonText
             var reader = new Utf8JsonReader(JsonMarshal.GetRawUtf8Value(value), ReaderOptions);
             reader.Read();
             reader.Skip();
+            ChangeLog.Current?.SawDisposable |= IsDisposable(value);
             return value.GetRawText();
         }
         catch (ObjectDisposedException error)
@@ -52,4 +53,7 @@ public static class JsonText
             throw new MemoryPackSerializationException("The bytes of a JsonElement are not JSON: " + error.Message, error);
         }
     }
+
+    /// <summary><c>Clone</c> copies only an element whose document can be disposed.</summary>
+    private static bool IsDisposable(JsonElement value) => JsonMarshal.GetRawUtf8Value(value) != JsonMarshal.GetRawUtf8Value(value.Clone());
 }

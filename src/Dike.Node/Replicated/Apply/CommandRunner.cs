@@ -263,7 +263,7 @@ internal sealed class CommandRunner
         {
             _notes!.Differs(difference);
         }
-        else if (settlement == Settlement.Shared)
+        else if (settlement == Settlement.Shared || (settlement == Settlement.NotExported && _states.KeepsRecords))
         {
             // An earlier command may have stored the same static or transient object, of which a restored replica has a copy by now. So what counts is how the command fares on an import.
             Undo(ref kept);
@@ -467,6 +467,8 @@ internal sealed class CommandRunner
 
     private CommandOutcome InvokeLogged(object machine, in LogEntry entry, ChangeLog log)
     {
+        Invariant.Require(log.IsSettled, $"unchecked entries before slot {_at.Slot}");
+        log.IsLegacy = !_states.KeepsRecords;
         ChangeLog.Current = log;
         try
         {

@@ -33,6 +33,15 @@ internal sealed class ChangeLog
     [field: ThreadStatic]
     public static ChangeLog? Current { get; set; }
 
+    /// <summary>Whether the command was logged below feature level 4, and so must get the result that release 0.2 gave it.</summary>
+    public bool IsLegacy { get; set; }
+
+    /// <summary>Set when the command serializes a value that it could still dispose.</summary>
+    public bool SawDisposable { get; set; }
+
+    /// <summary>Whether every value that a command stored has been checked or rolled back.</summary>
+    public bool IsSettled => _borrowed.Count == 0;
+
     public void Apply(IChange change)
     {
         change.Swap();

@@ -49,13 +49,9 @@ internal sealed class DictionaryStore<TKey, TValue>(int capacity, IEqualityCompa
         }
 
         ChangeLog? log = Log;
-        if (log is not null && _codec!.IsMutable)
+        if (log is not null && _codec!.Admit(value, log))
         {
             Borrow(key, log);
-        }
-        else if (log is not null)
-        {
-            _codec!.Check(value);
         }
 
         if (isFound)

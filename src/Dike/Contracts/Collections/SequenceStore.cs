@@ -5,7 +5,7 @@ internal sealed class SequenceStore<T>(int capacity) : IBorrowedValues
 {
     private readonly RingBuffer<T> _items = new(capacity >= 0 ? capacity : throw new ArgumentOutOfRangeException(nameof(capacity)));
 
-    // One flag for each mutable item. The two fields after it find the set flags without a search of the whole sequence.
+    // One flag per item, once any was borrowed. The two fields after it find the set flags without a search of the whole sequence.
     private RingBuffer<bool>? _isBorrowed;
     private List<int>? _borrowedAt;
     private int _shiftedFrom = int.MaxValue;
@@ -24,8 +24,6 @@ internal sealed class SequenceStore<T>(int capacity) : IBorrowedValues
     public void Bind(StateCodec<T> codec)
     {
         Codec = codec;
-        _isBorrowed = codec.IsMutable ? new(Count) : null;
-        _isBorrowed?.Resize(0, 0, Count);
         for (int index = 0; index < Count; index++)
         {
             codec.Check(_items[index]);
@@ -36,9 +34,9 @@ internal sealed class SequenceStore<T>(int capacity) : IBorrowedValues
     public T Get(int index)
     {
         RequireIndex(index, Count);
-        if (_isBorrowed is not null && Log is { } log && !_isBorrowed[index])
+        if (Codec is { IsMutable: true } && Log is { } log && _isBorrowed?[index] != true)
         {
-            log.Apply(new Change(this, index, 1, [Codec!.Copy(_items[index])]));
+            log.Apply(new Change(this, index, 1, [Codec.Copy(_items[index])]));
             Borrow(index, log);
         }
 
@@ -55,14 +53,15 @@ internal sealed class SequenceStore<T>(int capacity) : IBorrowedValues
             return;
         }
 
-        foreach (T item in _isBorrowed is null ? added : [])
+        bool borrows = false;
+        foreach (T item in added)
         {
-            Codec!.Check(item);
+            borrows |= Codec!.Admit(item, log);
         }
 
         NoteShift(index, removed, added.Length);
         log.Apply(new Change(this, index, removed, added.ToArray()));
-        for (int offset = 0; _isBorrowed is not null && offset < added.Length; offset++)
+        for (int offset = 0; borrows && offset < added.Length; offset++)
         {
             Borrow(index + offset, log);
         }
@@ -160,7 +159,13 @@ internal sealed class SequenceStore<T>(int capacity) : IBorrowedValues
             log.Enlist(this);
         }
 
-        _isBorrowed![index] = true;
+        if (_isBorrowed is null)
+        {
+            _isBorrowed = new(Count);
+            _isBorrowed.Resize(0, 0, Count);
+        }
+
+        _isBorrowed[index] = true;
         _borrowedAt.Add(_origin + index);
     }
 

@@ -31,13 +31,27 @@ public sealed class StateCodec<T>(string member, Encode<T> encode, Decode<T> dec
         }
     }
 
-    /// <summary>Checks a mutable value after a command, and returns the copy to store.</summary>
+    /// <summary>Takes a value that a command is about to store. Throws if it is immutable and no snapshot can hold it.</summary>
+    /// <returns>Whether the command can still change or dispose it, so that it needs <see cref="Settle"/>.</returns>
+    internal bool Admit(T value, ChangeLog log)
+    {
+        if (IsMutable)
+        {
+            return true;
+        }
+
+        log.SawDisposable = false;
+        Check(value);
+        return log.SawDisposable && !log.IsLegacy;
+    }
+
+    /// <summary>Checks a borrowed value after a command, and returns the copy to store.</summary>
     internal T Settle(T value, SharedObjects shared)
     {
         // Encoding comes first, because it refuses the cycles on which a visit would not end.
         byte[] bytes = BytesOf(value);
         shared.Enter(member);
-        visit!(shared, value);
+        visit?.Invoke(shared, value);
         return Restore(bytes);
     }
 

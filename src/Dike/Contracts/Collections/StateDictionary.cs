@@ -42,7 +42,7 @@ public sealed class StateDictionary<TKey, TValue> : IDictionary<TKey, TValue>, I
     public IEqualityComparer<TKey> Comparer => Store.Comparer;
 
     /// <summary>A live view of the keys, in order. Enumerating it touches no value.</summary>
-    public IReadOnlyCollection<TKey> Keys => new View<TKey>(this, Store.OrderedKeys().Where(ContainsKey), ContainsKey);
+    public IReadOnlyCollection<TKey> Keys => new View<TKey>(this, LiveKeys(Store).Where(ContainsKey), ContainsKey);
 
     /// <summary>A live view of the values, in the order of their keys.</summary>
     public IReadOnlyCollection<TValue> Values => new View<TValue>(this, Entries().Select(static entry => entry.Value), ContainsValue);
@@ -122,6 +122,15 @@ public sealed class StateDictionary<TKey, TValue> : IDictionary<TKey, TValue>, I
             {
                 yield return new(key, value);
             }
+        }
+    }
+
+    /// <summary>A rollback or transaction replaces the store after the machine's constructor, which may have kept this view.</summary>
+    private IEnumerable<TKey> LiveKeys(DictionaryStore<TKey, TValue> original)
+    {
+        foreach (TKey key in (ChangeLog.Current is { IsLegacy: true } ? original : Store).OrderedKeys())
+        {
+            yield return key;
         }
     }
 
