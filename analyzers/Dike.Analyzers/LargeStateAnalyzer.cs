@@ -1,17 +1,20 @@
 using System.Collections.Immutable;
+using Dike.Analyzers.Engine;
 using Dike.Analyzers.Rules;
+using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Dike.Analyzers;
 
-/// <summary>Suggests state collections. It reports only an info, so editors run it and builds do not.</summary>
+/// <summary>Hosts the rules that help to choose a state collection.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class LargeStateAnalyzer : DiagnosticAnalyzer
 {
     /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [DIKE0075_CouldBeStateCollection.Descriptor];
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
+        [DIKE0075_CouldBeStateCollection.Descriptor, DIKE0077_ByteOrderIsUsed.Descriptor];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -23,10 +26,22 @@ public sealed class LargeStateAnalyzer : DiagnosticAnalyzer
 
     private static void OnType(SymbolAnalysisContext context)
     {
-        if (SymbolNames.FindAttribute(context.Symbol, KnownNames.StateMachineAttribute) is { } attribute)
+        if (SymbolNames.FindAttribute(context.Symbol, KnownNames.StateMachineAttribute) is { } attribute
+            && MachineShape.Of((INamedTypeSymbol)context.Symbol, attribute, context.Compilation) is { Problem: MachineProblem.None } machine)
         {
-            var machine = MachineShape.Of((INamedTypeSymbol)context.Symbol, attribute, context.Compilation);
-            DIKE0075_CouldBeStateCollection.Check(machine).ToList().ForEach(context.ReportDiagnostic);
+            Check(machine, context).ToList().ForEach(context.ReportDiagnostic);
         }
+    }
+
+    private static IEnumerable<Diagnostic> Check(MachineShape machine, SymbolAnalysisContext context)
+    {
+        if (!machine.HasStateCollections || KnownTypes.IfMachinesIn(context.Compilation) is not { } types)
+        {
+            return DIKE0075_CouldBeStateCollection.Suggest(machine);
+        }
+
+        DeterminismEngine engine = SharedEngines.Of(context.Compilation, context.Options, types).Alone.With(context.CancellationToken);
+        var uses = new MemberUses(engine, machine.Type);
+        return DIKE0075_CouldBeStateCollection.CheckRemaining(machine, uses).Concat(DIKE0077_ByteOrderIsUsed.Check(machine, uses, engine));
     }
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Order;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -23,6 +24,11 @@ internal static class RowConditions
         {
             case Condition.Formats:
                 Formatting.AddArguments(member, use, body, Formatting.HasCulture(use));
+                break;
+            case Condition.Compares when member.Name == ".ctor" && StateCollectionRules.Is(member.ContainingType) && use.Given("IComparer") is null:
+                // Sorted state collections compare strings by ordinal.
+                body.Summary.TypeUses.AddRange(SortedStateRules.ElementsOf(member.ContainingType.TypeArguments[0])
+                    .Where(element => element.SpecialType == SpecialType.None).Select(element => new TypeUse(Behaviour.Compare, element, step)));
                 break;
             case Condition.Compares when use.Given("IComparer", "Comparison") is null && !IsGivenComparerNext(use):
             case Condition.Hashes:

@@ -104,6 +104,8 @@ internal sealed class FrameworkReads(IMethodSymbol command)
             || (member is IPropertySymbol property && property.DeclaringSyntaxReferences.Any(part => part.GetSyntax() is ParameterSyntax) && ScalarTypes.NameOf(property.Type) is not null));
 
     private static bool IsReader(IMethodSymbol method) => IsQueryOperator(method) || Readers.Contains(method.Name)
+        || (StateCollectionRules.Is(method.ContainingType)
+            && method.Name is "ElementAt" or "Last" or "GetViewBetween" or "GetViewFrom" or "GetViewTo")
         || (method.MethodKind is MethodKind.PropertyGet or MethodKind.Constructor && (IsOfCollections(method.ContainingType) || method.ContainingType.SpecialType == SpecialType.System_Array));
 
     /// <summary>Its receiver and arguments, or the operands of an operator. What stands for <c>out</c> is not read.</summary>

@@ -213,6 +213,7 @@ internal sealed class CallAliases(DeterminismEngine engine, AliasFinder aliases,
     private IEnumerable<Alias> OfFramework(IOperation call, IMethodSymbol method, IParameterSymbol? output)
     {
         if (output is not null ? method.Name == "TryGetAlternateLookup" : Mutability.IsWindow(call.Type) || method.Name is "AsReadOnly" or "AsEnumerable" or "GetViewBetween"
+            or "GetViewFrom" or "GetViewTo"
             || method is { Name: ".ctor", ContainingType.Name: "ReadOnlyCollection" or "ReadOnlyDictionary" or "ReadOnlySet" })
         {
             return aliases.Of(call.Subject());

@@ -155,9 +155,10 @@ internal static partial class NodeLog
     [LoggerMessage(2410, LogLevel.Critical, "Node {Node} does not serve group {Group} (ring {Ring}, partition {Partition}): {Reason}")]
     public static partial void SlotQuarantined(ILogger logger, string node, int group, string ring, int partition, string reason);
 
-    [LoggerMessage(2412, LogLevel.Warning, "Node {Node}: behind each {Machine}.{Command} the whole state is exported to check it, {Bytes} bytes on key '{Key}'. "
-        + "Declare large collections as StateDictionary, StateList, StateSet or StateQueue: only touched entries are checked, "
-        + "and stored data stays readable. This is said once")]
+    [LoggerMessage(2412, LogLevel.Warning, "Node {Node}: each {Machine}.{Command} serializes all state outside state collections, "
+        + "{Bytes} bytes on key '{Key}'. Declare every large collection of the machine as a StateDictionary, StateSortedDictionary, StateSet, "
+        + "StateSortedSet, StateList or StateQueue; stored data stays readable. Convert them together, because beside a state collection "
+        + "every command serializes the others twice. This is logged once")]
     public static partial void CheckIsCostly(ILogger logger, string node, string machine, string command, int bytes, string key);
 
     [LoggerMessage(2415, LogLevel.Error, "Node {Node}: {Machine}.{Command} on key '{Key}', at slot {Slot}, was also run on a restored copy of the state, and that {Difference}. "
