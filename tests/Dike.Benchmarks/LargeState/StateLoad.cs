@@ -9,7 +9,8 @@ internal static class StateLoad
     private const int Callers = 64;
     private const string Key = "key";
 
-    public static string[] Names { get; } = ["dictionary", "list", "dictionary_throws", "list_throws", "transaction", "transaction_two_groups"];
+    public static string[] Names { get; } =
+        ["leaderboard", "order_book", "dictionary", "list", "dictionary_throws", "list_throws", "transaction", "transaction_two_groups"];
 
     /// <returns>Calls per second.</returns>
     public static async Task<double> RunAsync(string load, int items, TimeSpan duration, CancellationToken cancellationToken)
@@ -21,25 +22,41 @@ internal static class StateLoad
             var options = new DikeNodeOptions { Node = new NodeOptions { Name = "node", Listener = listener, DataDirectory = directory.FullName } };
             options.StateMachines.Add<Stock>(ring => ring.Partitions = 1);
             options.StateMachines.Add<Sheet>(ring => ring.Partitions = 1);
+            options.StateMachines.Add<Leaderboard>(ring => ring.Partitions = 1);
+            options.StateMachines.Add<OrderBook>(ring => ring.Partitions = 1);
             await using DikeNode node = await DikeNode.StartAsync(options, cancellationToken);
             await node.Ready;
             IDikeClient dike = node.Client;
-            await dike.Stock(Key).FillAsync(items, cancellationToken);
-            await dike.Sheet(Key).FillAsync(items, cancellationToken);
+            await FillAsync(dike, load, items, cancellationToken);
 
             var watch = Stopwatch.StartNew();
             (int Calls, int Added)[] counts = await Task.WhenAll(Enumerable.Range(0, Callers)
                 .Select(seed => CallAsync(dike, load, items, new Random(seed), () => watch.Elapsed < duration)));
             double throughput = counts.Sum(one => one.Calls) / watch.Elapsed.TotalSeconds;
 
-            int total = await dike.Stock(Key).TotalAsync(cancellationToken) + await dike.Sheet(Key).TotalAsync(cancellationToken);
-            return total == counts.Sum(one => one.Added) ? throughput : throw new BenchmarkException($"The total after '{load}' is wrong: {total}.");
+            return await IsTotalRightAsync(dike, load, items, counts.Sum(one => one.Added))
+                ? throughput
+                : throw new BenchmarkException($"The total after '{load}' is wrong.");
         }
         finally
         {
             directory.Delete(recursive: true);
         }
     }
+
+    private static Task FillAsync(IDikeClient dike, string load, int items, CancellationToken cancellationToken) => load switch
+    {
+        "leaderboard" => dike.Leaderboard(Key).FillAsync(items, cancellationToken),
+        "order_book" => dike.OrderBook(Key).FillAsync(items, cancellationToken),
+        _ => Task.WhenAll(dike.Stock(Key).FillAsync(items, cancellationToken), dike.Sheet(Key).FillAsync(items, cancellationToken)),
+    };
+
+    private static async Task<bool> IsTotalRightAsync(IDikeClient dike, string load, int items, int added) => load switch
+    {
+        "leaderboard" => await dike.Leaderboard(Key).CountAsync() == items,
+        "order_book" => await dike.OrderBook(Key).CountAsync() == items,
+        _ => await dike.Stock(Key).TotalAsync() + await dike.Sheet(Key).TotalAsync() == added,
+    };
 
     private static async Task<(int Calls, int Added)> CallAsync(IDikeClient dike, string load, int items, Random random, Func<bool> continues)
     {
@@ -52,6 +69,8 @@ internal static class StateLoad
             {
                 await (load switch
                 {
+                    "leaderboard" => dike.Leaderboard(Key).SubmitAsync(Stock.NameOf(index), random.Next(Leaderboard.MaxScore)),
+                    "order_book" => dike.OrderBook(Key).TradeAsync(index),
                     "dictionary" or "dictionary_throws" => dike.Stock(Key).AddAsync(Stock.NameOf(index), quantity),
                     "list" or "list_throws" => dike.Sheet(Key).AddAsync(index, quantity),
                     "transaction" => dike.TransactAsync(tx => tx.Stock(Key).Add(Stock.NameOf(index), 1)),

@@ -13,16 +13,18 @@ internal static class StateVerb
         Option<int> items = CommandLine.Number("--items", "How many items the large state has", SmallCount, 1_000_000, normal: 100_000);
         Option<int> seconds = CommandLine.Number("--seconds", "How long a run takes", 1, 60, normal: 2);
         Option<int> runs = CommandLine.Number("--runs", "How many runs a series has", 1, 100, normal: 3);
-        var command = new Command("state", "Measures one-item commands on small and large state collections.") { items, seconds, runs };
-        command.SetAction((parsed, cancellationToken) =>
-            RunAsync(parsed.GetValue(items), TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(runs), cancellationToken));
+        var loads = new Option<string[]>("--load") { Description = "A load to run; can repeat", DefaultValueFactory = _ => StateLoad.Names };
+        loads.AcceptOnlyFromAmong(StateLoad.Names);
+        var command = new Command("state", "Measures one-item commands on small and large state collections.") { items, seconds, runs, loads };
+        command.SetAction((parsed, cancellationToken) => RunAsync(
+            parsed.GetValue(loads)!, parsed.GetValue(items), TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(runs), cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(int items, TimeSpan duration, int runs, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(string[] loads, int items, TimeSpan duration, int runs, CancellationToken cancellationToken)
     {
         StateMemory.Measure(items).ToList().ForEach(Console.Out.WriteLine);
-        foreach (string load in StateLoad.Names)
+        foreach (string load in loads)
         {
             // The first run only warms up.
             await StateLoad.RunAsync(load, SmallCount, duration, cancellationToken);
