@@ -107,10 +107,13 @@ public sealed class StateCollectionTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void RandomCommandsAndTransactions_GiveTheSameResultsAndHashes(int seed)
+    public void RandomCommandsAndTransactions_GiveTheSameResultsAndHashes(int seed) => AssertAreReplicas(Plain, Tracked, seed);
+
+    /// <summary>Both machines need a command <c>Step(int seed)</c> and a query <c>Order()</c>.</summary>
+    internal static void AssertAreReplicas(MachineProbe plain, MachineProbe tracked, int seed)
     {
         var random = new Random(seed);
-        LoneReplica[] replicas = [new(Plain), new(Tracked), new(Tracked)];
+        LoneReplica[] replicas = [new(plain), new(tracked), new(tracked)];
         var seen = new HashSet<CallStatus>();
         for (int round = 1; round <= 500; round++)
         {
@@ -122,7 +125,7 @@ public sealed class StateCollectionTests
 
             if (random.Next(5) == 0 && replicas[0].State() is { Length: > 0 } state)
             {
-                replicas[2].Applier.States.Replace("key", Tracked.Import(Convert.FromHexString(state)));
+                replicas[2].Applier.States.Replace("key", tracked.Import(Convert.FromHexString(state)));
             }
 
             var query = new Call(1, 0, "M", WireNames.TagOf("Order"), IsQuery: true, default, default, 0, 0, 0, "key", default);
@@ -191,7 +194,7 @@ public sealed class StateCollectionTests
             // As a restart from a snapshot does.
             byte[] item = TransactionCodec.ItemsOf(table).First().ToArray();
             table.Remove(prepared);
-            TransactionCodec.Read(item, table, Tracked.Type);
+            TransactionCodec.Read(item, table, replicas[^1].Applier.Type);
         }
 
         // A new leader of the coordinator asks again, and must get the same values.

@@ -38,6 +38,13 @@ public sealed partial class SourceIdentityTests
         Assert.Equal("", ChangedBy(Source(body, members, outside)));
 
     [Theory]
+    [InlineData("_s.Add((x, x));", "readonly «StateSet|StateSortedSet»<(int, int)> _s = [];", "")]
+    [InlineData("_s.Add(x);", "readonly StateSortedSet<int> _s = new(Comparer<int>.Create((a, b) => «a - b|0»));", "")]
+    [InlineData("", "readonly StateSortedSet<K> _s = [];", "record K(int N) : IComparable<K> { public int CompareTo(K? k) => «N - k!.N|0»; }")]
+    public void An_edit_of_a_sorted_order_changes_a_part(string body, string members, string outside) =>
+        Assert.NotEqual("", ChangedBy(Source(body, members, outside)));
+
+    [Theory]
     [InlineData("_n += «1|2»;", "", "")]
     [InlineData("_n = A();", "int A() => B; int B => «1|2»;", "")]
     [InlineData("_n = A(x);", "int A(long v) => 1; «|int A(int v) => 2;»", "")]

@@ -1,0 +1,40 @@
+using Dike.Node;
+using static Dike.Testing.Tests.Deploys.DeployScript;
+
+namespace Dike.Testing.Tests.Deploys;
+
+public sealed class SortedDeployTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public Task ComparerThatMakesStoredKeysCollide_IsRefused_AndNoEntryIsLost(int nodes) => RunAsync(nodes, async run =>
+    {
+        await run.RollAsync<PlainSortedWallet>(run.Nodes);
+        await run.PayAsync(11);
+        await run.RollAsync<SortedWallet>(run.Nodes);
+        await run.PayAsync(12);
+        await run.WaitAsync(0.1);
+
+        var error = await Assert.ThrowsAsync<DikeConfigurationException>(() => run.RollAsync<RoundingWallet>(run.Nodes[0]));
+        Assert.Contains("compare as equal", error.Message, StringComparison.Ordinal);
+
+        await run.StartAsync<SortedWallet>(run.Nodes[0]);
+        Assert.Equal(11 + 12, await run.SpentAsync());
+    });
+
+    [Fact]
+    public Task CollisionThatAppearsDuringTheDeploy_CancelsTheSwitch() => RunAsync(3, async run =>
+    {
+        await run.RollAsync<SortedWallet>(run.Nodes);
+        await run.PayAsync(11);
+        await run.RollAsync<RoundingWallet>(run.Nodes[0]);
+        await run.Nodes[1].StopAsync();
+        await run.PayAsync(12);
+
+        await run.StartAsync<RoundingWallet>(run.Nodes[1]);
+
+        Assert.Contains("compare as equal", await run.RefusalAsync(run.Nodes[1]), StringComparison.Ordinal);
+        Assert.Equal(11 + 12, await run.SpentAsync());
+    });
+}

@@ -1,0 +1,40 @@
+namespace Dike.Testing.Tests.Deploys;
+
+[StateMachine("Wallet")]
+internal sealed partial class PlainSortedWallet
+{
+    private readonly SortedSet<int> _amounts = [];
+    private int _spent;
+
+    [Command]
+    public long Pay(int amount) => _spent += _amounts.Add(amount) ? amount : 0;
+
+    [Query]
+    public long Spent() => _amounts.Sum();
+}
+
+[StateMachine("Wallet")]
+internal sealed partial class SortedWallet
+{
+    private readonly StateSortedSet<int> _amounts = [];
+    private int _spent;
+
+    [Command]
+    public long Pay(int amount) => _spent += _amounts.Add(amount) ? amount : 0;
+
+    [Query]
+    public long Spent() => _amounts.Sum();
+}
+
+[StateMachine("Wallet")]
+internal sealed partial class RoundingWallet
+{
+    private readonly StateSortedSet<int> _amounts = new(Comparer<int>.Create((one, other) => (one / 10).CompareTo(other / 10)));
+    private int _spent;
+
+    [Command]
+    public long Pay(int amount) => _spent += _amounts.Add(amount) ? amount : 0;
+
+    [Query]
+    public long Spent() => _amounts.Sum();
+}
