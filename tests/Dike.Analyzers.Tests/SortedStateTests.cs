@@ -21,6 +21,7 @@ public sealed class SortedStateTests
 
     [Theory]
     [InlineData("readonly StateSortedSet<Item> x = [];", "DIKE0012", "keys must be immutable")]
+    [InlineData("readonly StateSortedSet<(int, System.Text.Json.JsonElement)> x = [];", "DIKE0012", "keys must be immutable")]
     [InlineData("readonly StateSortedSet<Slot> x = [];", "DIKE0012", "implement IComparable<Slot>")]
     [InlineData("readonly StateSortedSet<(Id, string)> x = [];", "DIKE0012", "non-generic IComparable")]
     [InlineData("int[] s = []; readonly StateSortedSet<int> x; M() => x = new(Comparer<int>.Create((a, b) => s[a]));", "DIKE0012", "initializer")]

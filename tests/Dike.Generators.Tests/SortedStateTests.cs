@@ -144,9 +144,15 @@ public sealed class SortedStateTests
     public void BaseClassOfAnotherProject_IsRestoredAndRolledBack()
     {
         var probe = MachineProbe.Of(
-            Consumer.LoadWithProject(
+            Consumer.LoadWithProjectAsEdited(
                 "[StateMachine] public partial class M : B { [Command] public int Add(byte n) { Set.Add(n); return Set.Max / n; } }",
-                "public abstract class B { protected readonly Dike.StateSortedSet<int> Set = new(Comparer<int>.Create((a, b) => b - a)); }"),
+                """
+                public abstract class B
+                {
+                    protected readonly StateSortedSet<int> Set;
+                    protected B() => Set = new(Comparer<int>.Create((a, b) => b - a));
+                }
+                """),
             "M");
         var replica = new LoneReplica(probe);
         replica.Apply("Add", [9]);

@@ -1,5 +1,4 @@
 using Dike.Analyzers.Engine;
-using Dike.Analyzers.Order;
 using Dike.Analyzers.State;
 using Dike.Generators.Models;
 using Dike.Generators.Parsing;
@@ -36,7 +35,8 @@ internal static class DIKE0075_CouldBeStateCollection
     /// <summary>For a machine with state collections. A collection that grows together with one of them is probably as large.</summary>
     public static IEnumerable<Diagnostic> CheckRemaining(MachineShape machine, MemberUses uses) =>
         from member in machine.State
-        where !StateCollectionRules.Is(member.Field.Type) && SequenceTypes.IsCollection(member.Field.Type)
+        where !StateCollectionRules.Is(member.Field.Type)
+        where ContractLines.CollectionOf(machine.Types.Classify(member.Field.Type).Form) is not null
         let advice = AdviceFor(member, machine)
         let partner = GrowingWith(member, machine, uses).FirstOrDefault()
         where advice is not null || partner is not null

@@ -37,8 +37,10 @@ internal static class Rankings
         ];
         AssignmentExpressionSyntax[] assignments = [.. code.OfType<AssignmentExpressionSyntax>().Where(assignment => assignment.Parent is not InitializerExpressionSyntax)];
         bool callsHelper = code.OfType<IdentifierNameSyntax>().Any(name => MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers(name.Identifier.ValueText)).Any(member => member is IMethodSymbol { IsStatic: false }));
-        IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right)).SelectMany(assignment => sorted.Where(member => Assigns(assignment, member.Field)));
-        ILookup<bool, StateMember> isUnset = sorted.Where(member => !member.IsForeign && !assignments.Any(assignment => Assigns(assignment, member.Field))).ToLookup(member =>
+        IEnumerable<StateMember> made = assignments.Where(assignment => !IsPlain(assignment.Right))
+            .SelectMany(assignment => sorted.Where(member => Assigns(assignment, member.Field)));
+        ILookup<bool, StateMember> isUnset = sorted
+            .Where(member => !member.IsForeign && !assignments.Any(assignment => Assigns(assignment, member.Field))).ToLookup(member =>
             ObjectMember.InitializerOf(member.Field.Declared) is null or EqualsValueClauseSyntax { Value: LiteralExpressionSyntax or PostfixUnaryExpressionSyntax });
 
         // What a helper does is not looked at, for a model is kept while only the bodies of methods are edited. A set is more likely ranked by a dictionary than the other way round.
@@ -63,6 +65,7 @@ internal static class Rankings
     private static bool IsPlain(ExpressionSyntax value) => HasNoComparer(value) || (value is BaseObjectCreationExpressionSyntax { ArgumentList: { } given }
         && given.Arguments.All(argument => argument.Expression is MemberAccessExpressionSyntax { Expression: SimpleNameSyntax { Identifier.ValueText: "StringComparer" or "Comparer" } }));
 
-    private static bool Assigns(AssignmentExpressionSyntax assignment, LevelField member) => assignment.Left.DescendantNodesAndSelf(node => node is not ElementAccessExpressionSyntax)
+    private static bool Assigns(AssignmentExpressionSyntax assignment, LevelField member) => assignment.Left
+        .DescendantNodesAndSelf(node => node is not ElementAccessExpressionSyntax)
         .Any(node => node is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name);
 }

@@ -11,8 +11,12 @@ internal static class SortedStateRules
     public static string? FindProblem(LevelField field, TypeClassifier types) => types.Classify(field.Type) switch
     {
         var shape when !CollectionForms.IsSorted(shape.Form) => null,
-        var shape when !StateCollectionRules.IsImmutable(shape.Arguments[0], types) =>
+        var shape when !StateCollectionRules.IsImmutable(shape.Arguments[0], types)
+            || types.Reach([shape.Arguments[0]]).Any(part => part.Scalar == "JsonElement") =>
             "its keys must be immutable; sort by a tuple such as (Score, Id), and keep the objects as values of a dictionary",
+
+        // An editor has the source of another project and a build does not, but both must generate the same code.
+        _ when !SymbolEqualityComparer.Default.Equals(field.Level.ContainingAssembly, types.Compilation.Assembly) => null,
         _ when Rankings.GetsComparerInConstructor(field) =>
             "a comparer made in a constructor could read other state; pass it in the field's initializer, and put all it compares into the key",
         var shape when ObjectMember.InitializerOf(field.Declared) is EqualsValueClauseSyntax made && Rankings.HasNoComparer(made.Value) =>

@@ -11,7 +11,12 @@ public sealed class SymbolCatalogueTests
 {
     private static readonly CSharpCompilation Framework = AnalyzerRun.Compile("");
 
-    public static TheoryData<string> Forbidden { get; } = [.. CatalogueText.Rows.Values.Where(row => row.Verdict != Verdict.Allowed).Select(row => row.DocumentationId)];
+    // The generated uses have string keys, which sorted state collections order by ordinal. SortedStateTests covers their rows.
+    public static TheoryData<string> Forbidden { get; } =
+    [
+        .. CatalogueText.Rows.Values.Where(row => row.Verdict != Verdict.Allowed).Select(row => row.DocumentationId)
+            .Where(id => !id.StartsWith("M:Dike.StateSorted", StringComparison.Ordinal)),
+    ];
 
     public static TheoryData<string> Allowed { get; } = [.. CatalogueText.Rows.Values.Where(row => row.Verdict == Verdict.Allowed).Select(row => row.DocumentationId)];
 

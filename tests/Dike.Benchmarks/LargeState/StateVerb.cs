@@ -17,7 +17,11 @@ internal static class StateVerb
         loads.AcceptOnlyFromAmong(StateLoad.Names);
         var command = new Command("state", "Measures one-item commands on small and large state collections.") { items, seconds, runs, loads };
         command.SetAction((parsed, cancellationToken) => RunAsync(
-            parsed.GetValue(loads)!, parsed.GetValue(items), TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(runs), cancellationToken));
+            parsed.GetValue(loads)!,
+            parsed.GetValue(items),
+            TimeSpan.FromSeconds(parsed.GetValue(seconds)),
+            parsed.GetValue(runs),
+            cancellationToken));
         return command;
     }
 

@@ -27,8 +27,8 @@ public sealed class BoardTests
         Assert.Equal(["Ann:100", "ann:300"], await sorted.Client.Board("k").ShowAsync());
 
         await using var colliding = await DikeTestCluster.StartAsync<IgnoreCaseBoard>();
-        var refusal = await Assert.ThrowsAnyAsync<DikeException>(() => colliding.Client.RestoreAsync(backup));
-        Assert.Contains("compare as equal", refusal.Message, StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAsync<ContractMismatchException>(() => colliding.Client.RestoreAsync(backup));
+        Assert.Contains("the build that was backed up", refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task PlayAsync(SimulationContext run)

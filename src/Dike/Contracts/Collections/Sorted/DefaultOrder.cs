@@ -22,5 +22,6 @@ internal sealed class DefaultOrder<T> : IComparer<T>, IComparer
     };
 
     private static bool HasString(Type type) => type == typeof(string)
-        || ((type.IsAssignableTo(typeof(IStructuralComparable)) || Nullable.GetUnderlyingType(type) is not null) && type.GenericTypeArguments.Any(HasString));
+        || ((type.IsAssignableTo(typeof(IStructuralComparable)) || Nullable.GetUnderlyingType(type) is not null)
+            && type.GenericTypeArguments.Any(HasString));
 }
