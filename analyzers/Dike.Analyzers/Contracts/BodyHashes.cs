@@ -36,7 +36,8 @@ internal sealed class BodyHashes
     public BodyHashes(INamedTypeSymbol type, DeterminismEngine engine)
     {
         var machine = MachineShape.Of(type, engine.Types.MachineAttribute(type)!, engine.Compilation);
-        TypeShape[] shapes = [.. TypePart.AllOf(machine).Where(part => part.IsCompared).Concat(TypePart.OfArguments(machine)).Select(part => part.Shape)];
+        IEnumerable<TypePart> parts = TypePart.AllOf(machine).Where(part => part.IsCompared).Concat(TypePart.OfArguments(machine));
+        TypeShape[] shapes = [.. parts.Where(part => !part.IsInSubclass).Select(part => part.Shape)];
         INamedTypeSymbol[] written = [.. shapes.Select(shape => shape.Type.OriginalDefinition).OfType<INamedTypeSymbol>().Distinct<INamedTypeSymbol>(SymbolEqualityComparer.Default)];
         (_machine, _engine, _reached) = (machine, engine, new ReachedCode(machine.Type, written, [.. shapes.SelectMany(shape => shape.Converter?.Methods ?? [])], engine));
         _bodies = BodiesOf(MachineLevels.Of(machine.Type)).ToLookup(body => body.Name, body => body.Code, StringComparer.Ordinal);

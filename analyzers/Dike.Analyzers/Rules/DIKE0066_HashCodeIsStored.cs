@@ -67,7 +67,7 @@ internal static class DIKE0066_HashCodeIsStored
             ? ChangesLate
             : null
         where fault is not null
-        select Diagnostic.Create(Descriptor, part.Location, $"{part.Path}.{number!.Name}", fault);
+        select part.Report(Descriptor, $"{part.Path}.{number!.Name}", fault);
 
     private static IEnumerable<IMethodSymbol> MakersOf(ITypeSymbol type) => type.GetMembers().OfType<IMethodSymbol>()
         .Where(method => method.DeclaredAccessibility == Accessibility.Public && (method.MethodKind == MethodKind.Constructor || (method.IsStatic && method.ReturnType.IsSame(type))));

@@ -22,7 +22,7 @@ internal sealed class StateParts
         while (open.Count > 0)
         {
             TypeShape shape = machine.Types.Classify(open.Pop());
-            foreach (ITypeSymbol part in shape.Arguments.Where(_nested.Add))
+            foreach (ITypeSymbol part in shape.Arguments.Concat(machine.Types.SubclassesOf(shape)).Where(_nested.Add))
             {
                 open.Push(part);
             }

@@ -13,6 +13,9 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
     /// <summary>Whether it is a part of the state, or of the machine's own snapshot.</summary>
     public bool IsState { get; init; }
 
+    /// <summary>Whether only a subclass of a concrete class leads to it. Release 0.2 neither checked nor hashed such types.</summary>
+    public bool IsInSubclass { get; init; }
+
     /// <summary>Each type once; nothing of a member or handler that is at fault.</summary>
     public static List<TypePart> AllOf(MachineShape machine) => Behind(
         machine,
@@ -26,6 +29,10 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
     /// <summary>Those that callers send, whether or not they are met elsewhere.</summary>
     public static List<TypePart> OfArguments(MachineShape machine) => Behind(machine, ArgumentsOf(machine));
 
+    /// <summary>Reports an error of this type, or a warning where release 0.2 compiled it.</summary>
+    public Diagnostic Report(DiagnosticDescriptor rule, params object[] arguments) =>
+        Diagnostic.Create(rule, Location, IsInSubclass ? DiagnosticSeverity.Warning : rule.DefaultSeverity, null, null, arguments);
+
     private static IEnumerable<HandlerShape> HandlersOf(MachineShape machine) => machine.Handlers.Where(handler => handler.Problem == HandlerProblem.None).OrderBy(handler => handler.IsQuery);
 
     private static IEnumerable<Root> ArgumentsOf(MachineShape machine) =>
@@ -35,8 +42,10 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
     {
         var parts = new List<TypePart>();
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
-        foreach (Root root in roots)
+        var open = new Queue<Root>(roots);
+        while (open.Count > 0)
         {
+            Root root = open.Dequeue();
             Add(root.Type, root.Path, root);
         }
 
@@ -49,7 +58,16 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
                 return;
             }
 
-            parts.Add(new TypePart(shape, path, MachineLocation.Of(machine, root.Symbol), root.IsCompared) { IsState = root.Symbol is not (IMethodSymbol or IParameterSymbol) });
+            parts.Add(new TypePart(shape, path, MachineLocation.Of(machine, root.Symbol), root.IsCompared)
+            {
+                IsState = root.Symbol is not (IMethodSymbol or IParameterSymbol),
+                IsInSubclass = root.IsSubclass,
+            });
+            foreach (ITypeSymbol subclass in machine.Types.SubclassesOf(shape))
+            {
+                open.Enqueue(root with { Type = subclass, Path = path, IsSubclass = true });
+            }
+
             for (int index = 0; index < shape.Arguments.Length; index++)
             {
                 Add(shape.Arguments[index], shape.Object is null ? path : $"{path}.{shape.Object.Members[index].Name}", root);
@@ -62,5 +80,5 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
         }
     }
 
-    private sealed record Root(ITypeSymbol Type, string Path, ISymbol Symbol, bool IsCompared);
+    private sealed record Root(ITypeSymbol Type, string Path, ISymbol Symbol, bool IsCompared, bool IsSubclass = false);
 }
