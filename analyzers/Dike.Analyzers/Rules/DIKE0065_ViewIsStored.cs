@@ -26,23 +26,42 @@ internal static class DIKE0065_ViewIsStored
     /// <summary>In the code of a machine, or of a type of a state.</summary>
     public static IEnumerable<Diagnostic> Check(INamedTypeSymbol type, DeterminismEngine engine)
     {
-        if (!engine.States.IsExported(type) || !StateTypes.Behind([type], part => part.IsOf(engine.Compilation)).SelectMany(part => part.GetMembers()).Any(member => member is IFieldSymbol field && MayBeView(field.Type) && IsWritten(field)))
+        if (!engine.States.IsExported(type) || !StateTypes.Behind([type], part => part.IsOf(engine.Compilation)).SelectMany(part => part.GetMembers()).Any(member => member is IFieldSymbol field && HoldsView(field.Type) && IsWritten(field)))
         {
             return [];
         }
 
         IOperation[] code = [.. type.GetMembers().Where(member => member is not INamedTypeSymbol).SelectMany(member => engine.BodyOf(member)).Distinct().SelectMany(body => body.Descendants())];
-        return from view in code
-               let shown = ShownBy(view)
-               where shown?.Unconverted().Type is { } collection && Mutability.IsChangedInPlace(collection)
-               let holder = HolderOf(view, engine, MostLocals)
-               where holder is not null && engine.States.IsExported(holder.ContainingType)
-               let source = MemberBehind(shown!, code)
-               where source is not null && (engine.States.IsExported(source.ContainingType) || Implementations.IsBelow(type, source.ContainingType))
-                   && !source.IsSame(holder) && !IsReplacedBehind(view, source, engine)
-                   && (view is { Type.Name: "Memory" } or IConversionOperation { Operand.Type.Name: "List" } || MayChange(source, code))
-               select Diagnostic.Create(Descriptor, view.Syntax.GetLocation(), holder.Name, source.Name);
+        ISymbol? Holder(IOperation value) =>
+            HolderOf(value, engine, MostLocals) is { } member && engine.States.IsExported(member.ContainingType) ? member : null;
+
+        IEnumerable<Diagnostic> views =
+            from view in code
+            where view is not (IConversionOperation or ILocalReferenceOperation) || ShownBy(view) is not null
+            where !Mutability.IsPlain(view.Type)
+            let holder = Holder(view)
+            where holder is not null
+            from source in SourcesOf(view, type, code, engine).Where(source => !source.IsSame(holder)).Take(1)
+            select Diagnostic.Create(Descriptor, view.Syntax.GetLocation(), holder.Name, source.Name);
+        return views.Concat(code.Select(operation => HiddenCollections.Check(operation, Holder, engine)).OfType<Diagnostic>());
     }
+
+    /// <summary>The members of the state whose later changes a value would show.</summary>
+    private static IEnumerable<ISymbol> SourcesOf(IOperation view, INamedTypeSymbol type, IOperation[] code, DeterminismEngine engine) =>
+        from shown in ShownBy(view) is { } direct ? [direct.Unconverted()] : Views.ReadBy(view, engine)
+        let source = MemberBehind(shown, code)
+        where source is not null && (engine.States.IsExported(source.ContainingType) || Implementations.IsBelow(type, source.ContainingType))
+        where IsReadLate(shown, view, source, code) || (shown.Type is { } collection && Mutability.IsChangedInPlace(collection)
+            && !IsReplacedBehind(view, shown, source, engine)
+            && (view is { Type.Name: "Memory" } or IConversionOperation { Operand.Type.Name: "List" } || MayChange(source, code)))
+        select source;
+
+    /// <summary>A query's lambda sees each new value of a member.</summary>
+    private static bool IsReadLate(IOperation shown, IOperation view, ISymbol source, IOperation[] code) =>
+        shown.Function() is { } lambda && lambda != view.Function() && !source.IsFixed()
+        && code.Any(use => source.IsSame(use.Symbol()?.OriginalDefinition) && use.Assignment() is not null);
+
+    private static bool HoldsView(ITypeSymbol type) => MayBeView(type) || type.Parts().Any(HoldsView);
 
     private static bool MayBeView(ITypeSymbol type) =>
         type.Name is "IReadOnlyList" or "IReadOnlyCollection" or "IEnumerable" or "Memory" or "ReadOnlyMemory";
@@ -55,8 +74,8 @@ internal static class DIKE0065_ViewIsStored
         IInvocationOperation { TargetMethod: { Name: "AsReadOnly" or "AsMemory" } method } when method.IsOfFramework() => view.Subject(),
         IObjectCreationOperation { Type: { Name: "ReadOnlyCollection" or "Memory" or "ReadOnlyMemory" } made } when made.IsOfFramework() => view.Subject(),
         IConversionOperation { Operand.Type: IArrayTypeSymbol, Type.Name: "Memory" or "ReadOnlyMemory" } conversion => conversion.Operand,
-        IConversionOperation { Operand.Type: IArrayTypeSymbol or { Name: "List" or "StateList" }, Parent: not IArgumentOperation } conversion
-            when conversion.Type?.Name is "IReadOnlyList" or "IReadOnlyCollection" or "IEnumerable"
+        IConversionOperation { Operand.Type: IArrayTypeSymbol or INamedTypeSymbol { Arity: > 0 }, Parent: not IArgumentOperation } conversion
+            when Views.IsSequence(conversion.Type)
                 && view.Root() is IConstructorBodyOperation or ISymbolInitializerOperation => conversion.Operand,
         _ => null,
     };
@@ -65,12 +84,46 @@ internal static class DIKE0065_ViewIsStored
     private static ISymbol? HolderOf(IOperation value, DeterminismEngine engine, int locals) => value.Parent switch
     {
         IConversionOperation or IConditionalOperation or ICoalesceOperation => HolderOf(value.Parent, engine, locals),
-        IArgumentOperation { Parent: IObjectCreationOperation { Type: { } made } creation } when engine.States.IsExported(made) && MayBeView(value.Type!) => HolderOf(creation, engine, locals),
+        ISwitchExpressionArmOperation or ICollectionExpressionOperation => HolderOf(value.Parent, engine, locals),
+        ISwitchExpressionOperation choice when choice.Value != value => HolderOf(choice, engine, locals),
+        IArgumentOperation { Parent: IObjectCreationOperation { Type: { } made } creation } when engine.States.IsExported(made) && MayBeView(value.Type!)
+            && !IsCopiedBy((IArgumentOperation)value.Parent, engine) => HolderOf(creation, engine, locals),
         ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation { Parent: { } creation } } when MemberThatGets(value) is { } member =>
             HolderOf(creation, engine, locals) ?? (IsBesideItsCollection(value) ? member : null),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation { Symbol: var local } } when locals > 0 =>
             engine.Bodies.UsesOf(local, value).OfType<ILocalReferenceOperation>().Select(use => HolderOf(use, engine, locals - 1)).FirstOrDefault(found => found is not null),
+        ISimpleAssignmentOperation { Target: var item } assignment when assignment.Value == value && OwnerOf(item) is { } owner => Written(owner),
+        IArgumentOperation { Parent: IInvocationOperation { TargetMethod: var method } call, Parameter.OriginalDefinition.Type: ITypeParameterSymbol }
+            when method.IsOfFramework() && Mutators.Stores(method) => Written(call.Subject()),
         _ => MemberThatGets(value),
+    };
+
+    /// <summary>Whether a constructor reads a sequence without storing it, as in <c>Items = [.. items]</c>.</summary>
+    private static bool IsCopiedBy(IArgumentOperation argument, DeterminismEngine engine)
+    {
+        IParameterSymbol parameter = argument.Parameter!.OriginalDefinition;
+        IOperation[] uses =
+        [
+            .. parameter.ContainingType.GetMembers().Where(member => member is not INamedTypeSymbol).SelectMany(member => engine.BodyOf(member))
+                .SelectMany(body => body.Descendants()).Where(use => use.Symbol().IsSame(parameter)),
+        ];
+        return uses.Length > 0 && uses.All(use => MemberThatGets(use.Parent as ICoalesceOperation ?? use) is null);
+    }
+
+    /// <summary>The collection of which a place is an item, or null.</summary>
+    private static IOperation? OwnerOf(IOperation place) => place switch
+    {
+        IArrayElementReferenceOperation item => item.ArrayReference,
+        IPropertyReferenceOperation { Property.IsIndexer: true } item when item.Property.IsOfFramework() => item.Instance,
+        _ => null,
+    };
+
+    private static ISymbol? Written(IOperation? collection) => collection switch
+    {
+        IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver } =>
+            collection.Ancestors().OfType<IObjectCreationOperation>()
+                .Select(made => MemberThatGets(made.Parent as IConversionOperation ?? (IOperation)made)).FirstOrDefault(),
+        _ => IsWritten(collection.Symbol()) ? collection.Symbol()!.OriginalDefinition : null,
     };
 
     /// <summary>Whether one initializer gives a new object both the view and the variable that it shows: wherever that is stored, it is stored with both.</summary>
@@ -102,14 +155,16 @@ internal static class DIKE0065_ViewIsStored
         ISimpleAssignmentOperation assignment => MemberBehind(assignment.Target, code),
         ILocalReferenceOperation or IParameterReferenceOperation =>
             code.Where(use => use.Symbol().IsSame(value.Unconverted().Symbol())).Select(MemberThatGets).FirstOrDefault(found => found is not null),
+        var item when OwnerOf(item) is { } owner => MemberBehind(owner, code),
         var other => IsWritten(other.Symbol()) && !IsOfParameter(other) ? other.Symbol()!.OriginalDefinition : null,
     };
 
     private static bool IsOfParameter(IOperation? place) => place is not null && (place is IParameterReferenceOperation || IsOfParameter(place.Receiver()));
 
     /// <summary>The view is all that is left of the old collection.</summary>
-    private static bool IsReplacedBehind(IOperation view, ISymbol source, DeterminismEngine engine) =>
-        ShownBy(view)!.Unconverted() is IMemberReferenceOperation && engine.Bodies.UsesOf(source, view).Any(use => use.Assignment()?.Syntax.Span.End > view.Syntax.Span.End);
+    private static bool IsReplacedBehind(IOperation view, IOperation shown, ISymbol source, DeterminismEngine engine) =>
+        shown is IMemberReferenceOperation
+        && engine.Bodies.UsesOf(source, view).Any(use => use.Assignment()?.Syntax.Span.End > view.Syntax.Span.End);
 
     /// <summary>Of a collection that stays as it is, a copy is as good as a view; but a list itself is refused in two places.</summary>
     private static bool MayChange(ISymbol source, IOperation[] code) => source.DeclaredAccessibility != Accessibility.Private || code.Any(use =>
