@@ -22,7 +22,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
         DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
-        DIKE0076_MigrationInvalid.Descriptor,
+        DIKE0076_MigrationInvalid.Descriptor, DIKE0078_LazyTransactionCommands.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -31,6 +31,8 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(ReportStrayMigrations);
+        context.RegisterSemanticModelAction(file =>
+            DIKE0078_LazyTransactionCommands.Check(file.SemanticModel, file.CancellationToken).ToList().ForEach(file.ReportDiagnostic));
         context.RegisterCompilationStartAction(start =>
         {
             if (KnownTypes.TryCreate(start.Compilation) is { } known && DIKE0068_HandlerWithoutMachine.Find(start.Compilation, known) is { Length: > 0 } stray)

@@ -17,7 +17,7 @@ public static class DikeTransactionExtensions
     /// <param name="options">The timeout, the id of the whole transaction, and the ring of commands that name none.</param>
     /// <param name="cancellationToken">Stops the waiting, not the transaction.</param>
     /// <returns>What <paramref name="build"/> returned, once the transaction has committed.</returns>
-    /// <exception cref="NotSupportedException">The client is a fake.</exception>
+    /// <exception cref="NotSupportedException">The client is a fake, or the result holds a lazy sequence of commands.</exception>
     public static async Task<TResult> TransactAsync<TResult>(
         this IDikeClient dike,
         Func<DikeResultTransaction, TResult> build,
@@ -40,10 +40,9 @@ public static class DikeTransactionExtensions
                 throw new NotSupportedException(Fail.AsynchronousTransaction);
             }
 
-            // LINQ's iterators are their own enumerators. The commands in one would never be sent.
-            if (results is System.Collections.IEnumerator)
+            if (new LazyCommands(builder).AreIn(results))
             {
-                throw new NotSupportedException("The delegate of a transaction returned a lazy sequence. End it with ToList().");
+                throw new NotSupportedException(LazyCommands.Refusal);
             }
         }
     }

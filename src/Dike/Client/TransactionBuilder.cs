@@ -14,6 +14,11 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     private readonly Dictionary<KeyedRequest, Action<byte[]>> _results = new(ReferenceEqualityComparer.Instance);
     private bool _isClosed;
 
+    /// <summary>Whether a command was refused because the delegate had returned.</summary>
+    public bool HasLateCommand { get; private set; }
+
+    public void Close() => _isClosed = true;
+
     public TClient Get<TClient>(ClientContract<TClient> contract, string key, string? ring = null)
         where TClient : class
     {
@@ -33,6 +38,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     {
         if (_isClosed || _commands.Count == TransactionStep.MaxCount)
         {
+            HasLateCommand = _isClosed;
             throw Fail.NoRoomInTransaction(command, _isClosed);
         }
 
@@ -55,7 +61,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         }
         finally
         {
-            _isClosed = true;
+            Close();
         }
 
         // All transactions take the groups in the order of their numbers, so none can wait for one that waits for it.

@@ -1,0 +1,63 @@
+using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Rules;
+
+/// <summary>Covers what the client cannot see: a query that is not returned, and under Native AOT one inside an object.</summary>
+internal static class DIKE0078_LazyTransactionCommands
+{
+    public const string Id = "DIKE0078";
+
+    private const int MostLocals = 3;
+
+    public static readonly DiagnosticDescriptor Descriptor = new(
+        Id,
+        "Commands of a transaction are in a lazy query",
+        "This query does not run before the transaction is sent, so its commands are left out; end it with ToList(), or use foreach",
+        RuleCategory.Shape,
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        description: "A transaction has only the commands that were called before its delegate returned. A LINQ query runs when it is enumerated.",
+        helpLinkUri: RuleCategory.HelpLink(Id));
+
+    public static IEnumerable<Diagnostic> Check(SemanticModel model, CancellationToken cancellation) =>
+        from call in model.SyntaxTree.GetRoot(cancellation).DescendantNodes().OfType<InvocationExpressionSyntax>()
+        where call.Expression is MemberAccessExpressionSyntax { Name.Identifier.ValueText: "TransactAsync" }
+        from build in model.GetOperation(call, cancellation).Descendants().OfType<IAnonymousFunctionOperation>()
+        where build.Symbol.Parameters.Any(parameter => parameter.Type.Is("Dike.DikeResultTransaction") || parameter.Type.Is("Dike.IDikeTransaction"))
+        from query in build.Descendants()
+        where Views.IsLazyQuery(query) && AddsCommands(query, build) && StaysLazy(query, build, MostLocals)
+        select Diagnostic.Create(Descriptor, query.Syntax.GetLocation());
+
+    private static bool AddsCommands(IOperation query, IAnonymousFunctionOperation build) => query.Arguments()
+        .Where(argument => argument.Value is IDelegateCreationOperation).SelectMany(argument => argument.Descendants())
+        .Any(use => use.Symbol().IsSame(build.Symbol.Parameters[0]) || (use is IInvocationOperation && use.Type.Is("Dike.TransactionResult`1")));
+
+    /// <summary>False if any code gets the value that might enumerate it.</summary>
+    private static bool StaysLazy(IOperation value, IOperation build, int locals) => value.User() switch
+    {
+        IExpressionStatementOperation => true,
+        IReturnOperation exit => exit.Function() == build,
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declared } => IsNeverRun(declared.Symbol, build, locals),
+        ISimpleAssignmentOperation { Target: IDiscardOperation } => true,
+        ISimpleAssignmentOperation { Target: ILocalReferenceOperation local } => IsNeverRun(local.Local, build, locals),
+        ISimpleAssignmentOperation { Target: IMemberReferenceOperation part, Parent: not IExpressionStatementOperation } member =>
+            (part.Member.ContainingType.IsAnonymousType || part.Member.IsStored()) && StaysLazy(member, build, locals),
+        { } user => OnlyHolds(user) && StaysLazy(user, build, locals),
+        null => false,
+    };
+
+    private static bool OnlyHolds(IOperation user) => user switch
+    {
+        ITupleOperation or IAnonymousObjectCreationOperation or IObjectOrCollectionInitializerOperation or ICollectionExpressionOperation => true,
+        IArrayInitializerOperation or IArrayCreationOperation or IConditionalOperation or ITranslatedQueryOperation => true,
+        IObjectCreationOperation made => made.Arguments.IsEmpty || made.Type!.IsRecord,
+        _ => Views.IsLazyQuery(user),
+    };
+
+    private static bool IsNeverRun(ILocalSymbol local, IOperation build, int locals) => locals > 0
+        && build.Descendants().Where(use => use.Symbol().IsSame(local) && use.Assignment() is null).All(use => StaysLazy(use, build, locals - 1));
+}
