@@ -89,6 +89,32 @@ public sealed class RehearsalTests
             private readonly List<int> items = [];
             [Command] public int One() { items.Add(0); return ++runs; }
         }
+
+        public class Order { public int Total; public List<int?> Lines = [1, null]; }
+        public sealed class Rush : Order { public string? Note; }
+        public enum Side { Buy, Sell }
+
+        [StateMachine]
+        public sealed partial class Tracked
+        {
+            private readonly StateDictionary<int, Order> orders = [];
+            private readonly StateSet<string> names = [];
+            private readonly Dictionary<(Side, decimal, DateOnly), (int Low, int High)> ranges = [];
+            private byte[] ballast = [];
+            [Transient] private int warm;
+
+            [Command] public void Warm(int bytes) => (warm, orders[3], orders[17], ballast) = (1, new(), new Rush(), new byte[bytes]);
+            [Command] public int Total() => orders[17].Total += warm;
+            [Command] public void Note() => ((Rush)orders[17]).Note = warm > 0 ? "x" : null;
+            [Command] public void Item() => orders[3].Lines[1] = warm;
+            [Command] public void Grow() => orders[3].Lines.AddRange(new int?[warm]);
+            [Command] public void Drop() => orders.Remove(3 * warm);
+            [Command] public void Class() => orders[3] = warm > 0 ? new Order() : new Rush();
+            [Command] public void Name() => names.Add($"n{warm}");
+            [Command] public void Range() => ranges[(Side.Sell, 1.5m, new(2020, 1, 2))] = (0, warm);
+            [Command] public Reply Vain() { orders[3].Total += warm; return Reply.Reject("no"); }
+            [Command] public int Right() => ++orders[3].Total;
+        }
         """).Load();
 
     private readonly List<string> _said = [];
@@ -98,7 +124,7 @@ public sealed class RehearsalTests
     [InlineData("Explain", "gives another answer")]
     [InlineData("Reject", "comes to Rejected (cold) instead of Done")]
     [InlineData("Name", "comes to Rejected (cold) instead of Rejected (warm)")]
-    [InlineData("Keep", "leaves another state")]
+    [InlineData("Keep", "leaves another state, first at sum")]
     [InlineData("Later", Requests)]
     [InlineData("Order", Requests)]
     [InlineData("Tell", Requests)]
@@ -118,6 +144,33 @@ public sealed class RehearsalTests
         Assert.Equal(difference is null ? [] : [$"{command} at 3 {difference}"], _said);
 
         static object Show(StoredResult result) => (result.Status, result.Code, result.Message, Convert.ToHexString(result.Value.Span));
+    }
+
+    [Theory]
+    [InlineData("Total", "gives another answer, and leaves another state, first at orders[17].Total")]
+    [InlineData("Note", "at orders[17].Note")]
+    [InlineData("Item", "at orders[3].Lines[1]")]
+    [InlineData("Grow", "at orders[3].Lines[2]")]
+    [InlineData("Drop", "at orders[3]")]
+    [InlineData("Class", "at orders[3]")]
+    [InlineData("Name", "at names[\"n0\"]")]
+    [InlineData("Range", "at ranges[(Sell, 1.5, 2020-01-02)].High")]
+    [InlineData("Vain", null)]
+    [InlineData("Right", null)]
+    [InlineData("Total", null, Rehearsal.MostBytes)]
+    public void Command_OnStateCollections_NamesTheMember_AndRunsOnce(string command, string? difference, int ballast = 0)
+    {
+        LoneReplica rehearsing = Rehearsing("Tracked"), plain = new(MachineProbe.Of(Assembly, "Tracked"));
+
+        foreach (LoneReplica replica in (LoneReplica[])[rehearsing, plain])
+        {
+            replica.Apply("Warm", BitConverter.GetBytes(ballast));
+            replica.Apply(command, []);
+        }
+
+        Assert.Equal(plain.State(), rehearsing.State());
+        Assert.Equal(difference is null ? 0 : 1, _said.Count);
+        Assert.All(_said, said => Assert.EndsWith(difference, said, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -89,7 +89,7 @@ internal static class Diagnosis
     [
         Make(
             Severity.Critical,
-            "Not serving",
+            "Action required",
             "Each case names its remedy.",
             reading.Nodes.SelectMany(node => node.Findings, (node, text) => $"{node.Name}: {text}")),
         Make(

@@ -134,17 +134,19 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         var progress = new ThrottledProgress<int>(terminal.Error, done => $"Compared {done} of {partitions}.");
         PartitionCheck[] checks = [.. await admin.Cluster.CheckAsync(ring, progress, cancellationToken)];
         bool agree = checks.All(check => check.Agrees);
-        HashSet<(string, int, string)> waiting =
+        HashSet<(string, int, string, bool IsHalted)> excused =
         [
             .. from node in agree ? [] : await admin.GetStatusAsync(cancellationToken)
                from replica in node.Groups
-               where replica.Deploy != DeployState.None
-               select (replica.Ring, replica.Partition, node.Name),
+               where replica.Deploy != DeployState.None || replica.Role == GroupRole.Halted
+               select (replica.Ring, replica.Partition, node.Name, replica.Role == GroupRole.Halted),
         ];
         return Report(checks, Write, agree);
 
         string WhyNot(PartitionCheck check, string node) =>
-            waiting.Contains((check.Ring, check.Partition, node)) ? "waits for a deploy" : "did not answer";
+            excused.Contains((check.Ring, check.Partition, node, IsHalted: true)) ? "has halted"
+            : excused.Contains((check.Ring, check.Partition, node, IsHalted: false)) ? "waits for a deploy"
+            : "did not answer";
 
         void Write()
         {
@@ -152,6 +154,10 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
             {
                 string hashes = Join(check.Replicas.Select(replica => $"{replica.Node} {replica.StateHash ?? WhyNot(check, replica.Node)}"));
                 terminal.Output.WriteLine($"Partition {check.Partition} of ring '{check.Ring}'{(check.Differs ? " differs" : "")}: {hashes}.");
+                if (check.Difference is { } difference)
+                {
+                    terminal.Output.WriteLine($"  {difference.Description}");
+                }
             }
 
             terminal.Output.WriteLine($"All replicas agree in {checks.Count(check => check.Agrees)} of {checks.Length} partitions.");

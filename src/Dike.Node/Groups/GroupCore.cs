@@ -151,6 +151,9 @@ internal sealed class GroupCore
     /// <inheritdoc cref="GroupSnapshots.IsUnderWay"/>
     public bool IsTakingSnapshot => _snapshots.IsUnderWay;
 
+    /// <inheritdoc cref="GroupSnapshots.Failure"/>
+    public SnapshotFailure? SnapshotFailure => _snapshots.Failure;
+
     /// <inheritdoc cref="GroupSnapshots.SpareLogBytes"/>
     public long SpareLogBytes => _snapshots.SpareLogBytes;
 
@@ -437,6 +440,7 @@ internal sealed class GroupCore
     {
         _isInside = true;
         _referrals.Halted(_submitting, outputs);
+        _loop.Halted(outputs);
         _snapshots.Drop(outputs);
         Deploy.Halt();
         _telemetry?.Halt();

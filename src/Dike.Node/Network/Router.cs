@@ -39,6 +39,9 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
             case BackupCall step:
                 queue.Post(new BackupRequest(sink, step));
                 break;
+            case ReadEvidence read:
+                queue.Post(new EvidenceAsked(sink, read));
+                break;
             case ListTransactions list:
                 queue.Post(new TransactionsAsked(sink, list));
                 break;

@@ -13,7 +13,7 @@ internal static class AccessRules
         FrameKind.Hello or FrameKind.Call or FrameKind.GetRoutes => DikeRole.Client,
 
         FrameKind.CreateRing or FrameKind.CompareReplicas or FrameKind.OrderSlot or FrameKind.GetStatus => DikeRole.Admin,
-        FrameKind.BackupCall or FrameKind.ListTransactions or FrameKind.ClusterOrder => DikeRole.Admin,
+        FrameKind.BackupCall or FrameKind.ListTransactions or FrameKind.ClusterOrder or FrameKind.ReadEvidence => DikeRole.Admin,
 
         // Answers.
         FrameKind.Welcome or FrameKind.Refused or FrameKind.AccessDenied or FrameKind.CallResult or FrameKind.Routes => DikeRole.Node,
@@ -37,6 +37,7 @@ internal static class AccessRules
     /// <summary>Status reads and the inner steps of a backup or restore, which come in great numbers. They are logged at Debug.</summary>
     public static bool IsRoutine(Frame request) => request is GetStatus
         or ListTransactions
+        or ReadEvidence { Offset: not 0 }
         or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Snapshot or ClusterAction.Inspect }
         or BackupCall { Action: not (BackupAction.Describe or BackupAction.Capture or BackupAction.Close) };
 }

@@ -227,6 +227,9 @@ internal sealed class Shard
             case TransactionsAsked asked:
                 asked.Reply(_groups, _setup.TargetFrameBytes);
                 break;
+            case EvidenceAsked asked:
+                asked.Reply(_groups.Find(asked.Question.Group), _setup.TargetFrameBytes, shared);
+                break;
             case ComparisonAsked asked:
                 _comparisons.Begin(asked.Sink, asked.Request, _groups.Find(asked.Request.Group), shared);
                 break;

@@ -249,7 +249,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
                 if (checks.Any(check => !check.IsCompared || check.StateHash != checks[0].StateHash))
                 {
                     string hashes = string.Join(", ", checks.Select(check => $"{check.Node} {check.StateHash ?? "no answer"}"));
-                    throw new DikeTestException(Seed, $"The replicas of ring '{ring.Name}', partition {partition}, differ: {hashes}.");
+                    string text = $"The replicas of ring '{ring.Name}', partition {partition}, differ: {hashes}.";
+                    throw new DikeTestException(Seed, DivergenceReport.AddTo(text, Nodes));
                 }
             }
         }
@@ -302,7 +303,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
         if (_problems.First is var (text, error))
         {
-            throw new DikeTestException(Seed, text, error);
+            throw new DikeTestException(Seed, DivergenceReport.AddTo(text, Nodes), error);
         }
     }
 

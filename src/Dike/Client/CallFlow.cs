@@ -293,7 +293,7 @@ internal sealed class CallFlow(
             return false;
         }
 
-        if (call.Request is ToolRequest tool && link.Protocol < Protocols.Backup)
+        if (call.Request is ToolRequest tool && link.Protocol < tool.LeastProtocol)
         {
             End(call, null, tool.TooOld(link));
             return true;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Dike.Divergence;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -131,7 +132,8 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
         string? ring = null, IProgress<int>? progress = null, CancellationToken cancellationToken = default)
     {
         List<PartitionCheck> checks = [];
-        foreach (RingRoute route in await RingsAsync(ring, cancellationToken).ConfigureAwait(false))
+        RingRoute[] rings = await RingsAsync(ring, cancellationToken).ConfigureAwait(false);
+        foreach (RingRoute route in rings)
         {
             // Several at once, because each waits for its deadline if a member is down.
             foreach (int[] batch in Enumerable.Range(0, route.Partitions.Length).Chunk(8))
@@ -139,6 +141,12 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
                 checks.AddRange(await Task.WhenAll(batch.Select(one => CheckAsync(route, one, cancellationToken))).ConfigureAwait(false));
                 progress?.Report(checks.Count);
             }
+        }
+
+        var explainer = new CheckExplainer(admin, cancellationToken);
+        foreach ((int index, RingRoute route) in rings.SelectMany(route => route.Partitions, (route, _) => route).Index())
+        {
+            checks[index] = await explainer.ExplainAsync(route, checks[index]).ConfigureAwait(false);
         }
 
         return checks;

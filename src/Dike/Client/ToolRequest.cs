@@ -7,10 +7,12 @@ internal delegate Frame MakeFrame(long correlation, int group, int timeoutMs);
 
 /// <summary>An idempotent request of an operator's tool: to the leader of a partition, to one node, or else to any node.</summary>
 /// <param name="Name">The subject of its error messages.</param>
-/// <param name="Make">Makes its frame, which needs <see cref="Protocols.Backup"/>.</param>
+/// <param name="Make">Makes its frame.</param>
 internal sealed record ToolRequest(string Name, MakeFrame Make) : CallRequest
 {
     public override FrameKind AnswerKind => FrameKind.CallResult;
+
+    public ushort LeastProtocol { get; init; } = Protocols.Backup;
 
     public string? Ring { get; init; }
 

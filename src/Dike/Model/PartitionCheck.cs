@@ -14,8 +14,12 @@ public sealed record PartitionCheck
     /// <summary>One row for each member. A member that did not answer has no hash.</summary>
     public required ImmutableArray<ReplicaCheck> Replicas { get; init; }
 
+    /// <summary>Where replicas differ, including one that has halted. Null if none does, or their nodes cannot tell.</summary>
+    public StateDifference? Difference { get; init; }
+
     /// <summary>Whether two replicas hold different states.</summary>
-    public bool Differs => Replicas.Where(replica => replica.IsCompared).DistinctBy(replica => replica.StateHash).Count() > 1;
+    public bool Differs =>
+        Difference is not null || Replicas.Where(replica => replica.IsCompared).DistinctBy(replica => replica.StateHash).Count() > 1;
 
     /// <summary>Whether every member answered, and all hold the same state.</summary>
     public bool Agrees => !Differs && Replicas.All(replica => replica.IsCompared);

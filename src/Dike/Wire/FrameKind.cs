@@ -21,6 +21,7 @@ internal enum FrameKind : ushort
     ClusterOrder = 16,
     BackupCall = 18,
     ListTransactions = 19,
+    ReadEvidence = 20,
     AccessDenied = 24,
     PeerMessages = 64,
     Heartbeat = 65,

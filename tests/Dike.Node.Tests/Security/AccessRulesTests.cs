@@ -15,7 +15,7 @@ public sealed class AccessRulesTests : IDisposable
     private static readonly FrameKind[] AdminKinds =
     [
         FrameKind.CreateRing, FrameKind.CompareReplicas, FrameKind.OrderSlot, FrameKind.GetStatus,
-        FrameKind.BackupCall, FrameKind.ListTransactions, FrameKind.ClusterOrder,
+        FrameKind.BackupCall, FrameKind.ListTransactions, FrameKind.ClusterOrder, FrameKind.ReadEvidence,
     ];
 
     private readonly TestAuthority _ca = new();

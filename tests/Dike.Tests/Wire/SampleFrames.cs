@@ -29,6 +29,7 @@ internal static class SampleFrames
         new ClusterOrder(ClusterAction.Move) { Correlation = 14, TimeoutMs = 1000, Ring = "r", Number = 2, Node = "a", To = "b", IsRepeat = true },
         new BackupCall(12, 7, BackupAction.Load, 0x0102030405060708, 256, 1000, new byte[] { 4, 5 }),
         new ListTransactions(13, 7),
+        new ReadEvidence(13, 7, "k", ReadEvidence.Hashes),
         new AccessDenied(5, "no"),
     ];
 

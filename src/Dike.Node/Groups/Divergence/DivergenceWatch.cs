@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Dike.Node.Groups.Messages;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 
@@ -117,6 +118,14 @@ internal sealed class DivergenceWatch(ReplicaId self, ImmutableArray<ReplicaId> 
     /// <summary>What this replica came to at a slot, as far as it is kept.</summary>
     public Checkpoint? At(Slot slot) => Find(self, slot);
 
+    /// <summary>Whether every member has reported this replica's state hash for a slot.</summary>
+    public bool AllAgreeOnState(Slot slot) =>
+        members.Length == 1 || (At(slot) is { StateHash: not null } own && members.All(member => Find(member, slot) == own));
+
+    /// <summary>The reports that tell the other members what this replica came to at a slot.</summary>
+    public IEnumerable<(ReplicaId To, GroupMessage Message)> ReportsOf(Slot slot) =>
+        At(slot) is { } own ? members.Where(IsOther).Select(member => (member, (GroupMessage)new HashReport(own, IsQuestion: false))) : [];
+
     /// <summary>One tick has passed.</summary>
     /// <param name="isUp">Whether a member can be reached.</param>
     /// <param name="silent">Filled with the members that should be asked now what they came to at <see cref="Open"/>.</param>
@@ -227,7 +236,8 @@ internal sealed class DivergenceWatch(ReplicaId self, ImmutableArray<ReplicaId> 
             IsRefuted = true;
             (ReplicaId Member, Checkpoint Report)[] agreeing = [.. known.Where(pair => AreEqual(pair.Report, theirs))];
             return $"This replica differs from {agreeing.Length} of {members.Length} members, which agree with each other. {Evidence(own, agreeing[0])} "
-                + "Its state cannot be trusted: it serves no more, and its log is intact. Keep its directory and the logs of the machine as evidence.";
+                + "Its state cannot be trusted: it serves no more, and its log is intact. Keep its directory and the logs of the machine as evidence. "
+                + "Run 'dike check' before a restart, to find the key and member.";
         }
 
         if (right is null && known.Length == members.Length)

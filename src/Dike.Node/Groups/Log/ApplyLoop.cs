@@ -19,6 +19,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     private readonly StateRebuild _rebuild = new(replica, log, applier);
     private readonly List<ReplicaId> _silent = [];
     private Slot _taken = applier.Applied;
+    private Slot _refutedAt;
 
     public Applier Applier => applier;
 
@@ -224,6 +225,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     {
         Slot slot = report.Checkpoint.Slot;
         StopIf(watch.Reported(from, report.Checkpoint, outputs.Differences), slot);
+        KeepEvidence(slot, outputs);
         if (!watch.IsOther(from))
         {
             return;
@@ -271,6 +273,9 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
 
         return _silent.Count > 0;
     }
+
+    /// <summary>A halt drops its turn's messages. Without this report, the majority would not know of the difference and keep no evidence.</summary>
+    public void Halted(GroupOutputs outputs) => outputs.GroupSends.AddRange(watch.ReportsOf(_refutedAt));
 
     private bool Admits(EntryBatch batch, GroupOutputs outputs)
     {
@@ -339,17 +344,33 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
             {
                 outputs.Checkpoints.Add(checkpoint);
                 StopIf(watch.Passed(checkpoint, outputs.Differences), checkpoint.Slot);
+                KeepEvidence(checkpoint.Slot, outputs);
             }
         }
 
         applier.Passed.Clear();
     }
 
+    private void KeepEvidence(Slot compared, GroupOutputs outputs)
+    {
+        StateEvidence evidence = applier.Evidence;
+        if (outputs.Differences.Count > 0)
+        {
+            evidence.Hold(compared);
+        }
+        else if (evidence.Pinned != Slot.None && compared >= evidence.Pinned && watch.AllAgreeOnState(compared))
+        {
+            evidence.Release();
+        }
+    }
+
     private void StopIf(string? reason, Slot slot)
     {
         if (reason is not null)
         {
-            throw new GroupHaltedException(slot, reason) { IsRefuted = watch.IsRefuted };
+            applier.Evidence.Hold(slot);
+            _refutedAt = watch.IsRefuted ? slot : Slot.None;
+            throw new GroupHaltedException(slot, reason) { IsRefuted = watch.IsRefuted, HasDiverged = true };
         }
     }
 }

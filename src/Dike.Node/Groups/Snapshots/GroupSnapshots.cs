@@ -57,6 +57,9 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     /// <summary>Whether the last snapshot is saved, and the journal has yet to sync the record that names it.</summary>
     public bool AwaitsJournal => _standsAt > 0;
 
+    /// <summary>Why the last snapshot failed. Null once another is saved.</summary>
+    public SnapshotFailure? Failure => _taker.Failure;
+
     /// <summary>Whether a snapshot is being fetched or loaded.</summary>
     public bool IsFetching => _fetch is { IsAbandoned: false } or { IsComplete: true } || _saving?.Machine is not null;
 
@@ -235,6 +238,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         {
             // The log stays as long as it is, until the next one is due or fetched.
             _logBytesWhenFull = replica.LogBytes;
+            _taker.Failure = new($"{failure.Message} Free some space, then run 'dike snapshot'.", Slot.None);
             outputs.SnapshotNotices.Add(failure.Message);
             return false;
         }
@@ -245,6 +249,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         }
 
         _logBytesWhenFull = 0;
+        _taker.Failure = null;
         _saved = [info, .. _saved.Take(ISnapshotStore.Kept - 1)];
 
         bool isInstalled = restored is not null && replica.SnapshotInstalled(info, outputs.Paxos);

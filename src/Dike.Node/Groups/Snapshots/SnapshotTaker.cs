@@ -31,6 +31,9 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
     /// <inheritdoc cref="SnapshotWriter.BytesAside"/>
     public long BytesAside => _writer?.BytesAside ?? 0;
 
+    /// <inheritdoc cref="GroupSnapshots.Failure"/>
+    public SnapshotFailure? Failure { get; set; }
+
     /// <summary>Captures the state as it is.</summary>
     /// <param name="mayWait">Whether the members write one after the other; otherwise this one writes at once.</param>
     /// <param name="outputs">What is to be done.</param>
@@ -96,6 +99,7 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
 
         if (_writer.Failure is { } failure)
         {
+            Failure = new($"{failure} Replace that value, then run 'dike snapshot'.", _writer.Slot);
             outputs.SnapshotNotices.Add(failure);
             Abandon(outputs);
             return;

@@ -101,6 +101,8 @@ internal sealed class Applier
 
     public StateChecks Checks { get; } = new();
 
+    public StateEvidence Evidence => field ??= new(this);
+
     /// <summary>Slots whose commands count as rejected. Known before they are applied, or the replica that applied one differs until it is rebuilt.</summary>
     public SkippedSlots Skipped { get; } = new();
 
@@ -150,6 +152,7 @@ internal sealed class Applier
     [MemberNotNull(nameof(Version), nameof(Chain), nameof(_tables), nameof(_runner), nameof(_transactions))]
     public void Reset()
     {
+        Evidence.Release();
         Applied = Slot.None;
         _batch = Slot.None;
         _batchEnd = Slot.None;
@@ -254,6 +257,7 @@ internal sealed class Applier
                 stateHash = StateHash.Compute(this);
                 var check = new StateCheckResult(entry.Number, slot.Value, stateHash.Value.ToString("x32", CultureInfo.InvariantCulture));
                 Checks.Add(check);
+                Evidence.Pin(slot);
                 outputs.StateChecks.Add(check);
                 break;
             case LogEntryKind.RaiseVersion:

@@ -38,6 +38,9 @@ internal sealed class CommandRunner
     private readonly UndoPoints _undo;
     private readonly TrackedState? _tracked;
 
+    // Keys too large to rehearse. With state collections, only the rehearsal would export them, again and again.
+    private readonly HashSet<string> _unrehearsed = [];
+
     // What the context of the command being run is made from; one delegate for all commands, because few handlers ask for it.
     private readonly Func<CommandContext> _makeContext;
     private string _key = "";
@@ -114,7 +117,7 @@ internal sealed class CommandRunner
         try
         {
             var kept = new KeptMachine(machine);
-            CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _, log);
+            CommandOutcome outcome = RunRehearsed(ref kept, entry, _type.Contract.Undo, out _, log);
             (machine, context) = (kept.Machine, _scratch.ContextIfUsed);
             return outcome;
         }
@@ -256,14 +259,8 @@ internal sealed class CommandRunner
             return kept.Last == 0 ? new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null) : throw FoundTooLate();
         }
 
-        Rehearsal? rehearsal = way == UndoKind.Export && _notes?.WantsRehearsal() == true ? Rehearse(kept.Machine, entry) : null;
-        CommandOutcome outcome = RunOn(ref kept, entry, way, out Settlement settlement);
-        if (settlement == Settlement.Done
-            && rehearsal?.FindDifference(outcome.Result, _scratch.ContextIfUsed, _at, kept.Point!.Export.WrittenSpan) is { } difference)
-        {
-            _notes!.Differs(difference);
-        }
-        else if (settlement == Settlement.Shared || (settlement == Settlement.NotExported && _states.KeepsRecords))
+        CommandOutcome outcome = RunRehearsed(ref kept, entry, way, out Settlement settlement);
+        if (settlement == Settlement.Shared || (settlement == Settlement.NotExported && _states.KeepsRecords))
         {
             // An earlier command may have stored the same static or transient object, of which a restored replica has a copy by now. So what counts is how the command fares on an import.
             Undo(ref kept);
@@ -308,7 +305,7 @@ internal sealed class CommandRunner
             return new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
         }
 
-        CommandOutcome outcome = RunOn(ref kept, entry, UndoKind.Export, out Settlement settlement, tracked.Log);
+        CommandOutcome outcome = RunRehearsed(ref kept, entry, UndoKind.Export, out Settlement settlement, tracked.Log);
         if (settlement == Settlement.Shared)
         {
             // As in RunOnExisting: only the result on a restored machine is the same on every replica.
@@ -353,9 +350,37 @@ internal sealed class CommandRunner
         + $"{failure.GetType()}: {failure.Message}",
         failure);
 
-    /// <summary>Only where each command exports the state anyway, and those are the states of which a restore can lose something.</summary>
-    private Rehearsal? Rehearse(object machine, LogEntry entry) =>
-        Rehearsal.Of(_type, machine, copy => (Invoke(copy, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder).Result, _scratch.ContextIfUsed));
+    /// <summary>Only states that each command checks are rehearsed, because a restore of the others loses nothing.</summary>
+    private CommandOutcome RunRehearsed(ref KeptMachine kept, in LogEntry entry, UndoKind way, out Settlement settlement, ChangeLog? log = null)
+    {
+        Rehearsal? rehearsal = (way == UndoKind.Export || log is not null) && _notes?.WantsRehearsal() == true ? Rehearse(kept.Machine, entry) : null;
+        CommandOutcome outcome = RunOn(ref kept, entry, way, out settlement, log);
+        if (settlement == Settlement.Done && rehearsal?.FindDifference(outcome.Result, _scratch.ContextIfUsed, _at, kept.Machine) is { } difference)
+        {
+            _notes!.Differs(difference);
+        }
+
+        return outcome;
+    }
+
+    private Rehearsal? Rehearse(object machine, LogEntry entry)
+    {
+        string place = _type.Contract.Scope == StateScope.Key ? _key : "";
+        Rehearsal? rehearsal = _unrehearsed.Contains(place) ? null : Rehearsal.Of(_type, machine, copy =>
+        {
+            var kept = new KeptMachine(copy);
+            CommandOutcome outcome = _tracked is null
+                ? Invoke(copy, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder)
+                : RunOn(ref kept, entry, UndoKind.Export, out _, new ChangeLog());
+            return (outcome.Result, _scratch.ContextIfUsed);
+        });
+        if (rehearsal is null && _tracked is not null && _unrehearsed.Count < Rehearsal.MostLargeKeys)
+        {
+            _unrehearsed.Add(place);
+        }
+
+        return rehearsal;
+    }
 
     /// <summary>Replicas export at different slots. To fail the command at which this one has noticed would let them differ.</summary>
     private GroupHaltedException FoundTooLate() => new(

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Dike.Divergence;
 using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
@@ -12,15 +13,17 @@ internal sealed class Rehearsal
     /// <summary>A larger state takes milliseconds to import, during which the node does nothing else.</summary>
     public const int MostBytes = 256 << 10;
 
+    /// <summary>How many keys above that size a group remembers.</summary>
+    public const int MostLargeKeys = 1_024;
+
+    private readonly MachineType _type;
     private readonly ArrayBufferWriter<byte> _state = new();
     private string? _failure;
     private StoredResult? _result;
     private CommandContext? _context;
     private bool _comparesState;
 
-    private Rehearsal()
-    {
-    }
+    private Rehearsal(MachineType type) => _type = type;
 
     /// <summary>Null if the state is too large, or cannot be exported, which its command will show.</summary>
     /// <param name="type">The class of the machine.</param>
@@ -28,8 +31,8 @@ internal sealed class Rehearsal
     /// <param name="run">Runs the command on the copy.</param>
     public static Rehearsal? Of(MachineType type, object machine, Func<object, (StoredResult Result, CommandContext? Context)> run)
     {
-        var rehearsal = new Rehearsal();
-        if (!type.TryExport(machine, rehearsal._state, out _) || rehearsal._state.WrittenCount > MostBytes)
+        var rehearsal = new Rehearsal(type);
+        if (!rehearsal.TryExport(machine, rehearsal._state) || rehearsal._state.WrittenCount > MostBytes)
         {
             return null;
         }
@@ -51,8 +54,8 @@ internal sealed class Rehearsal
     /// <param name="result">What the command came to on the live machine.</param>
     /// <param name="context">Its context, if it has used one.</param>
     /// <param name="at">Where in the log it ran.</param>
-    /// <param name="state">The export that it has left, if it keeps its changes.</param>
-    public string? FindDifference(StoredResult result, CommandContext? context, in Occasion at, ReadOnlySpan<byte> state)
+    /// <param name="machine">The live machine after the command.</param>
+    public string? FindDifference(StoredResult result, CommandContext? context, in Occasion at, object machine)
     {
         if (_failure is not null || _result is null)
         {
@@ -60,13 +63,35 @@ internal sealed class Rehearsal
         }
 
         Invariant.Require(result.Slot == _result.Slot, $"slot {result.Slot} against {_result.Slot}");
-        return (result.Status, result.Code) != (_result.Status, _result.Code) ? $"comes to {Describe(_result)} instead of {Describe(result)}"
+        string? state = _comparesState && result.KeepsChanges && context is not { IsForgotten: true } ? CompareState(machine) : null;
+        string? outcome = (result.Status, result.Code) != (_result.Status, _result.Code) ? $"comes to {Describe(_result)} instead of {Describe(result)}"
             : result.Message != _result.Message || !result.Value.Span.SequenceEqual(_result.Value.Span) ? "gives another answer"
             : !result.KeepsChanges ? null
             : !CommandOutput.Of(context, StateScope.Key, at).IsSameAs(CommandOutput.Of(_context, StateScope.Key, at))
                 ? "differs in its timers, its answers to tickets or in forgetting the key"
-            : _comparesState && !state.SequenceEqual(_state.WrittenSpan) ? "leaves another state"
             : null;
+        return outcome is null || state is null ? outcome ?? state : $"{outcome}, and {state}";
+    }
+
+    private string? CompareState(object machine)
+    {
+        var live = new ArrayBufferWriter<byte>();
+        return !TryExport(machine, live) || live.WrittenSpan.SequenceEqual(_state.WrittenSpan) ? null
+            : StateDiff.FirstMember(_type.Schema, live.WrittenSpan, _state.WrittenSpan) is { } member ? $"leaves another state, first at {member}"
+            : "leaves another state";
+    }
+
+    /// <summary>A replica that does not rehearse would not export here, so no failure may halt this one.</summary>
+    private bool TryExport(object machine, ArrayBufferWriter<byte> output)
+    {
+        try
+        {
+            return _type.TryExport(machine, output, out _);
+        }
+        catch (Exception failure) when (HandlerFailure.IsOfTheProcess(failure))
+        {
+            return false;
+        }
     }
 
     private void Run(MachineType type, Func<object, (StoredResult Result, CommandContext? Context)> run)

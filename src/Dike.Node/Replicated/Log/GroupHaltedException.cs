@@ -15,4 +15,7 @@ internal sealed class GroupHaltedException(Slot slot, string reason, Exception? 
 
     /// <summary>Whether a majority of the members has shown that this replica's state is wrong: it must not serve after a restart either.</summary>
     public bool IsRefuted { get; init; }
+
+    /// <summary>Whether it halted between commands because members differ, so that its state can still be compared.</summary>
+    public bool HasDiverged { get; init; }
 }

@@ -58,7 +58,7 @@ internal sealed class SnapshotWriter
 
     /// <summary>Why no snapshot can come of it, or null: a key's state cannot be exported. Alike on every replica.</summary>
     public string? Failure => _cursor.Failure is var (key, error)
-        ? $"The state of key '{PlainText.Escape(key)}' cannot be exported: {error.GetType()}: {error.Message}. "
+        ? $"The state of key '{PlainText.Escape(key)}' cannot be exported: {error.GetType()}: {error.Message.TrimEnd('.')}. "
             + $"There is no snapshot of slot {_slot}, and the log is not cut."
         : null;
 

@@ -60,6 +60,7 @@ internal sealed class Errands(ShardSetup setup)
             NodeLog.LossyRestart(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, host.Core.Decided.Value);
         }
 
+        host.SnapshotFailure = host.Core.SnapshotFailure?.Text;
         Log(host, outputs);
         LogDeploy(host, outputs.Switch);
     }

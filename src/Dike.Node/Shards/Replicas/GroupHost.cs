@@ -110,6 +110,11 @@ internal sealed class GroupHost
     /// <summary>The <see cref="GroupDeploy.Status"/> at the end of its last turn.</summary>
     public DeployStatus? Deploy { get; set; }
 
+    /// <summary>The <see cref="GroupCore.SnapshotFailure"/> at the end of its last turn.</summary>
+    public string? SnapshotFailure { get; set; }
+
+    public string Machine => _core.Machine;
+
     /// <summary>Whether the journal waits for a checkpoint of this group.</summary>
     public bool OwesCheckpoint { get; set; }
 

@@ -13,6 +13,7 @@ internal static class GroupRequests
     {
         SlotOrderAsked asked => asked.Order.Group,
         TransactionsAsked asked => asked.Question.Group,
+        EvidenceAsked asked => asked.Question.Group,
         ComparisonAsked asked => asked.Request.Group,
         StateCheckAsked asked => asked.Question.Group,
         ClusterOrderReceived { Order.IsForReplica: true } asked => asked.Order.Number,
@@ -37,6 +38,9 @@ internal static class GroupRequests
                 break;
             case SlotOrderAsked asked:
                 asked.Sink.Answer(new SlotOrdered(asked.Order.Correlation, status, "", leader ?? reason));
+                break;
+            case EvidenceAsked asked:
+                asked.Send(default);
                 break;
             case ComparisonAsked asked:
                 asked.Sink.Answer(new ReplicasCompared(asked.Request.Correlation, status, leader ?? reason, []));

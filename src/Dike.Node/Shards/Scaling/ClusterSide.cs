@@ -204,6 +204,11 @@ internal sealed class ClusterSide
             return input.Refused("no-snapshot", reason);
         }
 
+        if (saved < input.Order.Slot && host.Core.SnapshotFailure is { } failure && failure.Unexportable.Value >= input.Order.Slot)
+        {
+            return input.Refused("no-snapshot", failure.Text);
+        }
+
         if (saved < input.Order.Slot)
         {
             host.Step(static (core, _, moment, outputs) => core.TakeSnapshot(isForced: true, moment, outputs), 0, now);

@@ -31,17 +31,22 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         if (_untilLook <= 0)
         {
             _untilLook = LookTicks;
-            Outage = FindOutage();
+            Outage = FindOutage() ?? (FindSnapshotFailure() is { } failure ? new Outage(IsTotal: false, failure) : null);
             Lag = Lag is null ? null : Lags().FirstOrDefault();
         }
     }
 
-    /// <summary>What keeps calls from being served although every replica may work.</summary>
+    /// <summary>What needs an operator although every replica may work.</summary>
     public IEnumerable<string> Findings()
     {
         if (control.Liveness.Core.IsClockOff)
         {
             yield return "Its clock is more than a second off the cluster's, so it declines to lead. Set the clock.";
+        }
+
+        if (FindSnapshotFailure() is { } failure)
+        {
+            yield return failure;
         }
 
         if (setup.RestoreGate.Finding is { } waiting)
@@ -62,6 +67,15 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     }
 
     private static bool IsOut(GroupHost host) => host.IsHalted || host.Deploy?.Stage == DeployStage.Refused;
+
+    private string? FindSnapshotFailure()
+    {
+        GroupHost[] failing = [.. groups.All.Where(host => host is { SnapshotFailure: not null, IsHalted: false })];
+        return failing is [{ Description: var group } first, ..]
+            ? $"Replicas that cannot take a snapshot: {failing.Length}. "
+                + $"Machine {first.Machine}, partition {group.Partition} of ring '{group.Ring}': {first.SnapshotFailure}"
+            : null;
+    }
 
     private Outage? FindOutage()
     {
@@ -125,5 +139,5 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 }
 
 /// <param name="IsTotal">Whether the node has no working replica of some ring that its build uses, or none at all.</param>
-/// <param name="Description">How many have halted, and why the first has.</param>
+/// <param name="Description">How many have halted or cannot take a snapshot, and the cause for the first.</param>
 internal sealed record Outage(bool IsTotal, string Description);
