@@ -26,7 +26,8 @@ internal static class DIKE0065_ViewIsStored
     /// <summary>In the code of a machine, or of a type of a state.</summary>
     public static IEnumerable<Diagnostic> Check(INamedTypeSymbol type, DeterminismEngine engine)
     {
-        if (!engine.States.IsExported(type) || !StateTypes.Behind([type], part => part.IsOf(engine.Compilation)).SelectMany(part => part.GetMembers()).Any(member => member is IFieldSymbol field && HoldsView(field.Type) && IsWritten(field)))
+        if (!engine.States.IsExported(type) || !StateTypes.Behind([type], part => part.IsOf(engine.Compilation)).SelectMany(part => part.GetMembers())
+            .Any(member => member is IFieldSymbol field && HoldsView(field.Type) && IsWritten(field)))
         {
             return [];
         }
@@ -86,8 +87,8 @@ internal static class DIKE0065_ViewIsStored
         IConversionOperation or IConditionalOperation or ICoalesceOperation => HolderOf(value.Parent, engine, locals),
         ISwitchExpressionArmOperation or ICollectionExpressionOperation => HolderOf(value.Parent, engine, locals),
         ISwitchExpressionOperation choice when choice.Value != value => HolderOf(choice, engine, locals),
-        IArgumentOperation { Parent: IObjectCreationOperation { Type: { } made } creation } when engine.States.IsExported(made) && MayBeView(value.Type!)
-            && !IsCopiedBy((IArgumentOperation)value.Parent, engine) => HolderOf(creation, engine, locals),
+        IArgumentOperation { Parent: IObjectCreationOperation { Type: { } made } creation } argument
+            when engine.States.IsExported(made) && MayBeView(value.Type!) && !IsCopiedBy(argument, engine) => HolderOf(creation, engine, locals),
         ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation { Parent: { } creation } } when MemberThatGets(value) is { } member =>
             HolderOf(creation, engine, locals) ?? (IsBesideItsCollection(value) ? member : null),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation { Symbol: var local } } when locals > 0 =>

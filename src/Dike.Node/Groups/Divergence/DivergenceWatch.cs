@@ -236,8 +236,8 @@ internal sealed class DivergenceWatch(ReplicaId self, ImmutableArray<ReplicaId> 
             IsRefuted = true;
             (ReplicaId Member, Checkpoint Report)[] agreeing = [.. known.Where(pair => AreEqual(pair.Report, theirs))];
             return $"This replica differs from {agreeing.Length} of {members.Length} members, which agree with each other. {Evidence(own, agreeing[0])} "
-                + "Its state cannot be trusted: it serves no more, and its log is intact. Keep its directory and the logs of the machine as evidence. "
-                + "Run 'dike check' before a restart, to find the key and member.";
+                + "Its state cannot be trusted: it serves no more, and its log is intact. "
+                + "Keep its directory and the logs of the machine as evidence. Run 'dike check' before a restart, to find the key and member.";
         }
 
         if (right is null && known.Length == members.Length)

@@ -64,7 +64,8 @@ internal sealed class Rehearsal
 
         Invariant.Require(result.Slot == _result.Slot, $"slot {result.Slot} against {_result.Slot}");
         string? state = _comparesState && result.KeepsChanges && context is not { IsForgotten: true } ? CompareState(machine) : null;
-        string? outcome = (result.Status, result.Code) != (_result.Status, _result.Code) ? $"comes to {Describe(_result)} instead of {Describe(result)}"
+        string? outcome =
+            (result.Status, result.Code) != (_result.Status, _result.Code) ? $"comes to {Describe(_result)} instead of {Describe(result)}"
             : result.Message != _result.Message || !result.Value.Span.SequenceEqual(_result.Value.Span) ? "gives another answer"
             : !result.KeepsChanges ? null
             : !CommandOutput.Of(context, StateScope.Key, at).IsSameAs(CommandOutput.Of(_context, StateScope.Key, at))
