@@ -55,7 +55,7 @@ public sealed class OrdinaryCodeTests
     [InlineData("PriorityQueue<int, Item>? x;", "DIKE0012", "priority can change")]
     [InlineData("[Command] public long A(Payment? p) => (p ?? new Cash(1)).Fee();", "DIKE0001", "Late")]
     [InlineData("IReadOnlyCollection<int> x = []; readonly HashSet<int> y = []; [Command] public void A() => x = y;", "DIKE0005", "order")]
-    [InlineData("IEnumerable<int> x = []; readonly Dictionary<int, int> y = []; [Command] public void A() => x = y.Keys.ToArray();", "DIKE0005", "order")]
+    [InlineData("IEnumerable<int> x = []; readonly Dictionary<int, int> y = []; [Command] public void A() => x = y.Keys;", "DIKE0005", "order")]
     [InlineData("StateList<int> x = [];", "DIKE0012", "make it readonly")]
     [InlineData("readonly StateList<StateSet<int>> x = [];", "DIKE0012", "use a HashSet here")]
     [InlineData("[Transient] readonly StateList<int> x = [];", "DIKE0012", "use a List here")]

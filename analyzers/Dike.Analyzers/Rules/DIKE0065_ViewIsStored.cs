@@ -32,7 +32,12 @@ internal static class DIKE0065_ViewIsStored
             return [];
         }
 
-        IOperation[] code = [.. type.GetMembers().Where(member => member is not INamedTypeSymbol).SelectMany(member => engine.BodyOf(member)).Distinct().SelectMany(body => body.Descendants())];
+        // The generated import writes every member, which is no change of the state.
+        IOperation[] code =
+        [
+            .. type.GetMembers().Where(member => member is not INamedTypeSymbol).SelectMany(member => engine.BodyOf(member)).Distinct()
+                .Where(body => !body.Syntax.SyntaxTree.FilePath.EndsWith(".g.cs", StringComparison.Ordinal)).SelectMany(body => body.Descendants()),
+        ];
         ISymbol? Holder(IOperation value) =>
             HolderOf(value, engine, MostLocals) is { } member && engine.States.IsExported(member.ContainingType) ? member : null;
 
@@ -171,6 +176,8 @@ internal static class DIKE0065_ViewIsStored
     private static bool MayChange(ISymbol source, IOperation[] code) => source.DeclaredAccessibility != Accessibility.Private || code.Any(use =>
         source.IsSame(use.Symbol()?.OriginalDefinition) && use.User() switch
         {
+            _ when use.Type.Parts().Any(Mutability.CanChange) => true,
+            IVariableInitializerOperation or IConditionalAccessOperation or IConditionalOperation or IReturnOperation => true,
             IInvocationOperation call => !call.TargetMethod.IsOfFramework() || Mutators.ChangedBy(call).Any(changed => changed.Unconverted() == use),
             IPropertyReferenceOperation or IArrayElementReferenceOperation => use.User()!.Assignment() is not null,
             _ => false,

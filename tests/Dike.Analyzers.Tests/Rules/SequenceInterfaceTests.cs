@@ -10,6 +10,7 @@ public sealed class SequenceInterfaceTests
     [InlineData("public M() => held = map.Keys;")]
     [InlineData("public M() => held = large.Values;")]
     [InlineData("public M() => held = set;")]
+    [InlineData("readonly List<List<string>> own = [[]]; public M() => held = own[0].Skip(1); [Command] public void A() => own[0].Clear();")]
     [InlineData("public M() => held = limit switch { 0 => map.Keys, _ => Fixed };")]
     [InlineData("readonly List<IEnumerable<string>> own; public M() => own = [map.Keys];")]
     [InlineData("public M() => held = set.GetViewBetween(\"a\", \"b\");")]
