@@ -53,6 +53,29 @@ public sealed class SortedCollectionTests
     }
 
     [Fact]
+    public void DeepTree_GrowsAndEmptiesLikeASortedList()
+    {
+        (var random, var set, var model) = (new Random(1), new StateSortedSet<int>(), new List<int>());
+        foreach (int size in (int[])[10_000, 40, 6_000, 0, 100])
+        {
+            while (model.Count != size)
+            {
+                int item = model.Count > 0 && random.Next(5) < (model.Count < size ? 1 : 4) ? model[random.Next(model.Count)] : random.Next();
+                int index = model.BinarySearch(item);
+                Assert.Equal(Math.Max(-1, index), set.IndexOf(item));
+                Assert.True(index < 0 ? set.Add(item) && set.ElementAt(~index) == item : set.Remove(item));
+                if (!model.Remove(item))
+                {
+                    model.Insert(~index, item);
+                }
+            }
+
+            Assert.Equal(model, set.ToList());
+            Assert.Equal(model, StateCollections.Unordered(set));
+        }
+    }
+
+    [Fact]
     public void RanksAndRanges_TakeLogarithmicComparisons()
     {
         int comparisons = 0;

@@ -6,7 +6,7 @@ namespace Dike;
 internal sealed class DefaultOrder<T> : IComparer<T>, IComparer
 {
     public static readonly IComparer<T> Instance = typeof(T) == typeof(string) ? (IComparer<T>)StringComparer.Ordinal
-        : HasString(typeof(T)) ? new DefaultOrder<T>()
+        : HasString(typeof(T)) ? Pairs().OfType<IComparer<T>>().FirstOrDefault() ?? new DefaultOrder<T>()
         : Comparer<T>.Default;
 
     // It boxes, because Native AOT cannot create comparers for the element types at run time.
@@ -20,6 +20,13 @@ internal sealed class DefaultOrder<T> : IComparer<T>, IComparer
         (IStructuralComparable tuple, _) => tuple.CompareTo(y, this),
         _ => Comparer.DefaultInvariant.Compare(x, y),
     };
+
+    /// <summary>The same order without boxing, for the usual keys of a ranking or an agenda.</summary>
+    private static object[] Pairs() => [Pair<int>(), Pair<long>(), Pair<double>(), Pair<decimal>(), Pair<DateTimeOffset>()];
+
+    private static Comparer<(TRank Rank, string Name)> Pair<TRank>()
+        where TRank : struct, IComparable<TRank> => Comparer<(TRank Rank, string Name)>.Create(static (one, other) =>
+            one.Rank.CompareTo(other.Rank) is not 0 and var order ? order : string.CompareOrdinal(one.Name, other.Name));
 
     private static bool HasString(Type type) => type == typeof(string)
         || ((type.IsAssignableTo(typeof(IStructuralComparable)) || Nullable.GetUnderlyingType(type) is not null)

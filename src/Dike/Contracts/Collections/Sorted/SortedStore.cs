@@ -1,14 +1,11 @@
-using System.Collections.Immutable;
-
 namespace Dike;
 
 /// <summary>The entries of a sorted state collection. It logs its writes by index, so a rollback or commit never calls the comparer.</summary>
 /// <typeparam name="TKey">The keys.</typeparam>
 /// <typeparam name="TValue">What is stored with each key.</typeparam>
-internal sealed class SortedStore<TKey, TValue>(IComparer<TKey>? comparer) : IComparer<KeyValuePair<TKey, TValue>>
+internal sealed class SortedStore<TKey, TValue>(IComparer<TKey>? comparer)
 {
-    /// <summary>A balanced tree with access by index. The builder is never frozen, so it changes its nodes in place.</summary>
-    public ImmutableList<KeyValuePair<TKey, TValue>>.Builder Entries { get; set; } = ImmutableList.CreateBuilder<KeyValuePair<TKey, TValue>>();
+    public CountedTree<TKey, TValue> Entries { get; set; } = new();
 
     public IComparer<TKey> Comparer { get; } = comparer ?? DefaultOrder<TKey>.Instance;
 
@@ -23,13 +20,14 @@ internal sealed class SortedStore<TKey, TValue>(IComparer<TKey>? comparer) : ICo
     public void Bind(StateCodec<TKey> codec)
     {
         KeyCodec = codec;
-        Entries.ForEach(entry => codec.Check(entry.Key));
+        foreach ((TKey key, _) in Entries)
+        {
+            codec.Check(key);
+        }
     }
 
-    public int Compare(KeyValuePair<TKey, TValue> x, KeyValuePair<TKey, TValue> y) => Comparer.Compare(x.Key, y.Key);
-
     /// <summary>The index of the key, or the complement of the index that it would get.</summary>
-    public int Find(TKey key) => Entries.BinarySearch(new(key, default!), this);
+    public int Find(TKey key) => Entries.Find(key, Comparer);
 
     public int CountBefore(TKey key) => Find(key) is var index && index < 0 ? ~index : index;
 
@@ -75,7 +73,7 @@ internal sealed class SortedStore<TKey, TValue>(IComparer<TKey>? comparer) : ICo
         }
     }
 
-    private sealed class Change(IList<KeyValuePair<TKey, TValue>> entries, int index, KeyValuePair<TKey, TValue> entry, bool inserts) : IChange
+    private sealed class Change(CountedTree<TKey, TValue> entries, int index, KeyValuePair<TKey, TValue> entry, bool inserts) : IChange
     {
         public void Swap()
         {
