@@ -175,14 +175,14 @@ public sealed class StateSortedDictionary<TKey, TValue> : IDictionary<TKey, TVal
             return false;
         }
 
-        Cells.Check(value);
+        bool borrows = Cells.Admit(value);
         ValueCells<TValue>.Cell cell = index < 0 ? new() : Store.Entries[index].Value;
         if (index < 0)
         {
             Store.Insert(~index, key, cell);
         }
 
-        Cells.Write(cell, value);
+        Cells.Write(cell, value, borrows);
         return true;
     }
 

@@ -21,26 +21,20 @@ internal sealed class ValueCells<T> : IBorrowedValues
         }
     }
 
-    /// <summary>Throws for an immutable value that a snapshot cannot hold. Mutable ones are checked when the command ends.</summary>
-    public void Check(T value)
-    {
-        if (_codec is { IsMutable: false } && Log is not null)
-        {
-            _codec.Check(value);
-        }
-    }
+    /// <inheritdoc cref="StateCodec{T}.Admit"/>
+    public bool Admit(T value) => Log is { } log && _codec!.Admit(value, log);
 
     public T Read(Cell cell)
     {
         if (_codec is { IsMutable: true } && !cell.IsBorrowed && Log is not null)
         {
-            Write(cell, _codec.Copy(cell.Value));
+            Write(cell, _codec.Copy(cell.Value), borrows: true);
         }
 
         return cell.Value;
     }
 
-    public void Write(Cell cell, T value)
+    public void Write(Cell cell, T value, bool borrows)
     {
         if (Log is not { } log)
         {
@@ -49,7 +43,7 @@ internal sealed class ValueCells<T> : IBorrowedValues
         }
 
         log.Apply(new Change(cell, value));
-        if (_codec!.IsMutable && !cell.IsBorrowed)
+        if (borrows && !cell.IsBorrowed)
         {
             Borrow(cell, log);
         }
