@@ -23,6 +23,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
+        DIKE0079_EntryIsShared.Descriptor,
         .. ((Fault[])Enum.GetValues(typeof(Fault))).Select(HandlerRules.Of),
         DIKE0008_FaultySetting.Descriptor, DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor, DIKE0018_UnreplicatedState.Descriptor, DIKE0061_NotProven.Descriptor,
         DIKE0065_ViewIsStored.Descriptor, DIKE0066_HashCodeIsStored.Descriptor, DIKE0067_ExportLosesOrder.Descriptor,
@@ -123,7 +124,8 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         var uses = new MemberUses(engine, machine);
         return ofRoots.Concat(file == marked ? OfTypeArguments(machine, engine, options).Concat(OfOtherProjects(machine, file, engine, options)) : []).Concat(DIKE0015_StateLeftOut.Check(machine, uses, engine.Compilation)
             .Concat(engine.Projects.All.Count > 1 || engine.Libraries.HasAnyFacts ? DIKE0066_HashCodeIsStored.OfOtherProjects(shape.Value!, engine) : [])
-            .Concat(DIKE0018_UnreplicatedState.Check(machine, uses, engine)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
+            .Concat(DIKE0079_EntryIsShared.Check(shape.Value!, uses, engine))
+            .Concat(DIKE0018_UnreplicatedState.Check(shape.Value!, uses, engine)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
             .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));
     }
 

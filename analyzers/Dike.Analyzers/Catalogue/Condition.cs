@@ -29,7 +29,7 @@ internal enum Condition
     /// <summary>What it makes of a text is or holds a time, which is local unless the text has just the right kind of offset.</summary>
     ReadsTimes,
 
-    /// <summary>Its value is used.</summary>
+    /// <summary>It gives a capacity that a restore changes, and that value is used.</summary>
     Used,
 
     /// <summary>Its items are not sorted or counted at once.</summary>

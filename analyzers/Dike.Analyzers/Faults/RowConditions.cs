@@ -66,7 +66,7 @@ internal static class RowConditions
         Condition.Salted => use.Given("RSASignaturePadding") is { } padding && body.Aliases.Variables.ValuesOf(padding).Any(value => value.Symbol()?.Name == "Pss"),
         Condition.NoStyle => Formatting.HasCulture(use) && !KeepsZoneOut(member, use),
         Condition.ReadsTimes => HoldsTime(use.Type, new(SymbolEqualityComparer.Default)) && !IsOwnText(use.Subject(), body),
-        Condition.Used => use.Parent is not IExpressionStatementOperation && !use.IsOverwritten(),
+        Condition.Used => Capacities.Matters(use, body),
         Condition.Unsorted => !IsSortedOrCounted(use),
         Condition.Distinguishable => FrameworkCalls.KeyOf(member) is { SpecialType: SpecialType.None, TypeKind: not TypeKind.Enum } && ComparesOneMember(use),
         Condition.ForeignException => use.Receiver()?.Unconverted().Type is not { } thrown || !body.Engine.Reads(thrown),

@@ -16,6 +16,7 @@ internal sealed class LibraryScreen(Compilation compilation)
     private static readonly HashSet<string> Suspects =
     [
         .. CatalogueText.Rows.Values.Where(row => row is { Verdict: <= Verdict.Warning, Condition: not (Condition.Language or Condition.Hashes or Condition.ByHistory or Condition.Ties) })
+            .Where(row => row.Condition != Condition.Used)
             .Select(row => row.Path.Replace('#', '.')),
     ];
 

@@ -46,6 +46,13 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
             return OfCollection(operation, row, order);
         }
 
+        // A restore keeps the layout of a stored heap, but rebuilds a transient one in another order.
+        if (operation.Parent.Symbol()?.Name == "UnorderedItems" && operation.Symbol()?.IsTransient() == true
+            && engine.Catalogue.OfType(type) is { } heap)
+        {
+            return OfCollection(operation, heap with { Advice = "a restore changes its layout; sort UnorderedItems first" }, Condition.ByHistory);
+        }
+
         return MakerOf(operation)?.Definition() is { } helper && engine.Catalogue.Find(helper) is null ? OfResult(operation, helper) : [];
     }
 

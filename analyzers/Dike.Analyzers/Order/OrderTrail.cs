@@ -83,6 +83,18 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         _ => list is not null && (IsSortedLater(list) || (SequenceTypes.IsCollection(list.Type) && !SequenceTypes.KeepsOrderOfArrival(list.Type))) ? null : ShownOrder.At(call),
     };
 
+    /// <summary>Items are put into a priority queue. Its layout shows if it is stored, or through <c>UnorderedItems</c>.</summary>
+    public ShownOrder? OfEnqueued(IOperation call)
+    {
+        IOperation? heap = OrderedLoop.ListOf(call);
+        IOperation[] uses = heap is ILocalReferenceOperation local ? [.. Variables.UsesOf(local.Local, local)] : [];
+        bool isStored = aliases.Of(heap).Concat(uses.SelectMany(Variables.KeptBy)).Any(alias => alias.IsItself
+            && alias.Hops.FirstOrDefault()?.Member is { } member && engine.States.IsExported(member.ContainingType)
+            && !alias.Hops.Any(hop => hop.Member?.IsTransient() == true));
+        bool isListed = uses.Any(use => use.Parent.Symbol()?.Name == "UnorderedItems" && Enters(use.Symbol()!) && Follow(use, use.Type) is not null);
+        return isStored || isListed ? ShownOrder.At(call).InLayout() : null;
+    }
+
     /// <summary>Whether a local is only used inside the loop, and given a value there first.</summary>
     public bool IsScratch(ILocalReferenceOperation local, IOperation loop) =>
         aliases.Variables.UsesOf(local.Local, local).Skip(1).ToArray() is { Length: > 0 } uses && uses.All(loop.Contains)
@@ -203,6 +215,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
         _ when call.TargetMethod is { IsStatic: true, ContainingType.Name: "Enumerable" or "ImmutableArray" or "ImmutableList" or "ImmutableQueue" or "ImmutableStack" or "ImmutableArrayExtensions" } =>
             IsLookedUp(call, parameter) ? null : OfQuery(call),
         "AsSpan" => Follow(call, call.Type),
+        "EnqueueRange" => OfEnqueued(call),
         "Join" or "Concat" or "AppendJoin" or "Serialize" or "SerializeToUtf8Bytes" or "IndexOf" => Kept(call),
         "AddRange" or "InsertRange" => SequenceTypes.KeepsOrderOfArrival(call.Subject()!.Type) && (call.Instance is not null || parameter.Ordinal > 0) ? OfAppended(call, call.Instance is null ? call.Subject() : null) : null,
         "UnionWith" when call.Instance is ILocalReferenceOperation set && !SequenceTypes.IsSorted(set.Type) => OfVariable(set.Local, call),

@@ -136,6 +136,11 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
             return trail.OfAppended(call, call.Subject()!.Unconverted());
         }
 
+        if (method is { Name: "Enqueue" or "EnqueueRange" or "EnqueueDequeue" or "DequeueEnqueue", ContainingType.Name: "PriorityQueue" })
+        {
+            return ListOf(call) is { } heap && IsOutside(heap) && call.Arguments.Any(DependsOnItem) ? trail.OfEnqueued(call) : null;
+        }
+
         trail.Tables.Enter(call);
         return trail.Leaving(InHelper(engine, trail, method, IsShared, () => GoesOnAfter(call)), call);
 

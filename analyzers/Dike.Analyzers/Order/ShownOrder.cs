@@ -14,6 +14,15 @@ internal sealed record ShownOrder(ImmutableArray<Step> Steps, bool IsSearch, boo
     /// <summary>The parameter, a list, in which they are returned.</summary>
     public IParameterSymbol? Output { get; init; }
 
+    /// <summary>Whether the order shows in the array of a priority queue. That is a warning, as a search is.</summary>
+    public bool IsLayout { get; init; }
+
+    private string Advice => IsLayout
+        ? "the layout of a PriorityQueue follows the order of insertion, even with unique priorities; OrderBy on the key first, or use a SortedSet"
+        : "several items may match or rank the same; OrderBy on the key first, or use Single";
+
+    public ShownOrder InLayout() => this with { IsSearch = true, IsLayout = true };
+
     public static ShownOrder At(IOperation site, bool isSearch = false, bool isInResult = false) => new([new Step(null, site.Syntax)], isSearch, isInResult);
 
     public static ShownOrder? Worst(IEnumerable<ShownOrder?> all) =>
@@ -23,7 +32,7 @@ internal sealed record ShownOrder(ImmutableArray<Step> Steps, bool IsSearch, boo
 
     /// <summary>The last step stays the collection, where a fix sorts it.</summary>
     public Finding Of(Finding source) =>
-        (IsSearch ? source.AtMost(Verdict.Warning) with { Advice = "several items may match or rank the same; OrderBy on the key first, or use Single" } : source) with
+        (IsSearch ? source.AtMost(Verdict.Warning) with { Advice = Advice } : source) with
         {
             Steps = Steps.AddRange(source.Steps),
             IsInResult = IsInResult,

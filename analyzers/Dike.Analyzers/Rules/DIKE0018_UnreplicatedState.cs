@@ -22,8 +22,10 @@ internal static class DIKE0018_UnreplicatedState
         description: "A transient member starts anew whenever a replica is restored, and a finalizer runs when one process collects garbage. Commands may depend on neither.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
-    public static IEnumerable<Diagnostic> Check(INamedTypeSymbol machine, MemberUses uses, DeterminismEngine engine)
+    public static IEnumerable<Diagnostic> Check(MachineShape shape, MemberUses uses, DeterminismEngine engine)
     {
+        INamedTypeSymbol machine = shape.Type;
+        var reported = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
         ISymbol[] members = [.. StateTypes.Behind([machine], engine.Reads).SelectMany(type => type.GetMembers())];
         foreach (ISymbol finalizer in members.Where(member => member is IMethodSymbol { MethodKind: MethodKind.Destructor }))
         {
@@ -38,18 +40,22 @@ internal static class DIKE0018_UnreplicatedState
             {
                 if (used.FaultOf(member) is var (severity, fault))
                 {
+                    reported.Add(member);
                     yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), severity, null, null, NameOf(member), machine.Name, "is transient, yet " + fault);
                 }
             }
         }
 
-        foreach ((ISymbol member, string fault) in CutTies(machine, [.. transient, .. members.OfType<IEventSymbol>().Where(HiddenFields.IsTransient)], uses).Concat(InKeys(members, transient)))
+        ISymbol[] others = [.. transient.Where(one => !reported.Contains(one)), .. members.OfType<IEventSymbol>().Where(HiddenFields.IsTransient)];
+        var constructed = new Lazy<ConstructedTransients>(() => new(shape, uses, engine));
+        foreach ((ISymbol member, string fault) in CutTies(machine, others, uses, constructed).Concat(InKeys(members, transient)))
         {
             yield return Diagnostic.Create(Descriptor, MachineLocation.Of(machine, member), DiagnosticSeverity.Warning, null, null, NameOf(member), machine.Name, fault);
         }
     }
 
-    private static IEnumerable<(ISymbol Member, string Fault)> CutTies(INamedTypeSymbol machine, ISymbol[] transient, MemberUses uses)
+    private static IEnumerable<(ISymbol Member, string Fault)> CutTies(
+        INamedTypeSymbol machine, ISymbol[] transient, MemberUses uses, Lazy<ConstructedTransients> constructed)
     {
         // An import of the machine's own may keep its objects, and one that hands on the whole machine may make anything again.
         if ((transient.Length == 0 && !UndoKinds.HasConstructor(machine)) || SnapshotShape.MethodsOf(machine).Any()
@@ -61,7 +67,8 @@ internal static class DIKE0018_UnreplicatedState
         var links = new TransientLinks(constructor, restore, new(uses.InCommands), uses);
         return links.FaultsOfComparers().Concat(
             from member in transient
-            let fault = links.FaultOfTransient(member) ?? (uses.IsOwn(member) ? null : links.FaultOfPart(member))
+            let fault = links.FaultOfTransient(member) ?? (uses.IsOwn(member) ? links.FaultOfSeededIndex(member) : links.FaultOfPart(member))
+                ?? (restore.Contains(member) ? null : constructed.Value.FaultOf(member))
             where fault is not null
             select (member, "is transient, yet " + fault));
     }

@@ -62,6 +62,23 @@ internal sealed class TransientLinks(Uses constructor, Uses restore, Lazy<Uses?>
             && value.Unconverted() is not ({ ConstantValue: { HasValue: true, Value: null or 0 or 0L or false } } or IDefaultValueOperation) && !Mutability.IsChangedInPlace(use.Type!));
     }
 
+    /// <summary>A restore replaces the entries that the constructor seeds, but not what it has put into an index of them.</summary>
+    public string? FaultOfSeededIndex(ISymbol member)
+    {
+        bool isSeeded = constructor[member].Any(use => Fills(use) && use.Function() is null
+            && use.Root().Descendants().Any(other => other is IMemberReferenceOperation && Fills(other) && IsInTheState(other)));
+        bool isReset = restore[member].Any(use => use.IsOverwritten() || TransientBuffers.IsTakenFrom(use));
+        bool addsTwice = restore[member].Any(use => Counts(use) || (TransientBuffers.IsAddedTo(use) && use.Parent!.Type?.Name == "Void"));
+        return isSeeded && !isReset && restore[member].Any(Fills) && (addsTwice || commands.Value?[member].Any(TransientBuffers.IsTakenFrom) == true)
+            ? "OnRestored adds to what the constructor has put into it; reset it first in OnRestored"
+            : null;
+
+        static bool Counts(IOperation use) => use.Assignment()?.Kind is OperationKind.Increment or OperationKind.CompoundAssignment;
+
+        static bool Fills(IOperation use) => Counts(use) || TransientBuffers.IsAddedTo(use)
+            || (use.Parent is IPropertyReferenceOperation { Property.IsIndexer: true } item && item.IsOverwritten());
+    }
+
     /// <summary>A lambda that names a member looks at it when it is called.</summary>
     public IEnumerable<(ISymbol Sorted, string Fault)> FaultsOfComparers() =>
         from ranking in _rankings

@@ -207,4 +207,20 @@ public sealed class DIKE0018Tests
         }
         [StateMachine] public partial class {{name}} { int count;
         """;
+
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("Send();", 0)]
+    public async Task EventsLeftForALaterCommand_AreReported(string end, int count)
+    {
+        string source = Verify.InMachine($$"""
+            public sealed class Sale { public int N; [Transient] public List<int> Events = []; }
+            readonly StateList<Sale> sales = [];
+            int sent;
+            [Command] public void Pay() { sales[0].Events.Add(1); {{end}} }
+            [Command] public void Flush() => Send();
+            void Send() { sent += sales[0].Events.Count; sales[0].Events.Clear(); }
+            """);
+        Assert.Equal(count, (await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(source))).Count(found => found.Id == "DIKE0018"));
+    }
 }

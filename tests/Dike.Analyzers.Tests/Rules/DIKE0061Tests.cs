@@ -19,6 +19,7 @@ public sealed class DIKE0061Tests
     [InlineData("[Command(Proven = true)] public void A() => Keep(); private void Keep() => open.AddRange(waiting);", "Keep()", "A → Keep: it may copy items")]
     [InlineData("private Order spare; public Auction() => spare = current; [Command(Proven = true)] public void A() { }", "A", "A → new Auction(): it stores")]
     [InlineData("public int Size { get => field; set; } [Command(Proven = true)] public void A() { }", "A", "code of the machine's own")]
+    [InlineData("System.Text.Json.JsonElement json; [Command(Proven = true)] public void A() { }", "A", "JsonElement")]
     public async Task Command_ThatIsNotProven_IsFlaggedInItsOwnLines(string members, string place, string says)
     {
         Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Shop.Source(members)));
