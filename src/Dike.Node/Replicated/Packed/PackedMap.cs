@@ -1,0 +1,212 @@
+using Dike.Paxos;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// An ordered map of byte keys and values, in pages without references, so that millions of records cost the garbage collector little.
+/// A change allocates before it writes, so a lack of memory loses nothing. Even reads are for one thread at a time.
+/// </summary>
+internal sealed class PackedMap
+{
+    /// <summary>An array's header and its entry in the list.</summary>
+    private const int BytesPerPage = 32;
+
+    // None is empty.
+    private readonly List<PackedPage> _pages = [];
+    private int _epoch;
+
+    // Where the last search ended. Most records are written just after they were read, or in key order.
+    private int _page;
+    private int _index;
+
+    public int Count { get; private set; }
+
+    /// <summary>The memory that it takes.</summary>
+    public long Bytes { get; private set; }
+
+    public PackedRecord? First => Count == 0 ? null : _pages[0].RecordAt(0);
+
+    public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value)
+    {
+        bool isFound = Seek(key);
+        value = isFound ? _pages[_page].RecordAt(_index).Value : default;
+        return isFound;
+    }
+
+    /// <summary>Whether some key starts with these bytes.</summary>
+    public bool HasPrefix(ReadOnlySpan<byte> prefix) => Seek(prefix) || (Count > 0 && (_index < _pages[_page].Count
+        ? _pages[_page].KeyAt(_index).StartsWith(prefix)
+        : _page + 1 < _pages.Count && _pages[_page + 1].FirstKey.StartsWith(prefix)));
+
+    /// <summary>The records from a key on. Valid until the map changes.</summary>
+    public IEnumerable<PackedRecord> From(ReadOnlySpan<byte> key)
+    {
+        Seek(key);
+        return Walk(_pages, _page, _index);
+    }
+
+    /// <summary>All records as they are now, whatever changes later. Each page is copied before its next change.</summary>
+    public IEnumerable<PackedRecord> View()
+    {
+        _epoch++;
+        return Walk([.. _pages], 0, 0);
+    }
+
+    /// <summary>Adds or replaces a record. The key must not point into this map.</summary>
+    /// <returns>The place of the value, which the caller fills.</returns>
+    public Span<byte> Put(ReadOnlySpan<byte> key, int valueBytes)
+    {
+        bool isFound = Seek(key);
+        int growth = valueBytes + (isFound ? -_pages[_page].ValueAt(_index).Length : key.Length + PackedPage.BytesPerRecord);
+        while (Count > 0 && _pages[_page] is { Count: > 1 } full && full.Size + growth > PackedPage.MaxBytes)
+        {
+            Split(full);
+            Seek(key);
+        }
+
+        if (isFound && growth == 0)
+        {
+            Writable(0);
+        }
+        else if (isFound ? _pages[_page].Count == 1 : Count == 0 || _pages[_page].Size + growth > PackedPage.MaxBytes)
+        {
+            PutAlone(key, valueBytes, isFound);
+        }
+        else
+        {
+            PackedPage page = Writable(growth);
+            if (isFound)
+            {
+                page.Remove(_index);
+            }
+
+            page.Insert(_index, key, valueBytes);
+        }
+
+        Count += isFound ? 0 : 1;
+        return _pages[_page].ValueAt(_index);
+    }
+
+    public bool Remove(ReadOnlySpan<byte> key)
+    {
+        if (!Seek(key))
+        {
+            return false;
+        }
+
+        if (_pages[_page].Count > 1)
+        {
+            Writable(0).Remove(_index);
+        }
+        else
+        {
+            Bytes -= _pages[_page].Capacity + BytesPerPage;
+            _pages.RemoveAt(_page);
+        }
+
+        Count--;
+        Invariant.Require(Count >= _pages.Count && (Count > 0 || Bytes == 0), $"{Count} records in {_pages.Count} pages of {Bytes} bytes");
+        return true;
+    }
+
+    private static IEnumerable<PackedRecord> Walk(List<PackedPage> pages, int firstPage, int firstIndex)
+    {
+        for (int page = firstPage; page < pages.Count; page++)
+        {
+            for (int index = page == firstPage ? firstIndex : 0; index < pages[page].Count; index++)
+            {
+                yield return pages[page].RecordAt(index);
+            }
+        }
+    }
+
+    /// <summary>Moves to the key, or to where it belongs.</summary>
+    private bool Seek(ReadOnlySpan<byte> key)
+    {
+        if (Count == 0)
+        {
+            (_page, _index) = (0, 0);
+            return false;
+        }
+
+        if (_page >= _pages.Count || IsBefore(key, _page) || (_page + 1 < _pages.Count && !IsBefore(key, _page + 1)))
+        {
+            _page = FindPage(key);
+        }
+        else if (IsAt(key, _index) || IsAt(key, ++_index))
+        {
+            return true;
+        }
+
+        int found = _pages[_page].Search(key);
+        _index = found < 0 ? ~found : found;
+        return found >= 0;
+    }
+
+    private bool IsAt(ReadOnlySpan<byte> key, int index) => index < _pages[_page].Count && _pages[_page].KeyAt(index).SequenceEqual(key);
+
+    private bool IsBefore(ReadOnlySpan<byte> key, int page) => key.SequenceCompareTo(_pages[page].FirstKey) < 0;
+
+    private int FindPage(ReadOnlySpan<byte> key)
+    {
+        (int low, int high) = (0, _pages.Count - 1);
+        while (low < high)
+        {
+            int middle = (low + high + 1) >>> 1;
+            (low, high) = IsBefore(key, middle) ? (low, middle - 1) : (middle, high);
+        }
+
+        return low;
+    }
+
+    /// <summary>Pages grow by a quarter and shrink when half empty, so they stay nearly full in any order of writes.</summary>
+    private PackedPage Writable(int growth)
+    {
+        PackedPage page = _pages[_page];
+        int needed = page.Size + Math.Max(growth, 0);
+        if (page.Epoch != _epoch || needed > page.Capacity || needed < page.Capacity / 2)
+        {
+            int capacity = growth > 0 ? Math.Min(needed + (needed / 4), PackedPage.MaxBytes) : needed;
+            SetPage(page = page.Copy(0, page.Count, capacity - page.Size, _epoch));
+        }
+
+        return page;
+    }
+
+    private void Split(PackedPage page)
+    {
+        // After an append more are likely, so the old page stays full.
+        int middle = _index == page.Count ? page.Count - 1 : page.Count / 2;
+        PackedPage left = page.Copy(0, middle, 0, _epoch);
+        InsertPage(_page + 1, page.Copy(middle, page.Count, 0, _epoch));
+        SetPage(left);
+    }
+
+    private void PutAlone(ReadOnlySpan<byte> key, int valueBytes, bool replaces)
+    {
+        var page = new PackedPage(PackedPage.HeaderBytes + PackedPage.BytesPerRecord + key.Length + valueBytes, _epoch);
+        page.Insert(0, key, valueBytes);
+        if (replaces)
+        {
+            SetPage(page);
+        }
+        else
+        {
+            // The current page has one record, so the index is 0 or 1.
+            InsertPage(_page + _index, page);
+            (_page, _index) = (_page + _index, 0);
+        }
+    }
+
+    private void SetPage(PackedPage page)
+    {
+        Bytes += page.Capacity - _pages[_page].Capacity;
+        _pages[_page] = page;
+    }
+
+    private void InsertPage(int index, PackedPage page)
+    {
+        _pages.Insert(index, page);
+        Bytes += page.Capacity + BytesPerPage;
+    }
+}
