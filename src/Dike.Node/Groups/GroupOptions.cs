@@ -33,16 +33,16 @@ internal sealed record GroupOptions
     public int MaxOpenResults { get; init; } = 16_384;
 
     /// <summary>
-    /// The most timers that a group may have; a command that would set one more fails. 0 or more. Default: 65,536. The proposer writes it into each batch, so replicas that are
+    /// The most timers that a group may have; a command that would set one more fails. 0 or more. Default: 1,048,576. The proposer writes it into each batch, so replicas that are
     /// configured differently still let the same commands fail.
     /// </summary>
-    public int MaxTimers { get; init; } = 65_536;
+    public int MaxTimers { get; init; } = 1 << 20;
 
     /// <summary>How long, in log time, an idempotency key is kept. The proposer writes it into the entry.</summary>
     public TimeSpan IdempotencyRetention { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>The memory of idempotency keys at which a leader refuses new ones.</summary>
-    public int MaxIdempotencyBytes { get; init; } = 32 << 20;
+    public int MaxIdempotencyBytes { get; init; } = 64 << 20;
 
     /// <summary>Every how many slots the replicas compare what the log came to. 1 or more. Default: 1,024.</summary>
     public int CheckpointEverySlots { get; init; } = 1_024;

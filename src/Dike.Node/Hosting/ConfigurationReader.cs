@@ -116,6 +116,8 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
                 ["AcceptedContract"] = Text(value => machine.AcceptedContract = value),
                 ["DropMembers"] = Text(value => machine.DropMembers = value),
                 ["LoggedBy"] = Text(value => machine.LoggedBy = value),
+                ["MaxResidentBytes"] = LargeSize(value => machine.MaxResidentBytes = value),
+                ["MaxResidentKeys"] = Number(value => machine.MaxResidentKeys = value),
                 ["Partitions"] = Number(value => machine.Partitions = value),
                 ["Replicas"] = Number(value => machine.Replicas = value),
             });

@@ -114,6 +114,9 @@ public sealed class DikeNodeOptions
     /// <summary>Opens the node's log. Default: the journal in files.</summary>
     internal OpenStore OpenStore { get; set; } = NodeStore.OpenJournal;
 
+    /// <inheritdoc cref="Replicated.CacheLimits.EvictsNow"/>
+    internal Func<bool>? EvictsNow { get; set; }
+
     /// <summary>After how many slots a snapshot is due. 1 or more, equal on all nodes.</summary>
     internal int SnapshotEverySlots { get; set; } = 65_536;
 

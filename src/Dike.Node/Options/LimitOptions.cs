@@ -26,18 +26,18 @@ public sealed class LimitOptions
 
     /// <summary>
     /// The most commands of one group that may be scheduled to run later (<see cref="CommandContext.After{T}"/>); a command that would schedule one more fails. That of the group's leader counts. 0 to
-    /// 1,048,576. Default: 65,536.
+    /// 16,777,216. Default: 1,048,576.
     /// </summary>
-    public int MaxTimers { get; set; } = 65_536;
+    public int MaxTimers { get; set; } = 1 << 20;
 
     /// <summary>How long an idempotency key is kept after its first call. The leader's value applies. 1 min to 365 days. Default: 24 h.</summary>
     public TimeSpan IdempotencyRetention { get; set; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// The memory for one group's idempotency keys, each counted as 320 bytes plus its result. Further keys are refused as overloaded.
-    /// The leader's value applies. 4 KiB to 1 GiB. Default: 32 MiB.
+    /// The memory for one group's idempotency keys, of which each takes about 110 bytes plus its result. Further keys are refused as overloaded.
+    /// The leader's value applies. 4 KiB to 1 GiB. Default: 64 MiB.
     /// </summary>
-    public int MaxIdempotencyBytes { get; set; } = 32 << 20;
+    public int MaxIdempotencyBytes { get; set; } = 64 << 20;
 
     /// <summary>The most client connections. Peers and authenticated admins do not count. 1 to 1,048,576. Default: 16,384.</summary>
     public int MaxConnections { get; set; } = 16_384;

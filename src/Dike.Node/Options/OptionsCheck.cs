@@ -117,6 +117,8 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
             Require(Enum.IsDefined(machine.Durability), $"{path}:Durability", $"is {machine.Durability}: give {durabilities}");
             bool isRelease = machine.LoggedBy is null or StateMachineOptions.FirstRelease or StateMachineOptions.SecondRelease;
             Require(isRelease, $"{path}:LoggedBy", $"is '{machine.LoggedBy}': give 0.1 or 0.2");
+            Range($"{path}:MaxResidentKeys", machine.MaxResidentKeys, 1, int.MaxValue);
+            Require(machine.MaxResidentBytes is null or > 0, $"{path}:MaxResidentBytes", $"is {machine.MaxResidentBytes}: give a size above 0");
             Range($"{path}:Partitions", machine.Partitions ?? 1, 1, FrameLimits.MaxPartitions);
             Require(machine.Replicas is null or 1 or 3 or 5, $"{path}:Replicas", $"is {machine.Replicas}: give 1, 3 or 5");
         }
@@ -134,7 +136,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
             && Range("Dike:Limits:MaxFrameBytes", limits.MaxFrameBytes, 2 * contracts, LargestFrame, " (twice the contracts of all machines)");
         int frame = hasFrame ? limits.MaxFrameBytes : LargestFrame;
         Range("Dike:Limits:MaxCommandBytes", limits.MaxCommandBytes, 1 << 10, frame / 2, " (at most half of MaxFrameBytes)");
-        Range("Dike:Limits:MaxTimers", limits.MaxTimers, 0, 1 << 20);
+        Range("Dike:Limits:MaxTimers", limits.MaxTimers, 0, 1 << 24);
         Range("Dike:Limits:IdempotencyRetention", limits.IdempotencyRetention, TimeSpan.FromMinutes(1), TimeSpan.FromDays(365));
         Range("Dike:Limits:MaxIdempotencyBytes", limits.MaxIdempotencyBytes, 4 << 10, 1 << 30);
         Range("Dike:Limits:MaxConnections", limits.MaxConnections, 1, 1 << 20);

@@ -80,4 +80,15 @@ public sealed class StateMachineCollection
     internal string? AcceptedContractOf(string name) => _options.GetValueOrDefault(name)?.AcceptedContract;
 
     internal MachineType? Find(string name) => _byName.GetValueOrDefault(name);
+
+    /// <summary>Gives each class its cache limits, for a node that has no group open yet.</summary>
+    internal void LimitCaches(long memoryBytes, Func<bool>? evictsNow)
+    {
+        foreach ((string name, MachineType type) in _byName)
+        {
+            StateMachineOptions options = _options.GetValueOrDefault(name) ?? new();
+            type.Cache.Reset(options.MaxResidentKeys, options.MaxResidentBytes ?? memoryBytes / 4 / _byName.Count);
+            type.Cache.EvictsNow = evictsNow;
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using Dike.Node.Replicated;
+
 namespace Dike.Node;
 
 /// <summary>How this node runs the groups of one state-machine class. Nodes may differ, as they do while a setting is being changed: each answers for its own disk.</summary>
@@ -44,4 +46,15 @@ public sealed class StateMachineOptions
     /// than their callers were told. Copy it from the refusal, so that it does not excuse the next change. Default: none.
     /// </summary>
     public string? AcceptReplay { get; set; }
+
+    /// <summary>
+    /// How many keys of this class the node keeps as live objects. The others are packed bytes, and are restored when they are called, which
+    /// resets their transient members. Each partition gets an equal share, and at least 8 keys. Default: 262,144.
+    /// </summary>
+    public int MaxResidentKeys { get; set; } = CacheLimits.DefaultKeys;
+
+    /// <summary>
+    /// The estimated memory of those objects. Default: not set; the registered classes share a quarter of the memory that the process may use.
+    /// </summary>
+    public long? MaxResidentBytes { get; set; }
 }

@@ -33,6 +33,7 @@ internal static class NodeComposition
             Platform = options.Platform,
             Telemetry = telemetry,
         };
+        options.StateMachines.LimitCaches(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, options.EvictsNow);
         Shard shard = MakeShard(new ShardSetup
         {
             Identity = host.Identity,

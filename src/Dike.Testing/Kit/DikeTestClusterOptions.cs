@@ -26,6 +26,12 @@ public sealed class DikeTestClusterOptions
     /// </summary>
     public bool InjectsHardwareFaults { get; set; }
 
+    /// <summary>
+    /// Whether each replica evicts its live machines at random, as a node with a full cache does. A machine that depends on what a restore
+    /// loses then diverges. Default: false.
+    /// </summary>
+    public bool EvictsAtRandom { get; set; }
+
     /// <summary>Where the virtual clock starts. Default: 2025-01-01, midnight UTC.</summary>
     public DateTimeOffset StartTime { get; set; } = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
 

@@ -23,6 +23,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     private readonly DikeClient _admin;
     private readonly string[] _founders;
     private readonly List<VirtualNode> _everyNode;
+    private readonly DeterministicRandom _evictions;
 
     public VirtualCluster(DikeTestClusterOptions options, int seed, TimeSpan latency)
     {
@@ -34,6 +35,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         (_options, Seed, Latency, Services) = (options, seed, latency, options.Services);
         _problems = new ProblemLog(options.LoggerFactory ?? NullLoggerFactory.Instance, options.Log is { } log ? text => log(Stamp(text)) : null);
         Hardware = new DeterministicRandom(unchecked((ulong)seed), 6);
+        _evictions = new DeterministicRandom(unchecked((ulong)seed), 17);
         Loop = new EventLoop(options.StartTime, seed);
         Nodes = [.. Enumerable.Range(1, options.Nodes).Select(number => new VirtualNode(number, this))];
         (_founders, _everyNode) = ([.. Nodes.Select(node => node.Address)], [.. Nodes]);
@@ -106,6 +108,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         // A seed must repeat on any number of cores.
         options.Shards ??= DefaultShards;
         options.SimulatedRoundTime ??= () => Loop.Jitter(Latency / 4);
+        options.EvictsNow ??= _options.EvictsAtRandom ? () => _evictions.Next(3) == 0 : null;
 
         // The virtual network has no TLS, so a host's production settings must not ask for it.
         (options.Tls, options.Access) = (new(), new());

@@ -99,7 +99,7 @@ internal abstract class Workload
 
         // Heartbeats are most of a seed's work.
         var heartbeat = TimeSpan.FromMilliseconds(_random.Next(8) == 0 ? 50 : 125);
-        return new DikeTestClusterOptions { Nodes = nodes, InjectsHardwareFaults = true, Log = Log }
+        return new DikeTestClusterOptions { Nodes = nodes, InjectsHardwareFaults = true, EvictsAtRandom = true, Log = Log }
             .Configure(DeclareRing)
             .Configure(node => (node.HeartbeatInterval, node.Cluster.MaxMoves, node.SnapshotEverySlots) = (heartbeat, moves, snapshotEvery))
             .Configure(DrawStart);

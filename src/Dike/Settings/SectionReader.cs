@@ -102,6 +102,8 @@ internal abstract class SectionReader
         return isValid;
     });
 
+    protected Action<IConfigurationSection> LargeSize(Action<long> set) => Value(set, "a size, as 65536, 16MB or 4 GiB", SettingText.TryParseSize);
+
     protected Action<IConfigurationSection> Switch(Action<bool> set) => Value(set, "true or false", bool.TryParse);
 
     protected Action<IConfigurationSection> Time(Action<TimeSpan> set) =>

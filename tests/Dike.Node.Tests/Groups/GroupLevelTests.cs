@@ -48,14 +48,13 @@ public sealed class GroupLevelTests
         group.CallLeader(caller.Command(Ledger.Add, 1, "busy"));
         Applier applier = group.Leader!.Core.Applier;
         RestoreEquivalenceTests.Write(applier, 1);
-        (byte[]? idle, byte[]? busy) = (applier.States.At("idle").Bytes, applier.States.At("busy").Bytes);
+        ((Ledger)applier.States.Find("idle")!).Value = 9;
 
         group.CallLeader(caller.Command(Ledger.Add, 1, "busy"));
         RestoredState loaded = SnapshotLoader.Load(RestoreEquivalenceTests.Write(applier, 1), 1, applier.Tables.Type);
 
-        Assert.NotNull(idle);
-        Assert.Same(idle, applier.States.At("idle").Bytes);
-        Assert.NotEqual(busy, applier.States.At("busy").Bytes);
+        Assert.Equal((1, 2), (((Ledger)loaded.Tables.States.Find("idle")!).Value, ((Ledger)loaded.Tables.States.Find("busy")!).Value));
+        ((Ledger)applier.States.Find("idle")!).Value = 1;
         Assert.Equal(StateHash.Compute(applier), loaded.Hash);
     }
 
@@ -87,8 +86,9 @@ public sealed class GroupLevelTests
         StateTable same = SnapshotLoader.Load(content, 1, new MachineType<OldPurse>()).Tables.States;
         StateTable edited = SnapshotLoader.Load(content, 1, new MachineType<NewPurse>()).Tables.States;
 
-        Assert.NotNull(same.At("key").Bytes);
-        Assert.Null(edited.At("key").Bytes);
+        Assert.True(edited.TryCapture("key", out KeyRecord record, out _));
+        Assert.True(edited.TryExport(edited.Find("key")!, out ReadOnlySpan<byte> export, out _));
+        Assert.Equal(export, record.Bytes.Span);
         Assert.Equal((7, same.At("key").Changed), (((NewPurse)edited.Find("key")!).Read(), edited.At("key").Changed));
     }
 

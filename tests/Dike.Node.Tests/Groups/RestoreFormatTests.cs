@@ -32,7 +32,7 @@ public sealed class RestoreFormatTests
         tables.States.IndexOffset = 9;
         var cutter = new BlockCutter(1024);
 
-        new RestoreRecord().Save(tables, new StateHash(), new ContentWriter(cutter));
+        Assert.Single(new RestoreRecord().Save(tables, new StateHash(), new ContentWriter(cutter)));
 
         Assert.Equal((0x0102030405060708UL, true), (tables.Restore.Id, tables.Restore.IsClosed));
         Assert.Equal(System.IO.Hashing.XxHash128.HashToUInt128(Bytes($"0a00 01000000 23000000 0900000000000000 {Table}")), cutter.End());

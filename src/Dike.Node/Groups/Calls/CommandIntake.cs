@@ -127,7 +127,7 @@ internal sealed class CommandIntake(
             return waits ? Answer.Of(ticket, Admission.InProgress) : null;
         }
 
-        return table.Fits(options.MaxIdempotencyBytes - IdempotencyRecord.FixedBytes, time) ? null : Answer.Overloaded(
+        return table.HasRoomFrom(options.MaxIdempotencyBytes) <= time ? null : Answer.Overloaded(
             ticket, "This group has no room for another idempotency key until older ones expire. Raise Dike:Limits:MaxIdempotencyBytes.");
     }
 

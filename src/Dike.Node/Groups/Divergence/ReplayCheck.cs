@@ -39,11 +39,12 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
 
         foreach (string key in applier.States.Keys)
         {
-            if (budget < 0 || !applier.States.TryExport(applier.States.Find(key)!, out ReadOnlySpan<byte> state, out _))
+            if (budget < 0 || !applier.States.TryExportRecord(key, out KeyRecord record, out _))
             {
                 return null;
             }
 
+            ReadOnlySpan<byte> state = record.Bytes.Span;
             writer.String(key);
             writer.Int32(state.Length);
             budget -= Flush() + state.Length;

@@ -69,7 +69,7 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
 
     private void WritePartition(GroupOutputs outputs)
     {
-        if (type.Contract.Scope == StateScope.Partition && _writer is { IsDone: false, Failure: null } && !outputs.Defer())
+        if (type.Contract.Scope == StateScope.Partition && _writer is { IsAtStates: true, Failure: null } && !outputs.Defer())
         {
             // There is no smaller piece of it than the whole.
             _writer.Continue(int.MaxValue);

@@ -28,6 +28,7 @@ internal sealed class Applier
     private RecordTable _tables;
     private CommandRunner _runner;
     private TransactionRunner _transactions;
+    private Evictor _evictor;
     private Slot _batch;
     private Slot _batchEnd;
 
@@ -143,13 +144,18 @@ internal sealed class Applier
     }
 
     /// <summary>Runs a query on the applied state.</summary>
-    public StoredResult Query(Call call, long utcTicks = 0) => _runner.Query(call, Applied, Math.Max(LogTime, utcTicks));
+    public StoredResult Query(Call call, long utcTicks = 0)
+    {
+        StoredResult result = _runner.Query(call, Applied, Math.Max(LogTime, utcTicks));
+        _evictor.Trim();
+        return result;
+    }
 
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
     public void ReleaseLog() => _runner.ReleaseLog();
 
     /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
-    [MemberNotNull(nameof(Version), nameof(Chain), nameof(_tables), nameof(_runner), nameof(_transactions))]
+    [MemberNotNull(nameof(Version), nameof(Chain), nameof(_tables), nameof(_runner), nameof(_transactions), nameof(_evictor))]
     public void Reset()
     {
         Evidence.Release();
@@ -184,11 +190,12 @@ internal sealed class Applier
 
     private static LogConfiguration Next(StopSign stopSign) => new(stopSign.Next, stopSign.Members);
 
-    [MemberNotNull(nameof(_runner), nameof(_transactions))]
+    [MemberNotNull(nameof(_runner), nameof(_transactions), nameof(_evictor))]
     private void MakeRunners()
     {
         _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes);
         _transactions = new TransactionRunner(this, _runner, _self);
+        _evictor = new Evictor(_type, States, Transactions);
     }
 
     private void ApplyEntries(EntryBatch batch, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
@@ -298,6 +305,7 @@ internal sealed class Applier
         }
 
         Pass(slot, stateHash);
+        _evictor.Trim();
     }
 
     private void ApplyRevision(RevisionChange change, Slot slot)

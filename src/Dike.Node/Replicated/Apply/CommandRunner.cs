@@ -88,7 +88,7 @@ internal sealed class CommandRunner
                 : RunOnExisting(ref existing, entry, held, way);
             if (outcome.Result.KeepsChanges && !Unsafe.IsNullRef(ref existing) && !IsForgotten())
             {
-                _states.NoteChange(ref existing);
+                _states.NoteChange(ref existing, entry.Arguments.Length);
             }
 
             return outcome.Result.KeepsChanges && _scratch.ContextIfUsed is not null ? outcome with { Output = TakeOutput() } : outcome;
@@ -140,12 +140,12 @@ internal sealed class CommandRunner
         _notes?.Enter(new HandlerCall(_description, _type.Contract, call.Method, call.Key, applied));
         try
         {
-            object? machine = _states.Find(call.Key);
+            object? machine = _states.Find(call.Key, caches: call.Scan is null);
             return machine is null && !_states.TryCreate(out machine, out Exception? failure)
                 ? StoredResult.Failed(applied, failure)
                 : AnswerOfQuery(Invoke(machine, call.Method, call.Arguments.Span, applied, default), applied);
         }
-        catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)
+        catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception))
         {
             return StoredResult.Failed(applied, exception);
         }
@@ -282,7 +282,6 @@ internal sealed class CommandRunner
         }
         else if (IsForgotten())
         {
-            kept.Point?.Machine = null;
             _states.Drop(_key);
         }
         else if (way == UndoKind.Replay)

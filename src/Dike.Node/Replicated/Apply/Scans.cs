@@ -55,13 +55,13 @@ internal static class Scans
 
     private static StoredResult? WriteWithHash(Call call, Applier applier, long utcTicks, WireWriter writer)
     {
-        scoped ReadOnlySpan<byte> state = [];
-        if (applier.States.Find(call.Key) is { } machine && !applier.States.TryExport(machine, out state, out Exception? failure))
+        KeyRecord record = default;
+        if (applier.States.Contains(call.Key) && !applier.States.TryExportRecord(call.Key, out record, out Exception? failure))
         {
             return StoredResult.Failed(applier.Applied, failure);
         }
 
-        writer.String(XxHash128.HashToUInt128(state).ToString("x32", CultureInfo.InvariantCulture));
+        writer.String(XxHash128.HashToUInt128(record.Bytes.Span).ToString("x32", CultureInfo.InvariantCulture));
         return WriteValue(call, applier, utcTicks, writer);
     }
 

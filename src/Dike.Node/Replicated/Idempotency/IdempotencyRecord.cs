@@ -9,22 +9,19 @@ namespace Dike.Node.Replicated;
 /// <param name="Result">Its result so far.</param>
 internal sealed record IdempotencyRecord(UInt128 Id, long Expires, CommandId Origin, StoredResult Result)
 {
-    /// <summary>About what the objects and index entries of one record take.</summary>
-    public const int FixedBytes = 320;
-
-    /// <summary>Its memory on this node. Replicas may differ, so apply must not depend on it.</summary>
-    public long Bytes => FixedBytes + Result.Value.Length + (Result.Reply?.Value.Length ?? 0)
-        + (sizeof(char) * ((long)Result.Code.Length + Result.Message.Length + (Result.LocalMessage?.Length ?? 0)));
-
     /// <summary>An abort or a mismatch says nothing about the command itself, so a repeat runs anew.</summary>
     public bool IsKept => Result.Status is CallStatus.Done or CallStatus.Rejected or CallStatus.Failed || Result.IsDeferred;
 
     /// <exception cref="InvalidFrameException">The rest of the reader is no record.</exception>
-    public static IdempotencyRecord Read(ref WireReader reader)
+    public static IdempotencyRecord Read(ref WireReader reader) =>
+        ReadCall(new UInt128(reader.UInt64(), reader.UInt64()), reader.Int64(), ref reader);
+
+    /// <summary>Reads what <see cref="WriteCall"/> wrote.</summary>
+    public static IdempotencyRecord ReadCall(UInt128 id, long expires, ref WireReader reader)
     {
         var record = new IdempotencyRecord(
-            new UInt128(reader.UInt64(), reader.UInt64()),
-            reader.Int64(),
+            id,
+            expires,
             new CommandId(reader.Int64(), reader.UInt64(), reader.UInt64()),
             SessionCodec.ReadResult(ref reader));
         reader.End();
@@ -36,6 +33,12 @@ internal sealed record IdempotencyRecord(UInt128 Id, long Expires, CommandId Ori
         writer.UInt64((ulong)(Id >> 64));
         writer.UInt64((ulong)Id);
         writer.Int64(Expires);
+        WriteCall(writer, hasMessages);
+    }
+
+    /// <summary>Writes the origin and the result.</summary>
+    public void WriteCall(WireWriter writer, bool hasMessages)
+    {
         writer.Int64(Origin.SessionStart);
         writer.UInt64(Origin.SessionNonce);
         writer.UInt64(Origin.Sequence);

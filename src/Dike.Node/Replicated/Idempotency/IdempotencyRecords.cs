@@ -10,17 +10,20 @@ internal sealed class IdempotencyRecords() : RecordKind<IdempotencyRecord>(Snaps
 
     protected override bool HasMessages => true;
 
+    protected override bool HasView => true;
+
     public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
     {
         table.Sessions.Idempotency.Put(Read(ref reader));
         return true;
     }
 
-    protected override int Count(RecordTable table) => table.Sessions.Idempotency.All.Count;
+    protected override int Count(RecordTable table) => table.Sessions.Idempotency.Count;
 
     protected override IEnumerable<IdempotencyRecord> All(RecordTable table) => table.Sessions.Idempotency.All;
 
-    protected override IEnumerable<IdempotencyRecord> ForBackup(RecordTable table) => table.Sessions.Idempotency.ForBackup;
+    protected override (IEnumerable<IdempotencyRecord> Records, int Count) ForBackup(RecordTable table) =>
+        (table.Sessions.Idempotency.ForBackup, table.Sessions.Idempotency.CountForBackup);
 
     protected override void Write(WireWriter writer, IdempotencyRecord record, bool hasMessages) => record.Write(writer, hasMessages);
 

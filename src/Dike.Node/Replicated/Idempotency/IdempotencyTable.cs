@@ -9,35 +9,61 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class IdempotencyTable
 {
-    private static readonly Comparer<IdempotencyRecord> ByExpiry =
-        Comparer<IdempotencyRecord>.Create(static (left, right) => (left.Expires, left.Id).CompareTo((right.Expires, right.Id)));
-
-    private readonly Dictionary<UInt128, IdempotencyRecord> _byId = [];
+    private readonly PackedResults _packed = new();
     private readonly Dictionary<CommandId, IdempotencyRecord> _unfinished = [];
-    private readonly SortedSet<IdempotencyRecord> _byExpiry = new(ByExpiry);
-    private long _bytes;
+    private readonly Dictionary<UInt128, LocalPart> _local = [];
 
-    /// <summary>In the order in which they expire.</summary>
-    public IReadOnlyCollection<IdempotencyRecord> All => _byExpiry;
+    // How often the final results name each layout but 0.
+    private readonly Dictionary<ulong, int> _layouts = [];
+    private long _localBytes;
+    private long _changes;
 
-    /// <summary>A command that waits for a lock is not in a backup, so its key must be free after a restore.</summary>
-    public IEnumerable<IdempotencyRecord> ForBackup => _byExpiry.Where(record => record.Result.Status != CallStatus.Waiting);
+    // Far above its limit, each refused call would walk much of the table.
+    private (long Excess, long Changes, long From) _room;
+
+    public int Count => _packed.Count;
+
+    /// <summary>Their memory on this node. Replicas may differ, so apply must not depend on it.</summary>
+    public long Bytes => _packed.Bytes + _localBytes;
+
+    /// <summary>Their replicated parts as they are now, whatever changes later, in the order in which they expire.</summary>
+    public IEnumerable<IdempotencyRecord> All => _packed.All;
+
+    public IEnumerable<IdempotencyRecord> ForBackup => All.Where(IsBackedUp);
+
+    public int CountForBackup => Count - _unfinished.Values.Count(record => !IsBackedUp(record));
 
     public static StoredResult Reused(Slot slot) => StoredResult.Rejected(
         slot,
         CallExtras.ReusedCode,
         "The idempotency key was used before with another command or other arguments. This call was not applied. Use a new key.");
 
-    public IdempotencyRecord? Find(UInt128 id) => _byId.GetValueOrDefault(id);
+    public IdempotencyRecord? Find(UInt128 id)
+    {
+        IdempotencyRecord? record = _packed.Find(id);
+        return record is not null && _local.TryGetValue(id, out LocalPart? local)
+            ? record with { Result = record.Result with { Reply = local.Reply, LocalMessage = local.Message } }
+            : record;
+    }
+
+    /// <summary>The layouts other than 0 that the results name.</summary>
+    public IEnumerable<ulong> Layouts(bool forBackup) =>
+        LayoutTable.NamedBy(_unfinished.Values.Where(record => !forBackup || IsBackedUp(record)).Select(record => record.Result))
+            .Where(layout => layout != 0).Concat(_layouts.Where(uses => uses.Value > 0).Select(uses => uses.Key));
 
     public bool IsOpenTicket(long slot, CommandId origin) =>
         _unfinished.GetValueOrDefault(origin)?.Result is { Status: CallStatus.Deferred } ticket && ticket.Slot == slot;
 
-    /// <summary>Whether the records that outlive <paramref name="time"/> take at most <paramref name="maxBytes"/>.</summary>
-    public bool Fits(long maxBytes, long time)
+    /// <summary>The log time from which the records take less than <paramref name="maxBytes"/>; 0 if they do now.</summary>
+    public long HasRoomFrom(long maxBytes)
     {
-        long excess = _bytes - maxBytes;
-        return excess <= 0 || _byExpiry.TakeWhile(record => record.Expires <= time).Any(record => (excess -= record.Bytes) <= 0);
+        long excess = Bytes - maxBytes;
+        if (excess >= 0 && (_room.Excess, _room.Changes) != (excess, _changes))
+        {
+            _room = (excess, _changes, ExpiryOf(excess));
+        }
+
+        return excess < 0 ? 0 : _room.From;
     }
 
     /// <summary>Keeps a record in place of any earlier one of its key or its call.</summary>
@@ -50,18 +76,19 @@ internal sealed class IdempotencyTable
             return;
         }
 
-        // The value may be a slice of a much larger buffer.
-        record = record with { Result = record.Result with { Value = record.Result.Value.ToArray() } };
-        _byId.Add(record.Id, record);
-        _byExpiry.Add(record);
-        _bytes += record.Bytes;
+        _packed.Add(record);
+        Note(record, 1);
         if (record.Result.IsDeferred)
         {
             _unfinished.Add(record.Origin, record);
         }
 
-        Invariant.Require(_byExpiry.Count == _byId.Count && _unfinished.Count <= _byId.Count, $"the indexes of {_byId.Count} keys differ");
-        record.Result.Reply?.OnEnded = reply => _bytes += ReferenceEquals(Find(record.Id), record) ? reply.Value.Length : 0;
+        if (record.Result is not { Reply: null, LocalMessage: null, IsDeferred: false })
+        {
+            AddLocal(record.Id, new LocalPart(record.Result.Reply, record.Result.LocalMessage));
+        }
+
+        Invariant.Require(_unfinished.Count <= _local.Count && _local.Count <= Count, $"the indexes of {Count} keys differ");
     }
 
     /// <summary>Takes the next result of a call that had deferred its reply or waited. Does nothing if the call had no key.</summary>
@@ -69,18 +96,21 @@ internal sealed class IdempotencyTable
     {
         if (_unfinished.TryGetValue(origin, out IdempotencyRecord? record))
         {
-            Invariant.Require(record.Result.IsDeferred && ReferenceEquals(Find(record.Id), record), $"the final result of {origin} would change");
+            Invariant.Require(Find(record.Id) is { Result.IsDeferred: true }, $"the final result of {origin} would change");
             Put(record with { Result = result.Ending(record.Result) });
         }
     }
 
     public void Expire(long logTime)
     {
-        while (_byExpiry.Min is { } oldest && oldest.Expires <= logTime)
+        while (_packed.FirstExpired(logTime) is { } oldest)
         {
             Remove(oldest);
         }
     }
+
+    /// <summary>A command that waits for a lock is not in a backup, so its key must be free after a restore.</summary>
+    private static bool IsBackedUp(IdempotencyRecord record) => record.Result.Status != CallStatus.Waiting;
 
     private void Remove(IdempotencyRecord? record)
     {
@@ -89,8 +119,40 @@ internal sealed class IdempotencyTable
             return;
         }
 
-        _bytes -= record.Bytes;
-        bool wasThere = _byId.Remove(record.Id) && _byExpiry.Remove(record) && (!record.Result.IsDeferred || _unfinished.Remove(record.Origin));
-        Invariant.Require(wasThere && (_byId.Count > 0 || _bytes == 0), $"{_byId.Count} idempotency keys with {_bytes} bytes");
+        _packed.Remove(record);
+        Note(record, -1);
+        _localBytes -= _local.Remove(record.Id, out LocalPart? local) ? local.Bytes : 0;
+        bool wasThere = !record.Result.IsDeferred || _unfinished.Remove(record.Origin);
+        Invariant.Require(wasThere && (Count > 0 || Bytes == 0), $"{Count} idempotency keys with {Bytes} bytes");
+    }
+
+    private void AddLocal(UInt128 id, LocalPart local)
+    {
+        _local.Add(id, local);
+        _localBytes += local.Bytes;
+        local.Reply?.OnEnded = reply => _localBytes += ReferenceEquals(_local.GetValueOrDefault(id), local) ? reply.Value.Length : 0;
+    }
+
+    private void Note(IdempotencyRecord record, int uses)
+    {
+        _changes++;
+        foreach (ulong layout in (ReadOnlySpan<ulong>)[record.Result.PrintLayout, record.Result.ValueLayout])
+        {
+            if (layout != 0 && !record.Result.IsDeferred)
+            {
+                _layouts[layout] = _layouts.GetValueOrDefault(layout) + uses;
+            }
+        }
+    }
+
+    private long ExpiryOf(long bytes) =>
+        _packed.Sizes.First(record => (bytes -= record.Bytes + (_local.GetValueOrDefault(record.Id)?.Bytes ?? 0)) < 0).Expires;
+
+    /// <summary>What only this process has of a result. An unfinished record has one too, which counts its objects.</summary>
+    private sealed record LocalPart(RunningReply? Reply, string? Message)
+    {
+        private const int ObjectBytes = 256;
+
+        public long Bytes => ObjectBytes + (Reply?.Value.Length ?? 0) + (sizeof(char) * (long)(Message?.Length ?? 0));
     }
 }

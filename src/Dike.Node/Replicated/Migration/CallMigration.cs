@@ -100,7 +100,7 @@ internal sealed class CallMigration
             session.ReplaceAll(Mark);
         }
 
-        foreach (IdempotencyRecord record in table.Sessions.Idempotency.All.ToArray())
+        foreach (IdempotencyRecord record in table.Sessions.Idempotency.All)
         {
             table.Sessions.Idempotency.Put(record with { Result = Mark(record.Result) });
         }

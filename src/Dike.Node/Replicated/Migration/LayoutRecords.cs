@@ -18,9 +18,12 @@ internal sealed class LayoutRecords() : RecordKind<string>(SnapshotSection.Layou
 
     protected override IEnumerable<string> All(RecordTable table) => table.Layouts.All.Values;
 
-    protected override IEnumerable<string> ForBackup(RecordTable table) => Count(table) == 0 ? [] : table.Layouts.All
-        .IntersectBy(LayoutTable.NamedBy(table.Sessions.Idempotency.ForBackup.Select(record => record.Result)), layout => layout.Key)
-        .Select(layout => layout.Value);
+    protected override (IEnumerable<string> Records, int Count) ForBackup(RecordTable table)
+    {
+        IEnumerable<ulong> named = table.Sessions.Idempotency.Layouts(forBackup: true);
+        string[] texts = [.. table.Layouts.All.IntersectBy(named, layout => layout.Key).Select(layout => layout.Value)];
+        return (texts, texts.Length);
+    }
 
     protected override void Write(WireWriter writer, string record, bool hasMessages) => writer.String(record);
 

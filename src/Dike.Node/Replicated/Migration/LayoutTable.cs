@@ -75,8 +75,8 @@ internal sealed class LayoutTable(RecordTable table)
     {
         IReadOnlyCollection<PreparedTransaction> prepared = table.Transactions.Prepared;
         HashSet<ulong> named = NamedBy(table.Sessions.Sorted().SelectMany(session => session.Open.ToArray(), (_, open) => open.Result)
-            .Concat(table.Sessions.Idempotency.All.Select(record => record.Result))
             .Concat(prepared.SelectMany(one => one.Effects?.Output.Answers ?? [], (_, answer) => answer.Result)));
+        named.UnionWith(table.Sessions.Idempotency.Layouts(forBackup: false));
         foreach (ulong id in _texts.Keys.Except(named).Except(prepared.Select(one => one.Layout)).ToArray())
         {
             _texts.Remove(id);

@@ -16,15 +16,19 @@ internal abstract class RecordKind(SnapshotSection section)
     /// <summary>Whether the section has exactly one record, and no count in the hash.</summary>
     protected virtual bool IsSingle => false;
 
-    /// <summary>Adds the records to a hash, and to a snapshot if <paramref name="content"/> is stored.</summary>
-    public void Save(RecordTable table, StateHash hash, ContentWriter content)
+    /// <summary>
+    /// Captures the records as they are now. Each step of the result adds one to a hash, and to a snapshot if <paramref name="content"/> is stored.
+    /// </summary>
+    public IEnumerable<bool> Save(RecordTable table, StateHash hash, ContentWriter content)
     {
         int count = Count(table);
-        if (count > 0 || IsAlwaysThere)
+        return count > 0 || IsAlwaysThere ? Head().Concat(SaveAll(table, hash, content)) : [];
+
+        IEnumerable<bool> Head()
         {
             hash.Section(section, IsSingle ? null : count);
             content.Section(section, count);
-            SaveAll(table, hash, content);
+            yield break;
         }
     }
 
@@ -61,23 +65,26 @@ internal abstract class RecordKind(SnapshotSection section)
 
     protected abstract int Count(RecordTable table);
 
-    protected abstract void SaveAll(RecordTable table, StateHash hash, ContentWriter content);
+    /// <summary>The steps of a stored snapshot run while later commands change the table.</summary>
+    protected abstract IEnumerable<bool> SaveAll(RecordTable table, StateHash hash, ContentWriter content);
 
     protected abstract void LoadAll(RecordTable table, StateHash hash, ContentReader content, int count, Slot applied);
 }
 
-/// <summary>Records that are saved all at once. Those that are backed up must be immutable.</summary>
+/// <summary>Records that are objects. Those that are backed up need a view, or their own <see cref="ForBackup"/>.</summary>
 internal abstract class RecordKind<T>(SnapshotSection section) : RecordKind(section)
 {
     /// <summary>Whether records have messages, which are stored but not hashed: another build, or a library, may word them anew.</summary>
     protected virtual bool HasMessages => false;
 
+    /// <summary>Whether <see cref="All"/> keeps what it had when it was called. Other records are encoded at once, so they must be few.</summary>
+    protected virtual bool HasView => false;
+
     public sealed override IEnumerable<BackupItem> Capture(RecordTable table, out int count)
     {
-        T[] records = InBackup is null ? [] : [.. ForBackup(table)];
+        (IEnumerable<T> records, count) = InBackup is null ? ([], 0) : ForBackup(table);
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        count = records.Length;
         return records.Select(record =>
         {
             output.ResetWrittenCount();
@@ -96,7 +103,7 @@ internal abstract class RecordKind<T>(SnapshotSection section) : RecordKind(sect
     /// <summary>Fills a new table from a snapshot. It must enumerate <paramref name="records"/> once, to their end.</summary>
     protected abstract void Add(RecordTable table, IEnumerable<T> records, Slot applied);
 
-    protected virtual IEnumerable<T> ForBackup(RecordTable table) => All(table);
+    protected virtual (IEnumerable<T> Records, int Count) ForBackup(RecordTable table) => (All(table), Count(table));
 
     /// <returns>The key that the record belongs to, or an empty one.</returns>
     protected virtual string WriteItem(WireWriter writer, T record)
@@ -105,24 +112,10 @@ internal abstract class RecordKind<T>(SnapshotSection section) : RecordKind(sect
         return "";
     }
 
-    protected sealed override void SaveAll(RecordTable table, StateHash hash, ContentWriter content)
+    protected sealed override IEnumerable<bool> SaveAll(RecordTable table, StateHash hash, ContentWriter content)
     {
-        ContentWriter hashed = HasMessages ? new(cutter: null) : content;
-        int count = 0;
-        foreach (T record in All(table))
-        {
-            Write(hashed.Item, record, hasMessages: false);
-            hashed.EndItem(hash);
-            if (HasMessages && content.IsStored)
-            {
-                Write(content.Item, record, hasMessages: true);
-                content.EndItem();
-            }
-
-            count++;
-        }
-
-        Invariant.Require(count == Count(table), $"{count} records of {this}, {Count(table)} announced");
+        IEnumerable<EncodedItem> items = Encode(All(table), Count(table), HasMessages && content.IsStored);
+        return content.Steps(HasView ? items : [.. items.Select(item => item.Copy())], hash);
     }
 
     protected sealed override void LoadAll(RecordTable table, StateHash hash, ContentReader content, int count, Slot applied)
@@ -143,5 +136,25 @@ internal abstract class RecordKind<T>(SnapshotSection section) : RecordKind(sect
                 yield return record;
             }
         }
+    }
+
+    private IEnumerable<EncodedItem> Encode(IEnumerable<T> records, int count, bool storesMessages)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        foreach (T record in records)
+        {
+            output.ResetWrittenCount();
+            Write(new WireWriter(output), record, hasMessages: false);
+            int hashed = output.WrittenCount;
+            if (storesMessages)
+            {
+                Write(new WireWriter(output), record, hasMessages: true);
+            }
+
+            count--;
+            yield return new EncodedItem(output.WrittenMemory[(storesMessages ? hashed : 0)..], output.WrittenMemory[..hashed]);
+        }
+
+        Invariant.Require(count == 0, $"{count} more records of {this} were announced than written");
     }
 }

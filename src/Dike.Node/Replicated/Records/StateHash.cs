@@ -19,18 +19,26 @@ internal sealed class StateHash(int level = 0)
     public int Level => level;
 
     /// <summary>The hash of a state that is there as a whole.</summary>
-    public static UInt128 Compute(Applier applier) => Save(applier, new ContentWriter(cutter: null)).End();
+    public static UInt128 Compute(Applier applier)
+    {
+        StateHash hash = Save(applier, new ContentWriter(cutter: null), out IEnumerator<bool> steps);
+        while (steps.MoveNext())
+        {
+        }
 
-    /// <summary>Writes and hashes all records. If <paramref name="content"/> is stored, the keys' records are left to the caller.</summary>
-    public static StateHash Save(Applier applier, ContentWriter content)
+        return hash.End();
+    }
+
+    /// <summary>
+    /// Captures all records, which the <paramref name="steps"/> then write and hash. If <paramref name="content"/> is stored, the keys' records
+    /// are left to the caller.
+    /// </summary>
+    public static StateHash Save(Applier applier, ContentWriter content, out IEnumerator<bool> steps)
     {
         var hash = new StateHash(applier.Tables.Level);
         hash.Append(applier.LogTime);
-        foreach (RecordKind kind in RecordTable.Kinds)
-        {
-            kind.Save(applier.Tables, hash, content);
-        }
-
+        IEnumerable<bool>[] kinds = [.. RecordTable.Kinds.Select(kind => kind.Save(applier.Tables, hash, content))];
+        steps = kinds.SelectMany(kind => kind).GetEnumerator();
         return hash;
     }
 

@@ -29,8 +29,17 @@ internal struct KeptMachine(object machine)
 
     public object Machine { get; set; } = machine;
 
-    /// <summary>Its export in this build's layout; null if a command has run since. Never written to, so cursors may share it.</summary>
-    public byte[]? Bytes { get; set; }
+    /// <summary>Whether the key's packed bytes are its export: no command has run since.</summary>
+    public bool IsPacked { get; set; }
+
+    /// <summary>Whether an import gives it back, so that it may be evicted. Null if nobody has tried since its last command.</summary>
+    public bool? IsRestorable { get; set; }
+
+    /// <summary>Whether it was used since the cache last looked at it.</summary>
+    public bool IsUsed { get; set; }
+
+    /// <summary>The bytes of its last export, plus those of the arguments since. Set by the <see cref="MachineCache"/>.</summary>
+    public int Size { get; set; }
 
     /// <inheritdoc cref="KeyRecord.Changed"/>
     public long Changed { get; set; }

@@ -38,6 +38,18 @@ internal sealed class ContentWriter
         _item.ResetWrittenCount();
     }
 
+    /// <summary>Each step writes and hashes one item.</summary>
+    public IEnumerable<bool> Steps(IEnumerable<EncodedItem> items, StateHash hash)
+    {
+        foreach (EncodedItem item in items)
+        {
+            hash.Item(item.Hashed.Span);
+            AppendCount(item.Stored.Length);
+            _cutter?.Append(item.Stored.Span);
+            yield return true;
+        }
+    }
+
     private void AppendCount(int count)
     {
         Span<byte> bytes = stackalloc byte[sizeof(uint)];

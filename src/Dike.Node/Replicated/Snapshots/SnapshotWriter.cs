@@ -4,7 +4,7 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// Writes the replicated state of one slot as a snapshot's content while later commands go on: everything but the machines at once, the machines key by key, a bounded
+/// Writes the replicated state of one slot as a snapshot's content while later commands go on: the small tables are captured at once, and records are written, a bounded
 /// number of bytes per turn. Before a key changes for the first time its state of the snapshot's slot is set aside, so what is written is the state of one slot, and equal
 /// slots give equal bytes. Owned by <c>GroupSnapshots</c>.
 /// </summary>
@@ -27,6 +27,9 @@ internal sealed class SnapshotWriter
     private readonly WireWriter _writer;
     private readonly StateHash _hash;
     private readonly UInt128 _chain;
+
+    // The records before the keys' states; null once they are written.
+    private IEnumerator<bool>? _records;
     private string? _last;
 
     public SnapshotWriter(Applier applier, int group, string machine, long bytesSinceDue, int blockBytes)
@@ -42,7 +45,8 @@ internal sealed class SnapshotWriter
         _cutter.Append([.. Magic, applier.Tables.Level == 0 ? FormatWithoutLevel : Format]);
         WriteHeader(applier, group, machine, bytesSinceDue);
         WriteSmallSections(applier);
-        _hash = StateHash.Save(applier, _content);
+        _hash = StateHash.Save(applier, _content, out _records);
+        WriteRecords(until: blockBytes);
         _cursor = new StateCursor(_states);
         _states.Changing += _cursor.SetAside;
     }
@@ -62,7 +66,10 @@ internal sealed class SnapshotWriter
             + $"There is no snapshot of slot {_slot}, and the log is not cut."
         : null;
 
-    public bool IsDone => _cursor.IsDone;
+    public bool IsDone => _records is null && _cursor.IsDone;
+
+    /// <summary>Whether only keys' states are left to write.</summary>
+    public bool IsAtStates => _records is null && !_cursor.IsDone;
 
     /// <summary>How many bytes have been written.</summary>
     public long Bytes => _cutter.Bytes;
@@ -70,10 +77,11 @@ internal sealed class SnapshotWriter
     /// <summary>How many bytes the states and keys take that were set aside and are not written yet, about.</summary>
     public long BytesAside => _cursor.Bytes;
 
-    /// <summary>Writes keys until so many bytes are written or none is left; one key at least.</summary>
+    /// <summary>Writes records until so many bytes are written or none is left; one at least.</summary>
     public void Continue(int budget)
     {
         long until = _cutter.Bytes + budget;
+        WriteRecords(until);
         while (_cutter.Bytes < until && _cursor.TryNext(out KeyRecord record))
         {
             Invariant.Require(string.CompareOrdinal(record.Key, _last) > 0, $"key '{record.Key}' behind '{_last}'");
@@ -101,6 +109,14 @@ internal sealed class SnapshotWriter
         Invariant.Require(IsDone, $"the snapshot of {_slot} ends at key '{_last}'");
         UInt128 hash = _cutter.End();
         return new SnapshotInfo(_slot, _configuration.Id, _configuration.Members, _cutter.Bytes, hash);
+    }
+
+    private void WriteRecords(long until)
+    {
+        while (_records is not null && _cutter.Bytes < until)
+        {
+            _records = _records.MoveNext() ? _records : null;
+        }
     }
 
     private void WriteHeader(Applier applier, int group, string machine, long bytesSinceDue)

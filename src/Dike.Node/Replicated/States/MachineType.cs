@@ -36,6 +36,9 @@ internal abstract class MachineType
     /// <summary>Set by the node that runs it, before a group does. Null outside a node, where subclasses succeed.</summary>
     public SubclassRule? Subclasses { get; set; }
 
+    /// <summary>Set by the node that runs it.</summary>
+    public CacheLimits Cache { get; } = new();
+
     /// <summary>Builds with the same layout export one state as the same bytes, unless it is <see cref="OpaqueLayout"/>.</summary>
     public uint Layout => (_layout ??= new(FindLayout())).Value;
 

@@ -34,7 +34,7 @@ internal sealed class StateCursor(StateTable states)
     public bool TryTakeEarly(string key, out KeyRecord record)
     {
         record = default;
-        return _unread > 0 && string.CompareOrdinal(key, _position) > 0 && _changed.Add(key) && states.Find(key) is not null
+        return _unread > 0 && string.CompareOrdinal(key, _position) > 0 && _changed.Add(key) && states.Contains(key)
             && TryRead(key, out record);
     }
 
@@ -43,7 +43,7 @@ internal sealed class StateCursor(StateTable states)
     {
         if (TryTakeEarly(key, out KeyRecord record))
         {
-            _aside.Enqueue(states.At(key).Bytes is null ? record with { Bytes = record.Bytes.ToArray() } : record, key);
+            _aside.Enqueue(record with { Bytes = record.Bytes.ToArray() }, key);
             _bytesAside += record.Bytes.Length;
         }
     }

@@ -25,7 +25,7 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
 
     public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
     {
-        if (table.States.Find(key) is not null)
+        if (table.States.Contains(key))
         {
             return false;
         }
@@ -39,8 +39,8 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
 
     protected override int Count(RecordTable table) => table.States.Count;
 
-    /// <summary>A state check exports every machine anew. So it also finds one that something other than a command has changed.</summary>
-    protected override void SaveAll(RecordTable table, StateHash hash, ContentWriter content)
+    /// <summary>A state check exports every live machine anew. So it also finds one that something other than a command has changed.</summary>
+    protected override IEnumerable<bool> SaveAll(RecordTable table, StateHash hash, ContentWriter content)
     {
         foreach (string key in content.IsStored ? [] : table.States.Keys)
         {
@@ -56,6 +56,8 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
             content.Item.String(failure.GetType().ToString());
             content.EndItem(hash);
         }
+
+        yield break;
     }
 
     protected override void LoadAll(RecordTable table, StateHash hash, ContentReader content, int count, Slot applied)
@@ -74,9 +76,7 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
                 throw new InvalidFrameException($"key '{PlainText.Escape(key)}' is out of order, or was changed after the snapshot's slot");
             }
 
-            // Migrated bytes need not be canonical, so they are not kept.
-            byte[] own = table.Revision.Migrate(key, state);
-            if (!table.States.TryImport(key, own, table.Revision.IsForeign ? MachineType.OpaqueLayout : layout, changed, out Exception? failure))
+            if (!table.States.TryLoad(key, table.Revision.Migrate(key, state), changed, IsOwn(table, layout), out Exception? failure))
             {
                 throw new InvalidFrameException(
                     $"the state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message}");
@@ -85,6 +85,10 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
             previous = key;
         }
     }
+
+    /// <summary>Migrated bytes need not be canonical. Those that the user's code helps to write are known to be only under the same code.</summary>
+    private static bool IsOwn(RecordTable table, uint layout) => !table.Revision.IsForeign && layout == table.Type.Layout
+        && (layout != MachineType.OpaqueLayout || (table.Revision.Current is { } revision && revision == table.Revision.Build.Own));
 
     private static int UnhashedBytes(int level) => level >= FeatureLevels.Records ? sizeof(uint) : 0;
 }

@@ -1,29 +1,34 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.InteropServices;
+using System.Runtime.CompilerServices;
 using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// The live machines of a group: one per key, or one for the whole partition. Replicated state, changed only while an entry is applied.
+/// The states of a group: one per key, or one for the whole partition, as packed bytes under a cache of live machines.
+/// Replicated state, changed only while an entry is applied.
 /// A key that was never written, or was forgotten, has no machine: it is in its initial state and takes no room.
 /// </summary>
 internal sealed class StateTable(MachineType type)
 {
-    private readonly Dictionary<string, KeptMachine> _machines = new(StringComparer.Ordinal);
-
-    // Kept in order all the time, because a snapshot that had to sort a million keys first would hold up the commands meanwhile.
-    private readonly SortedSet<string> _keys = new(StringComparer.Ordinal);
-
+    // It has every key. The bytes of a live machine count only while that is packed.
+    private readonly PackedStates _packed = new();
+    private readonly MachineCache _live = new(type.Cache);
     private readonly ArrayBufferWriter<byte> _export = new();
 
-    public int Count => _machines.Count;
+    public int Count => _packed.Count;
+
+    /// <summary>Not replicated.</summary>
+    public MachineCache Live => _live;
+
+    /// <summary>The memory of the packed keys and states.</summary>
+    public long PackedBytes => _packed.Bytes;
 
     /// <summary>All keys with a machine, in ordinal order: the order of a dictionary depends on its history.</summary>
-    public IEnumerable<string> Keys => _keys;
+    public IEnumerable<string> Keys => KeysFrom("");
 
-    /// <summary>Whether keys have their last changed slot, and keep their bytes from one export to their next command.</summary>
+    /// <summary>Whether keys have their last changed slot, and may be evicted.</summary>
     public bool KeepsRecords { get; set; }
 
     /// <summary>The slot that is being applied.</summary>
@@ -42,27 +47,45 @@ internal sealed class StateTable(MachineType type)
     public UndoPoints? Points { get; set; }
 
     /// <summary>The one state of a partition changes between any two snapshots, so its bytes would only take memory.</summary>
-    private bool KeepsBytes => KeepsRecords && type.Contract.Scope == StateScope.Key;
+    public bool KeepsBytes => KeepsRecords && type.Contract.Scope == StateScope.Key;
 
     /// <summary>The key's machine is about to run a command.</summary>
     public void BeforeChange(string key, ref KeptMachine kept)
     {
         Changing?.Invoke(Place(key));
-        kept.Bytes = null;
+        (kept.IsPacked, kept.IsRestorable) = (false, null);
     }
 
     /// <summary>A command has succeeded on a machine. One that fails must leave no trace, however a build rolls it back.</summary>
-    public void NoteChange(ref KeptMachine kept)
+    public void NoteChange(ref KeptMachine kept, int argumentBytes)
     {
-        Invariant.Require(kept.Bytes is null, $"a key has changed at slot {Applying}, and kept its former bytes");
+        Invariant.Require(!kept.IsPacked, $"a key has changed at slot {Applying}, and kept its former bytes");
         kept.Changed = KeepsRecords ? Applying.Value : 0;
+        _live.Resize(ref kept, (long)kept.Size + argumentBytes);
     }
 
-    /// <summary>The machine of a key, or null.</summary>
-    public object? Find(string key) => _machines.TryGetValue(Place(key), out KeptMachine kept) ? kept.Machine : null;
+    public bool Contains(string key) => !Unsafe.IsNullRef(ref _live.At(Place(key))) || _packed.TryGet(Place(key), out _, out _);
 
-    /// <summary>The same for who may replace it; a null reference if there is none. Valid until a key comes or goes.</summary>
-    public ref KeptMachine At(string key) => ref CollectionsMarshal.GetValueRefOrNullRef(_machines, Place(key));
+    /// <summary>The machine of a key, or null. A cold key is imported, and stays cold unless <paramref name="caches"/>.</summary>
+    /// <exception cref="GroupHaltedException">It cannot be imported.</exception>
+    public object? Find(string key, bool caches = true)
+    {
+        ref KeptMachine kept = ref caches ? ref At(key) : ref _live.At(Place(key));
+        return !Unsafe.IsNullRef(ref kept) ? kept.Machine : !caches && TryImportCold(Place(key), out KeptMachine cold) ? cold.Machine : null;
+    }
+
+    /// <summary>The same for who may replace it; a null reference if there is none. Valid until a machine comes or goes.</summary>
+    public ref KeptMachine At(string key)
+    {
+        ref KeptMachine kept = ref _live.At(Place(key));
+        if (Unsafe.IsNullRef(ref kept))
+        {
+            return ref TryImportCold(Place(key), out KeptMachine cold) ? ref Arrive(key, cold) : ref kept;
+        }
+
+        kept.IsUsed = true;
+        return ref kept;
+    }
 
     /// <summary>Makes a machine in its initial state.</summary>
     public bool TryCreate([NotNullWhen(true)] out object? machine, [NotNullWhen(false)] out Exception? failure)
@@ -91,48 +114,47 @@ internal sealed class StateTable(MachineType type)
     /// <summary>Gives a key another machine, or none, whether it has one or not.</summary>
     public void Replace(string key, object? machine)
     {
-        bool hasOne = Find(key) is not null;
-        if (hasOne)
-        {
-            BeforeChange(key, ref At(key));
-        }
-
-        if (hasOne && machine is not null)
-        {
-            At(key) = new KeptMachine(machine);
-            NoteChange(ref At(key));
-        }
-        else if (hasOne)
+        Changing?.Invoke(Place(key));
+        ref KeptMachine kept = ref _live.At(Place(key));
+        if (machine is null)
         {
             Drop(key);
         }
-        else if (machine is not null)
+        else if (Unsafe.IsNullRef(ref kept))
         {
             Put(key, new KeptMachine(machine));
+        }
+        else
+        {
+            kept = new KeptMachine(machine) { Size = kept.Size };
+            NoteChange(ref kept, 0);
         }
 
         Invariant.Require(Find(key) == machine, $"key '{key}'");
     }
 
-    /// <summary>Makes <paramref name="machine"/> the machine of a key that has none.</summary>
+    /// <summary>Makes <paramref name="machine"/> the machine of a key that has no live one.</summary>
     public void Put(string key, KeptMachine machine)
     {
         Changing?.Invoke(Place(key));
-        NoteChange(ref machine);
-        Add(Place(key), machine);
+
+        // Not exported yet, because a transaction writes to its state collections after this.
+        _packed.Put(Place(key), [], 0);
+        NoteChange(ref Arrive(Place(key), machine), 0);
     }
 
     public void Drop(string key)
     {
-        bool isGone = _machines.Remove(Place(key)) & _keys.Remove(Place(key));
-        Invariant.Require(isGone && _keys.Count == _machines.Count, $"key '{key}' of {_machines.Count}, {_keys.Count} in order");
+        _packed.Remove(Place(key));
+        _live.Remove(Place(key));
+        Invariant.Require(_live.Count <= Count, $"key '{key}': {_live.Count} live of {Count}");
     }
 
-    /// <summary>The keys with a machine that follow <paramref name="last"/>, or all, in ordinal order. Valid until the table changes.</summary>
-    public IEnumerable<string> KeysBehind(string? last) => last is null ? _keys : KeysFrom(last).Where(key => key != last);
+    /// <summary>The keys with a state that follow <paramref name="last"/>, or all, in ordinal order. Valid until a key comes or goes.</summary>
+    public IEnumerable<string> KeysBehind(string? last) => KeysFrom(last is null ? "" : last + '\0');
 
     /// <summary>Those from <paramref name="first"/> on, likewise.</summary>
-    public IEnumerable<string> KeysFrom(string first) => _keys.Count > 0 && string.CompareOrdinal(first, _keys.Max) <= 0 ? _keys.GetViewBetween(first, _keys.Max) : [];
+    public IEnumerable<string> KeysFrom(string first) => _packed.KeysFrom(first);
 
     /// <summary>Exports the machine's state.</summary>
     /// <param name="machine">The machine.</param>
@@ -145,9 +167,15 @@ internal sealed class StateTable(MachineType type)
         return isExported;
     }
 
-    /// <summary>The record of a key, from a new export of its machine. It is valid until the next export.</summary>
-    public bool TryExportRecord(string key, out KeyRecord record, [NotNullWhen(false)] out Exception? failure) =>
-        TryExport(key, At(key), out record, out failure);
+    /// <summary>The record of a key, from a new export if its machine is live. It is valid until the next export or change.</summary>
+    public bool TryExportRecord(string key, out KeyRecord record, [NotNullWhen(false)] out Exception? failure)
+    {
+        ref KeptMachine kept = ref _live.At(Place(key));
+        failure = null;
+        bool isRead = Unsafe.IsNullRef(ref kept) || type.TryExport(kept.Machine, _export, out failure);
+        record = Unsafe.IsNullRef(ref kept) ? PackedRecordOf(key) : new KeyRecord(key, _export.WrittenMemory, type.Layout, kept.Changed);
+        return isRead;
+    }
 
     /// <summary>
     /// The same for a snapshot or backup, which exports only a key that has had a command since its last export. None is taken of a state that a
@@ -155,14 +183,85 @@ internal sealed class StateTable(MachineType type)
     /// </summary>
     public bool TryCapture(string key, out KeyRecord record, [NotNullWhen(false)] out Exception? failure)
     {
-        ref KeptMachine kept = ref At(key);
-        if (kept.Bytes is not null)
+        ref KeptMachine kept = ref _live.At(Place(key));
+        if (Unsafe.IsNullRef(ref kept) || kept.IsPacked)
         {
-            (record, failure) = (new KeyRecord(key, kept.Bytes, type.Layout, kept.Changed), null);
+            (record, failure) = (PackedRecordOf(key), null);
             return true;
         }
 
-        if (!TryExport(key, kept, out record, out failure))
+        bool isExported = TryPack(key, ref kept, out failure);
+        record = new KeyRecord(key, _export.WrittenMemory, type.Layout, kept.Changed);
+        return isExported;
+    }
+
+    /// <summary>Adds a key from a snapshot. Bytes that this build would export as they are stay cold.</summary>
+    public bool TryLoad(string key, ReadOnlySpan<byte> state, long changed, bool isOwn, [NotNullWhen(false)] out Exception? failure)
+    {
+        failure = null;
+        if (isOwn && KeepsBytes)
+        {
+            _packed.Put(key, state, changed);
+            return true;
+        }
+
+        if (!type.TryImport(state, out object? machine, out failure))
+        {
+            return false;
+        }
+
+        // A replica that replays the key's commands exports it with this build. Other bytes for the same state would look like a divergence.
+        bool isCold = KeepsBytes && type.TryExport(machine, _export, out _)
+            && (state.SequenceEqual(_export.WrittenSpan) || type.TryImport(_export.WrittenSpan, out _, out _));
+        _packed.Put(Place(key), isCold ? _export.WrittenSpan : [], changed);
+        if (!isCold)
+        {
+            _live.Add(Place(key), new KeptMachine(machine) { Changed = changed, Size = state.Length });
+        }
+
+        return true;
+    }
+
+    private ref KeptMachine Arrive(string key, KeptMachine machine)
+    {
+        if (KeepsBytes)
+        {
+            _live.Arrivals.Push(key);
+        }
+
+        machine.IsUsed = true;
+        return ref _live.Add(key, machine);
+    }
+
+    private bool TryImportCold(string key, out KeptMachine kept)
+    {
+        kept = default;
+        if (!_packed.TryGet(key, out ReadOnlyMemory<byte> state, out long changed))
+        {
+            return false;
+        }
+
+        // Never a command's result, because the key may be live on other replicas.
+        kept = type.TryImport(state.Span, out object? machine, out Exception? failure)
+            ? new KeptMachine(machine) { IsPacked = true, IsRestorable = true, Changed = changed, Size = state.Length }
+            : throw new GroupHaltedException(
+                Applying,
+                $"the state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message} "
+                + "Its data is kept. Deploy a build whose constructors, Import and OnRestored accept it.",
+                failure);
+        return true;
+    }
+
+    private KeyRecord PackedRecordOf(string key)
+    {
+        bool isThere = _packed.TryGet(key, out ReadOnlyMemory<byte> state, out long changed);
+        Invariant.Require(isThere && KeepsBytes, $"key '{key}' has no packed state");
+        return new KeyRecord(key, state, type.Layout, changed);
+    }
+
+    private bool TryPack(string key, ref KeptMachine kept, [NotNullWhen(false)] out Exception? failure)
+    {
+        if (!type.TryExport(kept.Machine, _export, out failure))
         {
             return false;
         }
@@ -174,43 +273,15 @@ internal sealed class StateTable(MachineType type)
         }
 
         // The next command would take another export, unless its undo point gets this one.
-        Points?.Adopt(ref kept, record.Bytes.Span);
+        Points?.Adopt(ref kept, _export.WrittenSpan);
+        _live.Resize(ref kept, _export.WrittenCount);
         if (KeepsBytes)
         {
-            kept.Bytes = record.Bytes.ToArray();
-            record = record with { Bytes = kept.Bytes };
+            _packed.Put(key, _export.WrittenSpan, kept.Changed);
+            kept.IsPacked = true;
         }
 
         return true;
-    }
-
-    /// <summary>Makes a machine from a stored record, and makes it the key's.</summary>
-    public bool TryImport(string key, byte[] state, uint layout, long changed, [NotNullWhen(false)] out Exception? failure)
-    {
-        Invariant.Require(!_machines.ContainsKey(Place(key)), $"key {key}");
-        if (!type.TryImport(state, out object? machine, out failure))
-        {
-            return false;
-        }
-
-        // A replica that replays the key's commands exports it with this build. Other bytes for the same state would look like a divergence.
-        bool isOwn = KeepsBytes && layout == type.Layout && layout != MachineType.OpaqueLayout;
-        Add(Place(key), new KeptMachine(machine) { Bytes = isOwn ? state : null, Changed = changed });
-        return true;
-    }
-
-    private bool TryExport(string key, in KeptMachine kept, out KeyRecord record, [NotNullWhen(false)] out Exception? failure)
-    {
-        bool isExported = type.TryExport(kept.Machine, _export, out failure);
-        record = new KeyRecord(key, _export.WrittenMemory, type.Layout, kept.Changed);
-        return isExported;
-    }
-
-    private void Add(string key, KeptMachine machine)
-    {
-        _machines.Add(key, machine);
-        _keys.Add(key);
-        Invariant.Require(_keys.Count == _machines.Count, $"key '{key}' of {_machines.Count}, {_keys.Count} in order");
     }
 
     // For a partition-scoped machine the key of a call only routes it.

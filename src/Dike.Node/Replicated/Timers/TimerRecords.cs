@@ -10,6 +10,8 @@ internal sealed class TimerRecords() : RecordKind<PendingTimer>(SnapshotSection.
 
     protected override bool IsAlwaysThere => true;
 
+    protected override bool HasView => true;
+
     public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
     {
         // Timers arrive in due order, and their new ids keep it.

@@ -1,3 +1,7 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
+using System.Text;
 using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
@@ -8,36 +12,51 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class TimerTable
 {
-    private readonly SortedSet<TimerId> _order = [];
-    private readonly Dictionary<TimerId, PendingTimer> _byId = [];
-    private readonly Dictionary<string, SortedSet<TimerId>> _byKey = new(StringComparer.Ordinal);
+    private const int IdBytes = sizeof(long) + sizeof(long) + sizeof(int);
+    private const int HashBytes = sizeof(uint);
+    private const int HeadBytes = sizeof(uint) + sizeof(ushort);
 
-    public int Count => _order.Count;
+    // From the id to the method, the length of the key, the key and the arguments.
+    private readonly PackedMap _byId = new();
+
+    // The hash of the key and the id, without a value.
+    private readonly PackedMap _byKey = new();
+    private readonly SortedDictionary<uint, int> _methods = [];
+
+    public int Count => _byId.Count;
+
+    /// <summary>The memory that they take.</summary>
+    public long Bytes => _byId.Bytes + _byKey.Bytes;
 
     /// <summary>The bytes of the arguments of all that this table has ever had. Not replicated.</summary>
     public long BytesEverSet { get; private set; }
 
     /// <summary>The log time at which the next one is due, or null if there is none.</summary>
-    public long? NextDue => _order.Count == 0 ? null : _order.Min.Due;
+    public long? NextDue => _byId.First is { } first ? IdOf(first.Key.Span).Due : null;
 
-    /// <summary>All of them, in the order of their turns.</summary>
-    public IEnumerable<PendingTimer> All => _order.Select(id => _byId[id]);
+    /// <summary>All of them as they are now, whatever changes later, in the order of their turns.</summary>
+    public IEnumerable<PendingTimer> All => _byId.View().Select(record => Unpack(IdOf(record.Key.Span), record.Value.Span));
+
+    /// <summary>The commands that they call.</summary>
+    public IEnumerable<uint> Methods => _methods.Where(method => method.Value > 0).Select(method => method.Key);
 
     /// <summary>Those that are due at a log time, in the order of their turns. Valid until the table changes.</summary>
-    public IEnumerable<TimerId> DueAt(long logTime) => _order.TakeWhile(id => id.Due <= logTime);
+    public IEnumerable<TimerId> DueAt(long logTime) => _byId.From([]).Select(record => IdOf(record.Key.Span)).TakeWhile(id => id.Due <= logTime);
 
-    public PendingTimer? Find(TimerId id) => _byId.GetValueOrDefault(id);
+    public PendingTimer? Find(TimerId id) =>
+        _byId.TryGet(IndexKey("", id).AsSpan(HashBytes), out ReadOnlyMemory<byte> value) ? Unpack(id, value.Span) : null;
 
     public void Add(PendingTimer timer)
     {
-        bool isNew = _order.Add(timer.Id) & _byId.TryAdd(timer.Id, timer);
-        Invariant.Require(isNew && _order.Count == _byId.Count, $"{timer.Id} of {_byId.Count}, {_order.Count} in order");
-        if (!_byKey.TryGetValue(timer.Key, out SortedSet<TimerId>? ofKey))
-        {
-            _byKey.Add(timer.Key, ofKey = []);
-        }
-
-        ofKey.Add(timer.Id);
+        (int before, byte[] index, int keyBytes) = (Count, IndexKey(timer.Key, timer.Id), Encoding.UTF8.GetByteCount(timer.Key));
+        Span<byte> value = _byId.Put(index.AsSpan(HashBytes), HeadBytes + keyBytes + timer.Arguments.Length);
+        MemoryMarshal.Write(value, timer.Method);
+        MemoryMarshal.Write(value[sizeof(uint)..], checked((ushort)keyBytes));
+        Encoding.UTF8.GetBytes(timer.Key, value[HeadBytes..]);
+        timer.Arguments.Span.CopyTo(value[(HeadBytes + keyBytes)..]);
+        _byKey.Put(index, 0);
+        Invariant.Require(Count == before + 1 && _byKey.Count == Count && timer.Id.Due >= 0, $"{timer.Id} of {Count}, {_byKey.Count} by key");
+        _methods[timer.Method] = _methods.GetValueOrDefault(timer.Method) + 1;
         BytesEverSet += timer.Arguments.Length;
     }
 
@@ -45,36 +64,48 @@ internal sealed class TimerTable
     /// <returns>The timer; null if it has run, was forgotten, or is not due at <paramref name="logTime"/>: then nothing is to be done, whoever has proposed it.</returns>
     public PendingTimer? Take(TimerId id, long logTime)
     {
-        if (id.Due > logTime || !_byId.Remove(id, out PendingTimer? timer))
+        if (id.Due > logTime || Find(id) is not { } timer)
         {
             return null;
         }
 
-        SortedSet<TimerId> ofKey = _byKey[timer.Key];
-        bool wasThere = _order.Remove(id) & ofKey.Remove(id);
-        Invariant.Require(wasThere && _order.Count == _byId.Count, $"{id} of {_byId.Count}, {_order.Count} in order");
-        if (ofKey.Count == 0)
-        {
-            _byKey.Remove(timer.Key);
-        }
-
+        byte[] index = IndexKey(timer.Key, id);
+        bool wasThere = _byId.Remove(index.AsSpan(HashBytes)) & _byKey.Remove(index);
+        Invariant.Require(wasThere && _byKey.Count == Count, $"{id} of {Count}, {_byKey.Count} by key");
+        _methods[timer.Method]--;
         return timer;
     }
 
     /// <summary>Drops all timers of a key.</summary>
     public void Forget(string key)
     {
-        if (!_byKey.Remove(key, out SortedSet<TimerId>? ofKey))
+        byte[] hash = IndexKey(key, default)[..HashBytes];
+        IEnumerable<PackedRecord> ofHash = _byKey.From(hash).TakeWhile(record => record.Key.Span.StartsWith(hash));
+        foreach (TimerId id in ofHash.Select(record => IdOf(record.Key.Span[HashBytes..])).Where(id => Find(id)!.Key == key).ToArray())
         {
-            return;
+            Take(id, id.Due);
         }
+    }
 
-        foreach (TimerId id in ofKey)
-        {
-            _order.Remove(id);
-            _byId.Remove(id);
-        }
+    /// <summary>Big-endian, so that the bytes of ids sort as the ids do.</summary>
+    private static byte[] IndexKey(string key, TimerId id)
+    {
+        byte[] index = new byte[HashBytes + IdBytes];
+        XxHash32.Hash(MemoryMarshal.AsBytes(key.AsSpan()), index);
+        BinaryPrimitives.WriteInt64BigEndian(index.AsSpan(HashBytes), id.Due);
+        BinaryPrimitives.WriteInt64BigEndian(index.AsSpan(HashBytes + sizeof(long)), id.Slot.Value);
+        BinaryPrimitives.WriteInt32BigEndian(index.AsSpan(^sizeof(int)), id.Ordinal);
+        return index;
+    }
 
-        Invariant.Require(_order.Count == _byId.Count, $"key '{key}': {_byId.Count}, {_order.Count} in order");
+    private static TimerId IdOf(ReadOnlySpan<byte> id) => new(
+        BinaryPrimitives.ReadInt64BigEndian(id),
+        new Slot(BinaryPrimitives.ReadInt64BigEndian(id[sizeof(long)..])),
+        BinaryPrimitives.ReadInt32BigEndian(id[^sizeof(int)..]));
+
+    private static PendingTimer Unpack(TimerId id, ReadOnlySpan<byte> value)
+    {
+        int end = HeadBytes + MemoryMarshal.Read<ushort>(value[sizeof(uint)..]);
+        return new PendingTimer(id, Encoding.UTF8.GetString(value[HeadBytes..end]), MemoryMarshal.Read<uint>(value), value[end..].ToArray());
     }
 }

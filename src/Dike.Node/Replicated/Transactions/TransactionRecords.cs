@@ -7,14 +7,8 @@ internal sealed class TransactionRecords() : RecordKind(SnapshotSection.Transact
 {
     protected override int Count(RecordTable table) => TransactionCodec.CountOf(table.Transactions);
 
-    protected override void SaveAll(RecordTable table, StateHash hash, ContentWriter content)
-    {
-        foreach (ReadOnlyMemory<byte> item in TransactionCodec.ItemsOf(table.Transactions))
-        {
-            content.Item.Raw(item.Span);
-            content.EndItem(hash);
-        }
-    }
+    protected override IEnumerable<bool> SaveAll(RecordTable table, StateHash hash, ContentWriter content) =>
+        content.Steps([.. TransactionCodec.ItemsOf(table.Transactions).Select(item => new EncodedItem(item, item).Copy())], hash);
 
     protected override void LoadAll(RecordTable table, StateHash hash, ContentReader content, int count, Slot applied)
     {

@@ -65,12 +65,12 @@ internal sealed class GroupCapture
         applier.States.Count,
         applier.Timers.Count,
         [
-            .. applier.Timers.All.Select(timer => timer.Method).Distinct()
+            .. applier.Timers.Methods
                 .Select(tag => applier.Contract.Find(tag)?.Name ?? tag.ToString("x8", CultureInfo.InvariantCulture)),
         ],
         besidesKeys - applier.Timers.Count)
     {
-        HasLayouts = applier.Sessions.Idempotency.ForBackup.Any(record => record.Result is not { PrintLayout: 0, ValueLayout: 0 }),
+        HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
     };
 
     private void BeforeChange(string key) => ExportState(key);

@@ -67,6 +67,8 @@ internal sealed class GroupHost
 
     public GroupDescription Description => _core.Description;
 
+    public CacheLimits Cache => _core.Applier.Type.Cache;
+
     public bool IsHalted => HaltedBy is not null;
 
     /// <summary>What halted it, or null.</summary>

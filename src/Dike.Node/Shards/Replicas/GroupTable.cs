@@ -35,6 +35,7 @@ internal sealed class GroupTable
         bool isNew = _byNumber.TryAdd(host.Description.Group.Value, host);
         Invariant.Require(isNew, $"group {host.Description.Group.Value} is open");
         _ordered.Add(host);
+        host.Cache.AddGroups(1);
         host.Join(this);
     }
 
@@ -43,6 +44,7 @@ internal sealed class GroupTable
     {
         _byNumber.Remove(host.Description.Group.Value);
         _ordered.Remove(host);
+        host.Cache.AddGroups(-1);
     }
 
     /// <summary>The turn is about to apply what is decided.</summary>

@@ -153,7 +153,7 @@ public sealed class DivergenceTests
             var hash = new StateHash();
             var table = new RecordTable(new MachineType<Ledger>());
             table.Sessions.Restore([session]);
-            new SessionRecords().Save(table, hash, new ContentWriter(cutter: null));
+            Assert.Single(new SessionRecords().Save(table, hash, new ContentWriter(cutter: null)));
             return hash.End();
         }
     }

@@ -1,0 +1,36 @@
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// How many live machines of one class a node keeps. Its groups get equal shares, because keys hash evenly. Not replicated: no result may depend
+/// on it. The node's loop writes it, and apply threads may read an older share.
+/// </summary>
+internal sealed class CacheLimits
+{
+    public const int DefaultKeys = 262_144;
+
+    /// <summary>A group keeps so many, whatever their size: a large machine that was imported for every command would stall its node.</summary>
+    public const int LeastKeys = UndoPoints.LeastPoints;
+
+    private int _keys = DefaultKeys;
+    private long _bytes = long.MaxValue;
+    private int _groups;
+
+    public int KeysPerGroup { get; private set; } = DefaultKeys;
+
+    public long BytesPerGroup { get; private set; } = long.MaxValue;
+
+    /// <summary>In tests, asked after each entry and query whether to evict all that can be.</summary>
+    public Func<bool>? EvictsNow { get; set; }
+
+    public void Reset(int keys, long bytes)
+    {
+        (_keys, _bytes, _groups) = (keys, bytes, 0);
+        AddGroups(0);
+    }
+
+    public void AddGroups(int count)
+    {
+        _groups += count;
+        (KeysPerGroup, BytesPerGroup) = (_keys / Math.Max(_groups, 1), _bytes / Math.Max(_groups, 1));
+    }
+}

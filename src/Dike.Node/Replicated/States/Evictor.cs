@@ -1,0 +1,82 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Dike.Paxos;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// Keeps a group's <see cref="MachineCache"/> within its limits. A machine that an import would not give back stays live, so eviction changes
+/// nothing replicated, and each replica evicts when it likes.
+/// </summary>
+internal sealed class Evictor(MachineType type, StateTable states, TransactionTable locks)
+{
+    /// <summary>Bounds the pause of one call.</summary>
+    private const int StepsPerTrim = 64;
+
+    private const int ScratchBytes = 64 << 10;
+
+    private readonly MachineCache _live = states.Live;
+    private ArrayBufferWriter<byte> _again = new();
+
+    /// <summary>Call it only between entries: within one, state collections may hold a transaction's uncommitted writes.</summary>
+    public void Trim()
+    {
+        if ((_live.Arrivals.Count > 0 || _live.IsOverfull || type.Cache.EvictsNow is not null) && states.KeepsBytes)
+        {
+            Sweep(StepsPerTrim + (2 * _live.Arrivals.Count));
+        }
+    }
+
+    private void Sweep(int steps)
+    {
+        while (_live.Arrivals.TryPop(out string? key))
+        {
+            // Only an export tells the size of a new machine.
+            ref KeptMachine kept = ref _live.At(key);
+            if (!Unsafe.IsNullRef(ref kept) && (kept.Size > 0 || TryPack(key, verifies: false)) && !_live.Admits(kept))
+            {
+                Evict(key);
+            }
+        }
+
+        bool evictsAll = type.Cache.EvictsNow?.Invoke() == true;
+        for (; steps > 0 && (evictsAll ? _live.Count > 0 : _live.IsOverfull); steps--)
+        {
+            if (_live.NextUnused() is { } unused)
+            {
+                Evict(unused);
+            }
+        }
+    }
+
+    private void Evict(string key)
+    {
+        ref KeptMachine kept = ref _live.At(key);
+        if (!locks.IsLocked(key) && (kept.IsRestorable ??= TryPack(key, verifies: true)))
+        {
+            Invariant.Require(kept.IsPacked, $"key '{key}' would lose its last commands");
+            _live.Remove(key);
+        }
+    }
+
+    private bool TryPack(string key, bool verifies)
+    {
+        try
+        {
+            return states.TryCapture(key, out KeyRecord record, out _) && (!verifies || RoundTrips(record.Bytes.Span));
+        }
+        catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not InvariantViolatedException)
+        {
+            // Nothing is lost, so the replica need not halt.
+            return false;
+        }
+    }
+
+    private bool RoundTrips(ReadOnlySpan<byte> state)
+    {
+        bool isSame = type.TryImport(state, out object? copy, out _)
+            && (type.Contract.ExportMayVary || (type.TryExport(copy, _again, out _) && state.SequenceEqual(_again.WrittenSpan)));
+        _again = _again.Capacity > ScratchBytes ? new() : _again;
+        return isSame;
+    }
+}

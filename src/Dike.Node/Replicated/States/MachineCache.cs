@@ -1,0 +1,92 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Dike.Paxos;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>The live machines of a group, and which of them to evict next, by the clock algorithm. Owned by the <see cref="StateTable"/>.</summary>
+internal sealed class MachineCache(CacheLimits limits)
+{
+    /// <summary>About what a small machine, its key and its entry take.</summary>
+    private const int BytesPerMachine = 160;
+
+    /// <summary>Objects take several times the bytes of their export.</summary>
+    private const int BytesPerExportedByte = 4;
+
+    /// <summary>A state of this size is about as cheap to import as to find.</summary>
+    private const int SmallBytes = 256;
+
+    private const int MissesPerAdmission = 17;
+
+    private readonly Dictionary<string, KeptMachine> _machines = new(StringComparer.Ordinal);
+    private readonly Queue<string> _hand = new();
+    private long _sizes;
+    private long _misses;
+
+    public int Count => _machines.Count;
+
+    /// <summary>The keys that became live since the <see cref="Evictor"/> last ran.</summary>
+    public Stack<string> Arrivals { get; } = new();
+
+    /// <summary>An estimate of their memory.</summary>
+    public long Bytes => ((long)Count * BytesPerMachine) + (_sizes * BytesPerExportedByte);
+
+    public bool IsOverfull => Count > CacheLimits.LeastKeys && (Count > limits.KeysPerGroup || Bytes > limits.BytesPerGroup);
+
+    /// <summary>A null reference if the key is not live. Valid until a machine is added.</summary>
+    public ref KeptMachine At(string key) => ref CollectionsMarshal.GetValueRefOrNullRef(_machines, key);
+
+    public ref KeptMachine Add(string key, scoped in KeptMachine machine)
+    {
+        ref KeptMachine kept = ref CollectionsMarshal.GetValueRefOrAddDefault(_machines, key, out bool wasLive);
+        Invariant.Require(!wasLive, $"key '{key}' has two machines");
+        kept = machine;
+        _sizes += machine.Size;
+        return ref kept;
+    }
+
+    public void Remove(string key)
+    {
+        if (_machines.Remove(key, out KeptMachine kept) && kept.Point?.Machine == kept.Machine)
+        {
+            kept.Point.Machine = null;
+        }
+
+        _sizes -= kept.Size;
+    }
+
+    public void Resize(ref KeptMachine kept, long size)
+    {
+        size = Math.Min(size, int.MaxValue);
+        _sizes += size - kept.Size;
+        kept.Size = (int)size;
+    }
+
+    /// <summary>
+    /// Whether a machine that has just come in may stay. A full cache takes few small ones, so that keys which are used once neither displace
+    /// the busy ones nor outlive the youngest generation of the heap.
+    /// </summary>
+    public bool Admits(in KeptMachine kept) => !IsOverfull || kept.Size > SmallBytes || ++_misses % MissesPerAdmission == 0;
+
+    /// <summary>Moves the hand by one key, and returns that key if it was not used during the last round.</summary>
+    public string? NextUnused()
+    {
+        if (_hand.Count == 0)
+        {
+            foreach (string live in _machines.Keys)
+            {
+                _hand.Enqueue(live);
+            }
+        }
+
+        string key = _hand.Dequeue();
+        ref KeptMachine kept = ref At(key);
+        if (Unsafe.IsNullRef(ref kept))
+        {
+            return null;
+        }
+
+        (bool wasUsed, kept.IsUsed) = (kept.IsUsed, false);
+        return wasUsed ? null : key;
+    }
+}

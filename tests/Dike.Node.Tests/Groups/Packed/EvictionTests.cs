@@ -1,0 +1,91 @@
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using Dike.Node.Tests.Groups.Snapshots;
+using Dike.Wire;
+
+namespace Dike.Node.Tests.Groups.Packed;
+
+public sealed class EvictionTests
+{
+    private readonly MachineType<Fragile> _type = new();
+    private readonly GroupHarness _group;
+    private readonly Caller _caller;
+    private int _level = FeatureLevels.Records;
+
+    public EvictionTests()
+    {
+        _group = new GroupHarness(1, options: new GroupOptions { ClusterLevel = () => _level }, machine: _type);
+        _caller = _group.NewCaller();
+    }
+
+    private Applier Applier => _group.Leader!.Core.Applier;
+
+    [Theory]
+    [InlineData(20, long.MaxValue, 20)]
+    [InlineData(1000, 5000, 25)]
+    [InlineData(1, 1, CacheLimits.LeastKeys)]
+    public void Cache_StaysWithinItsLimits_AndKeepsTheBusyKey(int keys, long bytes, int mostLive)
+    {
+        _type.Cache.Reset(keys, bytes);
+        for (int step = 0; step < 400; step++)
+        {
+            Add($"key{step % 100}", 1);
+            Add("busy", 0);
+            Assert.InRange(Applier.States.Live.Count, 1, mostLive);
+        }
+
+        Assert.All(Applier.States.KeysFrom("key"), key => Assert.Equal(4, Look(key).Read()));
+        Assert.Same(Look("busy"), Look("busy"));
+        Assert.Equal(101, Applier.States.Count);
+    }
+
+    [Fact]
+    public void GroupOfAnOlderRelease_EvictsNothing()
+    {
+        (_level, _type.Cache.EvictsNow) = (3, () => true);
+        Add("key", 1);
+        Assert.Equal(1, Applier.States.Live.Count);
+
+        _level = FeatureLevels.Records;
+        Add("other", 1);
+
+        Assert.Equal((0, 1L), (Applier.States.Live.Count, Look("key").Read()));
+    }
+
+    [Theory]
+    [InlineData(Fragile.Refused)]
+    [InlineData(Fragile.Altered)]
+    public void Machine_ThatAnImportWouldNotGiveBack_StaysLive(long value)
+    {
+        _type.Cache.EvictsNow = () => true;
+        Add("key", value);
+        Assert.Equal(1, Applier.States.Live.Count);
+
+        Add("key", -1);
+
+        Assert.Equal((0, value - 1), (Applier.States.Live.Count, Look("key").Read()));
+    }
+
+    [Fact]
+    public void Load_ImportsNothing_AndAFailedImportIsNeverACommandsResult()
+    {
+        Add("key", Fragile.Refused);
+        RestoredState loaded = SnapshotLoader.Load(RestoreEquivalenceTests.Write(Applier, 1), 1, _type);
+        var restored = new Applier(Applier.Description, _type, default);
+        restored.Restore(loaded);
+
+        Assert.Equal(StateHash.Compute(Applier), StateHash.Compute(restored));
+        Assert.Equal(CallStatus.Failed, restored.Query(Call("key", 0, isQuery: true)).Status);
+        var batch = BatchCodec.Encode(new BatchHeader(1, 0, 0, long.MaxValue, 0), [LogEntry.Command(Call("key", 1), default)]);
+        string error = Assert.Throws<GroupHaltedException>(
+            () => restored.Apply(new(restored.Applied + 1, 1, Dike.Paxos.EntryKind.Commands, batch), [], new GroupOutputs())).Message;
+        Assert.Contains("'key' cannot be imported", error, StringComparison.Ordinal);
+    }
+
+    private Fragile Look(string key) => (Fragile)Applier.States.Find(key, caches: false)!;
+
+    private void Add(string key, long amount) => _group.CallLeader(Call(key, amount));
+
+    private Call Call(string key, long amount, bool isQuery = false) =>
+        _caller.Command(_type.Contract.Methods.Single(method => method.IsQuery == isQuery).Tag, amount, key) with { Machine = nameof(Fragile) };
+}
