@@ -322,7 +322,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
         if (applier.Applied == batch.Last)
         {
             _waiting.Dequeue();
-            if (applier.Schedule.Passed(batch))
+            if (applier.Schedule.Passed(batch, applier.Tables.ScheduledRecords))
             {
                 Snapshots?.Take(outputs);
             }

@@ -78,7 +78,7 @@ internal sealed class StateRebuild(Replica replica, StoredLog log, Applier appli
             if (batch.Last < by)
             {
                 // What is due behind these is past; when the next is due must not depend on the replay.
-                _ = applier.Schedule.Passed(batch);
+                _ = applier.Schedule.Passed(batch, applier.Tables.ScheduledRecords);
             }
         }
     }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
@@ -8,11 +9,14 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class PackedMap
 {
-    /// <summary>An array's header and its entry in the list.</summary>
-    private const int BytesPerPage = 32;
+    /// <summary>An array's header and its entries in the lists.</summary>
+    private const int BytesPerPage = 48;
 
     // None is empty.
     private readonly List<PackedPage> _pages = [];
+
+    // The first 16 bytes of each page's first key, side by side, so that a search reads few pages.
+    private readonly List<UInt128> _heads = [];
     private int _epoch;
 
     // Where the last search ended. Most records are written just after they were read, or in key order.
@@ -81,6 +85,7 @@ internal sealed class PackedMap
             }
 
             page.Insert(_index, key, valueBytes);
+            _heads[_page] = HeadOf(page.FirstKey);
         }
 
         Count += isFound ? 0 : 1;
@@ -97,11 +102,13 @@ internal sealed class PackedMap
         if (_pages[_page].Count > 1)
         {
             Writable(0).Remove(_index);
+            _heads[_page] = HeadOf(_pages[_page].FirstKey);
         }
         else
         {
             Bytes -= _pages[_page].Capacity + BytesPerPage;
             _pages.RemoveAt(_page);
+            _heads.RemoveAt(_page);
         }
 
         Count--;
@@ -120,6 +127,14 @@ internal sealed class PackedMap
         }
     }
 
+    private static UInt128 HeadOf(ReadOnlySpan<byte> key)
+    {
+        Span<byte> head = stackalloc byte[16];
+        head.Clear();
+        key[..Math.Min(key.Length, head.Length)].CopyTo(head);
+        return BinaryPrimitives.ReadUInt128BigEndian(head);
+    }
+
     /// <summary>Moves to the key, or to where it belongs.</summary>
     private bool Seek(ReadOnlySpan<byte> key)
     {
@@ -129,15 +144,12 @@ internal sealed class PackedMap
             return false;
         }
 
-        if (_page >= _pages.Count || IsBefore(key, _page) || (_page + 1 < _pages.Count && !IsBefore(key, _page + 1)))
-        {
-            _page = FindPage(key);
-        }
-        else if (IsAt(key, _index) || IsAt(key, ++_index))
+        if (_page < _pages.Count && (IsAt(key, _index) || IsAt(key, ++_index)))
         {
             return true;
         }
 
+        _page = FindPage(key);
         int found = _pages[_page].Search(key);
         _index = found < 0 ? ~found : found;
         return found >= 0;
@@ -145,15 +157,14 @@ internal sealed class PackedMap
 
     private bool IsAt(ReadOnlySpan<byte> key, int index) => index < _pages[_page].Count && _pages[_page].KeyAt(index).SequenceEqual(key);
 
-    private bool IsBefore(ReadOnlySpan<byte> key, int page) => key.SequenceCompareTo(_pages[page].FirstKey) < 0;
-
     private int FindPage(ReadOnlySpan<byte> key)
     {
-        (int low, int high) = (0, _pages.Count - 1);
+        (int low, int high, UInt128 head) = (0, _pages.Count - 1, HeadOf(key));
         while (low < high)
         {
             int middle = (low + high + 1) >>> 1;
-            (low, high) = IsBefore(key, middle) ? (low, middle - 1) : (middle, high);
+            bool isBefore = head == _heads[middle] ? key.SequenceCompareTo(_pages[middle].FirstKey) < 0 : head < _heads[middle];
+            (low, high) = isBefore ? (low, middle - 1) : (middle, high);
         }
 
         return low;
@@ -206,7 +217,9 @@ internal sealed class PackedMap
 
     private void InsertPage(int index, PackedPage page)
     {
+        _heads.EnsureCapacity(_heads.Count + 1);
         _pages.Insert(index, page);
+        _heads.Insert(index, HeadOf(page.FirstKey));
         Bytes += page.Capacity + BytesPerPage;
     }
 }

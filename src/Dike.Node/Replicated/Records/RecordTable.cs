@@ -33,6 +33,9 @@ internal sealed class RecordTable(MachineType type)
 
     public StateTable States { get; } = new(type);
 
+    /// <summary>The records that space snapshots out. None without a level, because older releases must have the same ones due.</summary>
+    public long ScheduledRecords => Level == 0 ? 0 : (long)States.Count + Timers.Count + Sessions.Idempotency.Count;
+
     /// <summary>A level that is not higher changes nothing, so its entry may be decided twice.</summary>
     public void RaiseLevel(int level)
     {

@@ -8,6 +8,9 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class SnapshotSchedule(int everySlots, long everyBytes)
 {
+    /// <summary>Twice this many records double the slots between snapshots, so that a command pays for writing at most four.</summary>
+    private const int RecordsPerStride = 131_072;
+
     private bool _isAsked;
 
     /// <summary>The payload bytes of the batches since the last slot at which a snapshot was due.</summary>
@@ -28,12 +31,13 @@ internal sealed class SnapshotSchedule(int everySlots, long everyBytes)
     /// <param name="bytesSince">What <see cref="BytesSince"/> was where the entry was proposed. If it is less here, a snapshot has come due in between, and that one will do.</param>
     public void Ask(long bytesSince) => _isAsked |= BytesSince >= bytesSince;
 
-    /// <summary>A batch was applied to its end.</summary>
+    /// <summary>A batch was applied to its end, and has left so many <see cref="RecordTable.ScheduledRecords"/>.</summary>
     /// <returns>Whether a snapshot is due behind it. Whether it can be taken does not matter for when the next one is.</returns>
-    public bool Passed(EntryBatch batch)
+    public bool Passed(EntryBatch batch, long records = 0)
     {
         BytesSince += batch.Payload.Length;
-        bool isDue = batch.Last.Value / everySlots > (batch.First.Value - 1) / everySlots || BytesSince >= everyBytes || _isAsked;
+        long stride = (long)everySlots << (int)long.Log2(records / RecordsPerStride);
+        bool isDue = batch.Last.Value / stride > (batch.First.Value - 1) / stride || BytesSince >= everyBytes || _isAsked;
         if (isDue)
         {
             (BytesSince, _isAsked) = (0, false);

@@ -61,5 +61,12 @@ public sealed class SnapshotScheduleTests
         }
     }
 
+    [Theory]
+    [InlineData(262_143, 10)]
+    [InlineData(262_144, 20)]
+    [InlineData(2_000_000, 80)]
+    public void LargeState_IsSavedLessOften(long records, int firstDue) =>
+        Assert.Equal(firstDue, Enumerable.Range(1, 100).First(slot => new SnapshotSchedule(10, long.MaxValue).Passed(Batch(slot, 1), records)));
+
     private static EntryBatch Batch(long first, int count, int bytes = 0) => new(new Slot(first), count, EntryKind.Commands, new byte[bytes]);
 }
