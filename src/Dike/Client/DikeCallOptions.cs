@@ -31,4 +31,7 @@ public sealed record DikeCallOptions
 
     /// <summary>The ring to call, where a machine has several. Default: the ring with the machine's wire name.</summary>
     public string? Ring { get; init; }
+
+    /// <summary>Whether a query over all keys leaves out those for which it rejects. Default: false, so a rejection fails its partition.</summary>
+    public bool SkipRejectedKeys { get; init; }
 }

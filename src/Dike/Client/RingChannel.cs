@@ -74,14 +74,18 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
 
     public IAsyncEnumerable<(string Key, TResult Result)> ReadKeysAsync<TArguments, TResult>(
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken) =>
-        ScanAsync(RequestOf(method, arguments, encode), new Scan(ScanKind.Values), (key, value) => (key, KeyChannel.DecodeValue(method, value, decode)), cancellationToken);
+        List(
+            RequestOf(method, arguments, encode),
+            channel.SkipsRejectedKeys ? new Scan(ScanKind.Values).Limited(Scan.MostKeys, skipsRejected: true) : new Scan(ScanKind.Values),
+            (key, value) => (key, KeyChannel.DecodeValue(method, value, decode)),
+            cancellationToken);
 
     public IAsyncEnumerable<string> KeysAsync(string prefix = "", CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(prefix);
         return prefix.Length > 0 && KeyRing.Invalid(prefix) is string wrong
             ? throw Fail.BadKey(wrong, nameof(prefix))
-            : ScanAsync(ListingRequest(), new Scan(ScanKind.Keys, prefix), (key, _) => key, cancellationToken);
+            : List(ListingRequest(), new Scan(ScanKind.Keys, prefix), (key, _) => key, cancellationToken);
     }
 
     public async Task<long> CountAsync(CancellationToken cancellationToken = default)
@@ -129,15 +133,50 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
         }
     }
 
+    private KeyScan<T> List<T>(KeyedRequest request, Scan scan, Func<string, byte[], T> itemOf, CancellationToken cancellationToken) => new(
+        ScanAsync(request, scan, itemOf, cancellationToken),
+        scan.Prefix,
+        async (range, pageToken) =>
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, pageToken);
+            return await ReadRangeAsync(request, scan.Kind, range, itemOf, either.Token).ConfigureAwait(false);
+        });
+
+    /// <summary>One failed partition fails all of it, because a cursor would pass that partition's keys for good.</summary>
+    private async Task<List<T>> ReadRangeAsync<T>(
+        KeyedRequest request, ScanKind kind, KeyRange range, Func<string, byte[], T> itemOf, CancellationToken cancellationToken)
+    {
+        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
+        var merge = new PageMerge<T>(range.Count, ring.Partitions.Length);
+        Scan scan = new Scan(kind, range.Prefix, range.After).Limited(merge.Share, skipsRejected: true);
+        await foreach (PartitionResult<ScanPage<T>> first in AskAllAsync(request, ring, scan, ReadPage, cancellationToken).ConfigureAwait(false))
+        {
+            Add(first);
+        }
+
+        while (merge.Advance() is var (partition, after))
+        {
+            var aim = new Aim((scan with { After = after }).Limited(merge.Missing, skipsRejected: true), partition, null);
+            Add(await AskPartitionAsync(request, aim, ReadPage, cancellationToken).ConfigureAwait(false));
+        }
+
+        return merge.Items;
+
+        ScanPage<T> ReadPage(ReadOnlyMemory<byte> bytes) => new(bytes.Span, kind, itemOf);
+
+        void Add(PartitionResult<ScanPage<T>> page) =>
+            merge.Add(page.Partition, page.Error is null ? page.Value : throw Fail.ScanFailed(ring, new() { [page.Partition] = page.Error }));
+    }
+
     private async IAsyncEnumerable<T> ScanAsync<T>(KeyedRequest request, Scan scan, Func<string, byte[], T> itemOf, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
         var errors = new SortedDictionary<int, DikeException>();
-        await foreach (PartitionResult<Page<T>> first in AskAllAsync(request, ring, scan, ReadPage, cancellationToken).ConfigureAwait(false))
+        await foreach (PartitionResult<ScanPage<T>> first in AskAllAsync(request, ring, scan, ReadPage, cancellationToken).ConfigureAwait(false))
         {
-            for (PartitionResult<Page<T>> page = first; HasValue(page, errors);)
+            for (PartitionResult<ScanPage<T>> page = first; HasValue(page, errors);)
             {
-                foreach (T item in page.Value.Items)
+                foreach ((_, T item) in page.Value.Items)
                 {
                     yield return item;
                 }
@@ -156,19 +195,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
             throw Fail.ScanFailed(ring, errors);
         }
 
-        Page<T> ReadPage(ReadOnlyMemory<byte> bytes)
-        {
-            var reader = new WireReader(bytes.Span);
-            var items = new List<T>();
-            string? key = null;
-            while (reader.Bool())
-            {
-                key = reader.String(KeyRing.MaxKeyBytes);
-                items.Add(itemOf(key, scan.NamesMethod ? reader.Bytes(int.MaxValue) : []));
-            }
-
-            return new Page<T>(items, reader.Bool() ? key : null);
-        }
+        ScanPage<T> ReadPage(ReadOnlyMemory<byte> bytes) => new(bytes.Span, scan.Kind, itemOf);
     }
 
     /// <summary>Asks all partitions, the leaders or as few nodes as will do, and gives their answers in order.</summary>
@@ -203,6 +230,4 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
 
     private async Task<CallResult> AskAsync(KeyedRequest request, Aim aim, CancellationToken cancellationToken) =>
         (CallResult)await shell.CallAsync(request with { Aim = aim }, cancellationToken).ConfigureAwait(false);
-
-    private sealed record Page<T>(List<T> Items, string? GoesOnAfter);
 }

@@ -11,7 +11,7 @@ internal enum ScanKind : byte
     /// <summary>A page: for each key true and the key, then false, then whether there may be more. Names no method.</summary>
     Keys = 2,
 
-    /// <summary>A page as of <see cref="Keys"/>, with the query's value behind each key.</summary>
+    /// <summary>A page as of <see cref="Keys"/>, with the query's value behind each key. If the last key was skipped, it ends the page.</summary>
     Values = 3,
 
     /// <summary>From a replica that has applied <see cref="Scan.ReadIndex"/>: the hash of the key's state as text, then the value.</summary>
@@ -22,16 +22,28 @@ internal enum ScanKind : byte
 /// <param name="Kind">What it wants.</param>
 /// <param name="Prefix">What the keys of a page begin with.</param>
 /// <param name="After">The last key of the page before; empty for the first page.</param>
-/// <param name="ReadIndex">The slot that a replica must have applied.</param>
+/// <param name="ReadIndex">The slot that a replica must have applied; if negative, see <see cref="Limited"/>.</param>
 internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = "", long ReadIndex = 0)
 {
+    /// <summary>The most keys that a node looks at for one answer: commands wait meanwhile.</summary>
+    public const int MostKeys = 1_024;
+
     public bool NamesMethod => Kind is ScanKind.Values or ScanKind.Replica;
 
     /// <summary>A count with a prefix asks only for the slot of its answer, and gets 0. Nodes before 0.3 ignore the prefix.</summary>
     public bool AsksOnlyForSlot => Kind == ScanKind.Count && Prefix.Length > 0;
 
+    /// <summary>The most keys that an answer lists.</summary>
+    public int Limit => ReadIndex < 0 ? (int)Math.Clamp(~ReadIndex >> 1, 1, MostKeys) : MostKeys;
+
+    /// <summary>Whether keys whose query rejects are left out.</summary>
+    public bool SkipsRejected => ReadIndex < 0 && (~ReadIndex & 1) == 1;
+
     /// <summary>What it adds to a call.</summary>
     public int Bytes => (2 * sizeof(uint)) + sizeof(long) + Encoding.UTF8.GetByteCount(Prefix) + Encoding.UTF8.GetByteCount(After);
+
+    /// <summary>Both travel as a negative read index, which nodes before protocol 4 ignore: they list more keys, and fail at a rejection.</summary>
+    public Scan Limited(int limit, bool skipsRejected) => this with { ReadIndex = ~((2L * limit) + (skipsRejected ? 1 : 0)) };
 
     public static Scan? Read(ref WireReader reader) =>
         reader.Byte() is > 0 and byte kind ? new Scan((ScanKind)kind, reader.String(KeyRing.MaxKeyBytes), reader.String(KeyRing.MaxKeyBytes), reader.Int64()) : null;

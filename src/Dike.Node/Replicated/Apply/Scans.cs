@@ -9,7 +9,7 @@ namespace Dike.Node.Replicated;
 internal static class Scans
 {
     /// <summary>A page ends with the key that reaches one of the two: commands wait while it is made.</summary>
-    public const int PageKeys = 1_024;
+    public const int PageKeys = Scan.MostKeys;
     private const int PageBytes = 32 << 10;
 
     public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)
@@ -34,23 +34,42 @@ internal static class Scans
     {
         var writer = new WireWriter(output);
         IEnumerable<string> keys = scan.After.Length > 0 ? applier.States.KeysBehind(scan.After) : applier.States.KeysFrom(scan.Prefix);
-        int count = 0;
+        (int seen, int listed, string? skipped) = (0, 0, null);
         foreach (string key in keys.TakeWhile(key => key.StartsWith(scan.Prefix, StringComparison.Ordinal) && !IsFull()))
         {
-            count++;
-            writer.Bool(true);
-            writer.String(key);
-            if (scan.NamesMethod && WriteValue(call with { Key = key }, applier, utcTicks, writer) is { } failure)
+            StoredResult? result = scan.NamesMethod ? applier.Query(call with { Key = key }, utcTicks) : null;
+            (seen, skipped) = (seen + 1, result?.Status == CallStatus.Rejected && scan.SkipsRejected ? key : null);
+            if (result is null or { Status: CallStatus.Done })
             {
-                return failure with { LocalMessage = $"key '{ErrorText.ShortKey(key)}': {failure.LocalMessage ?? failure.Message}" };
+                listed++;
+                WriteItem(key, result, writer);
+            }
+            else if (skipped is null)
+            {
+                return result with { LocalMessage = $"key '{ErrorText.ShortKey(key)}': {result.LocalMessage ?? result.Message}" };
             }
         }
 
         writer.Bool(false);
         writer.Bool(IsFull());
+        if (skipped is not null)
+        {
+            writer.String(skipped);
+        }
+
         return null;
 
-        bool IsFull() => count >= PageKeys || output.WrittenCount >= PageBytes;
+        bool IsFull() => seen >= PageKeys || listed >= scan.Limit || output.WrittenCount >= PageBytes;
+    }
+
+    private static void WriteItem(string key, StoredResult? result, WireWriter writer)
+    {
+        writer.Bool(true);
+        writer.String(key);
+        if (result is not null)
+        {
+            writer.Bytes(result.Value.Span);
+        }
     }
 
     private static StoredResult? WriteWithHash(Call call, Applier applier, long utcTicks, WireWriter writer)

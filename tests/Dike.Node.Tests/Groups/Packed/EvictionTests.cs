@@ -82,6 +82,20 @@ public sealed class EvictionTests
         Assert.Contains("'key' cannot be imported", error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Page_ReadsOnlyItsKeys_AndLeavesThemCold()
+    {
+        _type.Cache.EvictsNow = () => true;
+        Array.ForEach(["a", "b", "c"], key => Add(key, 1));
+        _type.Cache.EvictsNow = null;
+        Scan scan = new Scan(ScanKind.Values, After: "a").Limited(1, skipsRejected: true);
+
+        StoredResult page = Scans.Run(Call("*", 0, isQuery: true) with { Arguments = default, Scan = scan }, scan, Applier, 0);
+
+        Assert.Equal("01" + "0100000062" + "080000000100000000000000" + "0001", Convert.ToHexString(page.Value.Span));
+        Assert.Equal((-4, 0), (scan.ReadIndex, Applier.States.Live.Count));
+    }
+
     private Fragile Look(string key) => (Fragile)Applier.States.Find(key, caches: false)!;
 
     private void Add(string key, long amount) => _group.CallLeader(Call(key, amount));

@@ -1,0 +1,68 @@
+using Dike.Client;
+
+namespace Dike;
+
+/// <summary>Reads a scan page by page, in key order over the whole ring.</summary>
+/// <remarks>Any other sequence, such as a test double or a scan after <c>Where</c>, is read whole for each page.</remarks>
+public static class DikePagingExtensions
+{
+    private const int MaxLimit = 10_000;
+
+    /// <summary>Reads one page of keys. A key that exists throughout is on exactly one page.</summary>
+    /// <param name="scan">What <see cref="IKeyListing.KeysAsync"/> returned.</param>
+    /// <param name="limit">The size of the page: 1 to 10,000.</param>
+    /// <param name="cursor">The previous page's <see cref="DikeKeyPage{T}.NextCursor"/>; null or empty for the first page.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>The page.</returns>
+    /// <exception cref="ArgumentException">The limit or the cursor is invalid.</exception>
+    /// <exception cref="PartitionsFailedException">A partition could not be read. Try again with the same cursor.</exception>
+    public static Task<DikeKeyPage<string>> ToKeyPageAsync(
+        this IAsyncEnumerable<string> scan, int limit, string? cursor = null, CancellationToken cancellationToken = default) =>
+        ReadAsync(scan, static key => key, RangeOf((scan as KeyScan<string>)?.Prefix ?? "", cursor, limit), cancellationToken);
+
+    /// <summary>Reads one page of a query's results. Keys for which it rejects are left out.</summary>
+    /// <typeparam name="TResult">The query's result.</typeparam>
+    /// <param name="scan">What a query over all keys returned.</param>
+    /// <param name="limit">The size of the page: 1 to 10,000.</param>
+    /// <param name="cursor">The previous page's <see cref="DikeKeyPage{T}.NextCursor"/>; null or empty for the first page.</param>
+    /// <param name="prefix">What the keys begin with; empty for all.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>The page.</returns>
+    /// <exception cref="ArgumentException">The limit, the cursor or the prefix is invalid.</exception>
+    /// <exception cref="PartitionsFailedException">A partition could not be read, or the query threw.</exception>
+    public static async Task<DikeKeyPage<KeyValuePair<string, TResult>>> ToKeyPageAsync<TResult>(
+        this IAsyncEnumerable<(string Key, TResult Result)> scan,
+        int limit,
+        string? cursor = null,
+        string prefix = "",
+        CancellationToken cancellationToken = default)
+    {
+        DikeKeyPage<(string Key, TResult Result)> page =
+            await ReadAsync(scan, static item => item.Key, RangeOf(prefix, cursor, limit), cancellationToken).ConfigureAwait(false);
+
+        // Endpoints return pages, and JSON would write a tuple as an empty object.
+        return new([.. page.Items.Select(item => KeyValuePair.Create(item.Key, item.Result))], page.NextCursor);
+    }
+
+    /// <summary>One key more than the page tells whether it is the last.</summary>
+    private static KeyRange RangeOf(string prefix, string? cursor, int limit)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, MaxLimit);
+        return prefix.Length > 0 && KeyRing.Invalid(prefix) is string wrong
+            ? throw Fail.BadKey(wrong, nameof(prefix))
+            : new KeyRange(prefix, string.IsNullOrEmpty(cursor) ? "" : PageCursor.KeyOf(cursor, prefix), limit + 1);
+    }
+
+    private static async Task<DikeKeyPage<T>> ReadAsync<T>(IAsyncEnumerable<T> scan, Func<T, string> keyOf, KeyRange range, CancellationToken token)
+    {
+        List<T> items = scan is KeyScan<T> ring
+            ? await ring.ReadAsync(range, token).ConfigureAwait(false)
+            : await scan.Where(IsInRange).OrderBy(keyOf, StringComparer.Ordinal).Take(range.Count).ToListAsync(token).ConfigureAwait(false);
+        return items.Count < range.Count ? new(items, null) : new(items[..^1], PageCursor.Of(keyOf(items[^2])));
+
+        bool IsInRange(T item) =>
+            keyOf(item).StartsWith(range.Prefix, StringComparison.Ordinal) && string.CompareOrdinal(keyOf(item), range.After) > 0;
+    }
+}
