@@ -104,6 +104,8 @@ internal static class AnswerJudge
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"applied it, says '{message}' has the reply", MayBeApplied = true, IsFromLeader = true },
             CallStatus.Expired => new Verdict(VerdictKind.AwaitDeadline) { Note = "found the deadline passed", MayBeApplied = outcome == Outcome.Unknown },
             CallStatus.Overloaded when message == CallResult.NodeStops => new Verdict(VerdictKind.TryElsewhere) { Note = "is stopping" },
+            CallStatus.Overloaded when code == CallResult.FullCode && !call.MayBeApplied =>
+                new Verdict(VerdictKind.End) { Error = Fail.NodeFull(call, message, link, TimeSpan.FromTicks(slot)) },
             CallStatus.Overloaded => JudgeOverload(call, message, link),
             CallStatus.SessionExpired => JudgeExpiredSession(call),
             CallStatus.Deferred or CallStatus.Waiting => throw new InvalidOperationException("a deferred answer is never on the wire"),

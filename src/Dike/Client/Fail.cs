@@ -49,6 +49,13 @@ internal static class Fail
         RetryAfter,
         request.OutcomeIfUnsent);
 
+    public static DikeOverloadedException NodeFull(PendingCall call, string message, NodeLink link, TimeSpan wait) => new(
+        $"{Name(call)} was refused by node '{link.NodeName}'{Detail(message)}. "
+        + $"{Fate(call.RetryId, call.OutcomeIfNotNow)} Try again after {Math.Ceiling(wait.TotalSeconds)} s.",
+        call.RetryId,
+        wait,
+        call.OutcomeIfNotNow);
+
     public static DikeOverloadedException NodeOverloaded(PendingCall call, string message, NodeLink link) => new(
         $"{Name(call)} was refused by node '{link.NodeName}', a limit on work in flight is reached{Detail(message)}. "
         + $"{Fate(call.RetryId, call.OutcomeIfNotNow)} Try again after {RetryAfter.TotalMilliseconds} ms.",

@@ -70,6 +70,9 @@ internal sealed record CallResult(
     /// <summary>With <see cref="CallStatus.LeadershipLost"/>: the first call under this idempotency key has no result yet.</summary>
     public const string InProgressCode = "in-progress";
 
+    /// <summary>The code of an overload that lasts for as many ticks as <see cref="Slot"/> says. Clients before protocol 4 ignore both.</summary>
+    public const string FullCode = "full";
+
     /// <summary>With <see cref="CallStatus.ContractMismatch"/>: the call may repeat one that was made in another layout.</summary>
     public const string IncomparableCode = "incomparable";
 

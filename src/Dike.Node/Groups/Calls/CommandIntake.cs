@@ -127,8 +127,9 @@ internal sealed class CommandIntake(
             return waits ? Answer.Of(ticket, Admission.InProgress) : null;
         }
 
-        return table.HasRoomFrom(options.MaxIdempotencyBytes) <= time ? null : Answer.Overloaded(
-            ticket, "This group has no room for another idempotency key until older ones expire. Raise Dike:Limits:MaxIdempotencyBytes.");
+        const string Full = "This group has no room for another idempotency key until older ones expire. Raise Dike:Limits:MaxIdempotencyBytes.";
+        long wait = table.HasRoomFrom(options.MaxIdempotencyBytes) - time;
+        return wait <= 0 ? null : Answer.Overloaded(ticket, Full) with { Code = CallResult.FullCode, Slot = wait };
     }
 
     /// <summary>What fills the limits may be waiting for just this.</summary>
