@@ -50,7 +50,7 @@ public sealed class PagingTests
         string cursor = (await all.KeysAsync().ToKeyPageAsync(1)).NextCursor!;
         await cluster.LeaderOf<Pantry>("key-b").KillAsync();
 
-        Assert.Equal("GOLD", cursor);
+        Assert.Equal("Acs2m8RrZXktYQ", cursor);
         Assert.Equal(["key-b", "key-c"], (await all.KeysAsync().ToKeyPageAsync(5, cursor)).Items);
         await Assert.ThrowsAsync<ArgumentException>(() => all.KeysAsync("other").ToKeyPageAsync(5, cursor));
         await Assert.AllAsync(
