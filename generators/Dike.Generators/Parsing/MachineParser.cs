@@ -64,7 +64,7 @@ internal static class MachineParser
             HasStateCollections = machine.HasStateCollections,
             Migration = migrations?.ToModel(book) ?? MigrationModel.None,
             NeedsTrialImport = isTried,
-            ExportMayVary = isTried && TrialImports.MayVary(machine),
+            ExportMayVary = TrialImports.MayVary(machine),
         };
 
         bool IsChecked(StateMember member) => undo != UndoKind.Export && UndoKinds.IsCheckedInPlace(member, machine.Types);

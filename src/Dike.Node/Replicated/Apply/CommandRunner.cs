@@ -147,7 +147,7 @@ internal sealed class CommandRunner
         }
         catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception))
         {
-            return StoredResult.Failed(applied, exception);
+            return StoredResult.Failed(applied, exception is GroupHaltedException { InnerException: { } cause } ? cause : exception);
         }
         finally
         {

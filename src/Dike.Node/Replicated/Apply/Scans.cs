@@ -8,9 +8,10 @@ namespace Dike.Node.Replicated;
 /// <summary>Answers the queries that want more than a value for one key, in the bytes that <see cref="ScanKind"/> describes. Called by the <c>Reader</c> when the state may be read.</summary>
 internal static class Scans
 {
-    /// <summary>A page ends with the key that reaches one of the two: commands wait while it is made.</summary>
+    /// <summary>A page ends with the key that reaches one of these: commands wait while it is made.</summary>
     public const int PageKeys = Scan.MostKeys;
     private const int PageBytes = 32 << 10;
+    private const int ImportBytes = 1 << 20;
 
     public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)
     {
@@ -34,6 +35,7 @@ internal static class Scans
     {
         var writer = new WireWriter(output);
         IEnumerable<string> keys = scan.After.Length > 0 ? applier.States.KeysBehind(scan.After) : applier.States.KeysFrom(scan.Prefix);
+        long importLimit = applier.States.ImportedBytes + ImportBytes;
         (int seen, int listed, string? skipped) = (0, 0, null);
         foreach (string key in keys.TakeWhile(key => key.StartsWith(scan.Prefix, StringComparison.Ordinal) && !IsFull()))
         {
@@ -59,7 +61,7 @@ internal static class Scans
 
         return null;
 
-        bool IsFull() => seen >= PageKeys || listed >= scan.Limit || output.WrittenCount >= PageBytes;
+        bool IsFull() => seen >= PageKeys || listed >= scan.Limit || output.WrittenCount >= PageBytes || applier.States.ImportedBytes >= importLimit;
     }
 
     private static void WriteItem(string key, StoredResult? result, WireWriter writer)

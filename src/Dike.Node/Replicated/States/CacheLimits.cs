@@ -8,7 +8,7 @@ internal sealed class CacheLimits
 {
     public const int DefaultKeys = 262_144;
 
-    /// <summary>A group keeps so many, whatever their size: a large machine that was imported for every command would stall its node.</summary>
+    /// <summary>A group keeps so many, however small its share is.</summary>
     public const int LeastKeys = UndoPoints.LeastPoints;
 
     private int _keys = DefaultKeys;

@@ -16,12 +16,19 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
     private const int ScratchBytes = 64 << 10;
 
     private readonly MachineCache _live = states.Live;
+
+    // Such bytes depend on an object's history, as those of a dictionary with holes do. Released generators do not say which packables have them.
+    private readonly bool _mayVary = type.Contract.ExportMayVary || (type.Contract.HasPackables && type.HasReleasedCodecs);
     private ArrayBufferWriter<byte> _again = new();
 
     /// <summary>Call it only between entries: within one, state collections may hold a transaction's uncommitted writes.</summary>
     public void Trim()
     {
-        if ((_live.Arrivals.Count > 0 || _live.IsOverfull || type.Cache.EvictsNow is not null) && states.KeepsBytes)
+        if (_mayVary)
+        {
+            _live.Arrivals.Clear();
+        }
+        else if ((_live.Arrivals.Count > 0 || _live.IsOverfull || type.Cache.EvictsNow is not null) && states.KeepsBytes)
         {
             Sweep(StepsPerTrim + (2 * _live.Arrivals.Count));
         }
@@ -40,6 +47,9 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
         }
 
         bool evictsAll = type.Cache.EvictsNow?.Invoke() == true;
+
+        // A second lap would find even the busiest key unused.
+        steps = evictsAll ? steps : Math.Min(steps, _live.Count);
         for (; steps > 0 && (evictsAll ? _live.Count > 0 : _live.IsOverfull); steps--)
         {
             if (_live.NextUnused() is { } unused)
@@ -74,8 +84,8 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
 
     private bool RoundTrips(ReadOnlySpan<byte> state)
     {
-        bool isSame = type.TryImport(state, out object? copy, out _)
-            && (type.Contract.ExportMayVary || (type.TryExport(copy, _again, out _) && state.SequenceEqual(_again.WrittenSpan)));
+        bool isSame = type.TryImport(state, out object? copy, out _) && type.TryExport(copy, _again, out _)
+            && state.SequenceEqual(_again.WrittenSpan);
         _again = _again.Capacity > ScratchBytes ? new() : _again;
         return isSame;
     }

@@ -16,6 +16,9 @@ internal sealed class MachineCache(CacheLimits limits)
     /// <summary>A state of this size is about as cheap to import as to find.</summary>
     private const int SmallBytes = 256;
 
+    /// <summary>So many keys of any size fit, or a single large one would displace all others and then itself.</summary>
+    private const int LargeKeys = 16;
+
     private const int MissesPerAdmission = 17;
 
     private readonly Dictionary<string, KeptMachine> _machines = new(StringComparer.Ordinal);
@@ -41,7 +44,8 @@ internal sealed class MachineCache(CacheLimits limits)
         ref KeptMachine kept = ref CollectionsMarshal.GetValueRefOrAddDefault(_machines, key, out bool wasLive);
         Invariant.Require(!wasLive, $"key '{key}' has two machines");
         kept = machine;
-        _sizes += machine.Size;
+        kept.Size = 0;
+        Resize(ref kept, machine.Size);
         return ref kept;
     }
 
@@ -57,7 +61,7 @@ internal sealed class MachineCache(CacheLimits limits)
 
     public void Resize(ref KeptMachine kept, long size)
     {
-        size = Math.Min(size, int.MaxValue);
+        size = Math.Min(size, Math.Clamp(limits.BytesPerGroup / (LargeKeys * BytesPerExportedByte), 2 * SmallBytes, int.MaxValue));
         _sizes += size - kept.Size;
         kept.Size = (int)size;
     }

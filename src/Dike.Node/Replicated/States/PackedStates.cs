@@ -17,8 +17,6 @@ internal sealed class PackedStates
 
     public int Count => _map.Count;
 
-    public long Bytes => _map.Bytes;
-
     /// <summary>The state is valid until the next change.</summary>
     public bool TryGet(string key, out ReadOnlyMemory<byte> state, out long changed)
     {

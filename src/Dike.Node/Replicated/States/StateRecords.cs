@@ -62,6 +62,7 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
 
     protected override void LoadAll(RecordTable table, StateHash hash, ContentReader content, int count, Slot applied)
     {
+        uint? trusted = TrustsLayout(table) ? table.Type.Layout : null;
         string? previous = null;
         for (int left = count; left > 0; left--)
         {
@@ -76,7 +77,7 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
                 throw new InvalidFrameException($"key '{PlainText.Escape(key)}' is out of order, or was changed after the snapshot's slot");
             }
 
-            if (!table.States.TryLoad(key, table.Revision.Migrate(key, state), changed, IsOwn(table, layout), out Exception? failure))
+            if (!table.States.TryLoad(key, table.Revision.Migrate(key, state), changed, layout == trusted, out Exception? failure))
             {
                 throw new InvalidFrameException(
                     $"the state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message}");
@@ -86,9 +87,13 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
         }
     }
 
-    /// <summary>Migrated bytes need not be canonical. Those that the user's code helps to write are known to be only under the same code.</summary>
-    private static bool IsOwn(RecordTable table, uint layout) => !table.Revision.IsForeign && layout == table.Type.Layout
-        && (layout != MachineType.OpaqueLayout || (table.Revision.Current is { } revision && revision == table.Revision.Build.Own));
+    /// <summary>
+    /// Whether bytes in this build's layout may stay cold. Other code, also under a raised version, must show that it can import them.
+    /// Bytes that the user's code helps to write are known to be canonical only in the same revision.
+    /// </summary>
+    private static bool TrustsLayout(RecordTable table) => table.Revision is { Current: { } stored, Build.Own: { } own }
+        ? stored == own || (table.Type.Layout != MachineType.OpaqueLayout && !table.Revision.IsForeign && stored.Parts.IsSubsetOf(own.Parts))
+        : table.Type.Layout != MachineType.OpaqueLayout;
 
     private static int UnhashedBytes(int level) => level >= FeatureLevels.Records ? sizeof(uint) : 0;
 }

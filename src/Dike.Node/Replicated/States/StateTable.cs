@@ -22,8 +22,8 @@ internal sealed class StateTable(MachineType type)
     /// <summary>Not replicated.</summary>
     public MachineCache Live => _live;
 
-    /// <summary>The memory of the packed keys and states.</summary>
-    public long PackedBytes => _packed.Bytes;
+    /// <summary>The bytes of all cold keys that were imported so far. Not replicated.</summary>
+    public long ImportedBytes { get; private set; }
 
     /// <summary>All keys with a machine, in ordinal order: the order of a dictionary depends on its history.</summary>
     public IEnumerable<string> Keys => KeysFrom("");
@@ -240,6 +240,8 @@ internal sealed class StateTable(MachineType type)
         {
             return false;
         }
+
+        ImportedBytes += state.Length;
 
         // Never a command's result, because the key may be live on other replicas.
         kept = type.TryImport(state.Span, out object? machine, out Exception? failure)

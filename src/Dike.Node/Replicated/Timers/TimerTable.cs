@@ -25,9 +25,6 @@ internal sealed class TimerTable
 
     public int Count => _byId.Count;
 
-    /// <summary>The memory that they take.</summary>
-    public long Bytes => _byId.Bytes + _byKey.Bytes;
-
     /// <summary>The bytes of the arguments of all that this table has ever had. Not replicated.</summary>
     public long BytesEverSet { get; private set; }
 

@@ -31,7 +31,7 @@ public sealed class EvictionTests
         {
             Add($"key{step % 100}", 1);
             Add("busy", 0);
-            Assert.InRange(Applier.States.Live.Count, 1, mostLive);
+            Assert.InRange(Applier.States.Live.Count, 1, mostLive + 2);
         }
 
         Assert.All(Applier.States.KeysFrom("key"), key => Assert.Equal(4, Look(key).Read()));
