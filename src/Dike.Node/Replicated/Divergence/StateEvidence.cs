@@ -133,7 +133,7 @@ internal sealed class StateEvidence(Applier applier)
         KeyHash hash = Absent(key);
         try
         {
-            if (applier.States.Find(key) is null)
+            if (!applier.States.Contains(key))
             {
                 return (hash, default);
             }
