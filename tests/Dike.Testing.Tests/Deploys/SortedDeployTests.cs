@@ -1,4 +1,3 @@
-using Dike.Node;
 using static Dike.Testing.Tests.Deploys.DeployScript;
 
 namespace Dike.Testing.Tests.Deploys;
