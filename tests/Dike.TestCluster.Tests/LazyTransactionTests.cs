@@ -23,6 +23,12 @@ public sealed class LazyTransactionTests
             tx => Payees.Select(key => tx.Account(key)).ToList().Select(account => account.Deposit(5)),
             tx => Credits(tx).Select(result => result.Value),
             tx => Credits(tx).AsQueryable(),
+            tx => new[] { tx.Account("a").Deposit(5) }.Select(first => tx.Account("b").Deposit(first.Value)),
+            tx => Payees.Select(async key =>
+            {
+                await new TaskCompletionSource().Task;
+                return tx.Account(key).Deposit(5);
+            }).ToList(),
         ];
 
         foreach (Func<DikeResultTransaction, object> shape in shapes)

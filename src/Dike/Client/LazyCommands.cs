@@ -12,7 +12,8 @@ namespace Dike.Client;
 internal sealed class LazyCommands(TransactionBuilder builder)
 {
     public const string Refusal =
-        "The delegate of a transaction returned a lazy sequence, whose commands would be left out. Nothing was sent. End the sequence with ToList().";
+        "The delegate of a transaction returned a lazy sequence or an unfinished task, whose commands would be left out. Nothing was sent. "
+        + "End a sequence with ToList(), and await before the transaction.";
 
     /// <summary>Bounds each walk, because a result may refer to any part of the application.</summary>
     private const int MaxObjects = 16_384;
@@ -24,7 +25,7 @@ internal sealed class LazyCommands(TransactionBuilder builder)
         builder.Close();
 
         // LINQ's iterators are their own enumerators.
-        return result is IEnumerator || Walk(result, ContentOf).Any(_ => builder.HasLateCommand) || builder.HasLateCommand;
+        return result is IEnumerator || Walk(result, ContentOf).Any(part => builder.HasLateCommand || IsUnfinished(part)) || builder.HasLateCommand;
     }
 
     private static IEnumerable<object> Walk(object? root, Func<object, IEnumerable<object?>> partsOf)
@@ -62,6 +63,11 @@ internal sealed class LazyCommands(TransactionBuilder builder)
         return values;
     }
 
+    private static bool IsUnfinished(object value) => value is Task { IsCompleted: false } && NamesResult(value.GetType());
+
+    private static bool NamesResult(Type type) =>
+        type.IsGenericType && (type.GetGenericTypeDefinition() == typeof(TransactionResult<>) || type.GenericTypeArguments.Any(NamesResult));
+
     private static bool IsLazy(object value) => value is IEnumerator || value.GetType().Namespace == typeof(Enumerable).Namespace;
 
     /// <summary>Native AOT hides the fields of closures and collections.</summary>
@@ -88,9 +94,9 @@ internal sealed class LazyCommands(TransactionBuilder builder)
                 items.Add(item);
             }
         }
-        catch (InvalidOperationException)
+        catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // It has added a command, which the builder notes, or read a value, which is fine after the commit.
+            // It has added a command, which the builder notes, or needs something that is there only after the commit.
         }
 
         return items;

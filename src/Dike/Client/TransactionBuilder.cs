@@ -14,7 +14,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     private readonly Dictionary<KeyedRequest, Action<byte[]>> _results = new(ReferenceEqualityComparer.Instance);
     private bool _isClosed;
 
-    /// <summary>Whether a command was refused because the delegate had returned.</summary>
+    /// <summary>Whether a command was begun after the delegate had returned.</summary>
     public bool HasLateCommand { get; private set; }
 
     public void Close() => _isClosed = true;
@@ -23,6 +23,9 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         where TClient : class
     {
         ArgumentNullException.ThrowIfNull(contract);
+
+        // Its arguments may throw before the command is added.
+        HasLateCommand |= _isClosed;
         var own = new DikeCallOptions
         {
             Timeout = options?.Timeout,
