@@ -59,7 +59,7 @@ internal static class DIKE0075_CouldBeStateCollection
 
     private static IEnumerable<string> GrowingWith(StateMember member, MachineShape machine, MemberUses uses) =>
         from command in uses.InEachCommand()
-        where Grows(member, command)
+        where Grows(member, command) && !IsBounded(member, command!)
         from other in machine.State
         where StateCollectionRules.Is(other.Field.Type) && Grows(other, command)
         select other.Name;
@@ -72,6 +72,12 @@ internal static class DIKE0075_CouldBeStateCollection
             IPropertyReferenceOperation { Property: { IsIndexer: true, ContainingType.Arity: 2 } } entry => entry.IsOverwritten(),
             _ => false,
         });
+
+    /// <summary>It has few possible keys, or the command compares its size, as for the last ten items.</summary>
+    private static bool IsBounded(StateMember member, ILookup<ISymbol?, IOperation> command) =>
+        member.Field.Type is INamedTypeSymbol { TypeArguments: [{ TypeKind: TypeKind.Enum } or { SpecialType: SpecialType.System_Boolean }, _] }
+        || command[member.Field.Declared.OriginalDefinition].Any(use => use.User() is IPropertyReferenceOperation { Property.Name: "Count" } count
+            && count.User() is IBinaryOperation { Type.SpecialType: SpecialType.System_Boolean, RightOperand.ConstantValue.Value: > 0 and <= 1000 });
 
     private static bool IsExportedAfterEveryCommand(MachineShape machine) => UndoKinds.Of(machine, machine.Types.Compilation) == UndoKind.Export
         && machine.Handlers.Any(handler => !handler.IsQuery) && !machine.Handlers.Any(handler => handler.IsProven);

@@ -14,7 +14,8 @@ internal static class DIKE0077_ByteOrderIsUsed
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Keys enumerate by their serialized bytes",
-        "'{0}' enumerates its keys by their serialized bytes, so 300 can come before 100; declare it as a {1}, which reads the same data",
+        "'{0}' enumerates its keys by their serialized bytes, so 300 can come before 100; declare it as a {1}, which reads the same data, "
+            + "but not in the deploy that upgrades from Dike 0.2",
         RuleCategory.State,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

@@ -50,6 +50,8 @@ public sealed class DIKE0075Tests
     [InlineData("SortedSet<int>", "x.Add(scores[1] = 2)", DiagnosticSeverity.Warning, "'scores'.*declare it as a StateSortedSet")]
     [InlineData("Dictionary<int, bool>", "x[1] = scores.TryAdd(1, 2)", DiagnosticSeverity.Warning, "declare it as a StateDictionary")]
     [InlineData("PriorityQueue<int, int>", "x.Enqueue(1, scores[1] = 2)", DiagnosticSeverity.Warning, "replace it with a StateSortedSet")]
+    [InlineData("Dictionary<bool, int>", "x[true] = scores[1] = 2", DiagnosticSeverity.Info, "twice per command; ")]
+    [InlineData("Queue<int>", "x.Enqueue(scores[1] = x.Count > 9 ? x.Dequeue() : 2)", DiagnosticSeverity.Info, "twice per command; ")]
     [InlineData("List<int>", "x.Add(scores[1])", DiagnosticSeverity.Info, "twice per command; ")]
     public async Task BesideAStateCollection_WarnsIfBothGrow(string type, string use, DiagnosticSeverity severity, string pattern)
     {

@@ -186,15 +186,22 @@ public sealed class StateSortedDictionary<TKey, TValue> : IDictionary<TKey, TVal
         return true;
     }
 
+    /// <summary>LINQ indexes only an <see cref="IList{T}"/>. Otherwise <c>Last</c> and <c>Skip</c> would read every entry.</summary>
     private sealed class View<T>(
         SortedRange<TKey, ValueCells<TValue>.Cell> range, Func<KeyValuePair<TKey, ValueCells<TValue>.Cell>, T> select, Predicate<T> contains)
-        : ICollection<T>, IReadOnlyList<T>
+        : IList<T>, IReadOnlyList<T>
     {
         public int Count => range.Count;
 
         public bool IsReadOnly => true;
 
-        public T this[int index] => select(range[index]);
+        public T this[int index] { get => select(range[index]); set => throw ReadOnly(); }
+
+        public int IndexOf(T item) => this.ToList().IndexOf(item);
+
+        public void Insert(int index, T item) => throw ReadOnly();
+
+        public void RemoveAt(int index) => throw ReadOnly();
 
         public bool Contains(T item) => contains(item);
 
