@@ -8,7 +8,7 @@ namespace Dike.House.Tests;
 public sealed class LayersTests
 {
     [Theory]
-    [InlineData("src/Dike", "Model Errors Compatibility Migration Contracts Wire Security Transport Settings Client Backup Locks Hosting")]
+    [InlineData("src/Dike", "Model Errors Compatibility Migration Contracts Wire Security Transport Settings Divergence Client Backup Locks Hosting")]
     [InlineData(
         "src/Dike.Node",
         "Model Platform Diagnostics Replicated Groups Liveness Wire Persistence Options Identity Directory "

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Dike.Divergence;
 using Dike.Wire;
 
 namespace Dike.Client;

@@ -1,7 +1,7 @@
-using Dike.Client;
+using Dike.Divergence;
 using Dike.Wire;
 
-namespace Dike.Divergence;
+namespace Dike.Client;
 
 /// <summary>Adds the <see cref="PartitionCheck.Difference"/> to checks whose hashes differ, or that lack a halted replica.</summary>
 internal sealed class CheckExplainer(AdminClient admin, CancellationToken cancellationToken)
