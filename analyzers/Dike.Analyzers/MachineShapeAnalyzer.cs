@@ -31,8 +31,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(ReportStrayMigrations);
-        context.RegisterSemanticModelAction(file =>
-            DIKE0078_LazyTransactionCommands.Check(file.SemanticModel, file.CancellationToken).ToList().ForEach(file.ReportDiagnostic));
+        context.RegisterCompilationStartAction(DIKE0078_LazyTransactionCommands.Register);
         context.RegisterCompilationStartAction(start =>
         {
             if (KnownTypes.TryCreate(start.Compilation) is { } known && DIKE0068_HandlerWithoutMachine.Find(start.Compilation, known) is { Length: > 0 } stray)

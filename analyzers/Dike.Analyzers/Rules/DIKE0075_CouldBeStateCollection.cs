@@ -75,7 +75,8 @@ internal static class DIKE0075_CouldBeStateCollection
 
     /// <summary>It has few possible keys, or the command compares its size, as for the last ten items.</summary>
     private static bool IsBounded(StateMember member, ILookup<ISymbol?, IOperation> command) =>
-        member.Field.Type is INamedTypeSymbol { TypeArguments: [{ TypeKind: TypeKind.Enum } or { SpecialType: SpecialType.System_Boolean }, _] }
+        (member.Field.Type is INamedTypeSymbol { Arity: 2 } map
+            && map.TypeArguments[0] is { TypeKind: TypeKind.Enum } or { SpecialType: SpecialType.System_Boolean })
         || command[member.Field.Declared.OriginalDefinition].Any(use => use.User() is IPropertyReferenceOperation { Property.Name: "Count" } count
             && count.User() is IBinaryOperation { Type.SpecialType: SpecialType.System_Boolean, RightOperand.ConstantValue.Value: > 0 and <= 1000 });
 

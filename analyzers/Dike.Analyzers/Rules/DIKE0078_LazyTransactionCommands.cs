@@ -1,7 +1,9 @@
+using System.Runtime.CompilerServices;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Rules;
@@ -23,7 +25,18 @@ internal static class DIKE0078_LazyTransactionCommands
         description: "A transaction has only the commands that were called before its delegate returned. A LINQ query runs when it is enumerated.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
-    public static IEnumerable<Diagnostic> Check(SemanticModel model, CancellationToken cancellation) =>
+    // An edit keeps the other files' trees, so only its own text is searched again.
+    private static readonly ConditionalWeakTable<SyntaxTree, StrongBox<bool>> Mentions = new();
+
+    public static void Register(CompilationStartAnalysisContext start)
+    {
+        if (start.Compilation.SyntaxTrees.Any(tree => Mentions.GetValue(tree, static one => new(one.ToString().Contains("TransactAsync"))).Value))
+        {
+            start.RegisterSemanticModelAction(file => Check(file.SemanticModel, file.CancellationToken).ToList().ForEach(file.ReportDiagnostic));
+        }
+    }
+
+    private static IEnumerable<Diagnostic> Check(SemanticModel model, CancellationToken cancellation) =>
         from call in model.SyntaxTree.GetRoot(cancellation).DescendantNodes().OfType<InvocationExpressionSyntax>()
         where call.Expression is MemberAccessExpressionSyntax { Name.Identifier.ValueText: "TransactAsync" }
         from build in model.GetOperation(call, cancellation).Descendants().OfType<IAnonymousFunctionOperation>()

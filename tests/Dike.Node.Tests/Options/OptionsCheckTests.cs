@@ -123,8 +123,8 @@ public sealed class OptionsCheckTests
         options.Limits.MaxTimers = 0;
         Assert.Null(OptionsCheck.Invalid(options));
 
-        options.Limits.MaxTimers = 2_000_000;
-        Assert.Equal("Dike:Limits:MaxTimers is 2000000: give 0 to 1048576.", OptionsCheck.Invalid(options));
+        options.Limits.MaxTimers = 20_000_000;
+        Assert.Equal("Dike:Limits:MaxTimers is 20000000: give 0 to 16777216.", OptionsCheck.Invalid(options));
     }
 
     [Fact]
