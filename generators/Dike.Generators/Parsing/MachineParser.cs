@@ -64,7 +64,7 @@ internal static class MachineParser
             HasStateCollections = machine.HasStateCollections,
             Migration = migrations?.ToModel(book) ?? MigrationModel.None,
             NeedsTrialImport = isTried,
-            ExportMayVary = TrialImports.MayVary(machine),
+            ExportMayVary = valid && TrialImports.MayVary(machine),
         };
 
         bool IsChecked(StateMember member) => undo != UndoKind.Export && UndoKinds.IsCheckedInPlace(member, machine.Types);
