@@ -79,6 +79,9 @@ internal sealed record GroupOptions
     /// <summary>The length of a snapshot's blocks: what is sent, verified and asked for again. The same on all members. 1 to 16 MiB. Default: 256 KiB.</summary>
     public int SnapshotBlockBytes { get; init; } = 256 << 10;
 
+    /// <summary>How many blocks of a snapshot that is taken may wait for the store. 1 to 16. Default: 16.</summary>
+    public int MaxSnapshotBlocks { get; init; } = 16;
+
     /// <summary>How many blocks of a snapshot that is fetched may be under way at once. 1 or more. Default: 4.</summary>
     public int SnapshotWindowBlocks { get; init; } = 4;
 

@@ -8,9 +8,9 @@ public sealed class LimitOptions
 
     /// <summary>
     /// The most bytes of arguments of commands of all groups that may wait for a slot or a decision at once, unless a single command has more; more are refused as overloaded. One group may hold
-    /// 64 MiB of them. 1 MiB to 1 GiB. Default: 128 MiB.
+    /// 64 MiB of them. 1 MiB to 1 GiB. Default: 128 MiB, or a sixteenth of the heap limit if that is less.
     /// </summary>
-    public int MaxNodeInFlightBytes { get; set; } = 128 << 20;
+    public int MaxNodeInFlightBytes { get; set; } = MemoryBudgets.DefaultInFlightBytes;
 
     /// <summary>
     /// The most bytes of arguments of commands of one client's connection that may wait for a slot or a decision at once, over all groups, unless a single command has more; more are refused as

@@ -31,7 +31,8 @@ internal sealed record NodeStore(ILogStore Log, Action Abandon)
     /// <summary>The journal in files.</summary>
     public static NodeStore OpenJournal(DataDirectory directory, StoreIdentity identity, ILogger logger)
     {
-        WriteAheadLog journal = WriteAheadLog.Open(directory, identity, new WriteAheadLogOptions(), logger);
+        var sizes = new WriteAheadLogOptions { TargetBytes = NodePlatform.Default.Budgets.Journal };
+        WriteAheadLog journal = WriteAheadLog.Open(directory, identity, sizes, logger);
         journal.WaitForWrite();
         return new NodeStore(journal, journal.Abandon) { Write = journal.Write };
     }

@@ -17,6 +17,11 @@ internal class NodePlatform(TimeProvider time) : ClientPlatform(time)
     /// <inheritdoc cref="MonotonicClock"/>
     public virtual long MonotonicMs => MonotonicClock.NowMs();
 
+    /// <summary>The heap's limit, or the machine's memory. A virtual node has none, so that a seed runs the same on every machine.</summary>
+    public virtual long MemoryLimit => HasThreads ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : long.MaxValue;
+
+    public MemoryBudgets Budgets => new(MemoryLimit);
+
     public long UtcTicks => Time.GetUtcNow().UtcTicks;
 
     /// <summary>For tasks that a connection's reader completes: a real reader must not run what awaits them, a virtual one must.</summary>

@@ -5,16 +5,23 @@ namespace Dike.Node.Runtime;
 /// <summary>A shard's sizes and intervals. The simulator shrinks them, so that short runs reach snapshots, chunks and reads from disk.</summary>
 internal sealed record ShardTuning(GroupOptions Groups, int TargetFrameBytes, long MaxLogBytes, long RecentLogBytes)
 {
-    public static ShardTuning Of(DikeNodeOptions options) =>
-        new(GroupOptionsOf(options), ChunkBytes(options), MaxLogBytes: 128 << 20, RecentLogBytes: 16 << 20);
+    public static ShardTuning Of(DikeNodeOptions options)
+    {
+        MemoryBudgets budgets = options.Platform.Budgets;
+        return new(GroupOptionsOf(options, budgets), ChunkBytes(options), budgets.Logs, budgets.RecentEntries);
+    }
 
-    private static GroupOptions GroupOptionsOf(DikeNodeOptions options) => new()
+    private static GroupOptions GroupOptionsOf(DikeNodeOptions options, MemoryBudgets budgets) => new()
     {
         Paxos = options.Leases with
         {
             ElectionTimeoutTicks = (int)Math.Ceiling(options.ElectionTimeout / options.HeartbeatInterval),
             MaxChunkBytes = ChunkBytes(options),
+            MaxUnacknowledgedBytes = budgets.Unacknowledged,
         },
+        MaxBytesKeptForLaggards = budgets.LogForLaggards,
+        MaxSnapshotBytesAside = budgets.SnapshotAside,
+        MaxSnapshotBlocks = budgets.SnapshotBlocks,
         MaxInFlight = options.Limits.MaxInFlight,
         MaxCommandBytes = options.Limits.MaxCommandBytes,
         MaxTimers = options.Limits.MaxTimers,

@@ -34,6 +34,8 @@ internal sealed record ShardSetup
 
     public required GroupOptions GroupOptions { get; init; }
 
+    public MemoryBudgets Budgets { get; init; } = MemoryBudgets.Ample;
+
     public required TimeSpan ElectionTimeout { get; init; }
 
     /// <summary>The size at which a frame of peer messages is sent and the next one begun, in bytes.</summary>

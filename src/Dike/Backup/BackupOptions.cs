@@ -4,6 +4,7 @@ namespace Dike;
 public sealed class BackupOptions
 {
     internal const long MinNodeMemoryBytes = 4 << 20;
+    internal const long DefaultNodeMemoryBytes = 256 << 20;
 
     /// <summary>
     /// The names of the rings to back up; the others need not be available. Of a transaction that also spans other rings, the backup holds only
@@ -16,7 +17,7 @@ public sealed class BackupOptions
 
     /// <summary>
     /// How much a node may set aside for keys that change before the backup has read them. Beyond that the backup fails. The largest state and
-    /// partition-scoped states do not count. 4 MiB or more. Default: 256 MiB.
+    /// partition-scoped states do not count. 4 MiB or more. Default: 256 MiB, or an eighth of the node's heap limit if that is less.
     /// </summary>
-    public long MaxNodeMemoryBytes { get; set; } = 256 << 20;
+    public long MaxNodeMemoryBytes { get; set; } = DefaultNodeMemoryBytes;
 }

@@ -92,7 +92,7 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
         }
 
         WritePartition(outputs);
-        if (_feed.InMemory < DraftFeed.EnoughBlocks && (_writer.IsDone || !outputs.Defer()))
+        if (_feed.InMemory < options.MaxSnapshotBlocks && (_writer.IsDone || !outputs.Defer()))
         {
             _writer.Continue(options.SnapshotBytesPerTurn);
         }

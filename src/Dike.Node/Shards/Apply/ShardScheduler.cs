@@ -18,11 +18,11 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
             return;
         }
 
-        bool isFull = shard.Held.Count >= setup.GroupOptions.MaxInFlight || shard.Held.Bytes >= ShardQueue.DefaultMaxCallBytes;
+        bool isFull = shard.Held.Count >= setup.GroupOptions.MaxInFlight || shard.Held.Bytes >= setup.Budgets.QueuedCalls;
         if (isFull && request is CallReceived call)
         {
             string limit = $"{shard.Held.Count} calls with {shard.Held.Bytes} bytes wait for shard {shard.Index} of this node. "
-                + $"The limits are Dike:Limits:MaxInFlight and {ShardQueue.DefaultMaxCallBytes} bytes.";
+                + $"The limits are Dike:Limits:MaxInFlight and {setup.Budgets.QueuedCalls} bytes.";
             Dispatch.Answer(call.Ticket, Answer.Overloaded(call.Ticket, limit));
             return;
         }

@@ -28,7 +28,7 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
             }
 
             int pageBytes = Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(call.Payload.Span), MinPageBytes, MaxPayloadBytes);
-            _spools.Add(call.Id, spool = new BackupSpool(pageBytes, call.Number));
+            _spools.Add(call.Id, spool = new BackupSpool(pageBytes, setup.Budgets.BackupSpool(call.Number)));
             BackupLog.Begun(setup.Logger, setup.Identity.Name, call.Id);
         }
 
