@@ -11,7 +11,7 @@ public sealed class LayersTests
     [InlineData("src/Dike", "Model Errors Compatibility Migration Contracts Wire Security Transport Settings Divergence Client Backup Locks Hosting")]
     [InlineData(
         "src/Dike.Node",
-        "Model Platform Diagnostics Replicated Groups Liveness Wire Persistence Options Identity Directory "
+        "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Options Identity Directory "
         + "Planning Shards Replies Security Network Founding Recovery Runtime Hosting")]
     public void Folders_UseOnlyLowerOnes(string project, string order)
     {

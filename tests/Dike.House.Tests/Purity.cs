@@ -16,6 +16,7 @@ internal static class Purity
         "src/Dike.Paxos/",
         "src/Dike.Node/Model/TicketList.cs",
         "src/Dike.Node/Model/ConnectionBudget.cs",
+        "src/Dike.Node/Packed/",
         "src/Dike.Node/Replicated/",
         "src/Dike.Node/Groups/",
         "src/Dike.Node/Liveness/",

@@ -114,6 +114,9 @@ public sealed class DikeNodeOptions
     /// <summary>Opens the node's log. Default: the journal in files.</summary>
     internal OpenStore OpenStore { get; set; } = NodeStore.OpenJournal;
 
+    /// <summary>Null keeps all records in memory.</summary>
+    internal Stored.RecordStoreSetup? RecordStore { get; set; }
+
     /// <inheritdoc cref="Replicated.CacheLimits.EvictsNow"/>
     internal Func<bool>? EvictsNow { get; set; }
 

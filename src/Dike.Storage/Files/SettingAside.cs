@@ -8,8 +8,11 @@ namespace Dike.Storage.Files;
 /// </summary>
 internal static class SettingAside
 {
+    /// <summary>The folder of the optional record store.</summary>
+    public const string RecordsName = "records";
+
     private const string DocumentName = "set-aside";
-    private static readonly string[] Places = ["", JournalFiles.DirectoryName, SnapshotFiles.DirectoryName];
+    private static readonly string[] Places = ["", JournalFiles.DirectoryName, SnapshotFiles.DirectoryName, RecordsName];
 
     public static void Begin(DataDirectory directory, string name)
     {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Dike.Node.Packed;
 using Dike.Paxos;
 using Dike.Wire;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Dike.Node.Packed;
 
 namespace Dike.Node.Replicated;
 

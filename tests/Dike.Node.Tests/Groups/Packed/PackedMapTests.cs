@@ -1,3 +1,4 @@
+using Dike.Node.Packed;
 using Dike.Node.Replicated;
 
 namespace Dike.Node.Tests.Groups.Packed;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Dike.Paxos;
 
-namespace Dike.Node.Replicated;
+namespace Dike.Node.Packed;
 
 /// <summary>
 /// An ordered map of byte keys and values, in pages without references, so that millions of records cost the garbage collector little.

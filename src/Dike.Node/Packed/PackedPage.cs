@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Dike.Paxos;
 
-namespace Dike.Node.Replicated;
+namespace Dike.Node.Packed;
 
 /// <summary>
 /// A slotted page of a <see cref="PackedMap"/>: a header, the records in key order, free space, and the records' offsets from the end backwards.

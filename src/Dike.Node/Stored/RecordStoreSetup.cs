@@ -1,0 +1,12 @@
+using Dike.Storage;
+using Dike.Storage.Files;
+
+namespace Dike.Node.Stored;
+
+/// <summary>How a node keeps records on disk.</summary>
+/// <param name="Open">Opens or creates the store in the folder <see cref="FolderName"/> of the data directory, which has no subfolders.</param>
+/// <param name="MovesToMemory">Whether the store is only read, until each group has a snapshot that does not need it.</param>
+internal sealed record RecordStoreSetup(Func<DataDirectory, IRecordStore> Open, bool MovesToMemory = false)
+{
+    public const string FolderName = SettingAside.RecordsName;
+}
