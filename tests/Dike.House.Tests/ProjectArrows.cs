@@ -14,6 +14,7 @@ internal static class ProjectArrows
         ["Dike"] = ["Dike.Generators"],
         ["Dike.Node"] = ["Dike", "Dike.Paxos", "Dike.Storage", "Dike.Generators"],
         ["Dike.Storage.Lmdb"] = ["Dike.Node", "Dike.Storage"],
+        ["Dike.Storage.RocksDb"] = ["Dike.Node", "Dike.Storage"],
         ["Dike.Testing"] = ["Dike.Node", "Dike.Generators"],
         ["Dike.Cli"] = ["Dike.Node", "Dike.Testing"],
         ["Dike.AspNetCore"] = ["Dike"],

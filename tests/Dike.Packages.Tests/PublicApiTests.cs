@@ -13,6 +13,7 @@ public sealed class PublicApiTests
     [InlineData("Dike.Paxos")]
     [InlineData("Dike.Storage")]
     [InlineData("Dike.Storage.Lmdb")]
+    [InlineData("Dike.Storage.RocksDb")]
     [InlineData("Dike.Testing")]
     public void Package_HasTheRecordedApi(string name)
     {
