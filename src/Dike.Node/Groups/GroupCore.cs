@@ -67,6 +67,7 @@ internal sealed class GroupCore
         Log = new StoredLog(_replica, options, read);
         _loop = new ApplyLoop(_replica, Log, _applier, new ApplyGuard(start, recovered.Last), new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation));
         _loop.Snapshots = _snapshots = new GroupSnapshots(_replica, _loop, recovered.Snapshot, description.Group, machine, options);
+        _snapshots.HasHead = state is { IsFromHead: true };
         _commands = new PendingCommands(options, node ?? InFlightBudget.Unlimited);
         _versions = new VersionPlan(machine.Contract);
         _proposer = new Proposer(_replica, _commands, _applier, _versions, holder, options);
@@ -82,7 +83,11 @@ internal sealed class GroupCore
             Deploy = Deploy,
             Revisions = _proposer.Revisions,
         };
-        _progress = new Progress(_replica, _loop, Members, _leadership, _deliveries, _referrals, _versions, _snapshots, _reader) { Deploy = Deploy };
+        _progress = new Progress(_replica, _loop, Members, _leadership, _deliveries, _referrals, _versions, _snapshots, _reader)
+        {
+            Deploy = Deploy,
+            Move = new StoreMove(_replica, _loop, _snapshots, _proposer),
+        };
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
         _transactions = new TransactionDriver(_replica, _applier, _proposer);
         _turn = new LeaderTurn(_proposer, _transactions, _progress, _referrals, _leadership, Resting);
@@ -112,7 +117,7 @@ internal sealed class GroupCore
 
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
     public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
-        && !_transactions.IsBusy && !Deploy.IsBusy;
+        && !_transactions.IsBusy && !Deploy.IsBusy && !_progress.Move.IsBusy;
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
     public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _deliveries.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp
@@ -397,6 +402,7 @@ internal sealed class GroupCore
         _replica.Tick(outputs.Paxos);
         Members.Tick(outputs);
         _snapshots.Tick(outputs);
+        _progress.Move.Tick(outputs);
         Deploy.Tick();
         if (_loop.CompareOnTick(_leadership.IsUp, outputs) && IsLeader)
         {

@@ -91,4 +91,13 @@ public sealed class StateMachineCollection
             type.Cache.EvictsNow = evictsNow;
         }
     }
+
+    /// <inheritdoc cref="MachineType.Disk"/>
+    internal void UseDisk(Stored.RecordDisk? disk)
+    {
+        foreach (MachineType type in _byName.Values)
+        {
+            type.Disk = disk;
+        }
+    }
 }

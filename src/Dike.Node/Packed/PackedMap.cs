@@ -49,6 +49,24 @@ internal sealed class PackedMap
         return Walk(_pages, _page, _index);
     }
 
+    /// <summary>Copies the records before <paramref name="end"/>, until they have reached <paramref name="bytes"/>.</summary>
+    public List<PackedRecord> Copy(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, int bytes)
+    {
+        List<PackedRecord> copies = [];
+        foreach (PackedRecord record in From(first))
+        {
+            if (bytes <= 0 || record.Key.Span.SequenceCompareTo(end) >= 0)
+            {
+                break;
+            }
+
+            copies.Add(new PackedRecord(record.Key.ToArray(), record.Value.ToArray()));
+            bytes -= record.Length;
+        }
+
+        return copies;
+    }
+
     /// <summary>All records as they are now, whatever changes later. Each page is copied before its next change.</summary>
     public IEnumerable<PackedRecord> View()
     {

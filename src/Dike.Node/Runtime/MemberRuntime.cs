@@ -58,6 +58,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
     public required ShardThreads Threads { get; init; }
 
+    public required NodeRecords Records { get; init; }
+
     /// <summary>Opens the journal, recovers every group's state from it, and makes the shard; nothing runs yet.</summary>
     /// <exception cref="DikeStorageException">The journal is damaged, belongs to another node, or cannot be read.</exception>
     /// <exception cref="DikeConfigurationException">This build would misread the data, or change what its commands came to.</exception>
@@ -66,6 +68,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     {
         var identity = new StoreIdentity(membership.FoundedAs, parts.Files.Identity.Name, parts.Files.Identity.Incarnation);
         NodeStore? store = null;
+        NodeRecords? disk = null;
         try
         {
             store = parts.Options.OpenStore(parts.Files.Directory, identity, parts.Logger);
@@ -88,10 +91,14 @@ internal sealed class MemberRuntime : IAsyncDisposable
                 SnapshotCheck.Run(snapshots, recovered);
             }
 
+            disk = new NodeRecords(parts, snapshots);
+            disk.Open(recovered);
             var checks = new BuildAdmission(parts);
             checks.Admit(recovered, snapshots, cancellationToken);
+            disk.Start(recovered, onFailed);
             store.Start(records, position => parts.Queue.Post(new PositionSynced(position)), error => onFailed(error, true));
-            return Make(parts, membership, store, snapshots, checks, recovered, onFailed);
+            (MemberRuntime member, disk) = (Make(parts, membership, store, snapshots, disk, checks, recovered, onFailed), null);
+            return member;
         }
         catch (Exception error) when (error is IOException or LogReplayException or InvalidFrameException)
         {
@@ -102,6 +109,10 @@ internal sealed class MemberRuntime : IAsyncDisposable
         {
             store?.Abandon();
             throw;
+        }
+        finally
+        {
+            disk?.Dispose();
         }
     }
 
@@ -210,6 +221,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private async Task EndLinksAsync()
     {
         Shard.Close();
+        Records.Dispose();
         await _patrol.DisposeAsync().ConfigureAwait(false);
         await _caller.DisposeAsync().ConfigureAwait(false);
         await _dialers.DisposeAsync().ConfigureAwait(false);
@@ -217,7 +229,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     }
 
     private static MemberRuntime Make(
-        NodeParts parts, ClusterMembership membership, NodeStore store, SnapshotFiles files, BuildAdmission checks,
+        NodeParts parts, ClusterMembership membership, NodeStore store, SnapshotFiles files, NodeRecords disk, BuildAdmission checks,
         Dictionary<GroupId, RecoveredState> recovered, Action<Exception, bool> onFailed)
     {
         DikeNodeOptions options = parts.Options;
@@ -227,6 +239,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         var snapshots = new SnapshotRunner(name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException))
         {
             Scheduler = options.Platform.DiskScheduler,
+            Records = disk,
         };
         var probe = new DiskProbe(name, parts.Files.Directory, parts.Queue, error => onFailed(error, error is IOException));
         var reads = new EntryReads(parts.Queue, options.Platform.DiskScheduler, error => onFailed(error, false));
@@ -270,6 +283,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         {
             Replies = runner,
             Threads = threads,
+            Records = disk,
         };
     }
 }

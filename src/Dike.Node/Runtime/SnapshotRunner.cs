@@ -23,6 +23,11 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
 
     public TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
 
+    public NodeRecords? Records { get; init; }
+
+    /// <inheritdoc/>
+    public string? Shortage => Records?.Shortage;
+
     /// <summary>
     /// Whether nothing waits but blocks of other large snapshots, which are in no hurry either. A read must not wait for a rest, nor a small snapshot, which is saved with one request: thousands of
     /// them would take twice as long.
@@ -98,6 +103,11 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
         {
             if (RunOrTell(group, request) is { } answer)
             {
+                if (answer is SavedSnapshot or SnapshotsPurged { IsLast: true })
+                {
+                    Records?.Follow(group);
+                }
+
                 queue.Post(new SnapshotAnswered(group, answer));
             }
         }

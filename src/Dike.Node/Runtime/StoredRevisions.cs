@@ -69,8 +69,9 @@ internal sealed class StoredRevisions
             cancellationToken.ThrowIfCancellationRequested();
 
             // Even with the same layout, a stricter constructor or comparer may refuse a state.
-            if (Read(stored.Group, stored.Snapshot, content => SnapshotLoader.Load(content, stored.Group.Value, stored.Type).Tables.Revision)
-                is { Refusal: not null } refused)
+            RecordTable? tried = Read(stored.Group, stored.Snapshot, content => SnapshotLoader.Load(content, stored.Group.Value, stored.Type).Tables);
+            tried?.Release();
+            if (tried?.Revision is { Refusal: not null } refused)
             {
                 throw Refusal.Configuration(
                     $"{DeployStatus.CannotMigrate(refused).Text}. Until then, start the previous build on '{location}'.");

@@ -9,4 +9,7 @@ namespace Dike.Node.Stored;
 internal sealed record RecordStoreSetup(Func<DataDirectory, IRecordStore> Open, bool MovesToMemory = false)
 {
     public const string FolderName = SettingAside.RecordsName;
+
+    /// <summary>How much a layer gathers for one write. The simulator makes it tiny.</summary>
+    public int BatchBytes { get; init; } = 256 << 10;
 }

@@ -52,6 +52,19 @@ internal static class GroupMessageCodec
             case DeployReport deploy:
                 Write(writer, deploy);
                 break;
+            case RecordsAsked records:
+                Write(writer, records);
+                break;
+            case RecordPage page:
+                Write(writer, page.Asked);
+                writer.Byte((byte)page.End);
+                writer.UInt128(page.Sum);
+                writer.UInt64(page.Block.Checksum);
+                writer.Bytes(page.Block.Bytes.Span);
+                break;
+            case SnapshotNeeded needed:
+                writer.Int64(needed.Slot.Value);
+                break;
             default:
                 throw new InvalidOperationException($"{message.Kind} has no bytes");
         }
@@ -68,10 +81,26 @@ internal static class GroupMessageCodec
             GroupMessageKind.SnapshotBlockAsked => new SnapshotBlockAsked(new Slot(reader.Int64()), UInt128(ref reader), reader.Int32(), reader.Int32()),
             GroupMessageKind.SnapshotBlocks => new SnapshotBlocks(new Slot(reader.Int64()), UInt128(ref reader), reader.Int32(), Blocks(ref reader)),
             GroupMessageKind.DeployReport => Deploy(ref reader),
+            GroupMessageKind.RecordsAsked => Records(ref reader),
+            GroupMessageKind.RecordPage => new RecordPage(
+                Records(ref reader), (RecordPageEnd)reader.Byte(), reader.UInt128(), new(reader.UInt64(), reader.Bytes(MaxSnapshotBlockBytes))),
+            GroupMessageKind.SnapshotNeeded => new SnapshotNeeded(new Slot(reader.Int64())),
             _ => throw new InvalidFrameException($"group message of unknown kind {kind}"),
         };
         return message.Invalid() is { } reason ? throw new InvalidFrameException($"{message.Kind}: {reason}") : message;
     }
+
+    private static void Write(WireWriter writer, RecordsAsked asked)
+    {
+        writer.Int64(asked.Slot.Value);
+        writer.UInt128(asked.ContentHash);
+        writer.Int64(asked.Since.Value);
+        writer.Bytes(asked.First);
+        writer.Int32(asked.Offset);
+    }
+
+    private static RecordsAsked Records(ref WireReader reader) =>
+        new(new Slot(reader.Int64()), reader.UInt128(), new Slot(reader.Int64()), reader.Bytes(MaxSnapshotBlockBytes), reader.Int32());
 
     private static void Write(WireWriter writer, DeployReport report)
     {

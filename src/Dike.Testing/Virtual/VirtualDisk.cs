@@ -23,6 +23,17 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
     /// <summary>Gets the disk as the process left it. The dead process finishes its event on this one, which nobody reads again.</summary>
     public Action<VirtualDisk>? OnDeath { get; set; }
 
+    /// <summary>Null until a process has opened it.</summary>
+    public VirtualRecords? Records { get; private set; }
+
+    /// <summary>It has no log of its own, so any end of a process loses what was not flushed.</summary>
+    public VirtualRecords OpenRecords()
+    {
+        Records = Records?.AfterCrash(random) ?? new();
+        (Records.IsFull, Records.Changing) = (() => Free == 0, () => DieIfDue(Node.Stored.RecordStoreSetup.FolderName));
+        return Records;
+    }
+
     /// <summary>Each directory forgets any number of its last unsynced changes.</summary>
     public void LosePower()
     {
@@ -124,7 +135,7 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
 
     public VirtualDisk Clone()
     {
-        var left = new VirtualDisk(random);
+        var left = new VirtualDisk(random) { Records = Records?.AfterCrash(random) };
         Dictionary<FileContent, FileContent> copies = [];
         foreach ((string path, FileContent content) in _files)
         {

@@ -27,7 +27,7 @@ internal sealed class DeployWorkload(int seed) : Workload(seed)
     {
         DikeTestClusterOptions options = base.DrawOptions(nodes);
         options.IsCalm = _deployer.IsCalm;
-        options.ConfigureNode = _deployer.Install;
+        options.ConfigureNode += _deployer.Install;
         return options;
     }
 

@@ -8,8 +8,7 @@ namespace Dike.Testing.Workloads;
 /// <param name="isCalm">Whether nothing else disturbs the cluster. Then every stop is clean, and no deploy may need the previous build.</param>
 internal sealed class Deployer(bool isCalm)
 {
-    private static readonly MachineType[] Builds =
-        [new MachineType<FirstLogbook>(), new MachineType<EditedLogbook>(), new MachineType<MigratedLogbook>()];
+    private static readonly MachineType[] Builds = MakeBuilds();
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
 
@@ -22,7 +21,7 @@ internal sealed class Deployer(bool isCalm)
     public void Install(VirtualNode node, DikeNodeOptions options)
     {
         _installed.TryAdd(node, _target);
-        options.StateMachines.Add(Builds[_installed[node]]);
+        options.StateMachines.Add(MakeBuilds()[_installed[node]]);
     }
 
     /// <summary>Nodes must not start under the workload's synchronization context, so it runs as an event of the loop.</summary>
@@ -37,6 +36,10 @@ internal sealed class Deployer(bool isCalm)
 
         await work.ConfigureAwait(true);
     }
+
+    /// <summary>Each process needs its own, because they hold its cache limits and its disk.</summary>
+    private static MachineType[] MakeBuilds() =>
+        [new MachineType<FirstLogbook>(), new MachineType<EditedLogbook>(), new MachineType<MigratedLogbook>()];
 
     private static bool HasCaughtUp(VirtualNode node) => node.Shard?.Health is { Lag: null };
 

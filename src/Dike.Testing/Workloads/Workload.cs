@@ -62,6 +62,7 @@ internal abstract class Workload
             }
 
             await CheckAsync(run, isLast).ConfigureAwait(true);
+            await RecordStores.CheckAsync(run).ConfigureAwait(true);
         }
     }
 
@@ -99,7 +100,9 @@ internal abstract class Workload
 
         // Heartbeats are most of a seed's work.
         var heartbeat = TimeSpan.FromMilliseconds(_random.Next(8) == 0 ? 50 : 125);
-        return new DikeTestClusterOptions { Nodes = nodes, InjectsHardwareFaults = true, EvictsAtRandom = true, Log = Log }
+        var options = new DikeTestClusterOptions { Nodes = nodes, InjectsHardwareFaults = true, EvictsAtRandom = true, Log = Log };
+        options.ConfigureNode += new RecordStores(Seed).Draw;
+        return options
             .Configure(DeclareRing)
             .Configure(node => (node.HeartbeatInterval, node.Cluster.MaxMoves, node.SnapshotEverySlots) = (heartbeat, moves, snapshotEvery))
             .Configure(DrawStart);

@@ -35,6 +35,8 @@ internal ref struct WireReader(ReadOnlySpan<byte> input)
 
     public ulong UInt64() => BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)));
 
+    public UInt128 UInt128() => new(UInt64(), UInt64());
+
     public Guid Guid() => new(Take(16), bigEndian: true);
 
     public string String(int maxBytes) => Take(Length(maxBytes)) is { IsEmpty: false } bytes ? TextOf(bytes) : "";

@@ -94,4 +94,10 @@ internal readonly struct WireWriter(IBufferWriter<byte> output)
 
     /// <summary>Bytes that another writer made, without a length: their own form says where they end.</summary>
     public void Raw(ReadOnlySpan<byte> value) => output.Write(value);
+
+    public void UInt128(UInt128 value)
+    {
+        UInt64((ulong)(value >> 64));
+        UInt64((ulong)(value & ulong.MaxValue));
+    }
 }

@@ -115,7 +115,7 @@ internal sealed class GroupDeploy
     {
         bool serves = _leadership.CanServe && _leadership.HasCaughtUp(Applied);
         ulong successor = serves && Peers.Successors() is [var first, ..] && first.Build != Latest?.Id ? first.Build : 0;
-        _pause.Follow(successor, (_replica.Snapshot?.Bytes ?? 0) + _replica.LogBytes);
+        _pause.Follow(successor, _snapshots.StateBytes + _replica.LogBytes);
         if (IsWaiting)
         {
             _standby.Advance(outputs);

@@ -81,7 +81,19 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
     {
         Invariant.Require(CanReplay(log), $"slot {Slot} of a log through {log.Last}");
         var applier = new Applier(new GroupDescription(Group, type.Contract.Name, Partition, [], ReplicaId.None), type, self: default);
-        SnapshotRecovery.Restore(applier, state);
+        try
+        {
+            SnapshotRecovery.Restore(applier, state);
+            return Fails(applier, log, cancellationToken);
+        }
+        finally
+        {
+            applier.Tables.Release();
+        }
+    }
+
+    private bool Fails(Applier applier, RecoveredState log, CancellationToken cancellationToken)
+    {
         EntryBatch[] batches = [.. log.Log.TakeWhile(batch => batch.First <= Slot)];
         foreach (EntryBatch batch in batches)
         {

@@ -159,6 +159,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     {
         if (!_rebuild.IsWaiting)
         {
+            state?.Tables.Release();
             return false;
         }
 
@@ -203,7 +204,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     /// <param name="budget">See <see cref="ReplayCheck.Of"/>.</param>
     public ReplayCheck? MakeCheck(ref long budget) =>
         applier.Applied > (replica.Snapshot?.Slot ?? Slot.None) && !_rebuild.IsWaiting && !applier.Contract.HasPackables && budget > (replica.Snapshot?.Bytes ?? 0)
-        && Gate.IsOpen
+        && Gate.IsOpen && budget > applier.Tables.DiskBytes
             ? ReplayCheck.Of(applier, ref budget)
             : null;
 

@@ -19,6 +19,8 @@ internal sealed class Progress(
 
     public required GroupDeploy Deploy { get; init; }
 
+    public required StoreMove Move { get; init; }
+
     /// <summary>Whether this replica may lead as far as its node is concerned.</summary>
     public bool MayLead { get; set; } = true;
 
@@ -112,6 +114,15 @@ internal sealed class Progress(
                 break;
             case SnapshotBlockAsked asked:
                 snapshots.Receive(from, asked, outputs);
+                break;
+            case RecordsAsked asked:
+                snapshots.Receive(from, asked, outputs);
+                break;
+            case RecordPage page:
+                snapshots.Receive(from, page);
+                break;
+            case SnapshotNeeded needed:
+                Move.Receive(needed);
                 break;
             case SnapshotBlocks blocks:
                 snapshots.Receive(from, blocks, outputs);

@@ -20,4 +20,7 @@ internal enum GroupMessageKind : byte
     HashReport = 66,
     Invite = 67,
     DeployReport = 68,
+    RecordsAsked = 69,
+    RecordPage = 70,
+    SnapshotNeeded = 71,
 }

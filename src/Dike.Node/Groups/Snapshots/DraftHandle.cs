@@ -16,12 +16,16 @@ internal sealed class DraftHandle(int blockBytes, SnapshotInfo? known = null)
     private DiskFullException? _failure;
     private bool _isOver;
 
+    /// <summary>Takes the records of a fetched head.</summary>
+    public RecordIntake? Records { get; set; }
+
     /// <summary>Writes blocks, and gives their buffers back.</summary>
     /// <returns>What came of it.</returns>
     /// <exception cref="IOException">They could not be written, for another reason than a full disk.</exception>
     public SnapshotBlocksWritten Write(GroupId group, ISnapshotStore store, IReadOnlyList<DraftBlock> blocks)
     {
         bool isFirst = _draft is null;
+        bool isHead = blocks.Any(block => block.Index == 0 && SnapshotHead.Starts(block.Bytes.Span));
         try
         {
             if (!_isOver && blocks.Count > 0)
@@ -45,7 +49,8 @@ internal sealed class DraftHandle(int blockBytes, SnapshotInfo? known = null)
             block.Buffer?.Dispose();
         }
 
-        return new SnapshotBlocksWritten(this, _failure, isFirst && _draft is not null ? _draft.Resumed : []);
+        IReadOnlyList<int> resumed = isFirst && _draft is not null ? _draft.Resumed : [];
+        return new SnapshotBlocksWritten(this, _failure, resumed) { IsHead = isHead || (!_isOver && resumed is [0, ..] && ResumesHead()) };
     }
 
     /// <summary>What it holds, once all blocks are written.</summary>
@@ -76,7 +81,26 @@ internal sealed class DraftHandle(int blockBytes, SnapshotInfo? known = null)
     /// <summary>Nobody wants it any more. What comes for it afterwards is not written.</summary>
     public void Drop()
     {
-        _isOver = true;
-        _draft?.Dispose();
+        if (!_isOver)
+        {
+            _isOver = true;
+            _draft?.Dispose();
+        }
+
+        Records?.Drop();
+    }
+
+    private bool ResumesHead()
+    {
+        byte[] block = new byte[blockBytes];
+        try
+        {
+            return SnapshotHead.Starts(block.AsSpan(0, _draft!.Read(0, block)));
+        }
+        catch (LogDamagedException)
+        {
+            // The load meets the same, and drops the draft.
+            return false;
+        }
     }
 }

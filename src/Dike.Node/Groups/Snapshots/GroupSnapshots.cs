@@ -31,6 +31,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     private readonly SnapshotTaker _taker = new(replica, loop, group, type, options);
     private SnapshotFetch? _fetch;
     private SaveSnapshot? _saving;
+    private RecordsRead? _lastRead;
 
     // What the others are told when the snapshot that is being saved is durable; null if it comes from one of them.
     private Checkpoint? _untold;
@@ -38,6 +39,12 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
 
     // How long the log was when the disk had no space for a snapshot; to try again at once would only write the same bytes again.
     private long _logBytesWhenFull;
+
+    /// <summary>Whether the snapshot that the log starts behind is a <see cref="SnapshotHead"/>.</summary>
+    public bool HasHead { get; set; }
+
+    /// <summary>About what a whole copy of the last snapshot takes.</summary>
+    public long StateBytes => (replica.Snapshot?.Bytes ?? 0) + _applier.Tables.DiskBytes;
 
     /// <summary>Whether ticks are needed: something is written, fetched or given.</summary>
     public bool IsBusy => _taker.IsBusy || _fetch is { IsAbandoned: false } or { IsComplete: true } || _laggards.Any;
@@ -67,7 +74,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     private Slot Reach => loop.Gate.IsOpen || loop.StalledReason is not null ? replica.Decided : _applier.Applied;
 
     /// <summary>Whether another replica needs the log, and it is not too long yet to be kept: a snapshot would cut it.</summary>
-    public bool KeepsLog => _laggards.Any && replica.LogBytes < Math.Max(options.MaxBytesKeptForLaggards, replica.Snapshot?.Bytes ?? 0);
+    public bool KeepsLog => _laggards.Any && replica.LogBytes < Math.Max(options.MaxBytesKeptForLaggards, StateBytes);
 
     /// <summary>
     /// A snapshot is due behind the batch that was just applied. If one is being written or saved, or another replica needs the log that it would cut, this one is left out; when
@@ -83,7 +90,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
 
         if (!IsUnderWay && !KeepsLog && _applier.Configuration.IsKnown && loop.Gate.HasOwnState)
         {
-            Begin(mayWait: !isLate && !_laggards.Any, outputs);
+            Begin(mayWait: !isLate && !_laggards.Any && _applier.Tables.Disk is null, outputs);
         }
     }
 
@@ -160,6 +167,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             {
                 // One that was fetched was on its way to the store meanwhile, and stands further on.
                 _applier.Passed.Add(checkpoint);
+                request.Frozen?.Release();
                 outputs.SnapshotRequests.Add(new DropSnapshot(request.Draft));
             }
         }
@@ -209,6 +217,13 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             case SnapshotBlocksRead read:
                 Answer(read.Request, read.Blocks, outputs);
                 return false;
+            case RecordsRead read:
+                outputs.GroupSends.Add((read.To, read.Message));
+                _lastRead = read.Cut is null ? null : read;
+                return false;
+            case RecordsWritten written:
+                FetchWritten(written, outputs);
+                return false;
             default:
                 return Saved((SavedSnapshot)answer, outputs);
         }
@@ -218,7 +233,8 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     private bool Saved(SavedSnapshot saved, GroupOutputs outputs)
     {
         (SnapshotInfo info, RestoredState? restored, Exception? failure) = saved;
-        Invariant.Require(_saving?.Info == info, $"saved {info}, saving {_saving?.Info}");
+        Invariant.Require(_saving?.Info.Slot == info.Slot, $"saved {info}, saving {_saving?.Info}");
+        bool isHead = restored?.IsFromHead ?? _saving!.Frozen is not null;
         _saving = null;
         if (_untold is { } own)
         {
@@ -265,7 +281,12 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             Abandon(outputs);
             loop.Install(restored!, outputs);
         }
+        else
+        {
+            restored?.Tables.Release();
+        }
 
+        HasHead = replica.Snapshot == info ? isHead : HasHead;
         _standsAt = outputs.Paxos.Writes.Where(write => write is SnapshotWrite).Select(write => write.Number).DefaultIfEmpty().Max();
         return isInstalled;
     }
@@ -321,6 +342,15 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         _fetch?.Receive(from, blocks);
         Finish(outputs);
     }
+
+    /// <summary>Another replica asks for the records of a head.</summary>
+    public void Receive(ReplicaId from, RecordsAsked asked, GroupOutputs outputs)
+    {
+        _laggards.Asked(from);
+        outputs.SnapshotRequests.Add(new ReadRecords(from, asked, type.Disk, _lastRead));
+    }
+
+    public void Receive(ReplicaId from, RecordPage page) => _fetch?.Receive(from, page);
 
     public void PeerChanged(ReplicaId peer, bool isUp)
     {
@@ -416,8 +446,27 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             return;
         }
 
+        if (written.IsHead)
+        {
+            _fetch.ExpectRecords(type);
+        }
+
         _fetch.Written(written.Resumed);
         Finish(outputs);
+    }
+
+    private void FetchWritten(RecordsWritten written, GroupOutputs outputs)
+    {
+        if (_fetch?.Draft == written.Draft && written.Failure is { } failure)
+        {
+            outputs.SnapshotNotices.Add($"The snapshot {_fetch.Info} that was fetched cannot be used: {failure.Message.TrimEnd('.')}.");
+            _fetch = null;
+        }
+        else if (_fetch?.Draft == written.Draft)
+        {
+            _fetch.Written(written);
+            Finish(outputs);
+        }
     }
 
     private void Save(SaveSnapshot request, GroupOutputs outputs)

@@ -12,7 +12,11 @@ internal abstract record SnapshotAnswer;
 /// <param name="Draft">The snapshot.</param>
 /// <param name="Failure">Why nothing is kept of it any more, or null. Who makes a snapshot goes on all the same, to know the hash of its state, and hears it again at the end.</param>
 /// <param name="Resumed">In the first answer: the blocks that the store has from an earlier process.</param>
-internal sealed record SnapshotBlocksWritten(DraftHandle Draft, DiskFullException? Failure, IReadOnlyList<int> Resumed) : SnapshotAnswer;
+internal sealed record SnapshotBlocksWritten(DraftHandle Draft, DiskFullException? Failure, IReadOnlyList<int> Resumed) : SnapshotAnswer
+{
+    /// <summary>Whether one of these blocks shows that the snapshot is a <see cref="SnapshotHead"/>.</summary>
+    public bool IsHead { get; init; }
+}
 
 /// <summary>What came of <see cref="SaveSnapshot"/>.</summary>
 /// <param name="Snapshot">The snapshot.</param>

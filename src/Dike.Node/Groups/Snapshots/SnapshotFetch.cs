@@ -22,6 +22,7 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
     private int _turn;
     private int _kept;
     private long _owedBytes;
+    private RecordFetch? _records;
 
     /// <summary>Limits the bandwidth; null for no limit.</summary>
     public long? BytesPerTick { get; init; }
@@ -32,7 +33,7 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
     public bool IsAbandoned => _donors.Count == 0;
 
     /// <summary>Whether all of it is in the store.</summary>
-    public bool IsComplete => _kept == _isThere.Length && _feed.InMemory == 0;
+    public bool IsComplete => HasBlocks && _records is not { IsComplete: false };
 
     /// <summary>How many blocks were verified and kept.</summary>
     public int Kept => _kept;
@@ -42,6 +43,23 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
 
     /// <summary>Where they go.</summary>
     public DraftHandle Draft => _feed.Draft;
+
+    private bool HasBlocks => _kept == _isThere.Length && _feed.InMemory == 0;
+
+    /// <summary>It is a head, so its records follow its blocks.</summary>
+    public void ExpectRecords(MachineType type) => _records ??= new RecordFetch(new WriteRecords(Draft, info, type, null), resendTicks);
+
+    public void Receive(ReplicaId from, RecordPage page)
+    {
+        if (page.Asked.ContentHash == info.ContentHash)
+        {
+            _silent.Remove(from);
+            _owedBytes += page.Block.Bytes.Length;
+            _records?.Receive(page);
+        }
+    }
+
+    public void Written(RecordsWritten written) => _records!.Written(written.Next);
 
     public void AddDonor(ReplicaId donor)
     {
@@ -69,6 +87,7 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
     public void Tick()
     {
         _owedBytes = Math.Max(0, _owedBytes - BytesPerTick ?? 0);
+        _records?.Tick();
         foreach ((ReplicaId donor, int ticks) in _silent.ToArray())
         {
             _silent[donor] = ticks + 1;
@@ -92,6 +111,11 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
     public void Ask(GroupOutputs outputs)
     {
         _feed.Send(outputs);
+        if (HasBlocks && _records?.Advance(_donors, mayAsk: !(_owedBytes >= BytesPerTick), outputs) is { } asked)
+        {
+            _silent.TryAdd(asked, 0);
+        }
+
         for (int block = 0; block < _isThere.Length && _asked.Count + _feed.InMemory < window && _donors.Count > 0; block++)
         {
             if (!_isThere[block] && !_asked.ContainsKey(block) && !(_owedBytes >= BytesPerTick))

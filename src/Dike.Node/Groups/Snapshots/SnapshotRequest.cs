@@ -54,8 +54,30 @@ internal sealed record SaveSnapshot(DraftHandle Draft, SnapshotInfo Info, IReadO
 {
     public override bool IsLong => Machine is not null;
 
+    /// <summary>The records of a head that was taken here.</summary>
+    public FrozenRecords? Frozen { get; init; }
+
     /// <summary>Does it. What cannot be used is not saved.</summary>
     public override SnapshotAnswer? Run(GroupId group, ISnapshotStore store)
+    {
+        try
+        {
+            Frozen?.Save(Info);
+            (DraftHandle draft, SnapshotInfo info) = Draft.Records?.Finish() ?? (Draft, Info);
+            return (this with { Draft = draft, Info = info }).SaveFile(group, store);
+        }
+        catch (DiskFullException exception)
+        {
+            return new SavedSnapshot(Info, null, exception);
+        }
+        finally
+        {
+            Draft.Drop();
+            Frozen?.Release();
+        }
+    }
+
+    private SavedSnapshot SaveFile(GroupId group, ISnapshotStore store)
     {
         Draft.Write(group, store, Rest);
         RestoredState? state = null;
@@ -77,6 +99,7 @@ internal sealed record SaveSnapshot(DraftHandle Draft, SnapshotInfo Info, IReadO
         }
         catch (DiskFullException exception)
         {
+            state?.Tables.Release();
             return new SavedSnapshot(Info, null, exception);
         }
 

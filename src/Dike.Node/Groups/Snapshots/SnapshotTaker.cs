@@ -95,6 +95,11 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
         if (_feed.InMemory < options.MaxSnapshotBlocks && (_writer.IsDone || !outputs.Defer()))
         {
             _writer.Continue(options.SnapshotBytesPerTurn);
+            if (_writer.Frozen is { IsComplete: false })
+            {
+                // These keys fill no blocks, and without an answer from the store a quiet group has only one turn a tick.
+                outputs.SnapshotRequests.Add(new WriteSnapshotBlocks(new DraftHandle(options.SnapshotBlockBytes), []));
+            }
         }
 
         if (_writer.Failure is { } failure)
@@ -131,7 +136,7 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
         }
 
         SnapshotInfo info = writer.End();
-        var request = new SaveSnapshot(_feed.Draft, info, writer.TakeBlocks());
+        var request = new SaveSnapshot(_feed.Draft, info, writer.TakeBlocks()) { Frozen = writer.Frozen };
         (_writer, _feed) = (null, null);
         return (request, writer.Checkpoint);
     }
@@ -145,5 +150,9 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
     }
 
     /// <summary>The store forgets what it was given.</summary>
-    public void Drop(GroupOutputs outputs) => _feed?.Drop(outputs);
+    public void Drop(GroupOutputs outputs)
+    {
+        _feed?.Drop(outputs);
+        _writer?.Frozen?.Release();
+    }
 }

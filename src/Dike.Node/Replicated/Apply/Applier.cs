@@ -167,7 +167,8 @@ internal sealed class Applier
         Chain = new ResultChain();
         Configuration = _founding;
         Schedule.Restore(0);
-        _tables = new RecordTable(_type);
+        _tables?.Release();
+        _tables = new RecordTable(_type, _type.LayersOf(_description.Group.Value));
         Passed.Clear();
         MakeRunners();
     }

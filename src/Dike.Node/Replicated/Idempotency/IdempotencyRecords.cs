@@ -10,6 +10,8 @@ internal sealed class IdempotencyRecords() : RecordKind<IdempotencyRecord>(Snaps
 
     protected override bool HasMessages => true;
 
+    protected override bool GoesToDisk => true;
+
     protected override bool HasView => true;
 
     public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)

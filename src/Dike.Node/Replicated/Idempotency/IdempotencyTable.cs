@@ -9,12 +9,12 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class IdempotencyTable
 {
-    private readonly PackedResults _packed = new();
     private readonly Dictionary<CommandId, IdempotencyRecord> _unfinished = [];
     private readonly Dictionary<UInt128, LocalPart> _local = [];
 
     // How often the final results name each layout but 0.
     private readonly Dictionary<ulong, int> _layouts = [];
+    private IResultMap _packed = new PackedResults();
     private long _localBytes;
     private long _changes;
 
@@ -37,6 +37,48 @@ internal sealed class IdempotencyTable
         slot,
         CallExtras.ReusedCode,
         "The idempotency key was used before with another command or other arguments. This call was not applied. Use a new key.");
+
+    /// <summary>Keeps all records on disk from now on.</summary>
+    public void MoveTo(DiskRecords disk)
+    {
+        IEnumerable<IdempotencyRecord> records = All;
+        _packed = new DiskResults(disk);
+        foreach (IdempotencyRecord record in records)
+        {
+            _packed.Add(record);
+        }
+    }
+
+    /// <summary>Writes what a start could otherwise learn only by reading every record from the disk.</summary>
+    public void WriteSummary(WireWriter writer)
+    {
+        writer.Int32(_unfinished.Count);
+        foreach (UInt128 id in _unfinished.Values.Select(record => record.Id).Order())
+        {
+            writer.UInt128(id);
+        }
+
+        foreach ((ulong layout, int uses) in _layouts.Where(uses => uses.Value > 0).OrderBy(uses => uses.Key))
+        {
+            writer.UInt64(layout);
+            writer.Int32(uses);
+        }
+    }
+
+    public void ReadSummary(WireReader reader)
+    {
+        for (int left = reader.Int32(); left > 0; left--)
+        {
+            IdempotencyRecord record = _packed.Find(reader.UInt128()) ?? throw new InvalidFrameException("an idempotency key is missing");
+            _unfinished.Add(record.Origin, record);
+            AddLocal(record.Id, new LocalPart(null, null));
+        }
+
+        while (reader.Remaining > 0)
+        {
+            _layouts.Add(reader.UInt64(), reader.Int32());
+        }
+    }
 
     public IdempotencyRecord? Find(UInt128 id)
     {

@@ -7,10 +7,10 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>The replicated part of idempotency records, packed in the order in which they expire, with an index by id.</summary>
-internal sealed class PackedResults
+internal sealed class PackedResults : IResultMap
 {
-    private const int TimeBytes = sizeof(long);
-    private const int KeyBytes = TimeBytes + 16;
+    public const int TimeBytes = sizeof(long);
+    public const int KeyBytes = TimeBytes + 16;
 
     /// <summary>Ids are cryptographic hashes, so few share this much.</summary>
     private const int PrefixBytes = 4;
@@ -18,7 +18,7 @@ internal sealed class PackedResults
     private const int IndexBytes = PrefixBytes + TimeBytes;
 
     /// <summary>What the keys of one record take in both maps, with their share of the pages' headers and free space.</summary>
-    private const int BytesPerRecord = KeyBytes + IndexBytes + (2 * PackedPage.BytesPerRecord) + 10;
+    public const int BytesPerRecord = KeyBytes + IndexBytes + (2 * PackedPage.BytesPerRecord) + 10;
 
     private const int ScratchBytes = 1024;
 
@@ -31,13 +31,10 @@ internal sealed class PackedResults
 
     public int Count => _byExpiry.Count;
 
-    /// <summary>Their memory, summed by record so that it does not depend on the order in which they came.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>All as they are now, whatever changes later.</summary>
     public IEnumerable<IdempotencyRecord> All => _byExpiry.View().Select(record => Unpack(record.Key.Span, record.Value.Span));
 
-    /// <summary>Each record's share of <see cref="Bytes"/>, the oldest first. Valid until a change.</summary>
     public IEnumerable<(UInt128 Id, long Expires, long Bytes)> Sizes =>
         _byExpiry.From([]).Select(record => (IdOf(record.Key.Span), ExpiryOf(record.Key.Span), (long)BytesPerRecord + record.Value.Length));
 
@@ -65,7 +62,6 @@ internal sealed class PackedResults
         return null;
     }
 
-    /// <summary>Adds a record whose id is new.</summary>
     public void Add(IdempotencyRecord record)
     {
         Span<byte> key = KeyOf(record.Expires, record.Id, stackalloc byte[KeyBytes]);
@@ -88,7 +84,7 @@ internal sealed class PackedResults
     }
 
     /// <summary>Big-endian with the sign flipped, so that the bytes sort as the numbers do.</summary>
-    private static Span<byte> KeyOf(long expires, UInt128 id, Span<byte> key)
+    public static Span<byte> KeyOf(long expires, UInt128 id, Span<byte> key)
     {
         BinaryPrimitives.WriteInt64BigEndian(key, expires ^ long.MinValue);
         BinaryPrimitives.WriteUInt128BigEndian(key[TimeBytes..], id);
@@ -102,11 +98,11 @@ internal sealed class PackedResults
         return index;
     }
 
-    private static long ExpiryOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key) ^ long.MinValue;
+    public static long ExpiryOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadInt64BigEndian(key) ^ long.MinValue;
 
-    private static UInt128 IdOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt128BigEndian(key[TimeBytes..]);
+    public static UInt128 IdOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt128BigEndian(key[TimeBytes..]);
 
-    private static IdempotencyRecord Unpack(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public static IdempotencyRecord Unpack(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         var reader = new WireReader(value);
         return IdempotencyRecord.ReadCall(IdOf(key), ExpiryOf(key), ref reader);

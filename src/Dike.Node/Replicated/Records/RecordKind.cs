@@ -16,18 +16,28 @@ internal abstract class RecordKind(SnapshotSection section)
     /// <summary>Whether the section has exactly one record, and no count in the hash.</summary>
     protected virtual bool IsSingle => false;
 
+    /// <summary>Whether these are among the <see cref="DiskRecords"/>. Then the section of a head has only their count, unless that is 0.</summary>
+    protected virtual bool GoesToDisk => false;
+
     /// <summary>
     /// Captures the records as they are now. Each step of the result adds one to a hash, and to a snapshot if <paramref name="content"/> is stored.
     /// </summary>
     public IEnumerable<bool> Save(RecordTable table, StateHash hash, ContentWriter content)
     {
         int count = Count(table);
-        return count > 0 || IsAlwaysThere ? Head().Concat(SaveAll(table, hash, content)) : [];
+        bool isOnDisk = GoesToDisk && table.Disk is not null;
+        return count > 0 || IsAlwaysThere ? Head().Concat(isOnDisk ? [] : SaveAll(table, hash, content)) : [];
 
         IEnumerable<bool> Head()
         {
             hash.Section(section, IsSingle ? null : count);
-            content.Section(section, count);
+            content.Section(section, isOnDisk ? Math.Min(count, 1) : count);
+            if (isOnDisk && count > 0)
+            {
+                content.Item.Int32(count);
+                content.EndItem();
+            }
+
             yield break;
         }
     }
@@ -37,6 +47,7 @@ internal abstract class RecordKind(SnapshotSection section)
     public void Load(RecordTable table, StateHash hash, ContentReader content, Slot applied)
     {
         int count = 0;
+        bool isOnDisk = GoesToDisk && content.HasHead;
         if (IsAlwaysThere || content.IsNext(section))
         {
             count = content.Section(section);
@@ -45,10 +56,10 @@ internal abstract class RecordKind(SnapshotSection section)
                 throw new InvalidFrameException($"section {section} has {count} items, expected 1");
             }
 
-            hash.Section(section, IsSingle ? null : count);
+            hash.Section(section, IsSingle ? null : isOnDisk && count > 0 ? new WireReader(content.Item()).Int32() : count);
         }
 
-        LoadAll(table, hash, content, count, applied);
+        LoadAll(table, hash, content, isOnDisk ? 0 : count, applied);
     }
 
     /// <summary>The backup items of the records as they are now. Each is encoded when it is asked for, and valid until the next.</summary>

@@ -1,11 +1,15 @@
 using System.Collections.Immutable;
+using Dike.Node.Stored;
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
 /// <summary>All records of a group. Apply uses the typed tables; hash, snapshot, backup and restore walk <see cref="Kinds"/>.</summary>
-internal sealed class RecordTable(MachineType type)
+internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
 {
+    private bool _isReleased;
+
     /// <summary>The order is part of the snapshot format and of the hash. States are last because they are saved over many turns.</summary>
     public static ImmutableArray<RecordKind> Kinds { get; } =
     [
@@ -33,14 +37,39 @@ internal sealed class RecordTable(MachineType type)
 
     public StateTable States { get; } = new(type);
 
+    /// <summary>The states and idempotency records, if they are on disk. Below <see cref="FeatureLevels.Records"/> they never are.</summary>
+    public DiskRecords? Disk { get; private set; }
+
+    /// <summary>What the snapshot's own size leaves out.</summary>
+    public long DiskBytes => Disk?.Totals.Bytes ?? 0;
+
     /// <summary>The records that space snapshots out. None without a level, because older releases must have the same ones due.</summary>
-    public long ScheduledRecords => Level == 0 ? 0 : (long)States.Count + Timers.Count + Sessions.Idempotency.Count;
+    public long ScheduledRecords => Level == 0 ? 0 : Disk is not null ? Timers.Count : (long)States.Count + Timers.Count + Sessions.Idempotency.Count;
 
     /// <summary>A level that is not higher changes nothing, so its entry may be decided twice.</summary>
-    public void RaiseLevel(int level)
+    /// <param name="level">The level.</param>
+    /// <param name="saved">For a new table: the records on disk that it starts from.</param>
+    /// <param name="slot">Their slot.</param>
+    public void RaiseLevel(int level, LayerLease? saved = null, Slot slot = default)
     {
         Level = Math.Max(Level, level);
         States.KeepsRecords = Level >= FeatureLevels.Records;
+        if (Disk is null && layers is not null && States.KeepsBytes)
+        {
+            Disk = new DiskRecords(layers.Begin(saved, slot));
+            States.MoveTo(Disk);
+            Sessions.Idempotency.MoveTo(Disk);
+        }
+    }
+
+    /// <summary>Gives up its records on disk, but for those of snapshots and backups. Whoever drops a table calls it.</summary>
+    public void Release()
+    {
+        if (!_isReleased)
+        {
+            _isReleased = true;
+            Disk?.Lease.Dispose();
+        }
     }
 
     /// <summary>Checks a level that was read from a log or a snapshot.</summary>

@@ -26,8 +26,16 @@ internal sealed class StateHash(int level = 0)
         {
         }
 
+        if (applier.Tables.Disk is { } disk)
+        {
+            StateRecords.HashOnDisk(applier.States, disk, hash);
+        }
+
         return hash.End();
     }
+
+    /// <summary>A record's part of the sum.</summary>
+    public static UInt128 Of(ReadOnlySpan<byte> item, SnapshotSection section) => XxHash128.HashToUInt128(item, (long)section);
 
     /// <summary>
     /// Captures all records, which the <paramref name="steps"/> then write and hash. If <paramref name="content"/> is stored, the keys' records
@@ -56,13 +64,15 @@ internal sealed class StateHash(int level = 0)
     {
         if (level >= FeatureLevels.Records)
         {
-            _sum = unchecked(_sum + XxHash128.HashToUInt128(item, (long)_section));
+            Add(Of(item, _section));
         }
         else
         {
             _hash.Append(item);
         }
     }
+
+    public void Add(UInt128 sum) => _sum = unchecked(_sum + sum);
 
     public UInt128 End() => unchecked(_hash.GetCurrentHashAsUInt128() + _sum);
 

@@ -28,6 +28,8 @@ internal sealed class ActiveRevision(MachineType type)
     /// <summary>The hash of the migrated states. Replicas compare it before a switch, because a migration method is user code.</summary>
     public ulong MigratedHash { get; private set; }
 
+    public bool Migrates => _migration is not null;
+
     /// <summary>Starts from what a snapshot says.</summary>
     public void Restore(Revision revision, Slot since)
     {

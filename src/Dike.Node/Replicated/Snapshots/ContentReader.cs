@@ -23,14 +23,21 @@ internal sealed class ContentReader(SnapshotContent content)
     // The number of the next section, if it has been read.
     private ushort? _section;
 
+    /// <summary>Whether the content is, or starts with, a <see cref="SnapshotHead"/>.</summary>
+    public bool HasHead { get; private set; }
+
+    public bool IsAtEnd => _remaining == 0;
+
     /// <returns>The version of the format.</returns>
     public byte Begin()
     {
         ReadOnlySpan<byte> head = Take(SnapshotWriter.Magic.Length + 1);
+        HasHead = head[^1] is SnapshotHead.Format or SnapshotHead.FormatWithRecords;
         return !head.StartsWith(SnapshotWriter.Magic) ? throw new InvalidFrameException("it does not begin as a snapshot")
-            : head[^1] is SnapshotWriter.FormatWithoutLevel or SnapshotWriter.Format ? head[^1]
+            : HasHead || head[^1] is SnapshotWriter.FormatWithoutLevel or SnapshotWriter.Format ? head[^1]
             : throw new InvalidFrameException(
-                $"its content has format version {head[^1]}, this build reads {SnapshotWriter.FormatWithoutLevel} and {SnapshotWriter.Format}");
+                $"its content has format version {head[^1]}, "
+                + $"this build reads {SnapshotWriter.FormatWithoutLevel} to {SnapshotHead.FormatWithRecords}");
     }
 
     /// <summary>Whether this section comes next.</summary>

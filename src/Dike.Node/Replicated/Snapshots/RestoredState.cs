@@ -21,4 +21,8 @@ internal sealed record RestoredState(
     UInt128 Chain,
     IReadOnlyList<Slot> Skipped,
     RecordTable Tables,
-    UInt128 Hash);
+    UInt128 Hash)
+{
+    /// <summary>Whether the snapshot has its records on disk.</summary>
+    public bool IsFromHead { get; init; }
+}

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Migration;
+using Dike.Node.Stored;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -16,11 +17,25 @@ internal static class SnapshotLoader
     /// <exception cref="InvalidFrameException">It cannot be used; the message says why.</exception>
     public static RestoredState Load(SnapshotContent content, int group, MachineType type)
     {
+        var tables = new RecordTable(type, type.LayersOf(group));
+        try
+        {
+            return Load(content, group, tables);
+        }
+        catch
+        {
+            tables.Release();
+            throw;
+        }
+    }
+
+    private static RestoredState Load(SnapshotContent content, int group, RecordTable tables)
+    {
         var reader = new ContentReader(content);
         RestoredState? state = null;
         try
         {
-            state = Read(reader, content.Info, group, type);
+            state = Read(reader, content.Info, group, tables);
         }
         catch (InvalidFrameException)
         {
@@ -67,13 +82,18 @@ internal static class SnapshotLoader
     }
 
     /// <summary>A snapshot that this build cannot migrate is still sound: the replica keeps it, and gives it to others.</summary>
-    private static void ReadRecords(ContentReader reader, RecordTable tables, StateHash hash, Slot slot)
+    private static void ReadRecords(ContentReader reader, RecordTable tables, StateHash hash, Slot slot, Layer? saved)
     {
         try
         {
             foreach (RecordKind kind in RecordTable.Kinds)
             {
                 kind.Load(tables, hash, reader, slot);
+            }
+
+            if (reader.HasHead)
+            {
+                SnapshotHead.Load(tables, hash, reader, saved);
             }
 
             reader.End();
@@ -88,8 +108,9 @@ internal static class SnapshotLoader
         }
     }
 
-    private static RestoredState Read(ContentReader reader, SnapshotInfo info, int group, MachineType type)
+    private static RestoredState Read(ContentReader reader, SnapshotInfo info, int group, RecordTable tables)
     {
+        MachineType type = tables.Type;
         byte format = reader.Begin();
         (LogConfiguration configuration, long logTime, long bytesSinceDue) = ReadHeader(reader.Single(SnapshotSection.Header), info, group, type);
         (int version, int level) = ReadVersion(reader.Single(SnapshotSection.Version), format);
@@ -97,10 +118,17 @@ internal static class SnapshotLoader
         Slot[] skipped = ReadSkipped(reader, info.Slot);
         var hash = new StateHash(level);
         hash.Append(logTime);
-        var tables = new RecordTable(type);
-        tables.RaiseLevel(level);
-        ReadRecords(reader, tables, hash, info.Slot);
-        return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, tables, hash.End());
+        using LayerLease? saved = format != SnapshotHead.Format ? null
+            : type.Disk?.Of(group).Open(info.Slot, info.ContentHash)
+                ?? throw new InvalidFrameException($"its records are missing from the folder '{RecordStoreSetup.FolderName}'");
+        tables.RaiseLevel(level, saved, info.Slot);
+        tables.Disk?.IsLoading = true;
+        ReadRecords(reader, tables, hash, info.Slot, saved?.Layer);
+        tables.Disk?.IsLoading = false;
+        return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, tables, hash.End())
+        {
+            IsFromHead = saved is not null,
+        };
     }
 
     private static (LogConfiguration Configuration, long LogTime, long BytesSinceDue) ReadHeader(ReadOnlySpan<byte> item, SnapshotInfo info, int group, MachineType type)

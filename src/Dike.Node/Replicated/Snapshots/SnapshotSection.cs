@@ -44,4 +44,7 @@ internal enum SnapshotSection : ushort
 
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,
+
+    /// <summary>Ends a head. See <see cref="SnapshotHead"/>.</summary>
+    Disk = 14,
 }

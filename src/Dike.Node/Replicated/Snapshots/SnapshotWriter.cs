@@ -32,6 +32,9 @@ internal sealed class SnapshotWriter
     private IEnumerator<bool>? _records;
     private string? _last;
 
+    // Of a head, until its last section is written.
+    private ReadOnlyMemory<byte> _summary;
+
     public SnapshotWriter(Applier applier, int group, string machine, long bytesSinceDue, int blockBytes)
     {
         _states = applier.States;
@@ -42,14 +45,23 @@ internal sealed class SnapshotWriter
         _cutter = new BlockCutter(blockBytes);
         _content = new ContentWriter(_cutter);
         _writer = _content.Item;
-        _cutter.Append([.. Magic, applier.Tables.Level == 0 ? FormatWithoutLevel : Format]);
+        _cutter.Append([.. Magic, applier.Tables.Level == 0 ? FormatWithoutLevel : _states.Dirty is null ? Format : SnapshotHead.Format]);
         WriteHeader(applier, group, machine, bytesSinceDue);
         WriteSmallSections(applier);
         _hash = StateHash.Save(applier, _content, out _records);
         WriteRecords(until: blockBytes);
         _cursor = new StateCursor(_states);
+        if (_states.Dirty is { } dirty)
+        {
+            (_summary, Frozen) = (SnapshotHead.Summarize(applier.Tables), dirty.Freeze(_slot));
+            return;
+        }
+
         _states.Changing += _cursor.SetAside;
     }
+
+    /// <summary>The records on disk, if it writes a head. Its owner releases them.</summary>
+    public FrozenRecords? Frozen { get; }
 
     /// <summary>The slot whose state it writes.</summary>
     public Slot Slot => _slot;
@@ -61,15 +73,15 @@ internal sealed class SnapshotWriter
     public Checkpoint Checkpoint => new(_slot, _chain, _hash.End());
 
     /// <summary>Why no snapshot can come of it, or null: a key's state cannot be exported. Alike on every replica.</summary>
-    public string? Failure => _cursor.Failure is var (key, error)
+    public string? Failure => (Frozen?.Failure ?? _cursor.Failure) is var (key, error)
         ? $"The state of key '{PlainText.Escape(key)}' cannot be exported: {error.GetType()}: {error.Message.TrimEnd('.')}. "
             + $"There is no snapshot of slot {_slot}, and the log is not cut."
         : null;
 
-    public bool IsDone => _records is null && _cursor.IsDone;
+    public bool IsDone => _records is null && (Frozen is null ? _cursor.IsDone : _summary.IsEmpty);
 
     /// <summary>Whether only keys' states are left to write.</summary>
-    public bool IsAtStates => _records is null && !_cursor.IsDone;
+    public bool IsAtStates => _records is null && !IsDone;
 
     /// <summary>How many bytes have been written.</summary>
     public long Bytes => _cutter.Bytes;
@@ -82,7 +94,14 @@ internal sealed class SnapshotWriter
     {
         long until = _cutter.Bytes + budget;
         WriteRecords(until);
-        while (_cutter.Bytes < until && _cursor.TryNext(out KeyRecord record))
+        Frozen?.Continue(budget);
+        if (Frozen is { IsComplete: true } && IsAtStates)
+        {
+            SnapshotHead.End(_content, _hash, Frozen.Layer.Totals.Sum, _summary.Span);
+            _summary = default;
+        }
+
+        while (Frozen is null && _cutter.Bytes < until && _cursor.TryNext(out KeyRecord record))
         {
             Invariant.Require(string.CompareOrdinal(record.Key, _last) > 0, $"key '{record.Key}' behind '{_last}'");
             Invariant.Require(record.Changed <= _slot.Value, $"key '{record.Key}' of slot {record.Changed} in the snapshot of {_slot}");

@@ -39,6 +39,10 @@ internal sealed class MachineCache(CacheLimits limits)
     /// <summary>A null reference if the key is not live. Valid until a machine is added.</summary>
     public ref KeptMachine At(string key) => ref CollectionsMarshal.GetValueRefOrNullRef(_machines, key);
 
+    /// <summary>In ordinal order. A key is dirty if it has had a command since its last export.</summary>
+    public string[] Keys(bool onlyDirty) =>
+        [.. _machines.Where(live => !(onlyDirty && live.Value.IsPacked)).Select(live => live.Key).Order(StringComparer.Ordinal)];
+
     public ref KeptMachine Add(string key, scoped in KeptMachine machine)
     {
         ref KeptMachine kept = ref CollectionsMarshal.GetValueRefOrAddDefault(_machines, key, out bool wasLive);

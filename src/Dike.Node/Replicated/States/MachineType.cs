@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Dike.Compatibility;
 using Dike.Migration;
+using Dike.Node.Stored;
 using MemoryPack;
 
 namespace Dike.Node.Replicated;
@@ -39,6 +40,9 @@ internal abstract class MachineType
     /// <summary>Set by the node that runs it.</summary>
     public CacheLimits Cache { get; } = new();
 
+    /// <summary>Set by a node that has a store for records.</summary>
+    public RecordDisk? Disk { get; set; }
+
     /// <summary>Builds with the same layout export one state as the same bytes, unless it is <see cref="OpaqueLayout"/>.</summary>
     public uint Layout => (_layout ??= new(FindLayout())).Value;
 
@@ -62,6 +66,9 @@ internal abstract class MachineType
 
     /// <inheritdoc cref="IStateMachine{TSelf}.GuardedCommands"/>
     protected virtual uint[] GuardedCommands => [];
+
+    /// <summary>Where a group keeps its records; null for memory. The one state of a partition is always live.</summary>
+    public GroupLayers? LayersOf(int group) => Disk is { MovesToMemory: false } && Contract.Scope == StateScope.Key ? Disk.Of(group) : null;
 
     /// <summary>Whether a command has written nothing when it rejects.</summary>
     public bool IsGuarded(uint tag) => GuardedCommands.Contains(tag);

@@ -10,6 +10,30 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
 
     protected override bool IsAlwaysThere => true;
 
+    protected override bool GoesToDisk => true;
+
+    /// <summary>For a state check: the sum of the records on disk, with a new export in place of each live machine's record.</summary>
+    public static void HashOnDisk(StateTable states, DiskRecords disk, StateHash hash)
+    {
+        var content = new ContentWriter(cutter: null);
+        hash.Add(disk.Totals.Sum);
+        hash.Section(SnapshotSection.States, null);
+        foreach (string key in states.Live.Keys(onlyDirty: false))
+        {
+            hash.Add(unchecked(-states.StoredHashOf(key)));
+            Hash(states, key, hash, content);
+        }
+    }
+
+    /// <exception cref="InvalidFrameException">This build cannot import the state.</exception>
+    public static void Load(RecordTable table, string key, byte[] state, long changed, bool isTrusted)
+    {
+        if (!table.States.TryLoad(key, table.Revision.Migrate(key, state), changed, isTrusted, out Exception? failure))
+        {
+            throw new InvalidFrameException($"the state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message}");
+        }
+    }
+
     public static void Write(in KeyRecord record, StateHash hash, ContentWriter content)
     {
         content.Item.String(record.Key);
@@ -44,17 +68,7 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
     {
         foreach (string key in content.IsStored ? [] : table.States.Keys)
         {
-            if (table.States.TryExportRecord(key, out KeyRecord record, out Exception? failure))
-            {
-                Write(record, hash, content);
-                continue;
-            }
-
-            // The length of no state: there is no snapshot of this one either.
-            content.Item.String(key);
-            content.Item.Int32(-1);
-            content.Item.String(failure.GetType().ToString());
-            content.EndItem(hash);
+            Hash(table.States, key, hash, content);
         }
 
         yield break;
@@ -77,12 +91,7 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
                 throw new InvalidFrameException($"key '{PlainText.Escape(key)}' is out of order, or was changed after the snapshot's slot");
             }
 
-            if (!table.States.TryLoad(key, table.Revision.Migrate(key, state), changed, layout == trusted, out Exception? failure))
-            {
-                throw new InvalidFrameException(
-                    $"the state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message}");
-            }
-
+            Load(table, key, state, changed, layout == trusted);
             previous = key;
         }
     }
@@ -91,9 +100,24 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
     /// Whether bytes in this build's layout may stay cold. Other code, also under a raised version, must show that it can import them.
     /// Bytes that the user's code helps to write are known to be canonical only in the same revision.
     /// </summary>
-    private static bool TrustsLayout(RecordTable table) => table.Revision is { Current: { } stored, Build.Own: { } own }
+    public static bool TrustsLayout(RecordTable table) => table.Revision is { Current: { } stored, Build.Own: { } own }
         ? stored == own || (table.Type.Layout != MachineType.OpaqueLayout && !table.Revision.IsForeign && stored.Parts.IsSubsetOf(own.Parts))
         : table.Type.Layout != MachineType.OpaqueLayout;
+
+    private static void Hash(StateTable states, string key, StateHash hash, ContentWriter content)
+    {
+        if (states.TryExportRecord(key, out KeyRecord record, out Exception? failure))
+        {
+            Write(record, hash, content);
+            return;
+        }
+
+        // The length of no state: there is no snapshot of this one either.
+        content.Item.String(key);
+        content.Item.Int32(-1);
+        content.Item.String(failure.GetType().ToString());
+        content.EndItem(hash);
+    }
 
     private static int UnhashedBytes(int level) => level >= FeatureLevels.Records ? sizeof(uint) : 0;
 }

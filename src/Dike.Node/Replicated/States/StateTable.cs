@@ -49,6 +49,20 @@ internal sealed class StateTable(MachineType type)
     /// <summary>The one state of a partition changes between any two snapshots, so its bytes would only take memory.</summary>
     public bool KeepsBytes => KeepsRecords && type.Contract.Scope == StateScope.Key;
 
+    /// <summary>Null while the records are in memory.</summary>
+    public DirtyKeys? Dirty { get; private set; }
+
+    /// <inheritdoc cref="PackedStates.MoveTo"/>
+    public void MoveTo(DiskRecords disk)
+    {
+        Invariant.Require(KeepsBytes && Dirty is null, $"{Count} keys move to the disk at slot {Applying}");
+        _packed.MoveTo(disk);
+        Dirty = new DirtyKeys(this, disk);
+    }
+
+    /// <inheritdoc cref="PackedStates.HashOf"/>
+    public UInt128 StoredHashOf(string key) => _packed.HashOf(key);
+
     /// <summary>The key's machine is about to run a command.</summary>
     public void BeforeChange(string key, ref KeptMachine kept)
     {
@@ -145,6 +159,7 @@ internal sealed class StateTable(MachineType type)
 
     public void Drop(string key)
     {
+        Invariant.Require(Dirty?.LayerOf(key) is null, $"key '{key}' goes before a snapshot has it");
         _packed.Remove(Place(key));
         _live.Remove(Place(key));
         Invariant.Require(_live.Count <= Count, $"key '{key}': {_live.Count} live of {Count}");
@@ -279,7 +294,8 @@ internal sealed class StateTable(MachineType type)
         _live.Resize(ref kept, _export.WrittenCount);
         if (KeepsBytes)
         {
-            _packed.Put(key, _export.WrittenSpan, kept.Changed);
+            _packed.Put(key, _export.WrittenSpan, kept.Changed, Dirty?.LayerOf(key));
+            Dirty?.Written(key);
             kept.IsPacked = true;
         }
 

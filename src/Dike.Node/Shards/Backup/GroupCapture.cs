@@ -19,6 +19,7 @@ internal sealed class GroupCapture
     private readonly GroupDescription _group;
     private readonly StateTable _states;
     private readonly StateCursor _cursor;
+    private readonly FrozenRecords? _frozen;
     private readonly IEnumerator<BackupItem> _others;
     private readonly ArrayBufferWriter<byte> _head = new();
     private readonly WireWriter _writer;
@@ -29,11 +30,12 @@ internal sealed class GroupCapture
         (_spool, _group, _states) = (spool, applier.Description, applier.States);
         (IEnumerable<BackupItem> Items, int Count)[] kinds =
             [.. RecordTable.Kinds.Select(kind => (kind.Capture(applier.Tables, out int count), count))];
-        _others = kinds.SelectMany(kind => kind.Items).GetEnumerator();
+        _frozen = _states.Dirty?.Freeze(applier.Applied);
+        _others = kinds.SelectMany(kind => kind.Items).Concat(_frozen is null ? [] : StatesOf(_frozen)).GetEnumerator();
         Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count));
         _writer = new WireWriter(_head);
         _cursor = new StateCursor(_states);
-        _states.Changing += BeforeChange;
+        _states.Changing += _frozen is null ? BeforeChange : null;
     }
 
     public int Group => _group.Group.Value;
@@ -45,14 +47,18 @@ internal sealed class GroupCapture
     {
         if (!_others.MoveNext())
         {
-            return ExportState(changing: null);
+            return _frozen is null && ExportState(changing: null);
         }
 
         Export(_others.Current);
         return true;
     }
 
-    public void Detach() => _states.Changing -= BeforeChange;
+    public void Detach()
+    {
+        _states.Changing -= BeforeChange;
+        _frozen?.Release();
+    }
 
     /// <summary>The format counts keys, timers, and all other records.</summary>
     private static PartitionSummary Summarize(Applier applier, string node, int besidesKeys) => new(
@@ -72,6 +78,22 @@ internal sealed class GroupCapture
     {
         HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
     };
+
+    /// <summary>Records on disk stay as they were, so nothing is set aside, however slowly the client reads.</summary>
+    private IEnumerable<BackupItem> StatesOf(FrozenRecords frozen)
+    {
+        frozen.Continue(long.MaxValue);
+        if (frozen.Failure is var (key, failure))
+        {
+            Fail($"the state of key '{ErrorText.ShortKey(key)}'", failure);
+            yield break;
+        }
+
+        foreach (KeyRecord record in frozen.Layer.Scan([RecordSpace.States], [RecordSpace.End]).Select(one => PackedStates.Unpack(one, 0)))
+        {
+            yield return new BackupItem(BackupItemKind.State, record.Key, record.Bytes);
+        }
+    }
 
     private void BeforeChange(string key) => ExportState(key);
 

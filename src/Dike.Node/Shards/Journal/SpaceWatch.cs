@@ -33,7 +33,7 @@ internal sealed class SpaceWatch(ShardSetup setup, NodePlaces places, NodeCore n
             setup.WriteLate();
         }
 
-        string? reason = setup.Store.Shortage;
+        string? reason = setup.Store.Shortage ?? setup.Snapshots.Shortage;
         bool isChanged = reason is null != Reason is null;
         Reason = reason;
         _isAnyFull = reason is not null || IsAnyOtherFull();

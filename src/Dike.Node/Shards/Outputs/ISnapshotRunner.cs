@@ -8,6 +8,9 @@ namespace Dike.Node.Shards;
 /// <summary>A node's snapshot store as the shard sees it: whatever may take long is done elsewhere and comes back as an input.</summary>
 internal interface ISnapshotRunner
 {
+    /// <summary>Why the records on disk have too little space, or null.</summary>
+    string? Shortage => null;
+
     /// <summary>
     /// Builds the state that a group's log starts behind, and drops the snapshots behind that one, which the log does not name. At the opening of the group only.
     /// </summary>

@@ -24,7 +24,7 @@ internal readonly record struct PeerEnvelope(GroupId Group, ReplicaId From, Repl
     /// </summary>
     public bool IsBulk => Message switch
     {
-        null => Own is SnapshotBlocks { Blocks.IsEmpty: false },
+        null => Own is SnapshotBlocks { Blocks.IsEmpty: false } or RecordPage,
         LogChunk chunk => !chunk.Batches.IsEmpty && chunk.Ballot.Owner != To,
         LearnChunk chunk => !chunk.Batches.IsEmpty,
         Repair => true,

@@ -1,0 +1,76 @@
+using Dike.Node.Packed;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Groups.Snapshots;
+
+/// <summary>For a replica in memory: writes the head and its records as one snapshot file, which needs no store for records.</summary>
+internal sealed class FileIntake : RecordIntake
+{
+    private readonly SnapshotContent _head;
+    private readonly GroupId _group;
+    private readonly ISnapshotStore _store;
+    private readonly DraftHandle _draft;
+    private readonly BlockCutter _cutter;
+    private readonly ContentWriter _content;
+    private readonly RecordScale _scale = new();
+    private UInt128 _sum;
+
+    public FileIntake(DraftHandle draft, SnapshotInfo head, GroupId group, ISnapshotStore store)
+        : base(head)
+    {
+        (_head, _group, _store) = (draft.Read(head), group, store);
+        (_draft, _cutter) = (new DraftHandle(_head.BlockBytes), new BlockCutter(_head.BlockBytes));
+        _content = new ContentWriter(_cutter);
+    }
+
+    protected override UInt128 Sum => _sum;
+
+    public override (DraftHandle Draft, SnapshotInfo Info) Finish()
+    {
+        SnapshotInfo info = Head with { ContentHash = _cutter.End(), Bytes = _cutter.Bytes };
+        WriteBlocks();
+        return (_draft, info);
+    }
+
+    public override void Drop() => _draft.Drop();
+
+    protected override Slot Start(bool mayReuse)
+    {
+        // The copy gets a hash of its own, which would hide the damage.
+        if (!new ContentReader(_head).IsIntact())
+        {
+            throw new InvalidFrameException("the hash of its content does not fit");
+        }
+
+        byte[] block = new byte[_head.BlockBytes];
+        _cutter.Append([.. SnapshotWriter.Magic, SnapshotHead.FormatWithRecords]);
+        for (int index = 0; _cutter.Bytes < Head.Bytes; index++)
+        {
+            _cutter.Append(block.AsSpan((int)(_cutter.Bytes % block.Length).._head.Read(index, block)));
+            WriteBlocks();
+        }
+
+        return Slot.None;
+    }
+
+    protected override void Add(PackedRecord record)
+    {
+        if (_scale.Weigh(record.Key.Span, record.Value.Span) is ({ States: > 0 } or { Results: > 0 }) and var weight)
+        {
+            _sum = unchecked(_sum + weight.Sum);
+            SnapshotHead.Append(_content, record);
+            WriteBlocks();
+        }
+    }
+
+    private void WriteBlocks()
+    {
+        if (_cutter.Take() is { Count: > 0 } blocks && _draft.Write(_group, _store, blocks).Failure is { } failure)
+        {
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using System.Buffers;
+using System.IO.Hashing;
+using Dike.Node.Groups.Messages;
+using Dike.Node.Packed;
+using Dike.Node.Stored;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Groups.Snapshots;
+
+/// <param name="To">Who asked.</param>
+/// <param name="Message">The answer.</param>
+/// <param name="Cut">The record that it has only a piece of, if any. It is kept, or each piece of a large state would read all of it.</param>
+internal sealed record RecordsRead(ReplicaId To, GroupMessage Message, PackedRecord? Cut = null) : SnapshotAnswer;
+
+/// <summary>Reads a page of records for another replica.</summary>
+/// <param name="To">Who asked.</param>
+/// <param name="Asked">The question.</param>
+/// <param name="Disk">The node's records, if it has any.</param>
+/// <param name="Previous">The group's last answer.</param>
+internal sealed record ReadRecords(ReplicaId To, RecordsAsked Asked, RecordDisk? Disk, RecordsRead? Previous) : SnapshotRequest
+{
+    public override SnapshotAnswer Unreadable => new RecordsRead(To, new SnapshotBlocks(Asked.Slot, Asked.ContentHash, 0, []));
+
+    public override SnapshotAnswer Run(GroupId group, ISnapshotStore store)
+    {
+        using LayerLease? saved = Disk?.Of(group.Value).Open(Asked.Slot, Asked.ContentHash);
+        if (saved is null)
+        {
+            return Unreadable;
+        }
+
+        var output = new ArrayBufferWriter<byte>();
+        LayerScan.Page? page = Asked.Offset == 0 ? saved.Layer.ReadChanges(Asked.Since, Asked.First, Disk!.PageBytes) : ReadCut(saved.Layer);
+        (RecordPageEnd end, PackedRecord? cut) = page is null ? (RecordPageEnd.TooOld, null) : Write(page, output);
+        var block = new SnapshotBlock(XxHash3.HashToUInt64(output.WrittenSpan), output.WrittenMemory);
+        return new RecordsRead(To, new RecordPage(Asked, end, saved.Layer.Totals.Sum, block), cut);
+    }
+
+    private LayerScan.Page ReadCut(Layer layer)
+    {
+        PackedRecord record = Previous is { Cut: { } cut, Message: RecordPage page } && page.Asked.ContentHash == Asked.ContentHash
+            && cut.Key.Span.SequenceEqual(Asked.First) ? cut : new PackedRecord(Asked.First, layer.Find(Asked.First));
+        return new LayerScan.Page([record], LayerScan.After(record));
+    }
+
+    private (RecordPageEnd End, PackedRecord? Cut) Write(LayerScan.Page page, ArrayBufferWriter<byte> output)
+    {
+        var writer = new WireWriter(output);
+        foreach (PackedRecord record in page.Records)
+        {
+            if (output.WrittenCount >= Disk!.PageBytes)
+            {
+                return (RecordPageEnd.More, null);
+            }
+
+            ReadOnlySpan<byte> rest = record.Value.Span[Math.Min(Asked.Offset, record.Value.Length)..];
+            writer.Bytes(record.Key.Span);
+            writer.Int32(record.Value.Length);
+            writer.Bytes(rest[..Math.Min(rest.Length, Disk.PageBytes)]);
+            if (rest.Length > Disk.PageBytes)
+            {
+                return (RecordPageEnd.More, record);
+            }
+        }
+
+        return (page.Next is null ? RecordPageEnd.Last : RecordPageEnd.More, null);
+    }
+}

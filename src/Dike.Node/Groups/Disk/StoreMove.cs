@@ -1,0 +1,49 @@
+using Dike.Node.Groups.Messages;
+using Dike.Paxos;
+
+namespace Dike.Node.Groups.Snapshots;
+
+/// <summary>
+/// Completes a replica's move to the disk or back, also in a quiet group, by replacing a snapshot of the other kind. Until then each start
+/// copies all records again.
+/// </summary>
+internal sealed class StoreMove(Replica replica, ApplyLoop loop, GroupSnapshots snapshots, Proposer proposer)
+{
+    private const int RetryTicks = 10;
+
+    private int _ticks;
+
+    public bool IsBusy => snapshots.HasHead == (loop.Applier.Tables.Disk is null) && replica.Snapshot is not null && snapshots.Failure is null
+        && loop.StoppedReason is null && loop.Gate.IsOpen && !loop.IsFrozen && replica.Role != ReplicaRole.Retired;
+
+    public void Tick(GroupOutputs outputs)
+    {
+        if (!IsBusy || ++_ticks % RetryTicks != 0)
+        {
+            return;
+        }
+
+        // A slot has only one snapshot.
+        var needed = new SnapshotNeeded(replica.Snapshot!.Slot);
+        if (snapshots.Obstacle(isForced: false) is null)
+        {
+            snapshots.TakeNow(outputs);
+        }
+        else if (replica.IsLeader)
+        {
+            Receive(needed);
+        }
+        else if (replica.Leader != ReplicaId.None && replica.Leader != replica.Self.Id)
+        {
+            outputs.GroupSends.Add((replica.Leader, needed));
+        }
+    }
+
+    public void Receive(SnapshotNeeded needed)
+    {
+        if (needed.Slot == replica.Last)
+        {
+            proposer.AddSnapshot();
+        }
+    }
+}

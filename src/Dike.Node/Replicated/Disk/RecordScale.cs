@@ -1,0 +1,55 @@
+using System.Buffers;
+using Dike.Node.Stored;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Gives a record's share of the <see cref="RecordTotals"/>. Its hash is the one that a replica in memory computes.</summary>
+internal sealed class RecordScale
+{
+    private const int ScratchBytes = 64 << 10;
+
+    private ArrayBufferWriter<byte> _item = new();
+
+    /// <exception cref="InvalidFrameException">It is no record.</exception>
+    public RecordTotals Weigh(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        long bytes = (long)key.Length + value.Length;
+        return value.IsEmpty ? default : key switch
+        {
+            [RecordSpace.States, .. var name] => new RecordTotals(1, 0, 0, bytes, HashState(name, value)),
+            [RecordSpace.Results, .. { Length: PackedResults.KeyBytes } id] => new RecordTotals(0, 1, value.Length, bytes, HashResult(id, value)),
+            [RecordSpace.ResultIds, ..] => new RecordTotals(0, 0, 0, bytes, 0),
+            _ => throw new InvalidFrameException("a record is of no known kind"),
+        };
+    }
+
+    private UInt128 HashState(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        WireWriter writer = Begin();
+        int start = PackedStates.ReadSlot(value, out long changed);
+        writer.Bytes(PackedStates.Utf8Of(key));
+        writer.Bytes(value[start..]);
+        writer.Int64(changed);
+        return Hash(SnapshotSection.States);
+    }
+
+    private UInt128 HashResult(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        PackedResults.Unpack(key, value).Write(Begin(), hasMessages: false);
+        return Hash(SnapshotSection.Idempotency);
+    }
+
+    private UInt128 Hash(SnapshotSection section)
+    {
+        UInt128 hash = StateHash.Of(_item.WrittenSpan, section);
+        _item = _item.Capacity > ScratchBytes ? new() : _item;
+        return hash;
+    }
+
+    private WireWriter Begin()
+    {
+        _item.ResetWrittenCount();
+        return new WireWriter(_item);
+    }
+}

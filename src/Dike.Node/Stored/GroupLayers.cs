@@ -1,0 +1,177 @@
+using Dike.Node.Packed;
+using Dike.Paxos;
+using Dike.Storage;
+
+namespace Dike.Node.Stored;
+
+/// <summary>
+/// The layers of one group, and who needs them: its snapshots, which the manifest lists, and the leases of this process. Any other layer is
+/// merged or deleted in the background. The manifest is written before each such step, so a crash keeps every snapshot whole. Thread-safe.
+/// </summary>
+internal sealed class GroupLayers
+{
+    private readonly Lock _gate = new();
+    private readonly GroupKeys _keys;
+    private readonly List<SavedLayer> _saved;
+    private readonly List<LayerLease> _leases = [];
+
+    // Those that may have records in the store.
+    private readonly SortedSet<long> _ids;
+    private long _lastId;
+    private bool _owesManifest;
+
+    // For the background task alone.
+    private LayerMerge? _merge;
+
+    public GroupLayers(GroupKeys keys, IEnumerable<long> stored)
+    {
+        (_keys, _ids) = (keys, [.. stored]);
+        _saved = _ids.Remove(0) ? LayerManifest.Read(keys.Find(0, []), keys) : [];
+        _ids.UnionWith(NeededIds);
+        _lastId = _ids.Max;
+    }
+
+    /// <summary>Whether the group's latest snapshot has its records here, as of the last <see cref="Keep"/>.</summary>
+    public bool IsNeeded { get; private set; }
+
+    /// <summary>For tests: a lease that is never disposed keeps layers from being merged.</summary>
+    public int Leases => _leases.Count;
+
+    private IEnumerable<Layer> Roots => _saved.Select(saved => saved.Layer).Concat(_leases.Select(lease => lease.Layer));
+
+    private IEnumerable<Layer> Needed => Roots.SelectMany(root => root.Chain, (_, link) => link.Layer).Distinct();
+
+    private IEnumerable<long> NeededIds => Needed.SelectMany(layer => layer.Place.History.Add(layer.Place), (_, place) => place.Id);
+
+    /// <summary>A new layer for the changes to a snapshot of <paramref name="slot"/>, or an empty base.</summary>
+    public LayerLease Begin(LayerLease? snapshot, Slot slot)
+    {
+        lock (_gate)
+        {
+            return Lease(Add(snapshot?.Layer, slot));
+        }
+    }
+
+    /// <summary>A new layer for the changes to the latest snapshot before a slot, or an empty base.</summary>
+    public LayerLease BeginBefore(Slot slot)
+    {
+        lock (_gate)
+        {
+            SavedLayer? latest = _saved.Where(saved => saved.Slot < slot).MaxBy(saved => saved.Slot.Value);
+            return Lease(Add(latest?.Layer, latest?.Slot ?? Slot.None));
+        }
+    }
+
+    /// <summary>Moves a lease to a new layer for the changes after a slot, and returns one of the layer that it had.</summary>
+    public LayerLease Freeze(LayerLease top, Slot slot)
+    {
+        lock (_gate)
+        {
+            LayerLease frozen = Lease(top.Layer);
+            top.Layer = Add(top.Layer, slot);
+            return frozen;
+        }
+    }
+
+    /// <summary>The records of a snapshot, or null.</summary>
+    public LayerLease? Open(Slot slot, UInt128 contentHash)
+    {
+        lock (_gate)
+        {
+            return _saved.Find(saved => (saved.Slot, saved.ContentHash) == (slot, contentHash)) is { } found ? Lease(found.Layer) : null;
+        }
+    }
+
+    /// <summary>Makes the records of a snapshot durable. That comes before its file, and so before the log is cut.</summary>
+    /// <exception cref="DiskFullException">The snapshot must not be saved.</exception>
+    public void Save(SnapshotInfo snapshot, Layer layer)
+    {
+        lock (_gate)
+        {
+            Invariant.Require(Roots.Contains(layer) && layer.Chain.All(link => link.Layer.Buffer is null), $"{snapshot} lacks records");
+            _saved.RemoveAll(saved => (saved.Slot, saved.ContentHash) == (snapshot.Slot, snapshot.ContentHash));
+            _saved.Add(new SavedLayer(snapshot.Slot, snapshot.ContentHash, layer));
+            _owesManifest = true;
+            WriteManifest();
+        }
+
+        _keys.Disk.Store.Flush();
+    }
+
+    /// <summary>Gives up the snapshots of all other slots. The first one is the latest. Never call it while a snapshot is being saved.</summary>
+    public void Keep(IReadOnlyList<Slot> slots)
+    {
+        lock (_gate)
+        {
+            _owesManifest |= _saved.RemoveAll(saved => !slots.Contains(saved.Slot)) > 0;
+            IsNeeded = _saved.Exists(saved => saved.Slot == slots[0]);
+        }
+
+        _keys.Disk.Wake(this);
+    }
+
+    public void Release(LayerLease lease)
+    {
+        lock (_gate)
+        {
+            _leases.Remove(lease);
+        }
+
+        _keys.Disk.Wake(this);
+    }
+
+    /// <summary>Does a little background work. A step that throws can be repeated.</summary>
+    /// <returns>False if none is left.</returns>
+    public bool Compact()
+    {
+        if (_merge?.CopyNext() == true)
+        {
+            return true;
+        }
+
+        lock (_gate)
+        {
+            _merge?.Finish();
+            _owesManifest |= _merge is not null;
+            _merge = null;
+            WriteManifest();
+            foreach (long id in _ids.Except(NeededIds).ToArray())
+            {
+                _keys.Delete(id);
+                _ids.Remove(id);
+            }
+
+            _merge = FindMerge();
+            return _merge is not null;
+        }
+    }
+
+    /// <summary>A layer that is seen only through one other can take that one's records. New layers start from roots, so it stays that way.</summary>
+    private LayerMerge? FindMerge() => Needed.GroupBy(layer => layer.Place.Parent)
+        .Where(children => children.Key is { Buffer: null } parent && !Roots.Contains(parent) && children.ToArray() is [{ Buffer: null }])
+        .OrderBy(children => children.Key!.Chain.Count())
+        .Select(children => new LayerMerge(_keys, children.Single()))
+        .FirstOrDefault();
+
+    private void WriteManifest()
+    {
+        if (_owesManifest)
+        {
+            _keys.Write(0, [new PackedRecord(default, LayerManifest.Write(_saved))], deletesEmpty: true);
+            _owesManifest = false;
+        }
+    }
+
+    private Layer Add(Layer? parent, Slot since)
+    {
+        Invariant.Require(parent is null || Roots.Contains(parent), $"the records of slot {since} were given up");
+        _ids.Add(++_lastId);
+        return new Layer(_keys, new LayerPlace(_lastId, parent, since, 0)) { Totals = parent?.Totals ?? default };
+    }
+
+    private LayerLease Lease(Layer layer)
+    {
+        _leases.Add(new LayerLease(this, layer));
+        return _leases[^1];
+    }
+}

@@ -1,0 +1,101 @@
+using Dike.Node.Packed;
+using Dike.Paxos;
+using Dike.Storage;
+
+namespace Dike.Node.Stored;
+
+/// <summary>
+/// One version of a group's records: the changes to its parent, where an empty value is a deletion. Its writer alone uses it until it is
+/// sealed. From then on what it shows never changes, and any thread with a <see cref="LayerLease"/> may read it.
+/// </summary>
+internal sealed class Layer(GroupKeys keys, LayerPlace place)
+{
+    private long _refusedBytes;
+
+    public LayerPlace Place { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = place;
+
+    /// <summary>The changes that the store does not have yet. Null once it is sealed.</summary>
+    public PackedMap? Buffer { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = new();
+
+    /// <summary>Of all that it shows.</summary>
+    public RecordTotals Totals { get; set; }
+
+    /// <summary>Whether this build is known to import each state that it shows, and to export the same bytes.</summary>
+    public bool IsChecked { get; set; }
+
+    public bool IsFull => Buffer!.Bytes >= _refusedBytes + keys.Disk.BatchBytes;
+
+    /// <summary>This layer and those below it.</summary>
+    public IEnumerable<(Layer Layer, LayerPlace Place)> Chain
+    {
+        get
+        {
+            for (Layer? layer = this; layer?.Place is { } at; layer = at.Parent)
+            {
+                yield return (layer, at);
+            }
+        }
+    }
+
+    /// <summary>Empty if the key has no record. It reads downwards, the way a merge copies, so it misses nothing.</summary>
+    public byte[] Find(ReadOnlySpan<byte> key)
+    {
+        for (Layer? layer = this; layer?.Place is { } at; layer = at.Parent)
+        {
+            if (layer.Buffer is { } buffer && buffer.TryGet(key, out ReadOnlyMemory<byte> value))
+            {
+                return value.ToArray();
+            }
+
+            if (at.Bytes > 0 && keys.Find(at.Id, key) is { } stored)
+            {
+                return stored;
+            }
+        }
+
+        return [];
+    }
+
+    /// <summary>The records in a range, in order. Those that were returned may be written meanwhile.</summary>
+    public IEnumerable<PackedRecord> Scan(byte[] first, byte[] end) =>
+        LayerScan.All(keys, () => PartsOf(Chain), first, end).Where(record => !record.Value.IsEmpty);
+
+    /// <summary>The same, or only the changes to a layer that <see cref="IsChecked"/>.</summary>
+    public IEnumerable<PackedRecord> ScanUnchecked(byte[] first, byte[] end) =>
+        LayerScan.All(keys, () => PartsOf(Chain.TakeWhile(link => !link.Layer.IsChecked)), first, end).Where(record => !record.Value.IsEmpty);
+
+    /// <summary>A page with at least the records that have changed after a slot, deletions included. Null if those are not known.</summary>
+    /// <param name="since"><see cref="Slot.None"/> for all records.</param>
+    /// <param name="first">Where the page starts.</param>
+    /// <param name="bytes">About its size.</param>
+    public LayerScan.Page? ReadChanges(Slot since, byte[] first, int bytes) =>
+        LayerScan.Read(keys, () => since == Slot.None ? PartsOf(Chain) : ChangedParts(since), first, GroupKeys.End, bytes);
+
+    /// <exception cref="DiskFullException">The buffer stays, and is full again after another batch.</exception>
+    public void WriteBuffer()
+    {
+        if (Buffer is { Count: > 0 } buffer)
+        {
+            _refusedBytes = buffer.Bytes;
+            keys.Write(Place.Id, buffer.From([]), deletesEmpty: Place.Parent is null);
+            (Place, Buffer, _refusedBytes) = (Place with { Bytes = Place.Bytes + buffer.Bytes }, new(), 0);
+        }
+    }
+
+    /// <exception cref="DiskFullException">It stays unsealed.</exception>
+    public void Seal()
+    {
+        WriteBuffer();
+        Buffer = null;
+    }
+
+    private static LayerScan.Part[] PartsOf(IEnumerable<(Layer Layer, LayerPlace Place)> chain) =>
+        [.. chain.Select(link => new LayerScan.Part(link.Place, link.Layer.Buffer))];
+
+    private LayerScan.Part[]? ChangedParts(Slot since)
+    {
+        LayerPlace[] changes = [.. Chain.SelectMany(link => link.Place.Parent is null ? link.Place.History : [link.Place])];
+        int last = Array.FindIndex(changes, change => change.Since <= since);
+        return last < 0 ? null : [.. changes[..(last + 1)].Select(change => new LayerScan.Part(change, null))];
+    }
+}

@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+
+namespace Dike.Node.Stored;
+
+/// <summary>Copies a layer's records into its parent, whose place it then takes. The two together show the same at every step.</summary>
+internal sealed class LayerMerge
+{
+    /// <summary>The history may be this fraction of the state, or <see cref="LeastHistoryBytes"/>.</summary>
+    private const int HistoryShare = 4;
+
+    private const int LeastHistoryBytes = 256 << 10;
+
+    /// <summary>Smaller fractions of the history are joined, so that frequent snapshots do not add to the parts that a read merges.</summary>
+    private const int HistoryParts = 16;
+
+    private readonly GroupKeys _keys;
+    private readonly Layer _layer;
+    private readonly LayerPlace _from;
+    private readonly LayerPlace _into;
+    private readonly LayerPlace? _joined;
+    private readonly long _historyBytes;
+    private byte[]? _next = [];
+
+    public LayerMerge(GroupKeys keys, Layer layer)
+    {
+        (_keys, _layer, _from, _into) = (keys, layer, layer.Place, layer.Place.Parent!.Place);
+        _historyBytes = Math.Max(LeastHistoryBytes, layer.Totals.Bytes / HistoryShare);
+        _joined = _into.History is [var newest, ..] && newest.Bytes + _from.Bytes <= _historyBytes / HistoryParts ? newest : null;
+    }
+
+    /// <returns>Whether more is left.</returns>
+    public bool CopyNext()
+    {
+        LayerScan.Page page = _keys.Scan(_from.Id, _next!, GroupKeys.End, _keys.Disk.BatchBytes);
+        _keys.Write(_into.Id, page.Records, deletesEmpty: _into.Parent is null);
+        if (_joined is not null)
+        {
+            _keys.Write(_joined.Id, page.Records, deletesEmpty: false);
+        }
+
+        _next = page.Next;
+        return _next is not null;
+    }
+
+    public void Finish()
+    {
+        ImmutableArray<LayerPlace> history = _into.Parent is not null ? []
+            : _joined is null ? _into.History.Insert(0, _from with { Parent = null })
+            : _into.History.SetItem(0, _joined with { Bytes = _joined.Bytes + _from.Bytes });
+        long left = _historyBytes;
+
+        // A lookup may still be on its way to the parent, and would skip one that looks empty.
+        _from.Parent!.Place = _layer.Place =
+            _into with { Bytes = _into.Bytes + _from.Bytes, History = [.. history.TakeWhile(past => (left -= past.Bytes) >= 0)] };
+    }
+}

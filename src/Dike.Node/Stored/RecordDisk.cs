@@ -1,0 +1,158 @@
+using System.Collections.Concurrent;
+using Dike.Storage;
+
+namespace Dike.Node.Stored;
+
+/// <summary>The records of a node on disk: the layers of each group, and the one background task that compacts and scrubs them.</summary>
+internal sealed class RecordDisk
+{
+    /// <summary>The write buffers of all groups together hold about so many full batches.</summary>
+    private const int Batches = 32;
+
+    private readonly RecordStoreSetup _setup;
+    private readonly TaskScheduler _scheduler;
+    private readonly Action<Exception> _onFailed;
+    private readonly ConcurrentDictionary<int, GroupLayers> _groups = [];
+    private readonly Lock _gate = new();
+    private readonly Queue<GroupLayers> _due = new();
+    private readonly HashSet<GroupLayers> _queued = [];
+    private readonly Scrub _scrub;
+    private int _opened;
+    private bool _isRunning;
+    private bool _owesScrub;
+
+    /// <param name="store">Its owner disposes it, which ends the background task.</param>
+    /// <param name="setup">The settings.</param>
+    /// <param name="scheduler">Where that task runs.</param>
+    /// <param name="onFailed">Told of each failure but a full disk, on any thread.</param>
+    /// <param name="random">Chooses where the scrub starts, so that frequent restarts leave no group out.</param>
+    public RecordDisk(IRecordStore store, RecordStoreSetup setup, TaskScheduler scheduler, Action<Exception> onFailed, ulong random)
+    {
+        (Store, _setup, _scheduler, _onFailed) = (new WatchedStore(store, onFailed), setup, scheduler, onFailed);
+        foreach (IGrouping<int, long> ids in GroupKeys.List(Store).GroupBy(one => one.Group, one => one.Id))
+        {
+            _groups[ids.Key] = Open(ids.Key, ids);
+        }
+
+        _scrub = new Scrub(Store, _groups.IsEmpty ? 0 : Groups.ElementAt((int)(random % (ulong)_groups.Count)));
+    }
+
+    public static TimeSpan TickInterval => TimeSpan.FromSeconds(1);
+
+    public IRecordStore Store { get; }
+
+    public bool MovesToMemory => _setup.MovesToMemory;
+
+    public int BatchBytes => _setup.BatchBytes / Math.Clamp(_opened / Batches, 1, Batches);
+
+    /// <summary>About the size of a message with records.</summary>
+    public int PageBytes => _setup.BatchBytes;
+
+    public IEnumerable<int> Groups => _groups.Keys.Order();
+
+    public GroupLayers Of(int group) => _groups.GetOrAdd(group, Open, Enumerable.Empty<long>());
+
+    /// <summary>Has a group compacted.</summary>
+    public void Wake(GroupLayers group)
+    {
+        lock (_gate)
+        {
+            if (_queued.Add(group))
+            {
+                _due.Enqueue(group);
+            }
+
+            Schedule();
+        }
+    }
+
+    /// <summary>Has a page scrubbed, and resumes what a full disk has stopped.</summary>
+    public void Tick()
+    {
+        lock (_gate)
+        {
+            _owesScrub = true;
+            Schedule();
+        }
+    }
+
+    private GroupLayers Open(int group, IEnumerable<long> ids)
+    {
+        Interlocked.Increment(ref _opened);
+        return new GroupLayers(new GroupKeys(this, group), ids);
+    }
+
+    private void Schedule()
+    {
+        if (!_isRunning && (_owesScrub || _due.Count > 0))
+        {
+            _isRunning = true;
+            _ = Task.Factory.StartNew(Run, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _scheduler);
+        }
+    }
+
+    private void Run()
+    {
+        try
+        {
+            Step();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The node has ended.
+        }
+#pragma warning disable CA1031 // Nobody awaits this task, and layers would pile up unnoticed.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            _onFailed(error);
+        }
+    }
+
+    private void Step()
+    {
+        GroupLayers? group;
+        lock (_gate)
+        {
+            group = _owesScrub ? null : _due.Dequeue();
+            _queued.Remove(group!);
+            _owesScrub = false;
+        }
+
+        bool continues = TryWork(group);
+        lock (_gate)
+        {
+            _isRunning = false;
+            if (continues)
+            {
+                Schedule();
+            }
+        }
+    }
+
+    private bool TryWork(GroupLayers? group)
+    {
+        try
+        {
+            if (group is null)
+            {
+                _scrub.Tick();
+            }
+            else if (group.Compact())
+            {
+                Wake(group);
+            }
+        }
+        catch (DiskFullException) when (group is not null)
+        {
+            Wake(group);
+            return false;
+        }
+        catch (LogDamagedException)
+        {
+            // It is reported. A node without peers continues with what it can read.
+        }
+
+        return true;
+    }
+}
