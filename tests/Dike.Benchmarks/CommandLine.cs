@@ -25,6 +25,8 @@ internal static class CommandLine
         root.Add(Backup.BackupVerb.Make());
         root.Add(Compare.CompareVerb.Make());
         root.Add(ScaleVerb.Make());
+        root.Add(ManyKeys.KeysVerb.Make());
+        root.Add(ManyKeys.TillHost.Make());
         root.Add(Deploys.DeployVerb.Make());
         root.Add(Deploys.WalletHost.Make());
         root.Add(LargeState.StateVerb.Make());

@@ -21,4 +21,5 @@ namespace Dike.Benchmarks.Figures;
 [JsonSerializable(typeof(GeneratedOptions))]
 [JsonSerializable(typeof(ScaleOptions))]
 [JsonSerializable(typeof(DeployOptions))]
+[JsonSerializable(typeof(ManyKeys.KeysOptions))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

@@ -1,0 +1,11 @@
+namespace Dike.Benchmarks.ManyKeys;
+
+/// <summary>The smallest useful state.</summary>
+[StateMachine]
+internal sealed partial class Till
+{
+    private long _balance;
+
+    [Command]
+    public long Add(long amount) => _balance += amount;
+}
