@@ -67,7 +67,7 @@ internal sealed class GroupCore
         Log = new StoredLog(_replica, options, read);
         _loop = new ApplyLoop(_replica, Log, _applier, new ApplyGuard(start, recovered.Last), new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation));
         _loop.Snapshots = _snapshots = new GroupSnapshots(_replica, _loop, recovered.Snapshot, description.Group, machine, options);
-        _snapshots.HasHead = state is { IsFromHead: true };
+        _snapshots.Format = state?.Format ?? default;
         _commands = new PendingCommands(options, node ?? InFlightBudget.Unlimited);
         _versions = new VersionPlan(machine.Contract);
         _proposer = new Proposer(_replica, _commands, _applier, _versions, holder, options);
@@ -152,6 +152,9 @@ internal sealed class GroupCore
 
     /// <summary>The snapshot that the log starts behind, or null if it starts at slot 1.</summary>
     public SnapshotInfo? Snapshot => _replica.Snapshot;
+
+    /// <inheritdoc cref="GroupSnapshots.Format"/>
+    public byte SnapshotFormat => _snapshots.Format;
 
     /// <inheritdoc cref="GroupSnapshots.IsUnderWay"/>
     public bool IsTakingSnapshot => _snapshots.IsUnderWay;

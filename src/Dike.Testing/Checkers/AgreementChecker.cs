@@ -60,8 +60,8 @@ internal sealed class AgreementChecker(bool clocksKeepBound = true, bool waitsFo
         Judge($"{replica}", Of(replica.Group).Decisions.OnStateHashed(replica.Id, replica.Node, slot, hash, isSnapshot: false));
 
     /// <summary>A replica holds a snapshot of <paramref name="slot"/>, whose bytes have this hash: its own, or one that it has installed.</summary>
-    public string? SnapshotHashed(ObservedReplica replica, Slot slot, string hash) =>
-        Judge($"{replica}", Of(replica.Group).Decisions.OnStateHashed(replica.Id, replica.Node, slot, hash, isSnapshot: true));
+    public string? SnapshotHashed(ObservedReplica replica, Slot slot, string hash, int kind = 0) =>
+        Judge($"{replica}", Of(replica.Group).Decisions.OnStateHashed(replica.Id, replica.Node, slot, hash, isSnapshot: true, kind));
 
     /// <summary>A node served lease reads of a group from <paramref name="from"/> to <paramref name="to"/>, in virtual microseconds; equal for a single read.</summary>
     public string? LeaseServed(int group, int node, long from, long to) =>

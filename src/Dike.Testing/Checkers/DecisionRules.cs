@@ -25,7 +25,7 @@ internal sealed class DecisionRules(VoteRules votes, bool waitsForSyncs = true)
     private readonly List<ObservedBatch> _decided = [];
     private readonly SortedDictionary<ConfigurationId, Slot> _stopSigns = [];
     private readonly Dictionary<Slot, (ulong Chain, int Node)> _outcomes = [];
-    private readonly Dictionary<(Slot Slot, bool IsSnapshot), (string Hash, int Node)> _states = [];
+    private readonly Dictionary<(Slot Slot, bool IsSnapshot, int Kind), (string Hash, int Node)> _states = [];
     private readonly Dictionary<ReplicaId, Position> _positions = [];
 
     public bool NeedsQuorum { get; set; } = waitsForSyncs;
@@ -109,7 +109,7 @@ internal sealed class DecisionRules(VoteRules votes, bool waitsForSyncs = true)
         return string.Create(CultureInfo.InvariantCulture, $"through slot {last} all came to {chain:x16}, on node {_outcomes[last].Node} to {_outcomes[last].Chain:x16}");
     }
 
-    public string? OnStateHashed(ReplicaId replica, int node, Slot slot, string hash, bool isSnapshot)
+    public string? OnStateHashed(ReplicaId replica, int node, Slot slot, string hash, bool isSnapshot, int kind = 0)
     {
         string what = isSnapshot ? "snapshot" : "state";
         if (!_positions.TryGetValue(replica, out Position? position) || position.Applied < slot)
@@ -117,12 +117,12 @@ internal sealed class DecisionRules(VoteRules votes, bool waitsForSyncs = true)
             return $"it reports a {what} of slot {slot}, which it has not applied";
         }
 
-        if (_states.TryAdd((slot, isSnapshot), (hash, node)) || _states[(slot, isSnapshot)].Hash == hash)
+        if (_states.TryAdd((slot, isSnapshot, kind), (hash, node)) || _states[(slot, isSnapshot, kind)].Hash == hash)
         {
             return null;
         }
 
-        (string known, int other) = _states[(slot, isSnapshot)];
+        (string known, int other) = _states[(slot, isSnapshot, kind)];
         return string.Create(CultureInfo.InvariantCulture, $"its {what} at slot {slot} is {hash}, that of node {other} {known}");
     }
 

@@ -13,7 +13,7 @@ namespace Dike.Testing.Simulation;
 internal sealed class ReplicaWatch
 {
     private readonly AgreementChecker _agreement;
-    private readonly SortedList<Slot, string> _snapshots = [];
+    private readonly SortedList<Slot, (string Hash, int Kind)> _snapshots = [];
     private ConfigurationId _configuration;
     private Slot _snapshot;
     private (Epoch? Epoch, long At) _lease;
@@ -60,7 +60,7 @@ internal sealed class ReplicaWatch
             hash.Append(block.Span);
         }
 
-        _snapshots[slot] = hash.GetCurrentHashAsUInt64().ToString("x16", CultureInfo.InvariantCulture);
+        _snapshots[slot] = (hash.GetCurrentHashAsUInt64().ToString("x16", CultureInfo.InvariantCulture), 0);
         TellSnapshots();
     }
 
@@ -69,7 +69,9 @@ internal sealed class ReplicaWatch
     {
         if (core.Snapshot is { } snapshot && snapshot.Slot != _snapshot)
         {
-            _snapshots[_snapshot = snapshot.Slot] = snapshot.ContentHash.ToString("x32", CultureInfo.InvariantCulture);
+            // Replicas in memory and on disk write other bytes for one state.
+            int kind = core.SnapshotFormat < Node.Replicated.SnapshotHead.Format ? 0 : core.SnapshotFormat;
+            _snapshots[_snapshot = snapshot.Slot] = (snapshot.ContentHash.ToString("x32", CultureInfo.InvariantCulture), kind);
             TellSnapshots();
         }
     }
@@ -188,7 +190,7 @@ internal sealed class ReplicaWatch
     {
         while (_snapshots.Count > 0 && _snapshots.GetKeyAtIndex(0) is var slot && slot <= Applied)
         {
-            _agreement.SnapshotHashed(Replica, slot, _snapshots.GetValueAtIndex(0));
+            _agreement.SnapshotHashed(Replica, slot, _snapshots[slot].Hash, _snapshots[slot].Kind);
             _snapshots.RemoveAt(0);
         }
     }

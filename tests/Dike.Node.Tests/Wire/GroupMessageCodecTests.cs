@@ -19,6 +19,8 @@ public sealed class GroupMessageCodecTests
     private static readonly Member Newcomer = new(new ReplicaId(192), 0, "c", 0x0102030405060708);
     private static readonly Checkpoint Passed = new(new Slot(0x1122), new UInt128(0x0102030405060708, 0x1112131415161718), null);
 
+    private static readonly RecordsAsked Records = new(new Slot(0x1122), new UInt128(1, 2), new Slot(9), [3, 0x61], 4);
+
     private static readonly ImmutableSortedDictionary<string, GroupMessage> Samples = ImmutableSortedDictionary.CreateRange<string, GroupMessage>(
     [
         new("Invite", new Invite(Newcomer, new ConfigurationId(2), Members)),
@@ -41,6 +43,9 @@ public sealed class GroupMessageCodecTests
             Revision = Edited,
             IsQuestion = true,
         }),
+        new("RecordsAsked", Records),
+        new("RecordPage", new RecordPage(Records, RecordPageEnd.Last, new UInt128(5, 6), new(7, new byte[] { 8, 9 }))),
+        new("SnapshotNeeded", new SnapshotNeeded(new Slot(0x1122))),
         new("SnapshotGone", new SnapshotBlocks(new Slot(0x1122), new UInt128(1, 2), 3, [])),
     ]);
 
@@ -64,7 +69,7 @@ public sealed class GroupMessageCodecTests
             Assert.Equal((sample.Here, sample.Configuration), (invite.Here, invite.Configuration));
             Assert.Equal(sample.Members, invite.Members);
         }
-        else if (Samples[name] is not SnapshotBlocks)
+        else if (Samples[name] is not (SnapshotBlocks or RecordsAsked or RecordPage))
         {
             Assert.Equal(Samples[name], message);
         }

@@ -24,6 +24,9 @@ internal sealed class DeployScript
     /// <summary>The setting of the nodes that start from now on.</summary>
     public string? AcceptReplay { get; set; }
 
+    /// <summary>Changes the settings of the nodes that start from now on.</summary>
+    public Action<VirtualNode, DikeNodeOptions>? Configure { get; set; }
+
     public int Switches => Log.Count(line => line.Contains("switches to revision", StringComparison.Ordinal));
 
     /// <summary>Runs a script on a wallet that has just spent 1001.</summary>
@@ -50,6 +53,7 @@ internal sealed class DeployScript
             run._builds.GetValueOrDefault(node, machines => machines.Add<Wallet>())(settings.StateMachines);
             StateMachineOptions ring = settings.StateMachines.OptionsOf("Wallet");
             (ring.Partitions, ring.Replicas, ring.AcceptReplay) = (1, replicas, run.AcceptReplay);
+            run.Configure?.Invoke(node, settings);
         }
 
         async Task StartAsync()

@@ -1,4 +1,5 @@
 using Dike.Node.Groups.Messages;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups.Snapshots;
@@ -13,8 +14,10 @@ internal sealed class StoreMove(Replica replica, ApplyLoop loop, GroupSnapshots 
 
     private int _ticks;
 
-    public bool IsBusy => snapshots.HasHead == (loop.Applier.Tables.Disk is null) && replica.Snapshot is not null && snapshots.Failure is null
+    public bool IsBusy => HasOtherKind && replica.Snapshot is not null && snapshots.Failure is null
         && loop.StoppedReason is null && loop.Gate.IsOpen && !loop.IsFrozen && replica.Role != ReplicaRole.Retired;
+
+    private bool HasOtherKind => (snapshots.Format == SnapshotHead.Format) == (loop.Applier.Tables.Disk is null);
 
     public void Tick(GroupOutputs outputs)
     {

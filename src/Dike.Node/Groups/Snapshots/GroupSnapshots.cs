@@ -40,8 +40,8 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     // How long the log was when the disk had no space for a snapshot; to try again at once would only write the same bytes again.
     private long _logBytesWhenFull;
 
-    /// <summary>Whether the snapshot that the log starts behind is a <see cref="SnapshotHead"/>.</summary>
-    public bool HasHead { get; set; }
+    /// <summary>If the snapshot that the log starts behind has a <see cref="SnapshotHead"/>, its format. Otherwise a lower number.</summary>
+    public byte Format { get; set; }
 
     /// <summary>About what a whole copy of the last snapshot takes.</summary>
     public long StateBytes => (replica.Snapshot?.Bytes ?? 0) + _applier.Tables.DiskBytes;
@@ -234,7 +234,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     {
         (SnapshotInfo info, RestoredState? restored, Exception? failure) = saved;
         Invariant.Require(_saving?.Info.Slot == info.Slot, $"saved {info}, saving {_saving?.Info}");
-        bool isHead = restored?.IsFromHead ?? _saving!.Frozen is not null;
+        byte format = restored?.Format ?? (_saving!.Frozen is null ? default : SnapshotHead.Format);
         _saving = null;
         if (_untold is { } own)
         {
@@ -286,7 +286,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             restored?.Tables.Release();
         }
 
-        HasHead = replica.Snapshot == info ? isHead : HasHead;
+        Format = replica.Snapshot == info ? format : Format;
         _standsAt = outputs.Paxos.Writes.Where(write => write is SnapshotWrite).Select(write => write.Number).DefaultIfEmpty().Max();
         return isInstalled;
     }

@@ -23,6 +23,6 @@ internal sealed record RestoredState(
     RecordTable Tables,
     UInt128 Hash)
 {
-    /// <summary>Whether the snapshot has its records on disk.</summary>
-    public bool IsFromHead { get; init; }
+    /// <summary>The format of the snapshot's content.</summary>
+    public byte Format { get; init; }
 }

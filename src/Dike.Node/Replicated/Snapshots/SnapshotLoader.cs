@@ -125,10 +125,7 @@ internal static class SnapshotLoader
         tables.Disk?.IsLoading = true;
         ReadRecords(reader, tables, hash, info.Slot, saved?.Layer);
         tables.Disk?.IsLoading = false;
-        return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, tables, hash.End())
-        {
-            IsFromHead = saved is not null,
-        };
+        return new RestoredState(info.Slot, configuration, logTime, bytesSinceDue, version, chain, skipped, tables, hash.End()) { Format = format };
     }
 
     private static (LogConfiguration Configuration, long LogTime, long BytesSinceDue) ReadHeader(ReadOnlySpan<byte> item, SnapshotInfo info, int group, MachineType type)
