@@ -257,8 +257,13 @@ internal sealed class Shard
         {
             _cluster!.Reaper.Purged(input.Group, purged);
         }
-        else if (input is SnapshotAnswered { Answer: LoadedSnapshot or SavedSnapshot })
+        else if (input is SnapshotAnswered { Answer: LoadedSnapshot or SavedSnapshot } loaded)
         {
+            if (_groups.Find(input.Group.Value) is not { IsHalted: false })
+            {
+                ((loaded.Answer as SavedSnapshot)?.State ?? (loaded.Answer as LoadedSnapshot)?.State)?.Tables.Release();
+            }
+
             _groups.Find(input.Group.Value)?.StepOnShard(input.GiveTo, now);
         }
         else if (_groups.Find(input.Group.Value) is { } host)

@@ -19,6 +19,7 @@ internal sealed class GroupLayers
     private readonly SortedSet<long> _ids;
     private long _lastId;
     private bool _owesManifest;
+    private Conversion? _conversion;
 
     // For the background task alone.
     private LayerMerge? _merge;
@@ -31,13 +32,16 @@ internal sealed class GroupLayers
         _lastId = _ids.Max;
     }
 
+    public RecordDisk Disk => _keys.Disk;
+
     /// <summary>Whether the group's latest snapshot has its records here, as of the last <see cref="Keep"/>.</summary>
     public bool IsNeeded { get; private set; }
 
     /// <summary>For tests: a lease that is never disposed keeps layers from being merged.</summary>
     public int Leases => _leases.Count;
 
-    private IEnumerable<Layer> Roots => _saved.Select(saved => saved.Layer).Concat(_leases.Select(lease => lease.Layer));
+    private IEnumerable<Layer> Roots => _saved.Select(saved => saved.Layer).Concat(_leases.Select(lease => lease.Layer))
+        .Concat(_conversion is null ? [] : [_conversion.Source, _conversion.Result]);
 
     private IEnumerable<Layer> Needed => Roots.SelectMany(root => root.Chain, (_, link) => link.Layer).Distinct();
 
@@ -73,6 +77,32 @@ internal sealed class GroupLayers
         }
     }
 
+    /// <summary>Keeps a conversion for as long as its snapshot. The caller holds both its layers.</summary>
+    public void Note(Conversion conversion)
+    {
+        lock (_gate)
+        {
+            _conversion = conversion;
+        }
+    }
+
+    /// <summary>If an earlier version of the snapshot below an empty layer was converted, moves the lease onto that result.</summary>
+    /// <returns>A lease of that earlier version, or null.</returns>
+    public LayerLease? Resume(LayerLease top, ulong revision, out ulong migratedHash)
+    {
+        lock (_gate)
+        {
+            migratedHash = 0;
+            if (_conversion?.Revision != revision || !top.Layer.Chain.Any(link => link.Layer == _conversion.Source))
+            {
+                return null;
+            }
+
+            (top.Layer, migratedHash) = (Add(_conversion.Result, _conversion.Slot), _conversion.MigratedHash);
+            return Lease(_conversion.Source);
+        }
+    }
+
     /// <summary>The records of a snapshot, or null.</summary>
     public LayerLease? Open(Slot slot, UInt128 contentHash)
     {
@@ -82,9 +112,10 @@ internal sealed class GroupLayers
         }
     }
 
-    /// <summary>Makes the records of a snapshot durable. That comes before its file, and so before the log is cut.</summary>
+    /// <summary>Lists a snapshot's records in the manifest.</summary>
+    /// <returns>The mark to flush before the snapshot's file is saved, and so before the log is cut.</returns>
     /// <exception cref="DiskFullException">The snapshot must not be saved.</exception>
-    public void Save(SnapshotInfo snapshot, Layer layer)
+    public long Save(SnapshotInfo snapshot, Layer layer)
     {
         lock (_gate)
         {
@@ -95,7 +126,7 @@ internal sealed class GroupLayers
             WriteManifest();
         }
 
-        _keys.Disk.Store.Flush();
+        return Disk.Mark();
     }
 
     /// <summary>Gives up the snapshots of all other slots. The first one is the latest. Never call it while a snapshot is being saved.</summary>
@@ -104,6 +135,7 @@ internal sealed class GroupLayers
         lock (_gate)
         {
             _owesManifest |= _saved.RemoveAll(saved => !slots.Contains(saved.Slot)) > 0;
+            _conversion = _saved.Exists(saved => saved.Layer == _conversion?.Source) ? _conversion : null;
             IsNeeded = _saved.Exists(saved => saved.Slot == slots[0]);
         }
 

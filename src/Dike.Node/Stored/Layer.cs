@@ -20,9 +20,6 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
     /// <summary>Of all that it shows.</summary>
     public RecordTotals Totals { get; set; }
 
-    /// <summary>Whether this build is known to import each state that it shows, and to export the same bytes.</summary>
-    public bool IsChecked { get; set; }
-
     public bool IsFull => Buffer!.Bytes >= _refusedBytes + keys.Disk.BatchBytes;
 
     /// <summary>This layer and those below it.</summary>
@@ -60,9 +57,9 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
     public IEnumerable<PackedRecord> Scan(byte[] first, byte[] end) =>
         LayerScan.All(keys, () => PartsOf(Chain), first, end).Where(record => !record.Value.IsEmpty);
 
-    /// <summary>The same, or only the changes to a layer that <see cref="IsChecked"/>.</summary>
-    public IEnumerable<PackedRecord> ScanUnchecked(byte[] first, byte[] end) =>
-        LayerScan.All(keys, () => PartsOf(Chain.TakeWhile(link => !link.Layer.IsChecked)), first, end).Where(record => !record.Value.IsEmpty);
+    /// <summary>The changes to a lower layer that the caller holds, deletions included.</summary>
+    public IEnumerable<PackedRecord> ChangesTo(Layer lower) =>
+        LayerScan.All(keys, () => PartsOf(Chain.TakeWhile(link => link.Layer != lower)), [], GroupKeys.End);
 
     /// <summary>A page with at least the records that have changed after a slot, deletions included. Null if those are not known.</summary>
     /// <param name="since"><see cref="Slot.None"/> for all records.</param>

@@ -13,6 +13,8 @@ internal sealed class LayerMerge
     /// <summary>Smaller fractions of the history are joined, so that frequent snapshots do not add to the parts that a read merges.</summary>
     private const int HistoryParts = 16;
 
+    private const int BulkBytes = 8 << 20;
+
     private readonly GroupKeys _keys;
     private readonly Layer _layer;
     private readonly LayerPlace _from;
@@ -31,7 +33,17 @@ internal sealed class LayerMerge
     /// <returns>Whether more is left.</returns>
     public bool CopyNext()
     {
-        LayerScan.Page page = _keys.Scan(_from.Id, _next!, GroupKeys.End, _keys.Disk.BatchBytes);
+        if (_next is null)
+        {
+            return false;
+        }
+
+        if (_from.Bytes > BulkBytes)
+        {
+            _keys.Disk.RequireSpace();
+        }
+
+        LayerScan.Page page = _keys.Scan(_from.Id, _next, GroupKeys.End, _keys.Disk.BatchBytes);
         _keys.Write(_into.Id, page.Records, deletesEmpty: _into.Parent is null);
         if (_joined is not null)
         {

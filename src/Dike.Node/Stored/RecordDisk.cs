@@ -18,6 +18,8 @@ internal sealed class RecordDisk
     private readonly HashSet<GroupLayers> _queued = [];
     private readonly Scrub _scrub;
     private int _opened;
+    private long _marks;
+    private long _flushedMark;
     private bool _isRunning;
     private bool _owesScrub;
 
@@ -34,12 +36,15 @@ internal sealed class RecordDisk
             _groups[ids.Key] = Open(ids.Key, ids);
         }
 
+        Served = new ServedRecords(setup.ServedSeconds);
         _scrub = new Scrub(Store, _groups.IsEmpty ? 0 : Groups.ElementAt((int)(random % (ulong)_groups.Count)));
     }
 
     public static TimeSpan TickInterval => TimeSpan.FromSeconds(1);
 
     public IRecordStore Store { get; }
+
+    public ServedRecords Served { get; }
 
     public bool MovesToMemory => _setup.MovesToMemory;
 
@@ -51,6 +56,30 @@ internal sealed class RecordDisk
     public IEnumerable<int> Groups => _groups.Keys.Order();
 
     public GroupLayers Of(int group) => _groups.GetOrAdd(group, Open, Enumerable.Empty<long>());
+
+    /// <summary>Names all changes so far, for <see cref="Flush"/>.</summary>
+    public long Mark() => Interlocked.Increment(ref _marks);
+
+    /// <summary>Snapshots that wait together share one flush, as those of thousands of groups do at a stop.</summary>
+    public void Flush(long mark)
+    {
+        if (Interlocked.Read(ref _flushedMark) < mark)
+        {
+            long covered = Mark();
+            Store.Flush();
+            Interlocked.Exchange(ref _flushedMark, covered);
+        }
+    }
+
+    /// <summary>A bulk copy must leave the reserve alone: without it the store could not even delete that copy.</summary>
+    /// <exception cref="DiskFullException">Only the reserve is left.</exception>
+    public void RequireSpace()
+    {
+        if (Store.Shortage is { } shortage)
+        {
+            throw new DiskFullException(shortage);
+        }
+    }
 
     /// <summary>Has a group compacted.</summary>
     public void Wake(GroupLayers group)
@@ -66,9 +95,10 @@ internal sealed class RecordDisk
         }
     }
 
-    /// <summary>Has a page scrubbed, and resumes what a full disk has stopped.</summary>
+    /// <summary>Has a page scrubbed, and resumes what a full disk or heap has stopped.</summary>
     public void Tick()
     {
+        Served.Tick();
         lock (_gate)
         {
             _owesScrub = true;
@@ -143,9 +173,13 @@ internal sealed class RecordDisk
                 Wake(group);
             }
         }
-        catch (DiskFullException) when (group is not null)
+        catch (Exception error) when (error is DiskFullException or OutOfMemoryException)
         {
-            Wake(group);
+            if (group is not null)
+            {
+                Wake(group);
+            }
+
             return false;
         }
         catch (LogDamagedException)

@@ -12,4 +12,7 @@ internal sealed record RecordStoreSetup(Func<DataDirectory, IRecordStore> Open, 
 
     /// <summary>How much a layer gathers for one write. The simulator makes it tiny.</summary>
     public int BatchBytes { get; init; } = 256 << 10;
+
+    /// <summary>How long a snapshot's records are kept for a replica that has stopped asking for them.</summary>
+    public int ServedSeconds { get; init; } = 30;
 }

@@ -8,8 +8,8 @@ namespace Dike.Testing.Workloads;
 /// <summary>Where a seed's nodes keep their records: all in memory, all on disk, or drawn anew at each start.</summary>
 internal sealed class RecordStores
 {
-    /// <summary>A base, the changes of the latest snapshot, and the live ones. A backup may have added one to each of the last two.</summary>
-    private const int MostLayers = 5;
+    /// <summary>A base, the changes of the latest snapshot, and the live ones. Backups and deploys add a few.</summary>
+    private const int MostLayers = 7;
 
     private readonly DeterministicRandom _random;
     private readonly int _percentOnDisk;
@@ -31,7 +31,11 @@ internal sealed class RecordStores
         {
             // Small enough for many batches, and for values that travel in pieces.
             VirtualDisk disk = node.Disk;
-            options.RecordStore = new RecordStoreSetup(_ => disk.OpenRecords(), !isOnDisk) { BatchBytes = 256 << (2 * _random.Next(3)) };
+            options.RecordStore = new RecordStoreSetup(_ => disk.OpenRecords(), !isOnDisk)
+            {
+                BatchBytes = 256 << (2 * _random.Next(3)),
+                ServedSeconds = 1,
+            };
         }
     }
 

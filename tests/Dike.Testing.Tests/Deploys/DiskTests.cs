@@ -53,7 +53,12 @@ public sealed class DiskTests
     {
         VirtualNode[] nodes = await FillAsync(run);
         await Assert.ThrowsAsync<DikeConfigurationException>(() => run.RollAsync<RenamedWallet>(nodes[0]));
-        await run.RollAsync<WideWallet>(nodes);
+        await run.RollAsync<WideWallet>(nodes[0]);
+        await ChangeAsync(run, 3);
+        await run.RollAsync<WideWallet>(nodes[1..]);
+
+        // One copy of the migrated keys and its merges, however many snapshots the first node has followed.
+        Assert.InRange(nodes[0].Disk.Records!.WrittenBytes, Keys * KeyBytes, 3 * Keys * KeyBytes);
 
         Assert.Equal(1001L + int.MaxValue, await run.PayAsync(int.MaxValue - 1));
         await VerifyAsync(run);
@@ -72,6 +77,26 @@ public sealed class DiskTests
 
         await run.RollAsync<Wallet>(away);
         Assert.Equal(2, ReplicaOn(away).Applier.Tables.Disk!.Top.Chain.Count());
+        await VerifyAsync(run);
+    });
+
+    [Fact]
+    public Task Copy_ThatOutlastsSeveralSnapshots_IsFinished() => RunAsync(3, async run =>
+    {
+        VirtualNode away = run.Nodes[0];
+        await away.StopAsync();
+        VirtualNode[] donors = await FillAsync(run);
+        run.Configure += (_, options) => options.RecordStore = options.RecordStore! with { BatchBytes = 200 };
+        await run.RollAsync<Wallet>(donors);
+        await run.StartAsync<Wallet>(away);
+        int snapshots = 0;
+        for (; away.ReplicaOf(1)?.Applier.States.Count is not >= Keys && snapshots < 200; snapshots++)
+        {
+            await run.PayAsync(1);
+            await Task.WhenAll(donors.Select(node => node.SnapshotAsync()));
+        }
+
+        Assert.InRange(snapshots, 4, 199);
         await VerifyAsync(run);
     });
 
@@ -122,6 +147,7 @@ public sealed class DiskTests
         UseDisk(run, movesToMemory: false);
         await run.RollAsync<Wallet>(Running(run));
         await run.Cluster.UntilAsync("the move", () => Running(run).All(node => ReplicaOn(node).SnapshotFormat == SnapshotHead.Format));
+        await ChangeAsync(run, 1);
         await run.WaitAsync(4);
         return Running(run);
     }

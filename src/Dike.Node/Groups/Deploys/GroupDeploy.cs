@@ -156,7 +156,8 @@ internal sealed class GroupDeploy
         }
 
         // The leader must not pause for a replica that is still far behind.
-        bool isBehind = Peers.HasApplier && (!_leadership.HasPassedStart(_loop.Taken) || !_standby.HasTried || _standby.IsBehindSwitch);
+        bool isBehind = Peers.HasApplier
+            && (!_leadership.HasPassedStart(_loop.Taken) || !_standby.HasTried || _standby.IsBehindSwitch || _standby.LacksSpace);
         return report with
         {
             Role = isBehind || !_loop.IsAtGate ? DeployRole.Busy : Active.Refusal is null ? DeployRole.Waits : DeployRole.Refuses,

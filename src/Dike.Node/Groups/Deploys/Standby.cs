@@ -36,6 +36,9 @@ internal sealed class Standby(Replica replica, ApplyLoop loop, GroupSnapshots sn
     /// <summary>Whether the group has switched to this build, and only the state is missing here.</summary>
     public bool IsBehindSwitch => Active.Build.Applies(loop.Gate.Latest.Revision!);
 
+    /// <summary>Whether it could not store the last snapshot, so that the leader would pause in vain.</summary>
+    public bool LacksSpace => snapshots.Failure is { Unexportable.Value: 0 } && Applier.Applied < loop.LastWork;
+
     public bool HasMajority => peers.IsMajority(peers.Members.Count(report => report.Build == Active.Build.Own!.Id));
 
     private Applier Applier => loop.Applier;
@@ -74,7 +77,7 @@ internal sealed class Standby(Replica replica, ApplyLoop loop, GroupSnapshots sn
         else if (leadership.HasPassedStart(loop.Taken))
         {
             _trial ??= loop.LastWork;
-            bool retries = Active.Refusal is not null && _sinceFetched >= RetryTicks && (!IsSuperseded || HasMajority);
+            bool retries = (Active.Refusal is not null || LacksSpace) && _sinceFetched >= RetryTicks && (!IsSuperseded || HasMajority);
             if (!HasTried || retries || replica.LogBytes > Math.Max(LongLogBytes, replica.Snapshot?.Bytes ?? 0))
             {
                 Refresh();

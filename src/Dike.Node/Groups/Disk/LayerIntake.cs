@@ -15,7 +15,7 @@ internal sealed class LayerIntake(DraftHandle draft, SnapshotInfo head, GroupLay
     public override (DraftHandle Draft, SnapshotInfo Info) Finish()
     {
         _records!.Top.Seal();
-        layers.Save(Head, _records.Top);
+        layers.Disk.Flush(layers.Save(Head, _records.Top));
         return (draft, Head);
     }
 

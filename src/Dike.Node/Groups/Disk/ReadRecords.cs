@@ -25,7 +25,7 @@ internal sealed record ReadRecords(ReplicaId To, RecordsAsked Asked, RecordDisk?
 
     public override SnapshotAnswer Run(GroupId group, ISnapshotStore store)
     {
-        using LayerLease? saved = Disk?.Of(group.Value).Open(Asked.Slot, Asked.ContentHash);
+        using LayerLease? saved = Disk?.Served.Open(Disk.Of(group.Value), Asked.Slot, Asked.ContentHash, Asked.Since);
         if (saved is null)
         {
             return Unreadable;

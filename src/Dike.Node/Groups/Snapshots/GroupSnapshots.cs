@@ -74,7 +74,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     private Slot Reach => loop.Gate.IsOpen || loop.StalledReason is not null ? replica.Decided : _applier.Applied;
 
     /// <summary>Whether another replica needs the log, and it is not too long yet to be kept: a snapshot would cut it.</summary>
-    public bool KeepsLog => _laggards.Any && replica.LogBytes < Math.Max(options.MaxBytesKeptForLaggards, StateBytes);
+    public bool KeepsLog => _laggards.Any && replica.LogBytes < Math.Max(options.MaxBytesKeptForLaggards, replica.Snapshot?.Bytes ?? 0);
 
     /// <summary>
     /// A snapshot is due behind the batch that was just applied. If one is being written or saved, or another replica needs the log that it would cut, this one is left out; when
@@ -161,6 +161,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             if (request.Info.Slot > (replica.Snapshot?.Slot ?? Slot.None))
             {
                 _untold = checkpoint;
+                request.Frozen?.Save(request.Info);
                 Save(request, outputs);
             }
             else
@@ -460,6 +461,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         if (_fetch?.Draft == written.Draft && written.Failure is { } failure)
         {
             outputs.SnapshotNotices.Add($"The snapshot {_fetch.Info} that was fetched cannot be used: {failure.Message.TrimEnd('.')}.");
+            _taker.Failure = failure is DiskFullException ? new(failure.Message, Slot.None) : _taker.Failure;
             _fetch = null;
         }
         else if (_fetch?.Draft == written.Draft)

@@ -62,7 +62,7 @@ internal sealed record SaveSnapshot(DraftHandle Draft, SnapshotInfo Info, IReadO
     {
         try
         {
-            Frozen?.Save(Info);
+            Frozen?.Flush();
             (DraftHandle draft, SnapshotInfo info) = Draft.Records?.Finish() ?? (Draft, Info);
             return (this with { Draft = draft, Info = info }).SaveFile(group, store);
         }

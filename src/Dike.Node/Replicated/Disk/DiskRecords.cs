@@ -47,6 +47,13 @@ internal sealed class DiskRecords(LayerLease top)
     /// <summary>Saves the read of a record whose current value the caller knows.</summary>
     public void Remember(PackedRecord record) => _remembered[record.Key.Span[0]] = record.Length <= RememberedBytes ? record : default;
 
+    /// <summary>Seals the top layer and returns it. For a table without live machines.</summary>
+    public LayerLease Freeze(Slot slot)
+    {
+        Top.Seal();
+        return top.Group.Freeze(top, slot);
+    }
+
     public UInt128 HashOf(ReadOnlySpan<byte> key) => _scale.Weigh(key, Find(key).Span).Sum;
 
     /// <summary>Writes a record, or deletes it with an empty value.</summary>
@@ -81,6 +88,11 @@ internal sealed class DiskRecords(LayerLease top)
 
     private void WriteBuffer(Layer layer)
     {
+        if (IsLoading)
+        {
+            top.Group.Disk.RequireSpace();
+        }
+
         try
         {
             layer.WriteBuffer();

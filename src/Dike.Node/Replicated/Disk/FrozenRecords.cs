@@ -11,6 +11,7 @@ namespace Dike.Node.Replicated;
 internal sealed class FrozenRecords(DirtyKeys dirty, LayerLease lease, LayerLease top)
 {
     private DiskFullException? _shortage;
+    private long _mark;
 
     public Layer Layer => lease.Layer;
 
@@ -32,12 +33,22 @@ internal sealed class FrozenRecords(DirtyKeys dirty, LayerLease lease, LayerLeas
     public void End((string Key, Exception Error)? failure, DiskFullException? shortage) =>
         (IsComplete, Failure, _shortage) = (failure is null, failure, shortage);
 
-    /// <inheritdoc cref="GroupLayers.Save"/>
+    /// <summary>Makes them the records of a snapshot. Only <see cref="Flush"/> waits for the disk.</summary>
     public void Save(SnapshotInfo snapshot)
     {
         Invariant.Require(IsComplete, $"the records of {snapshot} lack changed keys");
-        lease.Group.Save(snapshot, _shortage is null ? Layer : throw _shortage);
+        try
+        {
+            _mark = _shortage is null ? lease.Group.Save(snapshot, Layer) : 0;
+        }
+        catch (DiskFullException shortage)
+        {
+            _shortage = shortage;
+        }
     }
+
+    /// <exception cref="DiskFullException">The snapshot must not be saved.</exception>
+    public void Flush() => lease.Group.Disk.Flush(_mark > 0 ? _mark : throw _shortage!);
 
     /// <summary>Only the first call counts.</summary>
     public void Release()

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
@@ -25,8 +26,8 @@ internal sealed class ActiveRevision(MachineType type)
     /// <summary>Why the state could not be migrated, or null. The tables are incomplete then.</summary>
     public string? Refusal { get; set; }
 
-    /// <summary>The hash of the migrated states. Replicas compare it before a switch, because a migration method is user code.</summary>
-    public ulong MigratedHash { get; private set; }
+    /// <summary>The sum of the migrated states' hashes. Replicas compare it before a switch, because a migration method is user code.</summary>
+    public ulong MigratedHash { get; set; }
 
     public bool Migrates => _migration is not null;
 
@@ -44,11 +45,15 @@ internal sealed class ActiveRevision(MachineType type)
         if (_migration is not null)
         {
             state = _migration.Convert(key, state, triesImport: false);
-            MigratedHash = XxHash3.HashToUInt64(state, unchecked((long)MigratedHash));
+            MigratedHash = unchecked(MigratedHash + HashOf(key, state));
         }
 
         return state;
     }
+
+    /// <summary>Takes a state that has changed since its migration out of the hash.</summary>
+    public void Retract(string key, byte[] state) =>
+        MigratedHash = unchecked(MigratedHash - HashOf(key, _migration!.Convert(key, state, triesImport: false)));
 
     public void Apply(RevisionChange change, Slot slot)
     {
@@ -57,4 +62,7 @@ internal sealed class ActiveRevision(MachineType type)
         Invariant.Require(change.Base < slot && Since < slot, $"{change} at slot {slot}, the last change at {Since}");
         (Current, Since, IsForeign, MigratedHash, _migration) = (change.To, slot, false, 0, null);
     }
+
+    private static ulong HashOf(string key, byte[] state) =>
+        XxHash3.HashToUInt64(state, unchecked((long)XxHash3.HashToUInt64(MemoryMarshal.AsBytes(key.AsSpan()))));
 }

@@ -57,24 +57,12 @@ internal static class SnapshotHead
         }
 
         Require(sum, saved.Totals.Sum);
-        table.Sessions.Idempotency.ReadSummary(reader);
         if (!isTrusted)
         {
-            Check(table, table.Disk, saved);
-        }
-    }
-
-    /// <summary>Imports another build's states, each once in a process. Only those that come out as other bytes are written.</summary>
-    private static void Check(RecordTable table, DiskRecords disk, Layer saved)
-    {
-        (byte[] first, byte[] end, bool migrates) = ([RecordSpace.States], [RecordSpace.End], table.Revision.Migrates);
-        foreach (PackedRecord record in migrates ? saved.Scan(first, end) : saved.ScanUnchecked(first, end))
-        {
-            disk.Remember(record);
-            LoadState(table, record, isTrusted: false);
+            RecordConversion.Run(table, table.Disk, saved);
         }
 
-        saved.IsChecked = !migrates && disk.Totals == saved.Totals && table.States.Live.Count == 0;
+        table.Sessions.Idempotency.ReadSummary(reader);
     }
 
     private static UInt128 Copy(RecordTable table, IEnumerable<PackedRecord> records, bool isTrusted)
@@ -87,7 +75,7 @@ internal static class SnapshotHead
             totals += weight;
             if (weight.States > 0)
             {
-                LoadState(table, record, isTrusted);
+                StateRecords.Load(table, record, isTrusted);
             }
             else if (weight.Results > 0)
             {
@@ -106,12 +94,6 @@ internal static class SnapshotHead
             var reader = new WireReader(item);
             yield return new PackedRecord(reader.Bytes(item.Length), item[^reader.Remaining..].ToArray());
         }
-    }
-
-    private static void LoadState(RecordTable table, PackedRecord record, bool isTrusted)
-    {
-        KeyRecord state = PackedStates.Unpack(record, table.Type.Layout);
-        StateRecords.Load(table, state.Key, state.Bytes.ToArray(), state.Changed, isTrusted);
     }
 
     private static void Require(UInt128 sum, UInt128 found)

@@ -1,3 +1,4 @@
+using Dike.Node.Packed;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -32,6 +33,13 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
         {
             throw new InvalidFrameException($"the state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message}");
         }
+    }
+
+    /// <summary>The same for a record of <see cref="RecordSpace.States"/>.</summary>
+    public static void Load(RecordTable table, PackedRecord record, bool isTrusted)
+    {
+        KeyRecord state = PackedStates.Unpack(record, table.Type.Layout);
+        Load(table, state.Key, state.Bytes.ToArray(), state.Changed, isTrusted);
     }
 
     public static void Write(in KeyRecord record, StateHash hash, ContentWriter content)

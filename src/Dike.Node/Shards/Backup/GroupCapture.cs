@@ -45,13 +45,21 @@ internal sealed class GroupCapture
     /// <summary>Moves on by one record; false if none is left.</summary>
     public bool ExportNext()
     {
-        if (!_others.MoveNext())
+        try
         {
-            return _frozen is null && ExportState(changing: null);
+            if (_others.MoveNext())
+            {
+                Export(_others.Current);
+                return true;
+            }
+        }
+        catch (Exception error) when (error is IOException || HandlerFailure.IsOfTheProcess(error))
+        {
+            Fail("a record", error);
+            return false;
         }
 
-        Export(_others.Current);
-        return true;
+        return _frozen is null && ExportState(changing: null);
     }
 
     public void Detach()

@@ -197,7 +197,7 @@ internal sealed class GroupOpener
                 OwesCheckpoint = description.Members.Length == 1 && recovered.Members.IsEmpty && _places.Count > 1,
             };
         }
-        catch (Exception error) when (error is GroupHaltedException or LogDamagedException or InvalidFrameException)
+        catch (Exception error) when (error is GroupHaltedException or LogDamagedException or InvalidFrameException or DiskFullException)
         {
             _notOpened[description.Group.Value] = error.Message;
             NodeLog.GroupNotOpened(_setup.Logger, _setup.Identity.Name, description.Group.Value, error.Message);
