@@ -22,7 +22,7 @@ internal sealed class RocksRecordStore : IRecordStore
     private long _spaceCheckDue;
     private volatile bool _isDisposed;
     private volatile string? _lowSpace;
-    private volatile IOException? _backgroundFailure;
+    private volatile string? _noSpace;
 
     private RocksRecordStore(RocksFolder folder, RocksTuning tuning)
     {
@@ -47,7 +47,7 @@ internal sealed class RocksRecordStore : IRecordStore
                 Volatile.Write(ref _spaceCheckDue, now + SpaceCheckMs);
             }
 
-            return _lowSpace ?? (_backgroundFailure as DiskFullException)?.Message;
+            return _lowSpace ?? _noSpace;
         }
     }
 
@@ -124,11 +124,6 @@ internal sealed class RocksRecordStore : IRecordStore
     private Call Enter()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (_backgroundFailure is LogDamagedException damage)
-        {
-            throw new LogDamagedException(damage.Message, damage.Path, damage.Offset, damage) { IsLoss = true };
-        }
-
         Interlocked.Increment(ref _calls);
         if (_isDisposed)
         {
@@ -163,19 +158,20 @@ internal sealed class RocksRecordStore : IRecordStore
 
     private void KeepUp()
     {
-        while (_backgroundFailure is not LogDamagedException && !_closing.Wait(UpkeepMs))
+        while (!_closing.Wait(UpkeepMs))
         {
             try
             {
                 // Only a write reports that a flush or compaction has failed. After a full disk, RocksDB resumes by itself.
                 Database.Write([], [], deletesEmpty: false);
-                _backgroundFailure = null;
+                _noSpace = null;
                 Volatile.Write(ref _storedBytes, Database.StoredBytes);
                 _deleted.Reclaim(lacksSpace: Shortage is not null);
             }
             catch (IOException e)
             {
-                _backgroundFailure = e;
+                // The node meets any other failure at its next write. Reads continue, because a node without peers has no other copy.
+                _noSpace = (e as DiskFullException)?.Message;
             }
             catch (OutOfMemoryException)
             {

@@ -14,7 +14,7 @@ internal sealed class RocksTuning(long memoryBytes)
     /// <summary>In the syntax of RocksDB's <c>GetOptionsFromString</c>.</summary>
     public string Settings => string.Join(
         ';',
-        "paranoid_checks=true;compression=kLZ4Compression;max_open_files=2048;max_file_opening_threads=1;max_background_jobs=2",
+        "paranoid_checks=true;compression=kLZ4Compression;max_open_files=2048;max_file_opening_threads=1",
         "info_log_level=WARN_LEVEL;max_log_file_size=1M;keep_log_file_num=2;stats_dump_period_sec=0;stats_persist_period_sec=0",
         "max_manifest_file_size=4M;allow_fallocate=false;avoid_flush_during_shutdown=true",
         $"write_buffer_size={_bufferBytes};max_write_buffer_number={WriteBuffers}",
@@ -28,6 +28,9 @@ internal sealed class RocksTuning(long memoryBytes)
 
         // A clean stop flushes once per group. So writers are slowed by the bytes that await compaction, and hardly by the number of files.
         "level0_slowdown_writes_trigger=500;level0_stop_writes_trigger=1000;soft_pending_compaction_bytes_limit=4G",
+
+        // Each of those files slows every lookup. A second compaction merges them while a long one runs.
+        "max_background_flushes=1;max_background_compactions=2",
         $"block_based_table_factory={{{Tables}}}");
 
     private string Tables => string.Join(

@@ -18,7 +18,7 @@ public sealed class PackageTests(LocalFeed feed)
     public void Pack_EveryPackage_HasReadmeAndSymbols()
     {
         string[] packages = Directory.GetFiles(feed.Packages, "*.nupkg");
-        Assert.Equal(10, packages.Length);
+        Assert.Equal(11, packages.Length);
         foreach (string package in packages)
         {
             using ZipArchive content = ZipFile.OpenRead(package);
@@ -70,6 +70,22 @@ public sealed class PackageTests(LocalFeed feed)
 
         Assert.Matches("^4 books, 7 pages, [0-9a-f]{32}\\s+$", one);
         Assert.Equal(one, other);
+    }
+
+    [Fact]
+    public async Task RocksDb_OneReference_BringsTheNativeLibrary_AndItsAbsenceIsNoDamage()
+    {
+        Tier.FullOnly();
+        const string Settings = "<PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>";
+        string project = feed.MakeProject("OnDisk", "Dike.Storage.RocksDb", Settings, "OnDisk.cs");
+        await feed.DotnetAsync(project, 0, Build);
+        await feed.DotnetAsync(project, 11, "out/OnDisk.dll");
+
+        Directory.Move(Path.Combine(project, "out", "runtimes"), Path.Combine(project, "away"));
+        Assert.Contains("native library cannot be loaded", await feed.DotnetAsync(project, 1, "out/OnDisk.dll"), StringComparison.Ordinal);
+
+        Directory.Move(Path.Combine(project, "away"), Path.Combine(project, "out", "runtimes"));
+        await feed.DotnetAsync(project, 12, "out/OnDisk.dll");
     }
 
     [Fact]

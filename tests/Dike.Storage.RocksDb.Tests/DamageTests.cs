@@ -78,7 +78,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Compaction_FindsDamage_EvenReadsOfOtherFilesReportIt()
+    public async Task Compaction_FindsDamage_WritesReportItAndIntactRecordsAreRead()
     {
         FlipByte(_folder.Files("*.sst")[0], 0.5);
         RocksRecordStore store = _folder.Reopen();
@@ -87,8 +87,9 @@ public sealed class DamageTests : IDisposable
         // The fourth file starts a compaction, which may fail before the flush returns.
         Assert.True(Record.Exception(() => Save(store, 0, 100)) is null or LogDamagedException);
 
-        await UntilAsync(() => Record.Exception(() => store.Find(Key(99))) is not null);
-        AssertLoss(Record.Exception(() => store.Find(Key(99))));
+        await UntilAsync(() => Record.Exception(() => store.Write([], [], deletesEmpty: false)) is not null);
+        AssertLoss(Record.Exception(() => Save(store, 100, 1)));
+        AssertHolds(store, 50, 50);
     }
 
     [Fact]

@@ -50,7 +50,8 @@ public abstract class RecordStoreCompliance
     public void Write_SourceThrows_WritesNothing()
     {
         IRecordStore store = CrashAndOpen();
-        IEnumerable<PackedRecord> records = Alphabet.Select(key => key < 2 ? new PackedRecord(new[] { key }, Alphabet) : throw new TimeoutException());
+        IEnumerable<PackedRecord> records =
+            Alphabet.Select(key => key < 2 ? new PackedRecord(new[] { key }, Alphabet) : throw new TimeoutException());
 
         Assert.Throws<TimeoutException>(() => store.Write([1], records, deletesEmpty: false));
 
