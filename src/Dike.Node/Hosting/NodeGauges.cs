@@ -16,6 +16,9 @@ internal static class NodeGauges
         Create("dike.groups.leaderless", "{group}", "Groups without a leader and a quorum.", node => node.Groups().Count(group => !group.HasQuorum));
         Create("dike.replica.lag", "{entry}", "Entries that the slowest replica lacks.", node => node.Groups().Max(group => (int?)group.Lag) ?? 0);
         Create("dike.disk.free", "By", "Free space on the data directory's volume.", node => node.FreeBytes());
+        Create("dike.memory.used", "By", "The process's heap after its last garbage collection.", node => node.Heap?.Used);
+        Create("dike.memory.limit", "By", "The process's heap limit.", node => node.Heap?.Limit);
+        Create("dike.idempotency.usage", "%", "The fullest idempotency table that the node leads.", node => node.Replicas?.Idempotency.Percent);
         Create("dike.moves.active", "{move}", "Groups of the cluster that are changing their members.", node => node.Moves);
         Create("dike.certificate.time_left", "s", "Time until the node's certificate or one of its CAs expires.", SecondsLeft);
     }

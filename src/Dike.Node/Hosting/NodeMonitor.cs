@@ -26,6 +26,8 @@ internal sealed class NodeMonitor(NodeRuntime runtime, string name) : IAnswerSin
     /// <inheritdoc cref="Network.LocalNode.WaitsFor"/>
     public string? WaitsFor => runtime.Parts.Local.WaitsFor;
 
+    public IHeap? Heap => runtime.Parts.Options.Platform.Heap;
+
     public int Moves => runtime.Parts.Maps.Current?.Layout.Groups.Count(group => !group.Next.IsEmpty) ?? 0;
 
     /// <summary>Null if the volume does not answer.</summary>

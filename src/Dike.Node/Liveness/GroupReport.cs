@@ -14,7 +14,11 @@ internal sealed record GroupReport(ImmutableArray<LedGroup> Led, ImmutableArray<
     /// <summary>Whether its disk is full: it votes and answers queries, and takes no entries.</summary>
     public bool IsFull { get; init; }
 
-    public bool IsSame(GroupReport other) => IsFull == other.IsFull && Led.AsSpan().SequenceEqual(other.Led.AsSpan()) && Halted.AsSpan().SequenceEqual(other.Halted.AsSpan());
+    /// <summary>It shares a byte with <see cref="IsFull"/>, and is always none below <see cref="FeatureLevels.Revisions"/>.</summary>
+    public MemoryPressure Memory { get; init; }
+
+    public bool IsSame(GroupReport other) => IsFull == other.IsFull && Memory == other.Memory
+        && Led.AsSpan().SequenceEqual(other.Led.AsSpan()) && Halted.AsSpan().SequenceEqual(other.Halted.AsSpan());
 
     /// <summary>What the node says of a group that it leads, or null if it does not lead it.</summary>
     public LedGroup? FindLed(int group)
@@ -50,11 +54,18 @@ internal sealed record GroupReport(ImmutableArray<LedGroup> Led, ImmutableArray<
             writer.Int32(group);
         }
 
-        writer.Bool(IsFull);
+        writer.Byte((byte)(((int)Memory << 1) | (IsFull ? 1 : 0)));
     }
 
     /// <exception cref="InvalidFrameException">The bytes are no report.</exception>
-    public static GroupReport Read(ref WireReader reader) => new(ReadLed(ref reader), ReadHalted(ref reader)) { IsFull = reader.Bool() };
+    public static GroupReport Read(ref WireReader reader)
+    {
+        var report = new GroupReport(ReadLed(ref reader), ReadHalted(ref reader));
+        byte flags = reader.Byte();
+        return (MemoryPressure)(flags >> 1) is <= MemoryPressure.Critical and var memory
+            ? report with { IsFull = (flags & 1) != 0, Memory = memory }
+            : throw new InvalidFrameException($"a report has the flags {flags}, expected 0 to 7");
+    }
 
     private static ImmutableArray<LedGroup> ReadLed(ref WireReader reader)
     {

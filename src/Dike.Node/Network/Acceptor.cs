@@ -178,6 +178,10 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
 
             await connection.Completion.ConfigureAwait(false);
         }
+        catch (OutOfMemoryException error)
+        {
+            MemoryLog.Exhausted(logger, local.Identity.Name, "closed a connection", error);
+        }
 #pragma warning disable CA1031 // The connection is closed already; what its receiver threw is a bug of ours and must be seen.
         catch (Exception error)
 #pragma warning restore CA1031

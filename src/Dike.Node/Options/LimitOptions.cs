@@ -39,6 +39,12 @@ public sealed class LimitOptions
     /// </summary>
     public int MaxIdempotencyBytes { get; set; } = 64 << 20;
 
+    /// <summary>
+    /// How much of the heap limit live data may take, the host's included, before this node's groups refuse new keys and large commands.
+    /// The node warns 10 points earlier. 20 to 100, which turns the check off. Default: 70.
+    /// </summary>
+    public int MaxMemoryPercent { get; set; } = 70;
+
     /// <summary>The most client connections. Peers and authenticated admins do not count. 1 to 1,048,576. Default: 16,384.</summary>
     public int MaxConnections { get; set; } = 16_384;
 

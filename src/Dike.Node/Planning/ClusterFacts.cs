@@ -34,5 +34,5 @@ internal sealed record NodeFacts(bool IsUp, bool IsAway)
     /// <summary>As last seen; null if never.</summary>
     public BuildReport? Build { get; init; }
 
-    public bool CanReceive => !IsAway && !Report.IsFull;
+    public bool CanReceive => !IsAway && !Report.IsFull && Report.Memory < MemoryPressure.Full;
 }

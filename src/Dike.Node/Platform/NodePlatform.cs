@@ -17,8 +17,10 @@ internal class NodePlatform(TimeProvider time) : ClientPlatform(time)
     /// <inheritdoc cref="MonotonicClock"/>
     public virtual long MonotonicMs => MonotonicClock.NowMs();
 
-    /// <summary>The heap's limit, or the machine's memory. A virtual node has none, so that a seed runs the same on every machine.</summary>
-    public virtual long MemoryLimit => HasThreads ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : long.MaxValue;
+    /// <summary>A virtual node has none unless a test fakes it, so that a seed runs the same on every machine.</summary>
+    public virtual IHeap? Heap => HasThreads ? new ProcessHeap() : null;
+
+    public long MemoryLimit => Heap?.Limit ?? long.MaxValue;
 
     public MemoryBudgets Budgets => new(MemoryLimit);
 

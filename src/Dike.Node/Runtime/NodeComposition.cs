@@ -50,6 +50,7 @@ internal static class NodeComposition
             ElectionTimeout = options.ElectionTimeout,
             TargetFrameBytes = tuning.TargetFrameBytes,
             MaxResultFrameBytes = options.Limits.MaxFrameBytes,
+            Heap = options is { Platform.Heap: { } heap, Limits.MaxMemoryPercent: < 100 and int percent } ? new(heap, percent) : null,
             Budgets = options.Platform.Budgets,
             MaxInFlightBytes = options.Platform.Budgets.InFlight(options.Limits.MaxNodeInFlightBytes),
             MaxLogBytes = tuning.MaxLogBytes,

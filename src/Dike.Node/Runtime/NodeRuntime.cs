@@ -309,11 +309,16 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private void Fail(Exception error, bool isStorage)
     {
         string name = _files.Identity.Name;
-        Exception reason = isStorage
+        bool isMemory = error.GetBaseException() is OutOfMemoryException;
+        Exception reason = isStorage && !isMemory
             ? Refusal.Storage($"Node '{name}' has stopped because its journal in '{_files.Directory.Location}' failed: {error.Message} Check the disk, then start it again.", error)
             : error;
         bool isFirst = NoteFailure(reason);
-        if (isFirst && isStorage)
+        if (isFirst && isMemory)
+        {
+            MemoryLog.Exhausted(_parts.Logger, name, "stops", error);
+        }
+        else if (isFirst && isStorage)
         {
             NodeLog.StoreFailed(_parts.Logger, name, error);
         }

@@ -33,6 +33,7 @@ internal sealed class Shard
     private readonly Checkpoints _checkpoints;
     private readonly RestingSnapshots _resting;
     private readonly SpaceWatch _space;
+    private readonly MemoryGuard _memory;
     private readonly BackupServer _backups;
     private readonly GroupOpener _opener;
     private readonly ClusterSide? _cluster;
@@ -58,13 +59,14 @@ internal sealed class Shard
         _checkpoints = new Checkpoints(setup, _groups);
         _resting = new RestingSnapshots(setup, groups);
         _space = new SpaceWatch(setup, control.Places, _node.Core, _groups);
+        _memory = new MemoryGuard(setup, control);
         _cluster = setup.Scaling is null
             ? null
             : new ClusterSide(setup, groups, control, new ReplicaReaper(setup, groups, _opener, _journal), (call, now) => OnCall(call, now));
-        _backups = new BackupServer(setup, _groups, _space, (call, now) => OnCall(call, now));
+        _backups = new BackupServer(setup, _groups, _space, _memory, (call, now) => OnCall(call, now));
         _scheduler = new ShardScheduler(setup, groups, control, _space, (input, now) => Handle(input, now, now));
         _parts = new DescribedParts(setup.Machines.Find);
-        Health = new ReplicaHealth(setup, groups, _opener, control);
+        Health = new ReplicaHealth(setup, groups, _opener, control, _memory);
     }
 
     public ReplicaHealth Health { get; }
@@ -320,7 +322,7 @@ internal sealed class Shard
         }
         else
         {
-            Shortage? shortage = _space.Of(host) ?? _backups.Fences.Refuse(call, now.MonotonicMs);
+            Shortage? shortage = _space.Of(host) ?? _backups.Fences.Refuse(call, now.MonotonicMs) ?? (call.IsQuery ? null : _memory.Of(host));
             bool isDescribed = call.Purpose == CallPurpose.Transaction && _setup.Features.Active >= FeatureLevels.Revisions;
             input = isDescribed ? input with { Call = _parts.Describe(call) } : input;
             host.Step(
@@ -417,6 +419,8 @@ internal sealed class Shard
 
         _resting.Tick(shared);
         _checkpoints.Tick(_journal.Records, shared);
+        _memory.Tick(now.MonotonicMs);
+        Health.Idempotency.Tick(shared);
         if (_space.Tick(shared))
         {
             _control.MarkChanged();
@@ -442,7 +446,7 @@ internal sealed class Shard
         }
 
         _orders.EndTurn(now.MonotonicMs);
-        _control.Publish(_opener.NotOpened, _space.Reason is not null);
+        _control.Publish(_opener.NotOpened, _space.Reason is not null, _memory.Reported);
         _cluster?.EndTurn();
         Health.EndTurn(isTick);
         _recent.EndTurn(isTick);

@@ -34,6 +34,9 @@ internal sealed record ShardSetup
 
     public required GroupOptions GroupOptions { get; init; }
 
+    /// <summary>Null where the heap is not watched.</summary>
+    public HeapMeter? Heap { get; init; }
+
     public MemoryBudgets Budgets { get; init; } = MemoryBudgets.Ample;
 
     public required TimeSpan ElectionTimeout { get; init; }

@@ -37,6 +37,9 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
 
     public VirtualDisk Disk { get; private set; } = new(cluster.Hardware);
 
+    /// <summary>The heap of its next processes, or null for unlimited memory.</summary>
+    public IHeap? Heap { get; set; }
+
     public HostClock Clock { get; } = new(cluster.Loop);
 
     public VirtualProcess? Process { get; private set; }
@@ -70,6 +73,7 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
         (Disk.Free, Disk.OnDeath) = (null, Die);
         var process = new VirtualProcess(Name, cluster.Loop, cluster.Network, Clock) { Disk = Disk, Latency = cluster.Latency, Exit = Exit };
         Options = cluster.CreateOptions(this);
+        process.FakeHeap = Heap;
         Options.Platform = Process = process;
         Options.OpenStore = (directory, identity, _) =>
             cluster.HasFaultyHardware ? OpenJournal(process, directory, identity) : new NodeStore(new VirtualLog(process, _log), static () => { });

@@ -33,6 +33,10 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
     /// <summary>Ends the process of a node that the cluster has refused.</summary>
     public Action? Exit { get; init; }
 
+    public IHeap? FakeHeap { get; set; }
+
+    public override IHeap? Heap => FakeHeap;
+
     public override bool HasThreads => false;
 
     public override long MonotonicMs => (long)(clock?.Monotonic ?? loop.Elapsed).TotalMilliseconds;

@@ -13,6 +13,11 @@ internal sealed class WalletCluster(CancellationToken cancellationToken) : IAsyn
 
     public WalletNode[] Nodes { get; private set; } = [];
 
+    public string FirstBuild { get; set; } = nameof(Wallet);
+
+    /// <summary>Each node's heap limit in bytes, or 0 for none.</summary>
+    public long HeapLimit { get; set; }
+
     /// <summary>A client of the first build, which stays connected through all deploys.</summary>
     public DikeClient Client { get; private set; } = null!;
 
@@ -28,7 +33,8 @@ internal sealed class WalletCluster(CancellationToken cancellationToken) : IAsyn
             $"Dike:Cluster:Seeds={string.Join(',', addresses)}", $"Dike:StateMachines:Wallet:Partitions={partitions}",
         ];
         Nodes = [.. addresses.Select((address, index) => new WalletNode([.. shared, .. Own(address, $"n{index}")], cancellationToken))];
-        Array.ForEach(Nodes, node => node.Start(nameof(Wallet)));
+        Array.ForEach(Nodes, node => node.HeapLimit = HeapLimit);
+        Array.ForEach(Nodes, node => node.Start(FirstBuild));
         await UntilStatusAsync(ExitCode.Done, $"is at feature level {FeatureLevels.Newest}.");
         await UntilStatusAsync(ExitCode.Done, "Wallet");
         Client = await DikeClient.ConnectAsync(addresses, client, cancellationToken);

@@ -36,6 +36,7 @@ internal static class WalletHost
             nameof(RenamedWallet) => dike.AddStateMachine<RenamedWallet>(),
             nameof(MarkedRenamedWallet) => dike.AddStateMachine<MarkedRenamedWallet>(),
             nameof(RichWallet) => dike.AddStateMachine<RichWallet>(),
+            nameof(ClosingWallet) => dike.AddStateMachine<ClosingWallet>(),
             _ => throw new BenchmarkException($"There is no build '{build}'."),
         });
         using IHost host = builder.Build();

@@ -13,6 +13,9 @@ internal sealed class WalletNode(string[] settings, CancellationToken cancellati
 
     public string Log => string.Join('\n', _log);
 
+    /// <summary>The heap limit of its next processes in bytes, or 0 for none.</summary>
+    public long HeapLimit { get; set; }
+
     public bool HasExited => _process!.HasExited;
 
     /// <summary>Kills the process if it still runs, and starts a build.</summary>
@@ -28,7 +31,7 @@ internal sealed class WalletNode(string[] settings, CancellationToken cancellati
             RedirectStandardError = true,
 
             // A killed process would leave the runtime's debugger pipes in the temporary directory.
-            Environment = { ["DOTNET_EnableDiagnostics"] = "0" },
+            Environment = { ["DOTNET_EnableDiagnostics"] = "0", ["DOTNET_GCHeapHardLimit"] = $"{HeapLimit:x}" },
         })!;
         _process.OutputDataReceived += Receive;
         _process.ErrorDataReceived += Receive;

@@ -204,3 +204,23 @@ internal sealed partial class RichWallet
     [Query]
     public RichStatement Read() => new(_payments, _spent);
 }
+
+/// <summary>Only receipts, and a way to delete them.</summary>
+[StateMachine("Wallet")]
+internal sealed partial class ClosingWallet
+{
+    private byte[] _receipt = [];
+
+    [Command]
+    public int Attach(byte[] receipt) => (_receipt = receipt).Length;
+
+    [Command]
+    public void Close(CommandContext context)
+    {
+        _receipt = [];
+        context.Forget();
+    }
+
+    [Query]
+    public int Size() => _receipt.Length;
+}

@@ -97,6 +97,8 @@ public sealed class TelemetryTests
         Assert.NotEqual(0, Count("dike.apply.duration", "dike.node", "node-1"));
         Assert.NotEqual(0, Count("dike.journal.fsync.duration", "dike.node", "node-1"));
         Assert.NotEqual(0, Gauge("dike.disk.free"));
+        Assert.InRange(Gauge("dike.memory.used"), 1, Gauge("dike.memory.limit"));
+        Assert.Equal(0, Gauge("dike.idempotency.usage"));
         Assert.NotEmpty(Points("dike.calls"));
         Assert.All(metrics.Where(metric => metric.MetricType == MetricType.Histogram), metric => Assert.Equal("s", metric.Unit));
 

@@ -14,6 +14,16 @@ public sealed class HeartbeatTests
     public void Read_WhatWasWritten_Same() => Assert.Equal(Plain, Heartbeat.Read(Bytes(Plain)));
 
     [Fact]
+    public void MemoryPressure_SharesAByteWithTheFullDisk()
+    {
+        GroupReport report = GroupReport.Empty with { IsFull = true, Memory = MemoryPressure.Full };
+
+        Assert.Equal("000000000000000005", Convert.ToHexString(Payloads.Encode(report.Write).Span));
+        Assert.True(report.IsSame(Heartbeat.Read(Bytes(Plain with { Groups = report })).Groups!));
+        Assert.Contains("flags 9", Refusal(Plain with { Groups = report with { Memory = (MemoryPressure)4 } }), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Read_NoTimeOrCountOrVectorOfANode_RefusedWithTheValue()
     {
         Assert.Contains("boot 0", Refusal(Plain with { Boot = 0 }), StringComparison.Ordinal);

@@ -94,6 +94,20 @@ public sealed class DurabilityTests
         Assert.Equal(2, await cluster.Client.Tally("k").AddAsync(1));
     }
 
+    [Fact]
+    public async Task Completion_OutOfMemory_BlamesNeitherTheDiskNorDike()
+    {
+        FaultyDisk disk = new();
+        await using TestCluster cluster = await StartAsync([disk], TimeSpan.FromMilliseconds(500));
+        await using DikeNode failing = cluster.Nodes[0]!;
+        cluster.Nodes[0] = null;
+
+        disk.Fail(new InsufficientMemoryException());
+
+        var error = await Assert.ThrowsAsync<InsufficientMemoryException>(() => failing.Completion.WaitAsync(TestCluster.Bound));
+        Assert.Same(error, cluster.Logs[0].Single(2133).Exception);
+    }
+
     private static async Task<TestCluster> StartAsync(FaultyDisk[] disks, TimeSpan electionTimeout)
     {
         TestCluster cluster = await TestCluster.StartAsync(disks.Length, (index, options) =>

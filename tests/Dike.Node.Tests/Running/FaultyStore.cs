@@ -62,7 +62,7 @@ internal sealed class FaultyDisk
     }
 
     /// <summary>The next sync fails, as a broken disk's.</summary>
-    public void Fail()
+    public void Fail(Exception? error = null)
     {
         FaultyStore? store;
         lock (_gate)
@@ -71,7 +71,7 @@ internal sealed class FaultyDisk
             store = _open;
         }
 
-        store!.OnFailed(new IOException("the disk is broken"));
+        store!.OnFailed(error ?? new IOException("the disk is broken"));
     }
 
     private void Crash()

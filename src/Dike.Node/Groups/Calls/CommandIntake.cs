@@ -58,9 +58,9 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, Answer.ContractMismatch(ticket, $"It is taken once all members of the group can apply it, and {unable}."));
         }
-        else if (shortage is not null)
+        else if (shortage is not null && RefuseShort(ticket, call, shortage, Math.Max(now.UtcTicks, applier.LogTime)) is { } lack)
         {
-            Give(outputs, ticket, shortage.IsPassing ? Answer.NoQuorum(ticket, shortage.Reason) : Answer.Overloaded(ticket, shortage.Reason));
+            Give(outputs, ticket, lack);
         }
         else if (call.Extras is not null && RefuseKey(ticket, call, Math.Max(now.UtcTicks, applier.LogTime)) is { } refusal)
         {
@@ -110,6 +110,19 @@ internal sealed class CommandIntake(
             _ => (TransactionPart.Command.Name, call.CommandId),
         };
         commands.Telemetry?.Gathered(call, operation, origin);
+    }
+
+    private CallResult? RefuseShort(CallTicket ticket, Call call, Shortage shortage, long time)
+    {
+        if (shortage.Memory is not { } pressure)
+        {
+            return shortage.IsPassing ? Answer.NoQuorum(ticket, shortage.Reason) : Answer.Overloaded(ticket, shortage.Reason);
+        }
+
+        // A repeat runs nothing, and must get its first result.
+        bool isRepeat = IdempotencyStamp.Of(call, options.IdempotencyRetention) is { } stamp
+            && applier.Sessions.Idempotency.Find(stamp.Id)?.Expires > time;
+        return !isRepeat && Growth.IsLikely(call, applier.States, pressure) ? Growth.Refuse(ticket, call, shortage.Reason) : null;
     }
 
     /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>

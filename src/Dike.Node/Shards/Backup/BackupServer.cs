@@ -11,7 +11,7 @@ namespace Dike.Node.Shards.Backup;
 /// A node's side of backups and restores. A step for a group first passes a read barrier, which also redirects the client to the leader.
 /// Owned by the shard.
 /// </summary>
-internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWatch space, Action<CallReceived, Moment> submit)
+internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWatch space, MemoryGuard memory, Action<CallReceived, Moment> submit)
 {
     /// <summary>Asking after a future transaction runs no user code, waits for no lock, and is confirmed by a quorum instead of a lease.</summary>
     private static readonly ReadOnlyMemory<byte> BarrierQuery = new AskCoordinator(new TransactionId(0, 0, long.MaxValue)).Encode();
@@ -90,7 +90,8 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
                 return request.Failed($"a step has {call.Payload.Length} bytes, and this node takes {_running.MaxPayloadBytes}");
             }
 
-            if ((setup.Features.Refuse(FeatureLevels.Restore) ?? space.Of(host)?.Reason) is { } reason)
+            Shortage? shortage = space.Of(host) ?? (call.Action == BackupAction.Load ? memory.Of(host) : null);
+            if ((setup.Features.Refuse(FeatureLevels.Restore) ?? shortage?.Reason) is { } reason)
             {
                 return Answer.NoQuorum(request.Ticket, reason);
             }

@@ -49,7 +49,7 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
     }
 
     /// <summary>Tells the other nodes, with the next heartbeat, what this one leads, what it has halted or could not even open, and whether its disk is full.</summary>
-    public void Report(IReadOnlyList<GroupHost> all, IReadOnlyCollection<int> notOpened, bool isFull)
+    public void Report(IReadOnlyList<GroupHost> all, IReadOnlyCollection<int> notOpened, bool isFull, MemoryPressure memory)
     {
         foreach (GroupHost host in all.Where(host => host.IsBlocked))
         {
@@ -67,7 +67,7 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
         ];
         ImmutableArray<int> halted =
             [.. all.Where(host => host.IsHalted || (host.IsBlocked && namesBlocked)).Select(Number).Concat(notOpened).Order()];
-        node.SetReport(new GroupReport(led, halted) { IsFull = isFull });
+        node.SetReport(new GroupReport(led, halted) { IsFull = isFull, Memory = memory });
     }
 
     public RoutingTable MakeRoutes(GroupTable groups, ClusterMap? map)

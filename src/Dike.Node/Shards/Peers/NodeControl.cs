@@ -87,11 +87,12 @@ internal sealed class NodeControl
     /// <summary>At the end of a turn, updates the routes and the report that heartbeats carry.</summary>
     /// <param name="notOpened">The groups that this node should run and cannot.</param>
     /// <param name="isFull">Whether its disk is full.</param>
-    public void Publish(IReadOnlyCollection<int> notOpened, bool isFull)
+    /// <param name="memory">How full its heap is.</param>
+    public void Publish(IReadOnlyCollection<int> notOpened, bool isFull, MemoryPressure memory)
     {
         if (_leaders.Update(_groups.Touched, _groups.Directory, notOpened.Count, IsMapCurrent) | Liveness.TakeChange())
         {
-            _leaders.Report(_groups.All, notOpened, isFull);
+            _leaders.Report(_groups.All, notOpened, isFull, memory);
             Routes = _leaders.MakeRoutes(_groups, Map);
         }
     }

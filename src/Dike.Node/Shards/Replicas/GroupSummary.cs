@@ -44,6 +44,8 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long LogBytesInMemory { get; } = core.Log.BytesInMemory;
 
+    public long IdempotencyBytes { get; } = core.Applier.Sessions.Idempotency.Bytes;
+
     public int Version { get; } = core.Version.Number;
 
     public int OldestVersion { get; } = core.Version.OldestBehind(core.Snapshot?.Slot ?? Slot.None);

@@ -8,7 +8,7 @@ using Dike.Storage;
 namespace Dike.Node.Shards;
 
 /// <summary>Sums up a node's replicas for health checks and status. The shard updates it; any thread may read its properties.</summary>
-internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOpener opener, NodeControl control)
+internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOpener opener, NodeControl control, MemoryGuard memory)
 {
     private const int LookTicks = 5;
 
@@ -22,6 +22,8 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     /// quorum would take every node out of service at once.
     /// </summary>
     public string? Lag { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = "It is loading its data.";
+
+    public IdempotencyWatch Idempotency { get; } = new(setup, groups);
 
     public void MarkChanged() => _untilLook = 0;
 
@@ -44,9 +46,9 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
             yield return "Its clock is more than a second off the cluster's, so it declines to lead. Set the clock.";
         }
 
-        if (FindSnapshotFailure() is { } failure)
+        foreach (string finding in new[] { FindSnapshotFailure(), memory.Finding, Idempotency.Finding }.OfType<string>())
         {
-            yield return failure;
+            yield return finding;
         }
 
         if (setup.RestoreGate.Finding is { } waiting)

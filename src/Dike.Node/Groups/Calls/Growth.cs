@@ -1,0 +1,23 @@
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>Which calls a group refuses while memory is full. No handler may run before the log, so only keys and sizes can tell.</summary>
+internal static class Growth
+{
+    /// <summary>Enough to name an entry that is to be removed.</summary>
+    public const int SmallBytes = 256;
+
+    /// <summary>A guess, because the end depends on deletes or an operator.</summary>
+    private const long RetryTicks = 5 * TimeSpan.TicksPerSecond;
+
+    public static bool IsLikely(Call call, StateTable states, MemoryPressure pressure) => CallCheck.CommandsOf(call)
+        .Any(command => command.Arguments.Length > (pressure == MemoryPressure.Critical ? 0 : SmallBytes) || !states.Contains(command.Key));
+
+    /// <summary>A participant votes against its transaction, because a coordinator passes on the reason of a vote only.</summary>
+    public static CallResult Refuse(CallTicket ticket, Call call, string reason) => call.Purpose is CallPurpose.Application or CallPurpose.Transaction
+        ? Answer.Overloaded(ticket, reason) with { Code = CallResult.FullCode, Slot = RetryTicks }
+        : Answer.Of(ticket, StoredResult.Aborted(Slot.None, reason));
+}

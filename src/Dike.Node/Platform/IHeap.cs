@@ -1,0 +1,19 @@
+namespace Dike.Node;
+
+/// <summary>The managed heap that a node shares with its host. Sizes are in bytes. Safe from any thread.</summary>
+internal interface IHeap
+{
+    long Limit { get; }
+
+    /// <summary>What it holds now, with all garbage. Cheap to read.</summary>
+    long Allocated { get; }
+
+    /// <summary>What the last collection of any generation has left.</summary>
+    long Used { get; }
+
+    /// <summary>The last full collection that has ended, and the live data that it found.</summary>
+    (long Number, long Live) LastFull { get; }
+
+    /// <summary>Requests a full collection, which may end later or be ignored.</summary>
+    void Collect();
+}

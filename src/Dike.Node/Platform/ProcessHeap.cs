@@ -1,0 +1,32 @@
+using System.Runtime;
+
+namespace Dike.Node;
+
+/// <summary>The heap of this process. Without a configured limit or a container, its limit is the machine's memory.</summary>
+internal sealed class ProcessHeap : IHeap
+{
+    public long Limit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    public long Allocated => GC.GetTotalMemory(forceFullCollection: false);
+
+    public long Used => GC.GetGCMemoryInfo() is { Index: > 0 } last ? last.HeapSizeBytes - last.FragmentedBytes : Allocated;
+
+    public (long Number, long Live) LastFull
+    {
+        get
+        {
+            (GCMemoryInfo blocking, GCMemoryInfo background) = (GC.GetGCMemoryInfo(GCKind.FullBlocking), GC.GetGCMemoryInfo(GCKind.Background));
+            GCMemoryInfo last = blocking.Index > background.Index ? blocking : background;
+            return (last.Index, last.PromotedBytes);
+        }
+    }
+
+    public void Collect()
+    {
+        // A collection would end a region in which the host has asked for none.
+        if (GCSettings.LatencyMode != GCLatencyMode.NoGCRegion)
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using Dike.Node.Diagnostics;
+using Dike.Node.Groups;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Shards;
+
+/// <summary>
+/// What a full heap means for a node's groups. A replica must apply whatever is decided, so a leader refuses growth as soon as any running member
+/// is full. Owned by the shard.
+/// </summary>
+internal sealed class MemoryGuard(ShardSetup setup, NodeControl control)
+{
+    private const string Remedy = "Delete keys, raise the heap limit, or add nodes.";
+
+    private bool _isAnyFull;
+
+    /// <summary>What heartbeats say. Released nodes could not read it.</summary>
+    public MemoryPressure Reported { get; private set; }
+
+    /// <summary>Null while there is no pressure.</summary>
+    public string? Finding => setup.Heap is { Pressure: not MemoryPressure.None } heap
+        ? $"Its memory is {(IsFull ? "full" : "nearly full")}: live data takes {heap.Live >> 20} of {heap.Limit >> 20} MiB. "
+            + $"{Refused(Own)} {(IsFull ? "are refused" : $"will be refused from {heap.FullBytes >> 20} MiB")} (Dike:Limits:MaxMemoryPercent). "
+            + Remedy
+        : null;
+
+    private MemoryPressure Own => setup.Heap?.Pressure ?? MemoryPressure.None;
+
+    private bool IsFull => Own >= MemoryPressure.Full;
+
+    public void Tick(long nowMs)
+    {
+        MemoryPressure before = Own;
+        setup.Heap?.Tick(nowMs);
+        if (Own != before)
+        {
+            Log();
+        }
+
+        if (Own != Reported && setup.Features.Active >= FeatureLevels.Revisions)
+        {
+            Reported = Own;
+            control.MarkChanged();
+        }
+
+        _isAnyFull = false;
+        for (int place = 0; place < control.Places.Count; place++)
+        {
+            _isAnyFull |= PressureAt(place) >= MemoryPressure.Full;
+        }
+    }
+
+    /// <summary>Why the group must not grow, or null. The directory always may, because the remedies need it.</summary>
+    public Shortage? Of(GroupHost host)
+    {
+        if (!_isAnyFull || host.Description.Group == GroupId.Directory)
+        {
+            return null;
+        }
+
+        (string node, MemoryPressure worst) = ("", MemoryPressure.None);
+        foreach (Member member in host.Core.Members.Current)
+        {
+            if (control.Places.IndexOf(member.Node) is >= 0 and int place && PressureAt(place) > worst)
+            {
+                (node, worst) = (member.Node, PressureAt(place));
+            }
+        }
+
+        return worst < MemoryPressure.Full
+            ? null
+            : new Shortage($"The memory of node '{node}' is full. {Refused(worst)} are refused. {Remedy}", IsPassing: false) { Memory = worst };
+    }
+
+    private static string Refused(MemoryPressure pressure) => pressure == MemoryPressure.Critical
+        ? "New keys and all commands with arguments"
+        : $"New keys and commands with over {Growth.SmallBytes} bytes of arguments";
+
+    private MemoryPressure PressureAt(int place) => place == control.Liveness.Core.Self ? Own : control.Liveness.Core.ReportOf(place).Memory;
+
+    private void Log()
+    {
+        if (Finding is not { } finding)
+        {
+            MemoryLog.Recovered(setup.Logger, setup.Identity.Name);
+        }
+        else if (IsFull)
+        {
+            MemoryLog.Full(setup.Logger, setup.Identity.Name, finding);
+        }
+        else
+        {
+            MemoryLog.NearlyFull(setup.Logger, setup.Identity.Name, finding);
+        }
+    }
+}
