@@ -100,7 +100,7 @@ public sealed class FullHeapTests : WalletDeploy
         using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
         while ((await Cluster.Client.Admin.GetStatusAsync(Token)).DistinctBy(node => node.Groups.Sum(group => group.Applied)).Count() > 1)
         {
-            Assert.DoesNotContain(Cluster.Nodes, node => node.HasExited);
+            Assert.DoesNotContain(Cluster.Nodes, node => node.HasExited || node.Log.Contains("crit: ", StringComparison.Ordinal));
             await poll.WaitForNextTickAsync(Token);
         }
     }

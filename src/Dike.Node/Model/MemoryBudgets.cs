@@ -27,7 +27,7 @@ internal sealed record MemoryBudgets(long Limit)
     public long SnapshotAside => Math.Min(64 << 20, Limit / 128);
 
     /// <summary>For each snapshot that is being written.</summary>
-    public int SnapshotBlocks => (int)Math.Clamp(Limit / (128 << 20), 1, 16);
+    public int SnapshotBlocks => (int)Math.Clamp(Limit / (64 << 20), 2, 16);
 
     /// <summary>Only the default shrinks.</summary>
     public long InFlight(int configured) => configured == DefaultInFlightBytes ? Math.Min(configured, Limit / 16) : configured;

@@ -59,7 +59,7 @@ internal sealed class Shard
         _checkpoints = new Checkpoints(setup, _groups);
         _resting = new RestingSnapshots(setup, groups);
         _space = new SpaceWatch(setup, control.Places, _node.Core, _groups);
-        _memory = new MemoryGuard(setup, control);
+        _memory = new MemoryGuard(setup, groups, control);
         _cluster = setup.Scaling is null
             ? null
             : new ClusterSide(setup, groups, control, new ReplicaReaper(setup, groups, _opener, _journal), (call, now) => OnCall(call, now));
@@ -419,7 +419,7 @@ internal sealed class Shard
 
         _resting.Tick(shared);
         _checkpoints.Tick(_journal.Records, shared);
-        _memory.Tick(now.MonotonicMs);
+        _memory.Tick(shared);
         Health.Idempotency.Tick(shared);
         if (_space.Tick(shared))
         {

@@ -39,6 +39,15 @@ public sealed class HeapMeterTests
         Assert.Equal(MemoryPressure.Full, Settle(72));
     }
 
+    [Fact]
+    public void ReservedBytes_CountAsLive()
+    {
+        _heap.LiveMiB = 40;
+        _meter.Tick(1_000, reserved: 32 << 20);
+        _meter.Tick(1_050, reserved: 32 << 20);
+        Assert.Equal(MemoryPressure.Full, _meter.Pressure);
+    }
+
     private MemoryPressure Settle(int live)
     {
         _heap.GarbageMiB += Math.Max(_heap.LiveMiB - live, 0);

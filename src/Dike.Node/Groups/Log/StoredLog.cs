@@ -22,6 +22,9 @@ internal sealed class StoredLog(Replica replica, GroupOptions options, ReadEntri
     /// <inheritdoc cref="ILogMemory.BytesInMemory"/>
     public long BytesInMemory => replica.Memory.BytesInMemory;
 
+    /// <summary>The payloads that only the store has.</summary>
+    public long ReleasedBytes => replica.LogBytes - BytesInMemory;
+
     /// <summary>Lets go of the oldest payloads through a slot that is applied and synced, but for so many bytes.</summary>
     public void Release(Slot through, long keptBytes)
     {

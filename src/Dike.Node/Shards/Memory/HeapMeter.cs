@@ -35,16 +35,18 @@ internal sealed class HeapMeter(IHeap heap, int fullPercent)
 
     public long Limit { get; } = heap.Limit;
 
-    /// <summary>The live bytes, while there is pressure.</summary>
+    /// <summary>The live and reserved bytes, while there is pressure.</summary>
     public long Live { get; private set; }
 
     public MemoryPressure Pressure { get; private set; }
 
     public long FullBytes => Percent(fullPercent);
 
-    public void Tick(long nowMs)
+    /// <param name="nowMs">The monotonic clock.</param>
+    /// <param name="reserved">Bytes that count as live although the heap does not hold them now.</param>
+    public void Tick(long nowMs, long reserved = 0)
     {
-        long allocated = heap.Allocated;
+        long allocated = heap.Allocated + reserved;
         if (Pressure == MemoryPressure.None && _askedMs is null && PressureOf(allocated) == MemoryPressure.None)
         {
             return;
@@ -55,9 +57,9 @@ internal sealed class HeapMeter(IHeap heap, int fullPercent)
         {
             // A stalled node takes the stall for the collection, and must not stop looking for that long.
             _durationMs = Math.Min(nowMs - _askedMs ?? _durationMs, LeastMs + (live / BytesPerMs));
-            (_number, Live, _measuredMs, _askedMs) = (number, live, nowMs, null);
-            MemoryPressure eased = PressureOf(live + Percent(StepPercent));
-            Pressure = PressureOf(live) > Pressure ? PressureOf(live) : eased < Pressure ? eased : Pressure;
+            (_number, Live, _measuredMs, _askedMs) = (number, live + reserved, nowMs, null);
+            MemoryPressure eased = PressureOf(Live + Percent(StepPercent));
+            Pressure = PressureOf(Live) > Pressure ? PressureOf(Live) : eased < Pressure ? eased : Pressure;
         }
 
         if (_askedMs is null ? IsDue(allocated, nowMs - _measuredMs) : nowMs - _askedMs > PatienceMs)

@@ -10,10 +10,13 @@ namespace Dike.Node.Shards;
 /// What a full heap means for a node's groups. A replica must apply whatever is decided, so a leader refuses growth as soon as any running member
 /// is full. Owned by the shard.
 /// </summary>
-internal sealed class MemoryGuard(ShardSetup setup, NodeControl control)
+internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeControl control)
 {
     private const string Remedy = "Delete keys, raise the heap limit, or add nodes.";
+    private const int LookTicks = 5;
 
+    private int _ticks;
+    private long _overdueLogBytes;
     private bool _isAnyFull;
 
     /// <summary>What heartbeats say. Released nodes could not read it.</summary>
@@ -22,6 +25,7 @@ internal sealed class MemoryGuard(ShardSetup setup, NodeControl control)
     /// <summary>Null while there is no pressure.</summary>
     public string? Finding => setup.Heap is { Pressure: not MemoryPressure.None } heap
         ? $"Its memory is {(IsFull ? "full" : "nearly full")}: live data takes {heap.Live >> 20} of {heap.Limit >> 20} MiB. "
+            + (_overdueLogBytes > 0 ? "That includes a long log, which a restart would load, until a snapshot cuts it. " : "")
             + $"{Refused(Own)} {(IsFull ? "are refused" : $"will be refused from {heap.FullBytes >> 20} MiB")} (Dike:Limits:MaxMemoryPercent). "
             + Remedy
         : null;
@@ -30,10 +34,15 @@ internal sealed class MemoryGuard(ShardSetup setup, NodeControl control)
 
     private bool IsFull => Own >= MemoryPressure.Full;
 
-    public void Tick(long nowMs)
+    public void Tick(in Moment now)
     {
+        if (setup.Heap is not null && ++_ticks % LookTicks == 0)
+        {
+            WatchLogs(now);
+        }
+
         MemoryPressure before = Own;
-        setup.Heap?.Tick(nowMs);
+        setup.Heap?.Tick(now.MonotonicMs, _overdueLogBytes);
         if (Own != before)
         {
             Log();
@@ -79,6 +88,21 @@ internal sealed class MemoryGuard(ShardSetup setup, NodeControl control)
         : $"New keys and commands with over {Growth.SmallBytes} bytes of arguments";
 
     private MemoryPressure PressureAt(int place) => place == control.Liveness.Core.Self ? Own : control.Liveness.Core.ReportOf(place).Memory;
+
+    /// <summary>Writers can outrun snapshots. A restart loads the whole log, so it counts as memory beyond its usual size.</summary>
+    private void WatchLogs(in Moment now)
+    {
+        _overdueLogBytes = Math.Max(groups.All.Sum(ReleasedBytes) - setup.Budgets.Journal, 0);
+
+        // The journal asks for snapshots only while it grows.
+        if (_overdueLogBytes > 0 && Own != MemoryPressure.None
+            && groups.All.MaxBy(ReleasedBytes) is { Summary.IsTakingSnapshot: false, SnapshotFailure: null } longest)
+        {
+            longest.Step(static (core, _, moment, outputs) => core.TakeSnapshot(isForced: false, moment, outputs), 0, now);
+        }
+
+        static long ReleasedBytes(GroupHost host) => host.IsHalted || host.IsBlocked ? 0 : host.Summary.ReleasedLogBytes;
+    }
 
     private void Log()
     {

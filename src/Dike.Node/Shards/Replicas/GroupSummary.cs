@@ -44,6 +44,8 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long LogBytesInMemory { get; } = core.Log.BytesInMemory;
 
+    public long ReleasedLogBytes { get; } = core.Log.ReleasedBytes;
+
     public long IdempotencyBytes { get; } = core.Applier.Sessions.Idempotency.Bytes;
 
     public int Version { get; } = core.Version.Number;
