@@ -48,7 +48,7 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
         return isChanged;
     }
 
-    /// <summary>Tells the other nodes, with the next heartbeat, what this one leads, what it has halted or could not even open, and whether its disk is full.</summary>
+    /// <summary>Tells the other nodes, with the next heartbeat, what this one leads, has halted or could not open, and what is full.</summary>
     public void Report(IReadOnlyList<GroupHost> all, IReadOnlyCollection<int> notOpened, bool isFull, MemoryPressure memory)
     {
         foreach (GroupHost host in all.Where(host => host.IsBlocked))
