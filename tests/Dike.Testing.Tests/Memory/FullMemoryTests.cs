@@ -2,6 +2,8 @@ using Dike.Node;
 
 namespace Dike.Testing.Tests.Memory;
 
+#pragma warning disable xUnit1051 // Virtual time bounds every call.
+
 /// <summary>Three nodes with fake heaps, of which one fills up.</summary>
 public sealed class FullMemoryTests : IAsyncDisposable
 {
