@@ -56,8 +56,9 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
             return true;
         }
 
+        // As a step, so that a table that cannot be read halts only its replica.
         long threshold = (long)setup.GroupOptions.MaxIdempotencyBytes * WarningPercent / 100;
-        _crowdedUntil[group] = host.Core.Applier.Sessions.Idempotency.HasRoomFrom(threshold);
-        return _crowdedUntil[group] > now.UtcTicks;
+        host.Step((core, bytes, _, _) => _crowdedUntil[group] = core.Applier.Sessions.Idempotency.HasRoomFrom(bytes), threshold, now);
+        return _crowdedUntil.GetValueOrDefault(group) > now.UtcTicks;
     }
 }
