@@ -7,9 +7,13 @@ namespace Dike.EndToEnd.Tests;
 /// <summary>The base of tests that deploy edited wallets to real processes. All waits share one deadline.</summary>
 public abstract class WalletDeploy : IAsyncDisposable
 {
-    private readonly CancellationTokenSource _deadline = new(TimeSpan.FromMinutes(4));
+    private readonly CancellationTokenSource _deadline;
 
-    protected WalletDeploy() => Cluster = new WalletCluster(Token);
+    protected WalletDeploy(TimeSpan? deadline = null)
+    {
+        _deadline = new CancellationTokenSource(deadline ?? TimeSpan.FromMinutes(4));
+        Cluster = new WalletCluster(Token);
+    }
 
     private protected WalletCluster Cluster { get; }
 
@@ -33,7 +37,7 @@ public abstract class WalletDeploy : IAsyncDisposable
     protected async Task AssertCappedAsync() =>
         Assert.Equal("too-much", (await Assert.ThrowsAsync<CommandRejectedException>(() => PayAsync(1000))).RejectionCode);
 
-    private static string FreeAddress()
+    protected static string FreeAddress()
     {
         using DikeListener listener = DikeListener.Bind(Loopback.OfItsOwn());
         return listener.Address;

@@ -5,9 +5,9 @@ namespace Dike.Storage.RocksDb.Tests;
 
 public sealed class NodeTests
 {
-    [Theory]
-    [InlineData(1)]
+    [SampledTheory]
     [InlineData(3)]
+    [InlineData(1)]
     public async Task Restart_AfterACrashAndAfterAStop_KeepsEveryWrite(int size)
     {
         await using var cluster = new NoteCluster(size);
@@ -25,7 +25,7 @@ public sealed class NodeTests
         Assert.NotEmpty(Directory.GetFiles(cluster.Records(0), "*.sst"));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(1)]
     [InlineData(3)]
     public async Task Move_ToTheDiskAndBack_KeepsEveryWrite_AndRemovalAloneIsRefused(int size)

@@ -10,7 +10,7 @@ namespace Dike.Storage.RocksDb.Tests;
 internal sealed class NoteCluster(int size, string? parent = null) : IAsyncDisposable, ILoggerFactory, ILogger
 {
     public static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
-    private readonly string _root = Path.Combine(parent ?? Path.GetTempPath(), $"dike-rocks-{Guid.NewGuid():N}");
+    private readonly string _root = Directory.CreateDirectory(Path.Combine(parent ?? Path.GetTempPath(), $"dike-rocks-{Guid.NewGuid():N}")).FullName;
     private readonly string[] _seeds = [.. Enumerable.Range(0, size).Select(_ => FreeAddress())];
     private readonly ConcurrentDictionary<int, byte[]> _written = new();
     private readonly ConcurrentQueue<string> _log = new();

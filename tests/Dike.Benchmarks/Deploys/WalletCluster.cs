@@ -10,6 +10,7 @@ internal sealed class WalletCluster(CancellationToken cancellationToken) : IAsyn
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("dike-deploy-");
     private string[] _addresses = [];
+    private string[] _shared = [];
 
     public WalletNode[] Nodes { get; private set; } = [];
 
@@ -18,6 +19,9 @@ internal sealed class WalletCluster(CancellationToken cancellationToken) : IAsyn
     /// <summary>Each node's heap limit in bytes, or 0 for none.</summary>
     public long HeapLimit { get; set; }
 
+    /// <summary>How long it waits for a status.</summary>
+    public TimeSpan Patience { get; set; } = TimeSpan.FromMinutes(1);
+
     /// <summary>A client of the first build, which stays connected through all deploys.</summary>
     public DikeClient Client { get; private set; } = null!;
 
@@ -25,22 +29,26 @@ internal sealed class WalletCluster(CancellationToken cancellationToken) : IAsyn
     public async Task StartAsync(string[] addresses, int partitions, DikeClientOptions client)
     {
         _addresses = addresses;
-        string[] shared =
+        _shared =
         [
             "environment=Production", "hostBuilder:reloadConfigOnChange=false", "Logging:LogLevel:Microsoft=Warning",
             "Logging:Console:FormatterName=simple", "Logging:Console:FormatterOptions:SingleLine=true",
             "Logging:Console:FormatterOptions:TimestampFormat=mm:ss.fff ", "Dike:Client:Timeout=30s",
             $"Dike:Cluster:Seeds={string.Join(',', addresses)}", $"Dike:StateMachines:Wallet:Partitions={partitions}",
         ];
-        Nodes = [.. addresses.Select((address, index) => new WalletNode([.. shared, .. Own(address, $"n{index}")], cancellationToken))];
-        Array.ForEach(Nodes, node => node.HeapLimit = HeapLimit);
-        Array.ForEach(Nodes, node => node.Start(FirstBuild));
+        Array.ForEach(addresses, address => Add(address).Start(FirstBuild));
         await UntilStatusAsync(ExitCode.Done, $"is at feature level {FeatureLevels.Newest}.");
         await UntilStatusAsync(ExitCode.Done, "Wallet");
         Client = await DikeClient.ConnectAsync(addresses, client, cancellationToken);
+    }
 
-        string[] Own(string address, string name) =>
-            [$"Dike:Node:Name={name}", $"Dike:Node:Listen={address}", $"Dike:Node:DataDirectory={Path.Combine(_directory.FullName, name)}"];
+    /// <summary>Adds a node, which the caller starts.</summary>
+    public WalletNode Add(string address)
+    {
+        string name = $"n{Nodes.Length}", data = Path.Combine(_directory.FullName, name);
+        string[] own = [$"Dike:Node:Name={name}", $"Dike:Node:Listen={address}", $"Dike:Node:DataDirectory={data}"];
+        Nodes = [.. Nodes, new WalletNode([.. _shared, .. own], cancellationToken) { HeapLimit = HeapLimit }];
+        return Nodes[^1];
     }
 
     /// <summary>Stores incompressible receipts, and saves a snapshot.</summary>
@@ -81,7 +89,7 @@ internal sealed class WalletCluster(CancellationToken cancellationToken) : IAsyn
             }
 
             WalletNode? ended = Array.Find(Nodes, node => node.HasExited);
-            if (ended is not null || Stopwatch.GetElapsedTime(start) > TimeSpan.FromMinutes(1))
+            if (ended is not null || Stopwatch.GetElapsedTime(start) > Patience)
             {
                 throw new BenchmarkException($"'dike status' did not exit with {exitCode} and say '{words}': {output}{ended?.Log}");
             }
@@ -93,7 +101,7 @@ internal sealed class WalletCluster(CancellationToken cancellationToken) : IAsyn
     {
         await using var output = new StringWriter();
         var terminal = new Cli.Terminal(output, output, isOutputSeen: false, isErrorSeen: false);
-        var tool = new Cli.CommandLine(terminal, [new StatusCommand(terminal), .. new ClusterCommands(terminal).Verbs]);
+        var tool = new Cli.CommandLine(terminal, [new StatusCommand(terminal), new BackupCommand(terminal), .. new ClusterCommands(terminal).Verbs]);
         return (await tool.RunAsync([.. arguments, "--node", string.Join(',', _addresses)], cancellationToken), output.ToString());
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dike.Node;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -28,6 +29,8 @@ internal static class WalletHost
         builder.AddDike(dike => _ = build switch
         {
             nameof(Wallet) => dike.AddStateMachine<Wallet>(),
+            nameof(DiskWallet) => dike.AddStateMachine<DiskWallet>().UseRocksDb(),
+            nameof(FeeDiskWallet) => dike.AddStateMachine<FeeDiskWallet>().UseRocksDb(),
             nameof(CappedWallet) => dike.AddStateMachine<CappedWallet>(),
             nameof(FeeWallet) => dike.AddStateMachine<FeeWallet>(),
             nameof(WideWallet) => dike.AddStateMachine<WideWallet>(),
