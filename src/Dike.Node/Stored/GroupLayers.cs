@@ -198,7 +198,7 @@ internal sealed class GroupLayers
     {
         Invariant.Require(parent is null || Roots.Contains(parent), $"the records of slot {since} were given up");
         _ids.Add(++_lastId);
-        return new Layer(_keys, new LayerPlace(_lastId, parent, since, 0)) { Totals = parent?.Totals ?? default };
+        return new Layer(_keys, new LayerPlace(_lastId, parent, since, 0) { Filter = KeyFilter.Empty }) { Totals = parent?.Totals ?? default };
     }
 
     private LayerLease Lease(Layer layer)

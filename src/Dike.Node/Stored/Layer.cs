@@ -44,7 +44,7 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
                 return value.ToArray();
             }
 
-            if (at.Bytes > 0 && keys.Find(at.Id, key) is { } stored)
+            if (at.Filter?.MayHave(key) != false && keys.Find(at.Id, key) is { } stored)
             {
                 return stored;
             }
@@ -75,7 +75,8 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
         {
             _refusedBytes = buffer.Bytes;
             keys.Write(Place.Id, buffer.From([]), deletesEmpty: Place.Parent is null);
-            (Place, Buffer, _refusedBytes) = (Place with { Bytes = Place.Bytes + buffer.Bytes }, new(), 0);
+            Place = Place with { Bytes = Place.Bytes + buffer.Bytes, Filter = Place.Filter?.With(buffer) };
+            (Buffer, _refusedBytes) = (new(), 0);
         }
     }
 

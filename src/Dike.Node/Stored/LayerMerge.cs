@@ -57,12 +57,12 @@ internal sealed class LayerMerge
     public void Finish()
     {
         ImmutableArray<LayerPlace> history = _into.Parent is not null ? []
-            : _joined is null ? _into.History.Insert(0, _from with { Parent = null })
+            : _joined is null ? _into.History.Insert(0, _from with { Parent = null, Filter = null })
             : _into.History.SetItem(0, _joined with { Bytes = _joined.Bytes + _from.Bytes });
         long left = _historyBytes;
 
-        // A lookup may still be on its way to the parent, and would skip one that looks empty.
+        // A lookup may still be on its way to the parent, whose filter lacks these keys.
         _from.Parent!.Place = _layer.Place =
-            _into with { Bytes = _into.Bytes + _from.Bytes, History = [.. history.TakeWhile(past => (left -= past.Bytes) >= 0)] };
+            _into with { Bytes = _into.Bytes + _from.Bytes, Filter = null, History = [.. history.TakeWhile(past => (left -= past.Bytes) >= 0)] };
     }
 }

@@ -12,4 +12,7 @@ internal sealed record LayerPlace(long Id, Layer? Parent, Slot Since, long Bytes
 {
     /// <summary>For a base, the latest changes that were merged into it, newest first. They serve replicas that lag.</summary>
     public ImmutableArray<LayerPlace> History { get; init; } = [];
+
+    /// <summary>Null if it may have any key.</summary>
+    public KeyFilter? Filter { get; init; }
 }
