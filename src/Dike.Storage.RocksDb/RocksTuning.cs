@@ -18,7 +18,9 @@ internal sealed class RocksTuning(long memoryBytes)
         "info_log_level=WARN_LEVEL;max_log_file_size=1M;keep_log_file_num=2;stats_dump_period_sec=0;stats_persist_period_sec=0",
         "max_manifest_file_size=4M;allow_fallocate=false;avoid_flush_during_shutdown=true",
         $"write_buffer_size={_bufferBytes};max_write_buffer_number={WriteBuffers}",
-        $"target_file_size_base=16M;max_bytes_for_level_base=128M;max_compaction_bytes={CompactionBytes}",
+
+        // Flushes are small and span all keys, so every few of them rewrite the whole first level.
+        $"target_file_size_base=8M;max_bytes_for_level_base=16M;max_compaction_bytes={CompactionBytes}",
 
         // The journal's syncs would wait for a whole file to be written out. Each input of a compaction has its own read buffer.
         "bytes_per_sync=1M;compaction_readahead_size=256K",
