@@ -32,10 +32,22 @@ internal sealed record ReadRecords(ReplicaId To, RecordsAsked Asked, RecordDisk?
         }
 
         var output = new ArrayBufferWriter<byte>();
-        LayerScan.Page? page = Asked.Offset == 0 ? saved.Layer.ReadChanges(Asked.Since, Asked.First, Disk!.PageBytes) : ReadCut(saved.Layer);
+        LayerScan.Page? page = Asked.Offset == 0 ? ReadFull(saved.Layer, Disk!.PageBytes) : ReadCut(saved.Layer);
         (RecordPageEnd end, PackedRecord? cut) = page is null ? (RecordPageEnd.TooOld, null) : Write(page, output);
         var block = new SnapshotBlock(XxHash3.HashToUInt64(output.WrittenSpan), output.WrittenMemory);
         return new RecordsRead(To, new RecordPage(Asked, end, saved.Layer.Totals.Sum, block), cut);
+    }
+
+    /// <summary>A scan shares its bytes among the layers, so it is short where one of them is dense. Each page costs a round trip.</summary>
+    private LayerScan.Page? ReadFull(Layer layer, int bytes)
+    {
+        LayerScan.Page? page = layer.ReadChanges(Asked.Since, Asked.First, bytes);
+        while (page?.Next is { } next && page.Records.Sum(record => (long)record.Length) < bytes * 3 / 4)
+        {
+            page = layer.ReadChanges(Asked.Since, next, bytes) is { } more ? more with { Records = [.. page.Records, .. more.Records] } : null;
+        }
+
+        return page;
     }
 
     private LayerScan.Page ReadCut(Layer layer)

@@ -394,7 +394,8 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
 
     private void Want(SnapshotWanted wanted)
     {
-        bool isOnItsWay = _saving?.Info == wanted.Snapshot;
+        // Until fetched records are saved, the next fetch would start from older ones and copy the same changes again.
+        bool isOnItsWay = _saving?.Info == wanted.Snapshot || _saving?.Machine?.Disk is not null;
         if (wanted.Snapshot.Slot <= Reach || wanted.Snapshot.Bytes is < 1 or > MaxBytes || isOnItsWay)
         {
             return;
