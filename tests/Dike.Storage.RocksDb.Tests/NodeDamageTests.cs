@@ -1,4 +1,3 @@
-using Dike.Node;
 using static Dike.Storage.RocksDb.Tests.StoreFolder;
 
 namespace Dike.Storage.RocksDb.Tests;
