@@ -26,7 +26,7 @@ internal static class CommandLine
         root.Add(Compare.CompareVerb.Make());
         root.Add(ScaleVerb.Make());
         root.Add(ManyKeys.KeysVerb.Make());
-        root.Add(ManyKeys.TillHost.Make());
+        root.Add(ManyKeys.SavingsHost.Make());
         root.Add(Deploys.DeployVerb.Make());
         root.Add(Deploys.WalletHost.Make());
         root.Add(LargeState.StateVerb.Make());

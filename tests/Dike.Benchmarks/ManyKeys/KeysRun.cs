@@ -19,9 +19,9 @@ internal sealed class KeysRun(KeysOptions options, Report report, CancellationTo
     public async Task MeasureAsync()
     {
         Start();
-        await Task.WhenAll(_nodes.Select(TillHost.HeapBytesAsync));
+        await Task.WhenAll(_nodes.Select(SavingsHost.HeapBytesAsync));
         await using DikeClient client = _client = await DikeClient.ConnectAsync(_seeds, new() { Timeout = KillRun.Patience }, cancellationToken);
-        await client.Admin.CreateRingAsync(nameof(Till), 16, options.Nodes, cancellationToken: cancellationToken);
+        await client.Admin.CreateRingAsync(nameof(Savings), 16, options.Nodes, cancellationToken: cancellationToken);
 
         // The first is for the JIT.
         await RateAsync(FewKeys);
@@ -64,11 +64,11 @@ internal sealed class KeysRun(KeysOptions options, Report report, CancellationTo
 
     private Task<double> RateAsync(int keys) => CallAsync(Callers, int.MaxValue, options.Seconds, _ => AddAsync(Random.Shared.Next(keys)));
 
-    private Task<long> AddAsync(int key, DikeCallOptions? call = null) => _client.Till($"account-{key}", call).AddAsync(1, cancellationToken);
+    private Task<long> AddAsync(int key, DikeCallOptions? call = null) => _client.Savings($"account-{key}", call).AddAsync(1, cancellationToken);
 
     private async Task FinishAsync(string name, int count, double rate)
     {
-        long heap = await TillHost.HeapBytesAsync(_nodes[0]);
+        long heap = await SavingsHost.HeapBytesAsync(_nodes[0]);
         OrderedDictionary<string, double> figures = new()
         {
             ["calls_per_s"] = rate,
@@ -92,7 +92,7 @@ internal sealed class KeysRun(KeysOptions options, Report report, CancellationTo
         set.Figures().ToList().ForEach(report.Add);
     }
 
-    private void Start() => _nodes = [.. _seeds.Select((_, index) => TillHost.Start(options.RocksDb, _root.FullName, index, _seeds))];
+    private void Start() => _nodes = [.. _seeds.Select((_, index) => SavingsHost.Start(options.RocksDb, _root.FullName, index, _seeds))];
 
     private void Kill()
     {

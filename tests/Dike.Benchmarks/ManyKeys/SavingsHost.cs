@@ -6,9 +6,9 @@ using Dike.Node;
 namespace Dike.Benchmarks.ManyKeys;
 
 /// <summary>A node process with default settings. It answers each line of its input with the size of its live heap.</summary>
-internal static class TillHost
+internal static class SavingsHost
 {
-    private const string Verb = "till-host";
+    private const string Verb = "savings-host";
 
     public static Command Make()
     {
@@ -22,7 +22,7 @@ internal static class TillHost
     }
 
     public static Process Start(bool rocksDb, string root, int index, string[] seeds) => Process.Start(
-        new ProcessStartInfo("dotnet", [typeof(TillHost).Assembly.Location, Verb, $"{rocksDb}", root, $"{index}", .. seeds])
+        new ProcessStartInfo("dotnet", [typeof(SavingsHost).Assembly.Location, Verb, $"{rocksDb}", root, $"{index}", .. seeds])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -38,7 +38,7 @@ internal static class TillHost
     {
         var options = new DikeNodeOptions { Node = { Name = $"n{index}", Listen = seeds[index], DataDirectory = Path.Combine(root, $"{index}") } };
         Array.ForEach(seeds, options.Cluster.Seeds.Add);
-        options.StateMachines.Add<Till>();
+        options.StateMachines.Add<Savings>();
         await using DikeNode node = await DikeNode.StartAsync(rocksDb ? options.UseRocksDb() : options);
         while (await Task.Factory.StartNew(Console.ReadLine, default, TaskCreationOptions.LongRunning, TaskScheduler.Default) is not null)
         {

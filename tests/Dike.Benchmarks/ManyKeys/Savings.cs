@@ -2,7 +2,7 @@ namespace Dike.Benchmarks.ManyKeys;
 
 /// <summary>The smallest useful state.</summary>
 [StateMachine]
-internal sealed partial class Till
+internal sealed partial class Savings
 {
     private long _balance;
 
