@@ -1,8 +1,8 @@
+using Dike.Node;
 using Dike.Node.Stored;
-using Dike.Storage;
 using Dike.Storage.RocksDb;
 
-namespace Dike.Node;
+namespace Dike;
 
 /// <summary>Chooses RocksDB for the state of a node.</summary>
 public static class RocksDbExtensions

@@ -1,4 +1,4 @@
-namespace Dike.Storage;
+namespace Dike;
 
 /// <summary>How a node keeps its state in RocksDB. Nodes of one cluster may differ, and a restart may change these.</summary>
 public sealed record RocksDbOptions
