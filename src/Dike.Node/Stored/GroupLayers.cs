@@ -156,25 +156,28 @@ internal sealed class GroupLayers
     /// <returns>False if none is left.</returns>
     public bool Compact()
     {
-        if (_merge?.CopyNext() == true)
-        {
-            return true;
-        }
-
+        // Deletions come first, because the merge may be waiting for their space.
         lock (_gate)
         {
-            _merge?.Finish();
-            _owesManifest |= _merge is not null;
-            _merge = null;
+            _merge = Needed.Contains(_merge?.Layer) ? _merge : FindMerge();
             WriteManifest();
             foreach (long id in _ids.Except(NeededIds).ToArray())
             {
                 _keys.Delete(id);
                 _ids.Remove(id);
             }
+        }
 
-            _merge = FindMerge();
+        if (_merge?.CopyNext() != false)
+        {
             return _merge is not null;
+        }
+
+        lock (_gate)
+        {
+            _merge.Finish();
+            (_merge, _owesManifest) = (null, true);
+            return true;
         }
     }
 

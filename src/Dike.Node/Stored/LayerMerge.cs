@@ -16,7 +16,6 @@ internal sealed class LayerMerge
     private const int BulkBytes = 8 << 20;
 
     private readonly GroupKeys _keys;
-    private readonly Layer _layer;
     private readonly LayerPlace _from;
     private readonly LayerPlace _into;
     private readonly LayerPlace? _joined;
@@ -25,10 +24,12 @@ internal sealed class LayerMerge
 
     public LayerMerge(GroupKeys keys, Layer layer)
     {
-        (_keys, _layer, _from, _into) = (keys, layer, layer.Place, layer.Place.Parent!.Place);
+        (_keys, Layer, _from, _into) = (keys, layer, layer.Place, layer.Place.Parent!.Place);
         _historyBytes = Math.Max(LeastHistoryBytes, layer.Totals.Bytes / HistoryShare);
         _joined = _into.History is [var newest, ..] && newest.Bytes + _from.Bytes <= _historyBytes / HistoryParts ? newest : null;
     }
+
+    public Layer Layer { get; }
 
     /// <returns>Whether more is left.</returns>
     public bool CopyNext()
@@ -62,7 +63,7 @@ internal sealed class LayerMerge
         long left = _historyBytes;
 
         // A lookup may still be on its way to the parent, whose filter lacks these keys.
-        _from.Parent!.Place = _layer.Place =
+        _from.Parent!.Place = Layer.Place =
             _into with { Bytes = _into.Bytes + _from.Bytes, Filter = null, History = [.. history.TakeWhile(past => (left -= past.Bytes) >= 0)] };
     }
 }

@@ -81,6 +81,17 @@ public sealed class FullMemoryTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task RefusedTransactions_LeaveNoIdempotencyKeys()
+    {
+        await StartAsync();
+        await UseAsync(Follower, 85);
+        await Task.WhenAll(Enumerable.Range(0, 12).Select(key => Assert.ThrowsAnyAsync<DikeException>(() => Client.TransactAsync(
+            tx => (tx.Page($"a{key}").Append("b"), tx.Page($"b{key}").Append("b")), new DikeCallOptions { IdempotencyKey = $"{key}" }))));
+
+        Assert.Equal(0, _cluster.Cluster.Replicas.Sum(replica => replica.Applier.Sessions.Idempotency.Count));
+    }
+
+    [Fact]
     public async Task Restore_FailsWithTheCause_AndCanBeRepeated()
     {
         await StartAsync();

@@ -14,7 +14,8 @@ internal static class Growth
     private const long RetryTicks = 5 * TimeSpan.TicksPerSecond;
 
     public static bool IsLikely(Call call, StateTable states, MemoryPressure pressure) => CallCheck.CommandsOf(call)
-        .Any(command => command.Arguments.Length > (pressure == MemoryPressure.Critical ? 0 : SmallBytes) || !states.Contains(command.Key));
+        .Any(command => command.Arguments.Length > (pressure == MemoryPressure.Critical ? 0 : SmallBytes) || !states.Contains(command.Key))
+        || (pressure == MemoryPressure.Critical && call.Extras is { IsClaim: true });
 
     /// <summary>A participant votes against its transaction, because a coordinator passes on the reason of a vote only.</summary>
     public static CallResult Refuse(CallTicket ticket, Call call, string reason) => call.Purpose is CallPurpose.Application or CallPurpose.Transaction

@@ -33,6 +33,9 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     private SaveSnapshot? _saving;
     private RecordsRead? _lastRead;
 
+    // The last copy of all records. A replica in memory cannot fetch only changes, so one that had to start over needs the log kept.
+    private (ReplicaId To, Slot Slot, bool IsRepeated) _copy;
+
     // What the others are told when the snapshot that is being saved is durable; null if it comes from one of them.
     private Checkpoint? _untold;
     private long _standsAt;
@@ -74,7 +77,8 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     private Slot Reach => loop.Gate.IsOpen || loop.StalledReason is not null ? replica.Decided : _applier.Applied;
 
     /// <summary>Whether another replica needs the log, and it is not too long yet to be kept: a snapshot would cut it.</summary>
-    public bool KeepsLog => _laggards.Any && replica.LogBytes < Math.Max(options.MaxBytesKeptForLaggards, replica.Snapshot?.Bytes ?? 0);
+    public bool KeepsLog => _laggards.Any
+        && replica.LogBytes < Math.Max(options.MaxBytesKeptForLaggards, _copy.IsRepeated ? StateBytes : replica.Snapshot?.Bytes ?? 0);
 
     /// <summary>
     /// A snapshot is due behind the batch that was just applied. If one is being written or saved, or another replica needs the log that it would cut, this one is left out; when
@@ -348,6 +352,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     public void Receive(ReplicaId from, RecordsAsked asked, GroupOutputs outputs)
     {
         _laggards.Asked(from);
+        _copy = asked.Since != Slot.None ? default : (from, asked.Slot, _copy.To == from && (_copy.IsRepeated || _copy.Slot < asked.Slot));
         outputs.SnapshotRequests.Add(new ReadRecords(from, asked, type.Disk, _lastRead));
     }
 

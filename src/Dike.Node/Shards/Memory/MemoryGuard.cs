@@ -94,11 +94,11 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
     {
         _overdueLogBytes = Math.Max(groups.All.Sum(ReleasedBytes) - setup.Budgets.Journal, 0);
 
-        // The journal asks for snapshots only while it grows.
+        // The journal asks for snapshots only while it grows. A replica that lags must not cost the others their writes.
         if (_overdueLogBytes > 0 && Own != MemoryPressure.None
             && groups.All.MaxBy(ReleasedBytes) is { Summary.IsTakingSnapshot: false, SnapshotFailure: null } longest)
         {
-            longest.Step(static (core, _, moment, outputs) => core.TakeSnapshot(isForced: false, moment, outputs), 0, now);
+            longest.Step(static (core, isForced, moment, outputs) => core.TakeSnapshot(isForced, moment, outputs), IsFull, now);
         }
 
         static long ReleasedBytes(GroupHost host) => host.IsHalted || host.IsBlocked ? 0 : host.Summary.ReleasedLogBytes;
