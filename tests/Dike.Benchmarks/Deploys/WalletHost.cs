@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Dike.Node;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
