@@ -69,8 +69,8 @@ internal static class AimedFaults
             return (long)Frequent[draw.Random.Next(Frequent.Length)];
         }
 
-        // The machine of plans has no revisions, so its replicas send no deploy reports.
-        IEnumerable<GroupMessageKind> ofGroups = Enum.GetValues<GroupMessageKind>().Except([GroupMessageKind.DeployReport]);
+        // The machine of plans has no revisions and no records on disk, so its replicas send none of the later kinds.
+        IEnumerable<GroupMessageKind> ofGroups = Enum.GetValues<GroupMessageKind>().Where(kind => kind < GroupMessageKind.DeployReport);
         long[] all = [.. Enum.GetValues<MessageKind>().Select(kind => (long)kind), .. ofGroups.Select(kind => (long)kind)];
         return all[draw.Random.Next(all.Length)];
     }
