@@ -25,4 +25,7 @@ public sealed class CommandAttribute : Attribute
     /// </summary>
     /// <remarks>What a proof asks, and what to do if one was wrong: "Proven commands" in docs/guides/large-state.md.</remarks>
     public bool Proven { get; init; }
+
+    /// <summary>Keeps the command for timers, messages and the results of effects. The client lacks it, and nodes refuse calls of it.</summary>
+    public bool Internal { get; init; }
 }

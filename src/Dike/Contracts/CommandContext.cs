@@ -7,7 +7,7 @@ namespace Dike;
 /// Declare it as a parameter of the handler; it is not part of the wire arguments.
 /// </summary>
 /// <remarks>A context captured by a reply delegate stays readable but is frozen: its <see cref="Random"/> and <see cref="NewGuid"/> throw there.</remarks>
-public sealed class CommandContext
+public sealed partial class CommandContext
 {
     private readonly TicketDesk? _desk;
     private readonly ulong _seed;

@@ -83,4 +83,9 @@ public interface IStateMachine<TSelf>
     /// <returns>Those that <see cref="MachineContract.MigrationSteps"/> lacks.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual MigrationStep[] MigrationSteps() => [];
+
+    /// <summary>Lists the <see cref="EffectAttribute"/> methods.</summary>
+    /// <returns>One handler for each.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual EffectHandler[] Effects() => [];
 }

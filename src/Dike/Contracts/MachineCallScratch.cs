@@ -62,6 +62,12 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
 
     public void Complete(ReplyTail? tail, ReplyComputation? computation)
     {
+        // Here the handler cannot catch it, and the dispatch table still rolls its fields back.
+        if (_context is { LacksOutbox: true, Requests.Count: > 0 } && tail?.Code is null)
+        {
+            throw new OutboxNotActiveException();
+        }
+
         IsCompleted = true;
         Tail = tail;
         Computation = computation;

@@ -9,4 +9,11 @@ namespace Dike;
 /// <param name="Consistency">What a query may be answered from unless the caller says otherwise.</param>
 /// <param name="Signature">The parameter types and the result type, for comparisons and messages, as <c>(long, string) -> long</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Advanced)]
-public sealed record MethodContract(uint Tag, string Name, bool IsQuery, Consistency Consistency, string Signature);
+public sealed record MethodContract(uint Tag, string Name, bool IsQuery, Consistency Consistency, string Signature)
+{
+    /// <summary>Whether nodes refuse it from clients: an <see cref="CommandAttribute.Internal"/> command, or an effect.</summary>
+    public bool IsInternal { get; init; }
+
+    /// <summary>Whether it is an effect. Contracts list one as a command, but no dispatch table has it.</summary>
+    public bool IsEffect { get; init; }
+}

@@ -5,6 +5,7 @@ namespace Dike;
 /// <summary>
 /// When a command is to run that another one schedules; made by <see cref="CommandContext.After{T}"/>. The generator gives it every command of the machine as a method, with the
 /// arguments of the client's method: <c>context.After(this, TimeSpan.FromSeconds(30)).Expire(lease)</c>.
+/// <see cref="CommandContext.Send{T}"/> and <see cref="CommandContext.Cancel{T}"/> name their commands the same way.
 /// </summary>
 /// <typeparam name="T">The state machine.</typeparam>
 public readonly struct Schedule<T>
@@ -12,6 +13,8 @@ public readonly struct Schedule<T>
 {
     private readonly CommandContext? _context;
     private readonly TimeSpan _delay;
+    private readonly RequestKind _kind;
+    private readonly (string? Ring, string Key) _to;
 
     internal Schedule(CommandContext context, TimeSpan delay)
     {
@@ -19,7 +22,9 @@ public readonly struct Schedule<T>
         _delay = delay;
     }
 
-    /// <summary>Schedules one command. Called by generated code.</summary>
+    internal Schedule(CommandContext context, RequestKind kind, (string? Ring, string Key) to) => (_context, _kind, _to) = (context, kind, to);
+
+    /// <summary>Schedules, sends or cancels one command. Called by generated code.</summary>
     /// <typeparam name="TArguments">The arguments: nothing (<see cref="ValueTuple"/>), the one parameter's type, or a tuple of all.</typeparam>
     /// <param name="machine">The machine's contract.</param>
     /// <param name="method">The command.</param>
@@ -37,6 +42,13 @@ public readonly struct Schedule<T>
             throw new InvalidOperationException("A schedule is made by CommandContext.After; this one is empty.");
         }
 
-        _context.SetTimer(machine, method, arguments, encode, _delay);
+        if (_kind == RequestKind.Timer)
+        {
+            _context.SetTimer(machine, method, arguments, encode, _delay);
+        }
+        else
+        {
+            _context.Request(_kind, machine, method, arguments, encode, _to);
+        }
     }
 }

@@ -29,5 +29,8 @@ internal static class FeatureLevels
     /// <summary>Each group logs the revision of its code, and its state crosses from build to build as a snapshot.</summary>
     public const int Revisions = 5;
 
+    /// <summary>Logs, snapshots and backups may hold messages, effects and the cancellation of timers.</summary>
+    public const int Outbox = 5;
+
     public const int Newest = Revisions;
 }

@@ -1,0 +1,142 @@
+using System.IO.Hashing;
+using Dike.Wire;
+
+namespace Dike;
+
+// What a command leaves for its group's outbox.
+public sealed partial class CommandContext
+{
+    private List<CommandRequest>? _requests;
+    private int _requestedBytes;
+
+    /// <summary>Where the command comes from if it is a message; otherwise null.</summary>
+    public MessageSender? Sender { get; internal init; }
+
+    /// <summary>The messages that this command has sent so far, in its order, for unit tests.</summary>
+    public IReadOnlyList<SentMessage> Sent =>
+        [.. RequestsOf(RequestKind.Message).Select(sent => new SentMessage(sent.To.Ring, sent.To.Key, sent.Method.Name, sent.Values))];
+
+    /// <summary>The effects that this command has started so far, in its order, for unit tests.</summary>
+    public IReadOnlyList<StartedEffect> Started =>
+        [.. RequestsOf(RequestKind.Effect).Select(effect => new StartedEffect(effect.Id, effect.Method.Name, effect.Values))];
+
+    /// <summary>The timers that this command has cancelled so far, for unit tests. Their delay is zero.</summary>
+    public IReadOnlyList<ScheduledCall> Cancelled =>
+        [.. RequestsOf(RequestKind.Cancellation).Select(timer => new ScheduledCall(timer.Method.Name, timer.Values, TimeSpan.Zero))];
+
+    internal IReadOnlyList<CommandRequest> Requests => _requests ?? (IReadOnlyList<CommandRequest>)[];
+
+    /// <summary>Null in a unit test.</summary>
+    internal string? Ring { get; init; }
+
+    /// <summary>Whether the group is below <see cref="FeatureLevels.Outbox"/>.</summary>
+    internal bool LacksOutbox { get; init; }
+
+    /// <summary>A context for unit tests of a command that arrives as a message.</summary>
+    /// <param name="sender">Its <see cref="Sender"/>.</param>
+    /// <param name="key">The key that gets the message.</param>
+    /// <param name="time">Log time. Default: the Unix epoch.</param>
+    /// <returns>A context with the defaults of <see cref="ForTest"/> otherwise.</returns>
+    public static CommandContext ForTestMessage(MessageSender sender, string key = "key", DateTimeOffset? time = null) =>
+        new("Test", 0, key, 1, 1, time ?? DateTimeOffset.UnixEpoch, 1, default) { Sender = sender };
+
+    /// <summary>
+    /// Sends a command to a key of any machine: <c>context.Send&lt;Account&gt;(to).Deposit(amount)</c>. It leaves only if this command
+    /// succeeds. It then runs exactly once, after the earlier messages between the two keys. If it rejects or throws, it becomes a dead letter.
+    /// </summary>
+    /// <typeparam name="T">The target's class.</typeparam>
+    /// <param name="key">The target's key.</param>
+    /// <param name="ring">The target's ring. Default: this command's ring for its own machine, otherwise the one named after the machine.</param>
+    /// <returns>What has the target's commands as methods. By itself it sends nothing.</returns>
+    /// <exception cref="ArgumentException">The key or the ring's name is invalid.</exception>
+    public Schedule<T> Send<T>(string key, string? ring = null)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return KeyRing.Invalid(key) is { } wrongKey ? throw new ArgumentException(wrongKey, nameof(key))
+            : ring is not null && FrameLimits.InvalidName(ring, "ring name") is { } wrongRing ? throw new ArgumentException(wrongRing, nameof(ring))
+            : new Schedule<T>(this, RequestKind.Message, (ring, key));
+    }
+
+    /// <summary>Starts an <see cref="EffectAttribute">effect</see> if this command succeeds: <c>context.Start(this).Charge(cents)</c>.</summary>
+    /// <typeparam name="T">The machine's class.</typeparam>
+    /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
+    /// <returns>What has the machine's effects as methods. Each returns the new effect's id.</returns>
+    public EffectStarter<T> Start<T>(T machine)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(machine);
+        return new EffectStarter<T>(this);
+    }
+
+    /// <summary>
+    /// Cancels this key's timers that have the same command and arguments, if this command succeeds: <c>context.Cancel(this).Expire(lease)</c>.
+    /// </summary>
+    /// <typeparam name="T">The machine's class.</typeparam>
+    /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
+    /// <returns>What has the machine's commands as methods. By itself it cancels nothing.</returns>
+    public Schedule<T> Cancel<T>(T machine)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(machine);
+        return new Schedule<T>(this, RequestKind.Cancellation, default);
+    }
+
+    internal CommandRequest Request<T>(
+        RequestKind kind, MachineContract machine, MethodContract method, T arguments, Encode<T> encode, (string? Ring, string Key) to = default)
+    {
+        byte[] bytes = EncodedArguments.Of(arguments, encode, machine.HasPackables);
+        Check(kind, machine, method, bytes);
+        var request = new CommandRequest(kind, machine, method, bytes, arguments is ValueTuple ? null : arguments)
+        {
+            To = (to.Ring ?? (machine.Name == Kind ? Ring : null) ?? machine.Name, to.Key ?? ""),
+            Id = kind == RequestKind.Effect ? NextEffectId() : default,
+        };
+        if (kind == RequestKind.Cancellation)
+        {
+            DropTimers(request);
+        }
+
+        _requestedBytes += bytes.Length;
+        (_requests ??= []).Add(request);
+        return request;
+    }
+
+    private IEnumerable<CommandRequest> RequestsOf(RequestKind kind) => Requests.Where(request => request.Kind == kind);
+
+    private void DropTimers(CommandRequest like) =>
+        _timers?.RemoveAll(timer => timer.Method == like.Method.Tag && timer.Arguments.AsSpan().SequenceEqual(like.Arguments));
+
+    private void Check(RequestKind kind, MachineContract machine, MethodContract method, byte[] arguments)
+    {
+        string? refusal = _frozen ? "the command has been applied. Do it in the handler, not in its reply delegate"
+            : kind != RequestKind.Message && _desk is not null && machine.Name != Kind ? $"this command is of '{Kind}'. Send that machine a message"
+            : Requests.Count >= CommandRequest.MaxCount || arguments.Length > CommandRequest.MaxBytes - _requestedBytes
+                ? "one command may leave 10,000 messages, effects and cancellations with 4 MiB of arguments. Continue in a message to this key"
+            : machine.Check(method.Tag, arguments) == Fit.No ? "an argument is null whose type does not allow it"
+            : null;
+        if (refusal is not null)
+        {
+            string verb = kind == RequestKind.Message ? "sent" : kind == RequestKind.Effect ? "started" : "cancelled";
+            throw new InvalidOperationException($"{machine.Name}.{method.Name} cannot be {verb}: {refusal}.");
+        }
+    }
+
+    /// <summary>Indexes repeat when a backup is restored twice, and groups can share a seed, so neither alone would do.</summary>
+    private Guid NextEffectId()
+    {
+        byte[] id = XxHash128.Hash(Payloads.Encode(writer =>
+        {
+            writer.UInt64(_seed);
+            writer.Int64(Index);
+            writer.Int64(Time.UtcTicks);
+            writer.Int32(Requests.Count);
+            writer.String(Ring ?? "");
+            writer.String(Key);
+        }).Span);
+
+        // Some services take only version 4 as an idempotency key.
+        (id[6], id[8]) = ((byte)((id[6] & 0x0F) | 0x40), (byte)((id[8] & 0x3F) | 0x80));
+        return new Guid(id, bigEndian: true);
+    }
+}

@@ -1,0 +1,30 @@
+namespace Dike;
+
+internal enum RequestKind
+{
+    Timer,
+    Cancellation,
+    Message,
+    Effect,
+}
+
+/// <summary>A message, an effect or the cancellation of timers. The context buffers it, and it counts only if the command succeeds.</summary>
+/// <param name="Kind">Which of them.</param>
+/// <param name="Machine">The machine that has the method.</param>
+/// <param name="Method">The command or effect.</param>
+/// <param name="Arguments">The serialized arguments.</param>
+/// <param name="Values">The arguments as they were given, for unit tests.</param>
+internal sealed record CommandRequest(RequestKind Kind, MachineContract Machine, MethodContract Method, byte[] Arguments, object? Values)
+{
+    /// <summary>The most of one command. Constants, because they decide its result.</summary>
+    public const int MaxCount = 10_000, MaxBytes = 4 << 20;
+
+    /// <summary>Where a message goes.</summary>
+    public (string Ring, string Key) To { get; init; }
+
+    /// <summary>The id of an effect.</summary>
+    public Guid Id { get; init; }
+}
+
+/// <summary>Rolls back a command that made a <see cref="CommandRequest"/> before its group has logged the feature level for that.</summary>
+internal sealed class OutboxNotActiveException : Exception;

@@ -1,0 +1,42 @@
+namespace Dike;
+
+/// <summary>
+/// Marks a static async method of a state machine as an effect: a call to the outside world that a command starts with
+/// <see cref="CommandContext.Start{T}"/>. It runs at least once, on the leader, and is retried until it returns or gives up.
+/// </summary>
+/// <remarks>Durations are written as in settings: <c>500ms</c>, <c>30s</c>, <c>5m</c>, <c>1h</c>, <c>7d</c>.</remarks>
+[AttributeUsage(AttributeTargets.Method, Inherited = false)]
+public sealed class EffectAttribute : Attribute
+{
+    /// <summary>Uses the method name as the wire name.</summary>
+    public EffectAttribute()
+    {
+    }
+
+    /// <summary>Keeps <paramref name="name"/> as the wire name, whatever the method is called.</summary>
+    /// <param name="name">The wire name, unique among the machine's commands, queries and effects.</param>
+    public EffectAttribute(string name) => Name = name;
+
+    /// <summary>The wire name, or null for the method name.</summary>
+    public string? Name { get; }
+
+    /// <summary>
+    /// The internal command that gets the <see cref="EffectResult{T}"/>, exactly once. Without one, an effect that gives up becomes a dead letter.
+    /// </summary>
+    public string? Result { get; init; }
+
+    /// <summary>How long one attempt may take. Default: 30s.</summary>
+    public string Timeout { get; init; } = "30s";
+
+    /// <summary>The wait after the first failed attempt. It doubles after each further one. Default: 1s.</summary>
+    public string RetryDelay { get; init; } = "1s";
+
+    /// <summary>Where the doubling stops. Default: 5m.</summary>
+    public string MaxRetryDelay { get; init; } = "5m";
+
+    /// <summary>An attempt that fails this long after the command is the last. Default: never.</summary>
+    public string? GiveUpAfter { get; init; }
+
+    /// <summary>How many attempts of this effect a node runs at once. 1 to 65,536. Default: 64.</summary>
+    public int MaxConcurrency { get; init; } = 64;
+}
