@@ -50,7 +50,8 @@ internal sealed class BodyHashes
 
     public ContractSheet AddTo(ContractSheet sheet) => new(
         sheet.Machine,
-        sheet.Lines.Concat(_machine.Handlers.Select(handler => sheet.Find(LineKind.Command, handler.WireName)?.WithBody(Of(handler))).OfType<ContractLine>()));
+        sheet.Lines.Concat(_machine.Handlers.Where(handler => !handler.IsEffect)
+            .Select(handler => sheet.Find(LineKind.Command, handler.WireName)?.WithBody(Of(handler))).OfType<ContractLine>()));
 
     public static string HashOf(IEnumerable<string> texts) => WireNames.HexHashOf(string.Join("\n", texts.Select(WithoutReturns))).Substring(0, Digits);
 

@@ -18,7 +18,8 @@ internal static class GeneratedMembers
 
     /// <summary>Whether it is a generated method that schedules a command. Those only write their arguments.</summary>
     public static bool IsSchedule(ISymbol member) =>
-        member is IMethodSymbol { IsExtensionMethod: true } method && method.Parameters[0].Type.Is(KnownNames.ScheduleOfT) && SymbolNames.HasAttribute(method.ContainingType, KnownNames.GeneratedCode);
+        member is IMethodSymbol { IsExtensionMethod: true } method && SymbolNames.IsSchedule(method.Parameters[0].Type)
+        && SymbolNames.HasAttribute(method.ContainingType, KnownNames.GeneratedCode);
 
     private static bool TryJudge(IMethodSymbol method, BodyCollector body)
     {

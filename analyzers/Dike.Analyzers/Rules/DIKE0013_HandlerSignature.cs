@@ -52,8 +52,9 @@ internal static class DIKE0013_HandlerSignature
         HandlerProblem.ParameterModifier => $"parameter '{handler.Detail}' is ref, out or in, and arguments travel as values; take a plain value",
         HandlerProblem.WireName => $"'{handler.WireName}' is no wire name; use 1 to {WireNames.LongestName} letters, digits, '-', '_' and '.'",
         HandlerProblem.DuplicateWireName => $"another handler has the wire name '{handler.WireName}'; "
-            + $"each overload needs its own, as in [{(handler.IsQuery ? "Query" : "Command")}(\"{handler.WireName}2\")]",
+            + $"each overload needs its own, as in [{(handler.IsQuery ? "Query" : handler.IsEffect ? "Effect" : "Command")}(\"{handler.WireName}2\")]",
         HandlerProblem.DuplicateClientMethod => "another handler has the same client method; rename one of them",
+        HandlerProblem.EffectSignature or HandlerProblem.EffectResult => null,
         HandlerProblem.None or HandlerProblem.Asynchronous or HandlerProblem.ParameterType or HandlerProblem.ResultType => null,
     };
 }

@@ -6,10 +6,10 @@ namespace Dike.Generators.Emitting;
 /// <summary>One of the interfaces that callers get for a machine.</summary>
 /// <param name="Suffix">What follows the client's name in the names of interface and accessor.</param>
 /// <param name="Summary">Its documentation, in front of the machine's name.</param>
-/// <param name="Has">Which handlers it has.</param>
+/// <param name="Fits">Which of the handlers that clients may call it has.</param>
 /// <param name="Member">What its methods call on their channel.</param>
 /// <param name="Returns">What they return, from the type of the handler's value; null if nobody waits for them.</param>
-internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerModel, bool> Has, string Member, Func<string, string>? Returns)
+internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerModel, bool> Fits, string Member, Func<string, string>? Returns)
 {
     private const string Collections = "global::System.Collections.Generic";
 
@@ -29,6 +29,8 @@ internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerMod
     public bool HasKey => Suffix != Partitions.Suffix;
 
     public bool ListsKeys => ReferenceEquals(this, Keys);
+
+    public bool Has(HandlerModel handler) => !handler.IsInternal && Fits(handler);
 
     public static ClientKind[] Of(MachineModel machine) => [Plain, OneWay, Replicas, machine.Scope == 0 ? Keys : Partitions];
 

@@ -25,6 +25,9 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             case TypeForm.Converted:
                 EmitConverted(codec);
                 break;
+            case TypeForm.Object when codec.IsResultOfStruct:
+                EmitResultOfStruct(codec);
+                break;
             default:
                 EmitObject(codec);
                 break;
@@ -131,8 +134,19 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
     }
 
+    private void EmitResultOfStruct(CodecModel codec)
+    {
+        (CodeWriter write, CodeWriter read) = Begin(codec);
+        string value = $"(value.Succeeded ? value.Value : default({emitter.Part(codec, codec.ConstructorParts[1]).Type}))";
+        EmitMembers(codec, [.. codec.Parts.Select(part => part.Member == "Value" ? value : "value." + part.Member)], write, read);
+        string[] arguments = [.. codec.ConstructorParts.Select(index => LocalsOf(codec)[index])];
+        read.Line($"return new {codec.Type}({arguments[0]}, {arguments[1]}.GetValueOrDefault(), {arguments[2]});");
+        emitter.EmitPair(codec, write.ToBody(), read.ToBody());
+    }
+
     private bool HasPrivatePart(CodecModel codec) =>
-        codec is { IsReference: false, Form: TypeForm.Object or TypeForm.Tuple or TypeForm.KeyValuePair } && codec.Parts.Any(part => part.IsPrivate || HasPrivatePart(emitter.Find(part.Codec)));
+        codec is { IsReference: false, Form: TypeForm.Object or TypeForm.Tuple or TypeForm.KeyValuePair }
+        && (codec.IsResultOfStruct || codec.Parts.Any(part => part.IsPrivate || HasPrivatePart(emitter.Find(part.Codec))));
 
     private string AreDefault(CodecModel reader, CodecModel owner, IEnumerable<string> values) =>
         string.Join(" && ", values.Select((value, index) => IsDefault(reader, emitter.Part(owner, index), value)));

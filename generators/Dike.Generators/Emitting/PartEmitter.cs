@@ -31,6 +31,7 @@ internal static class PartEmitter
             writer.Line();
             EmitProven(writer, machine, self);
             EmitInvoke(writer, machine, self);
+            EffectEmitter.Emit(writer, machine, self);
             StateEmitter.Emit(writer, machine, self);
         }
         else
@@ -45,6 +46,14 @@ internal static class PartEmitter
         }
 
         writer.Line();
+    }
+
+    /// <summary>The expression that reads one argument.</summary>
+    public static string Read(MachineModel machine, ParameterModel parameter, CodecModel codec, string reader)
+    {
+        string absent = parameter.Default is null ? "" : $"{reader}.Remaining == 0 ? ({codec.Type})({parameter.Default}) : ";
+        string value = $"{machine.CodecClass}.Read{codec.Name}(ref {reader}{(codec.IsRecursive ? ", 0" : "")})";
+        return absent + (parameter.RefusesNull ? $"{machine.CodecClass}.RequireValue({value}, {Text(parameter.Name)})" : value);
     }
 
     private static void EmitMember(CodeWriter writer, MachineModel machine, string text) => writer.Line(MarksOf(machine)).Line(HiddenFromEditor).Line(text);
@@ -102,12 +111,13 @@ internal static class PartEmitter
     }
 
     /// <summary>Then commands, and they alone, go on behind the switch.</summary>
-    private static bool HasChecks(MachineModel machine) => machine.State.Any(member => member.IsCheckedInPlace) && machine.Handlers.Any(handler => handler is { IsValid: true, IsQuery: false });
+    private static bool HasChecks(MachineModel machine) => machine.State.Any(member => member.IsCheckedInPlace)
+        && machine.Handlers.Any(handler => handler is { IsValid: true, IsQuery: false, Effect: null });
 
     private static void EmitSwitch(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
     {
         writer.Open("switch (call.Method)");
-        foreach (HandlerModel handler in machine.Handlers.Where(handler => handler.IsValid))
+        foreach (HandlerModel handler in machine.Handlers.Where(handler => handler is { IsValid: true, Effect: null }))
         {
             writer.Line($"case {Number(handler.Tag)}: // {handler.WireName}");
             EmitCase(writer.OpenBlock(), machine, handler, codecs);
@@ -129,11 +139,8 @@ internal static class PartEmitter
                 continue;
             }
 
-            CodecModel codec = codecs[parameter.Codec];
             string local = LocalOf(parameter.Name, handler);
-            string absent = parameter.Default is null ? "" : $"call.Arguments.Remaining == 0 ? ({codec.Type})({parameter.Default}) : ";
-            (string check, string checkEnd) = parameter.RefusesNull ? ($"{machine.CodecClass}.RequireValue(", $", {Text(parameter.Name)})") : ("", "");
-            writer.Line($"{codec.Type} {local} = {absent}{check}{machine.CodecClass}.Read{codec.Name}(ref call.Arguments{(codec.IsRecursive ? ", 0" : "")}){checkEnd};");
+            writer.Line($"{codecs[parameter.Codec].Type} {local} = {Read(machine, parameter, codecs[parameter.Codec], "call.Arguments")};");
             arguments.Add(local);
         }
 

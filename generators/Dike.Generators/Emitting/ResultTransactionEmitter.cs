@@ -21,7 +21,7 @@ internal static class ResultTransactionEmitter
         ClientEmitter.EmitCaveats(writer.Line(summary), machine.Caveats).Open($"public sealed class {name}");
         writer.Line($"private readonly ({Transaction} Transaction, {oneWay} Commands) __dike;");
         writer.Line($"internal {name}({Transaction} transaction, {oneWay} commands) => this.__dike = (transaction, commands);").Line();
-        foreach (HandlerModel command in machine.Handlers.Where(handler => handler is { IsQuery: false, IsValid: true }))
+        foreach (HandlerModel command in machine.Handlers.Where(handler => handler is { IsQuery: false, IsInternal: false, IsValid: true }))
         {
             EmitCommand(writer, machine, command);
         }

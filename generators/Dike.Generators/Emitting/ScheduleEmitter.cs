@@ -4,6 +4,7 @@ using static Dike.Generators.Emitting.GeneratedNames;
 namespace Dike.Generators.Emitting;
 
 /// <summary>Emits what a command of the machine schedules others with: each command as a method of <c>Schedule</c>, with the arguments of the client's method.</summary>
+/// <remarks>Each effect is a method of <c>EffectStarter</c> in the same class, which so takes no further name from the user.</remarks>
 internal static class ScheduleEmitter
 {
     public static void Emit(CodeWriter writer, MachineModel machine)
@@ -28,6 +29,8 @@ internal static class ScheduleEmitter
     private static void EmitMethod(CodeWriter writer, MachineModel machine, HandlerModel command, Dictionary<string, CodecModel> codecs)
     {
         string schedule = ClientEmitter.FreeName(command, "schedule");
+        (string result, string receiver, string call) =
+            command.Effect is null ? ("void", "Schedule", "SetTimer") : ("global::System.Guid", "EffectStarter", "StartEffect");
         foreach (string line in WithoutReturns(command.Documentation))
         {
             writer.Line($"/// {line}");
@@ -35,13 +38,14 @@ internal static class ScheduleEmitter
 
         writer.Line($"/// <param name=\"{schedule}\">When it runs.</param>");
         ClientEmitter.EmitCaveats(writer, command.Caveats);
-        writer.Part($"public static void {command.Name}{command.Generics.Parameters}(this global::Dike.Schedule<{machine.Type}> {schedule}");
+        writer.Part($"{(command.IsLocal ? "internal" : "public")} static {result} {command.Name}{command.Generics.Parameters}");
+        writer.Part($"(this global::Dike.{receiver}<{machine.Type}> {schedule}");
         ClientEmitter.EmitParameters(writer, command, ", ", hasDefaults: true);
         writer.Line($"){command.Generics.Constraints} =>");
         if (command.IsValid)
         {
             (_, string arguments, string encode) = ClientEmitter.ArgumentsOf(machine, command, codecs);
-            writer.Line($"    {schedule}.SetTimer({machine.ContractClass}.Machine, {machine.ContractClass}.Method_{Suffix(command.Tag)}, {arguments}, {encode});").Line();
+            writer.Line($"    {schedule}.{call}({machine.ContractClass}.Machine, {machine.ContractClass}.Method_{Suffix(command.Tag)}, {arguments}, {encode});").Line();
         }
         else
         {

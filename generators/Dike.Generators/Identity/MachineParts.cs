@@ -10,7 +10,7 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
 {
     public CodePart[] All() =>
     [
-        .. machine.Handlers.Where(handler => handler is { IsQuery: false, Problem: HandlerProblem.None }).Select(OfCommand),
+        .. machine.Handlers.Where(handler => handler is { IsCommand: true, Problem: HandlerProblem.None }).Select(OfCommand),
         OfMachine(),
         .. machine.State.Select(OfState),
     ];

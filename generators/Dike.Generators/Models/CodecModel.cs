@@ -93,6 +93,9 @@ internal sealed record CodecModel(
     /// <inheritdoc cref="TypeShape.IsInferredUnion"/>
     public bool IsInferredUnion { get; init; }
 
+    /// <inheritdoc cref="EffectShapes.IsResultOfStruct"/>
+    public bool IsResultOfStruct { get; init; }
+
     /// <summary>What is written in the place of a concrete class, with tags as ids.</summary>
     public EquatableArray<CodecPart> Subclasses { get; init; }
 

@@ -22,7 +22,14 @@ internal sealed record ParameterModel(string Name, string Type, string Codec, bo
     public bool IsContext => Codec.Length == 0;
 }
 
-/// <summary>One command or query.</summary>
+/// <summary>What an effect has beyond a command.</summary>
+/// <param name="Options">The expression that copies its attribute.</param>
+/// <param name="ReturnsValueTask">Whether its task must be converted.</param>
+/// <param name="ResultTag">The command that gets its result; null if none does.</param>
+/// <param name="PassesValue">Whether that command takes the value.</param>
+internal sealed record EffectModel(string Options, bool ReturnsValueTask, uint? ResultTag, bool PassesValue);
+
+/// <summary>One command, query or effect.</summary>
 /// <param name="Name">The method's name, escaped where it is a keyword.</param>
 /// <param name="BaseClass">The base class that declares it, as generated code spells it; empty for the machine's own methods.</param>
 /// <param name="ClientMethod">The interface's method.</param>
@@ -59,6 +66,15 @@ internal sealed record HandlerModel(
 {
     /// <summary>Whether it is marked as a command behind which the state needs no check.</summary>
     public bool IsProven { get; init; }
+
+    /// <summary>Whether clients lack it.</summary>
+    public bool IsInternal { get; init; }
+
+    /// <summary>Whether other assemblies lack the method that schedules, sends or starts it.</summary>
+    public bool IsLocal { get; init; }
+
+    /// <summary>Null for a command or query.</summary>
+    public EffectModel? Effect { get; init; }
 
     /// <summary>Whether another method of the client has its name and, by leaving out arguments, can be called with as many.</summary>
     public bool HasLongerOverload { get; init; }

@@ -141,6 +141,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         {
             Sharing = SharingRules.Of(shape, types),
             IsStateCollection = StateCollectionRules.Is(shape.Type),
+            IsResultOfStruct = EffectShapes.IsResultOfStruct(shape.Type),
             IsInferredUnion = shape.IsInferredUnion,
             Subclasses = new(entry.Subclasses.Select(TaggedPartOf)),
             Rank = (shape.Type as IArrayTypeSymbol)?.Rank ?? 0,

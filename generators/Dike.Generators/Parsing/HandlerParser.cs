@@ -1,6 +1,7 @@
 using Dike.Generators.Models;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Parsing;
 
@@ -76,7 +77,7 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
         IMethodSymbol method = handler.Method;
         string[] omitted = [.. method.Parameters.Where(HandlerShape.IsContext).Select(parameter => parameter.Name)];
         INamedTypeSymbol declaring = FirstDeclarationOf(method).ContainingType;
-        string kind = handler.IsQuery ? "Query" : "Command";
+        string kind = handler.IsQuery ? "Query" : handler.IsEffect ? "Effect" : "Command";
         string wireName = WireNames.IsLegal(handler.WireName) ? handler.WireName : method.Name;
         return new HandlerModel(
             TypeNames.Identifier(method.Name),
@@ -98,7 +99,26 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
         {
             IsProven = valid && handler.IsProven,
             HasLongerOverload = valid && hasLongerOverload,
+            IsInternal = handler.IsInternal,
+            IsLocal = IsLocal(handler),
+            Effect = handler.IsEffect ? EffectOf(handler) : null,
         };
+    }
+
+    private static bool IsLocal(HandlerShape handler) => handler.IsInternal
+        && (handler.IsEffect || handler.Method.DeclaredAccessibility == Accessibility.Private || !handler.ClientTypes.All(MachineParser.IsPublic));
+
+    private static EffectModel EffectOf(HandlerShape effect)
+    {
+        string name = string.Concat(effect.Attribute.ConstructorArguments.Select(Literal));
+        string options = string.Concat(effect.Attribute.NamedArguments.Select(option => $" {option.Key} = {Literal(option.Value)},"));
+        return new EffectModel(
+            $"new global::Dike.EffectAttribute({name}) {{{options} }}",
+            effect.Method.ReturnType.IsValueType,
+            effect.ResultCommand?.Tag,
+            effect.ResultCommand?.WireParameters[0].Type is INamedTypeSymbol { Arity: 1 });
+
+        static string Literal(TypedConstant constant) => constant.Kind == TypedConstantKind.Primitive ? constant.ToCSharpString() : "default";
     }
 
     /// <summary>C# chooses among overloads as if an override were not there, and would rather call any other method of its class that can take the arguments.</summary>

@@ -175,9 +175,10 @@ internal static class MachineParser
 
     /// <summary>The client is public where the machine and all types in its signatures are.</summary>
     private static bool IsPublic(MachineShape machine, HandlerParser handlers) =>
-        IsPublic(machine.Type) && machine.Handlers.SelectMany(handler => handler.ClientTypes).All(type => IsPublic(type) || !handlers.IsSpellable(type));
+        IsPublic(machine.Type) && machine.Handlers.Where(handler => !handler.IsInternal).SelectMany(handler => handler.ClientTypes)
+            .All(type => IsPublic(type) || !handlers.IsSpellable(type));
 
-    private static bool IsPublic(ITypeSymbol type) => type switch
+    public static bool IsPublic(ITypeSymbol type) => type switch
     {
         IArrayTypeSymbol array => IsPublic(array.ElementType),
         INamedTypeSymbol named => named.DeclaredAccessibility == Accessibility.Public

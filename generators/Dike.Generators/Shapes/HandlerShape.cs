@@ -36,10 +36,12 @@ internal enum HandlerProblem
     WireName,
     DuplicateWireName,
     DuplicateClientMethod,
+    EffectSignature,
+    EffectResult,
 }
 
 /// <summary>
-/// A method marked as command or query, as generator and analyzers understand it. Valid when <see cref="Problem"/> is <see cref="HandlerProblem.None"/>;
+/// A method marked as command, query or effect, as generator and analyzers understand it. Valid when <see cref="Problem"/> is <see cref="HandlerProblem.None"/>;
 /// then every parameter but the context and the result has a codec.
 /// </summary>
 /// <param name="Method">The method that carries the attribute, of the machine's own class or a base class; it may be overridden.</param>
@@ -60,6 +62,16 @@ internal sealed record HandlerShape(
     public IEnumerable<ITypeSymbol> ClientTypes =>
         [.. WireParameters.Select(parameter => parameter.Type), .. Method.TypeParameters.SelectMany(parameter => parameter.ConstraintTypes), .. Result is null ? [] : new[] { Result }];
 
+    /// <summary>An effect has no <see cref="Result"/>: its value goes to the <see cref="ResultCommand"/>.</summary>
+    public bool IsEffect { get; } = SymbolNames.Is(Attribute.AttributeClass!, KnownNames.EffectAttribute);
+
+    public bool IsCommand => !IsQuery && !IsEffect;
+
+    /// <summary>Whether clients lack it.</summary>
+    public bool IsInternal => IsEffect || SymbolNames.NamedArgument(Attribute, "Internal", false);
+
+    public HandlerShape? ResultCommand { get; init; }
+
     public AttributeData? Obsolete { get; init; }
 
     public AttributeData? Experimental { get; init; }
@@ -67,8 +79,9 @@ internal sealed record HandlerShape(
     /// <summary>The number on the wire.</summary>
     public uint Tag { get; } = WireNames.TagOf(WireName);
 
-    /// <summary>The method of the generated interface.</summary>
-    public string ClientMethod => Method.Name.EndsWith("Async", StringComparison.Ordinal) ? Method.Name : Method.Name + "Async";
+    /// <summary>The method of the generated interface. That of an effect can clash only with another effect's.</summary>
+    public string ClientMethod => IsEffect ? "Start." + Method.Name
+        : Method.Name.EndsWith("Async", StringComparison.Ordinal) ? Method.Name : Method.Name + "Async";
 
     /// <summary>Whether it is marked so. That it is, the analyzers see to.</summary>
     public bool IsProven => SaysProven(Attribute);
@@ -76,7 +89,12 @@ internal sealed record HandlerShape(
     public static bool SaysProven(AttributeData attribute) =>
         SymbolNames.NamedArgument(attribute, "Proven", false) && attribute.AttributeClass is { } type && SymbolNames.Is(type, KnownNames.CommandAttribute);
 
-    public static bool IsContext(IParameterSymbol parameter) => IsCommandContext(parameter) || IsQueryContext(parameter);
+    public static bool IsContext(IParameterSymbol parameter) => IsCommandContext(parameter) || IsQueryContext(parameter) || IsOfAttempt(parameter);
+
+    /// <summary>Whether it is the context or the token of an effect.</summary>
+    public static bool IsOfAttempt(IParameterSymbol parameter) =>
+        (SymbolNames.Is(parameter.Type, KnownNames.EffectContext) || SymbolNames.Is(parameter.Type, KnownNames.CancellationToken))
+        && EffectShapes.IsEffect(parameter.ContainingSymbol);
 
     public static bool IsCommandContext(IParameterSymbol parameter) => SymbolNames.Is(parameter.Type, KnownNames.CommandContext);
 

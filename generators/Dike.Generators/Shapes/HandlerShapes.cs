@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Dike.Generators.Shapes;
 
 /// <summary>Finds the handlers of a machine, those of its base classes among them, and checks each. The result is in ordinal order of wire names, whatever the order in the source.</summary>
-internal sealed class HandlerShapes(TypeClassifier types)
+internal sealed class HandlerShapes(TypeClassifier types, INamedTypeSymbol machine)
 {
     /// <summary>Neither nullability nor the names in a tuple tell two signatures apart.</summary>
     private static readonly SymbolDisplayFormat SignatureFormat = SymbolDisplayFormat.FullyQualifiedFormat.AddMiscellaneousOptions(SymbolDisplayMiscellaneousOptions.ExpandValueTuple);
@@ -22,7 +22,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
     private readonly Dictionary<(SyntaxNode Class, string Attribute), IMethodSymbol> _firstMarked = [];
     private readonly Dictionary<ITypeSymbol, string?> _problems = new(SymbolEqualityComparer.IncludeNullability);
 
-    public ImmutableArray<HandlerShape> Find(INamedTypeSymbol machine)
+    public ImmutableArray<HandlerShape> Find()
     {
         HandlerShape[] marked = [.. MachineLevels.MembersOf(machine).OfType<IMethodSymbol>().Select(Inspect).OfType<HandlerShape>()
             .Where(handler => handler.Problem != HandlerProblem.NotAccessible || SymbolEqualityComparer.Default.Equals(handler.Method.ContainingAssembly, machine.ContainingAssembly))];
@@ -39,7 +39,7 @@ internal sealed class HandlerShapes(TypeClassifier types)
             MarkDuplicates(handlers, ClientSignature, HandlerProblem.DuplicateClientMethod);
         }
 
-        return [.. handlers];
+        return [.. handlers.Select(handler => EffectShapes.WithResultCommand(handler, handlers))];
     }
 
     /// <summary>A handler that overrides another one, and is marked itself, stands for both.</summary>
@@ -88,16 +88,17 @@ internal sealed class HandlerShapes(TypeClassifier types)
         IMethodSymbol marked = MarkedLike(method);
         AttributeData? command = SymbolNames.FindAttribute(marked, KnownNames.CommandAttribute);
         AttributeData? query = SymbolNames.FindAttribute(marked, KnownNames.QueryAttribute);
-        if ((command ?? query) is not { } attribute)
+        if ((command ?? query ?? SymbolNames.FindAttribute(marked, KnownNames.EffectAttribute)) is not { } attribute)
         {
             return null;
         }
 
         string wireName = SymbolNames.WireNameOf(method, attribute);
-        (ResultForm form, ITypeSymbol? result) = ResultOf(method);
-        var shape = new HandlerShape(method, attribute, command is null, wireName, form, result, HandlerProblem.None, "");
+        (ResultForm form, ITypeSymbol? result) = (command ?? query) is null ? default : ResultOf(method);
+        var shape = new HandlerShape(method, attribute, attribute == query, wireName, form, result, HandlerProblem.None, "");
         (HandlerProblem problem, string detail) = command is not null && query is not null ? (HandlerProblem.CommandAndQuery, "")
             : SymbolNames.HasAttribute(marked, KnownNames.Conditional) ? (HandlerProblem.Conditional, "")
+            : EffectShapes.IsEffect(marked) && EffectShapes.FindFault(shape) is { } fault ? (HandlerProblem.EffectSignature, fault)
             : Check(shape);
         return shape with { Problem = problem, Detail = detail, Obsolete = SymbolNames.FindAttribute(marked, KnownNames.Obsolete), Experimental = SymbolNames.FindAttribute(marked, KnownNames.Experimental) };
     }
@@ -107,24 +108,29 @@ internal sealed class HandlerShapes(TypeClassifier types)
         IMethodSymbol method = handler.Method;
         HandlerProblem problem = method switch
         {
-            { IsStatic: true } => HandlerProblem.Static,
+            { IsStatic: true } when !handler.IsEffect => HandlerProblem.Static,
             { IsGenericMethod: true } => HandlerProblem.Generic,
             { MethodKind: not MethodKind.Ordinary } or { IsVararg: true } => HandlerProblem.NotOrdinary,
-            { DeclaredAccessibility: not (Accessibility.Public or Accessibility.Internal or Accessibility.ProtectedOrInternal) } => HandlerProblem.NotAccessible,
+            _ when !IsAccessible(handler) => HandlerProblem.NotAccessible,
             { RefKind: not RefKind.None } => HandlerProblem.ReturnsByReference,
-            { IsAsync: true } => HandlerProblem.Asynchronous,
-            _ when IsAwaitable(method.ReturnType) => HandlerProblem.Asynchronous,
+            _ when !handler.IsEffect && (method.IsAsync || IsAwaitable(method.ReturnType)) => HandlerProblem.Asynchronous,
             _ when IsOutranked(method) => HandlerProblem.Outranked,
             _ when !handler.IsQuery && IsCalledLikeAMethodOfObject(handler) => HandlerProblem.NamedLikeObject,
             _ when handler.IsQuery && handler.Result is null => HandlerProblem.QueryWithoutValue,
             _ when handler.IsQuery && method.Parameters.Any(HandlerShape.IsCommandContext) => HandlerProblem.QueryWithContext,
             _ when !handler.IsQuery && method.Parameters.Any(HandlerShape.IsQueryContext) => HandlerProblem.CommandWithQueryContext,
-            _ when method.Parameters.Count(HandlerShape.IsContext) > 1 => HandlerProblem.SeveralContexts,
+            _ when !handler.IsEffect && method.Parameters.Count(HandlerShape.IsContext) > 1 => HandlerProblem.SeveralContexts,
             _ when !WireNames.IsLegal(handler.WireName) => HandlerProblem.WireName,
             _ => HandlerProblem.None,
         };
         return problem == HandlerProblem.None ? CheckTypes(handler) : (problem, handler.WireName);
     }
+
+    /// <summary>The dispatch table calls an inherited command through its base class, which rules out a protected one.</summary>
+    private bool IsAccessible(HandlerShape handler) =>
+        handler.Method.DeclaredAccessibility is Accessibility.Public or Accessibility.Internal or Accessibility.ProtectedOrInternal
+        || (handler.IsInternal && !handler.Method.IsOverride
+            && types.Compilation.IsSymbolAccessibleWithin(handler.Method, machine, handler.IsEffect ? null : handler.Method.ContainingType));
 
     /// <summary>The dispatch table would call that overload wherever the arguments convert to its parameters, and nobody has checked it.</summary>
     private static bool IsOutranked(IMethodSymbol method) =>

@@ -7,6 +7,11 @@ internal static class KnownNames
     public const string StateMachineAttribute = "Dike.StateMachineAttribute";
     public const string CommandAttribute = "Dike.CommandAttribute";
     public const string QueryAttribute = "Dike.QueryAttribute";
+    public const string EffectAttribute = "Dike.EffectAttribute";
+    public const string EffectContext = "Dike.EffectContext";
+    public const string EffectResult = "Dike.EffectResult";
+    public const string EffectResultOfT = "Dike.EffectResult`1";
+    public const string EffectStarterOfT = "Dike.EffectStarter`1";
     public const string TransientAttribute = "Dike.TransientAttribute";
     public const string MigrateAttribute = "Dike.MigrateAttribute";
     public const string RenamedFromAttribute = "Dike.RenamedFromAttribute";

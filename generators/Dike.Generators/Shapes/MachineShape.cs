@@ -66,7 +66,7 @@ internal sealed class MachineShape
                 .SelectMany(level => WholeTypes.FieldsOf(level, types.Compilation)).OrderBy(field => field.Name, StringComparer.Ordinal),
         ];
         State = Snapshots.IsEmpty ? FindState() : [];
-        Handlers = new HandlerShapes(types).Find(type);
+        Handlers = new HandlerShapes(types, type).Find();
     }
 
     public INamedTypeSymbol Type { get; }

@@ -24,6 +24,10 @@ internal static class SymbolNames
 
     public static bool Is(ITypeSymbol type, string metadataName) => metadataName.EndsWith(type.MetadataName, StringComparison.Ordinal) && MetadataNameOf(type.OriginalDefinition) == metadataName;
 
+    /// <summary>Whether the generator gives the type the commands or effects of a machine as methods.</summary>
+    public static bool IsSchedule(ITypeSymbol? type) =>
+        type is not null && (Is(type, KnownNames.ScheduleOfT) || Is(type, KnownNames.EffectStarterOfT));
+
     /// <summary>The full name; empty for none and for the global one. Asked for every type after every keystroke, and many times as fast as the compiler's own display.</summary>
     public static string NameOf(INamespaceSymbol? space) =>
         space?.ContainingNamespace is { IsGlobalNamespace: false } outer ? NameOf(outer) + "." + space.Name : space?.Name ?? "";

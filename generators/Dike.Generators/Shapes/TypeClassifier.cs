@@ -262,7 +262,7 @@ internal sealed class TypeClassifier(Compilation compilation, INamedTypeSymbol m
         }
 
         return (_converters ??= new(compilation)).Find(type) is { } converter ? TypeShape.OfConverted(type, converter)
-            : PackableShapes.Find(type) ?? ClassifyConvertible(type) ?? ClassifyObject(type);
+            : PackableShapes.Find(type) ?? EffectShapes.OfResult(type, compilation) ?? ClassifyConvertible(type) ?? ClassifyObject(type);
     }
 
     /// <summary>A converter for one of these comes first, because stored data may depend on it.</summary>

@@ -18,6 +18,8 @@ internal abstract class MachineProbe
 
     public abstract MachineType Type { get; }
 
+    public abstract EffectHandler[] Effects { get; }
+
     public abstract object Create();
 
     public abstract void Register();
@@ -62,6 +64,8 @@ internal sealed class MachineProbe<T> : MachineProbe
     public override MachineContract Contract => T.Contract;
 
     public override MachineType Type => new MachineType<T>();
+
+    public override EffectHandler[] Effects => T.Effects();
 
     public override object Create() => T.Create();
 
