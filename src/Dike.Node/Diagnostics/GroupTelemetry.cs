@@ -61,6 +61,19 @@ internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring,
         node.Remember(group, origin, span is { Recorded: true } ? span.Context : parent);
     }
 
+    /// <summary>A traced message or result has arrived. Its span marks that moment, and is the parent of what its command leaves.</summary>
+    public void Received(CommandId command, string? method, ActivityContext parent)
+    {
+        // A repeated delivery gets no second span.
+        if (node.TraceOf(group, command) is null && _leads)
+        {
+            TagList tags = [node.Tag, _ring, new("dike.partition", partition)];
+            Activity? span = Instrumentation.StartDetached($"receive {ring}/{method}", ActivityKind.Consumer, parent, tags);
+            node.Remember(group, command, span is { Recorded: true } ? span.Context : parent);
+            Instrumentation.StopDetached(span, null);
+        }
+    }
+
     /// <summary><paramref name="failure"/> is the type of the exception that the handler threw, or null.</summary>
     public void Applied(CommandId command, string? failure)
     {

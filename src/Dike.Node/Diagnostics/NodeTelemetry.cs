@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Dike.Client;
 
 namespace Dike.Node.Diagnostics;
@@ -38,6 +39,9 @@ internal sealed class NodeTelemetry(string node, TimeProvider time)
     }
 
     public ActivityContext? TraceOf(int group, CommandId command) => _traces.TryGetValue((group, command), out ActivityContext trace) ? trace : null;
+
+    /// <summary>For the many items of an outbox, of which few are traced.</summary>
+    public StrongBox<ActivityContext>? BoxedTraceOf(int group, CommandId command) => TraceOf(group, command) is { } trace ? new(trace) : null;
 
     /// <summary>Starts the current span of a command's reply delegates, if its caller is traced.</summary>
     public Activity? StartReply(int group, CommandId command, string machine) => TraceOf(group, command) is { } parent

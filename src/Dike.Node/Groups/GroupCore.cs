@@ -90,7 +90,8 @@ internal sealed class GroupCore
         };
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
         _transactions = new TransactionDriver(_replica, _applier, _proposer);
-        _turn = new LeaderTurn(_proposer, _transactions, _progress, _referrals, _leadership, Resting);
+        Outbox = new OutboxDriver(_replica, _applier, _proposer, options);
+        _turn = new LeaderTurn(_proposer, _transactions, Outbox, _progress, _referrals, _leadership, Resting);
         _loop.Telemetry = _commands.Telemetry = _telemetry =
             options.Telemetry?.Open(description.Group.Value, description.Ring, description.Partition);
     }
@@ -107,6 +108,8 @@ internal sealed class GroupCore
 
     public RestingSnapshot Resting { get; }
 
+    public OutboxDriver Outbox { get; }
+
     /// <summary>Whether this leader needs a turn to log the group's first revision.</summary>
     public bool OwesRevision => IsLeader && _proposer.Revisions.IsOverdue;
 
@@ -117,7 +120,7 @@ internal sealed class GroupCore
 
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
     public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
-        && !_transactions.IsBusy && !Deploy.IsBusy && !_progress.Move.IsBusy;
+        && !_transactions.IsBusy && !Outbox.IsBusy && !Deploy.IsBusy && !_progress.Move.IsBusy;
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
     public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _deliveries.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp
@@ -252,7 +255,7 @@ internal sealed class GroupCore
     {
         Enter(now);
         _submitting = ticket;
-        if (CallCheck.Mismatch(call, _applier.Contract, _options) is { } reason)
+        if ((DeliveryIntake.Unwrap(ref call, _applier, _options) ?? CallCheck.Mismatch(call, _applier.Contract, _options)) is { } reason)
         {
             outputs.Answers.Add((ticket, _intake.Refuse(ticket, reason)));
         }
@@ -292,7 +295,23 @@ internal sealed class GroupCore
     public void CallEnded(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
         Enter();
-        _transactions.Answered((TransactionCall)call, result, nowMs, outputs);
+        if (call is DeliveryCall delivery)
+        {
+            Outbox.Answered(delivery, result, nowMs, outputs);
+        }
+        else
+        {
+            _transactions.Answered((TransactionCall)call, result, nowMs, outputs);
+        }
+
+        Leave();
+    }
+
+    /// <summary>One of <see cref="GroupOutputs.Attempts"/> has ended.</summary>
+    public void EffectEnded(EffectAttempt attempt, AttemptOutcome outcome, Moment now, GroupOutputs outputs)
+    {
+        Enter();
+        Outbox.Ended(attempt, outcome, now, outputs);
         Leave();
     }
 
@@ -452,6 +471,7 @@ internal sealed class GroupCore
         _loop.Halted(outputs);
         _snapshots.Drop(outputs);
         Deploy.Halt();
+        Outbox.Stop(outputs);
         _telemetry?.Halt();
     }
 

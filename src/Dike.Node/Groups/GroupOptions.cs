@@ -44,6 +44,15 @@ internal sealed record GroupOptions
     /// <summary>The memory of idempotency keys at which a leader refuses new ones.</summary>
     public int MaxIdempotencyBytes { get; init; } = 64 << 20;
 
+    /// <summary>The memory of pending work and dead letters at which a leader refuses clients' commands.</summary>
+    public int MaxOutboxBytes { get; init; } = 64 << 20;
+
+    /// <summary>The most bytes of one batch of messages, unless a single message is larger.</summary>
+    public int MaxDeliveryBytes => Math.Min(256 << 10, MaxCommandBytes / 2);
+
+    /// <summary>The node's routes. Only a leader reads them, to sort its messages.</summary>
+    public Func<RoutingTable> Routes { get; init; } = static () => RoutingTable.Empty;
+
     /// <summary>Every how many slots the replicas compare what the log came to. 1 or more. Default: 1,024.</summary>
     public int CheckpointEverySlots { get; init; } = 1_024;
 

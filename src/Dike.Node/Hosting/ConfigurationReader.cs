@@ -78,6 +78,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
         ["MaxTimers"] = Number(value => limits.MaxTimers = value),
         ["IdempotencyRetention"] = Time(value => limits.IdempotencyRetention = value),
         ["MaxIdempotencyBytes"] = Size(value => limits.MaxIdempotencyBytes = value),
+        ["MaxOutboxBytes"] = Size(value => limits.MaxOutboxBytes = value),
         ["MaxMemoryPercent"] = Number(value => limits.MaxMemoryPercent = value),
         ["MaxConnections"] = Number(value => limits.MaxConnections = value),
         ["MaxPendingHandshakes"] = Number(value => limits.MaxPendingHandshakes = value),

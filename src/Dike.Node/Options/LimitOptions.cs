@@ -40,6 +40,12 @@ public sealed class LimitOptions
     public int MaxIdempotencyBytes { get; set; } = 64 << 20;
 
     /// <summary>
+    /// The memory of one group's pending messages, effects and dead letters at which it refuses clients' commands. Each takes about 400 bytes
+    /// besides its keys and arguments. The leader's value applies. 4 KiB to 1 GiB. Default: 64 MiB.
+    /// </summary>
+    public int MaxOutboxBytes { get; set; } = 64 << 20;
+
+    /// <summary>
     /// How much of the heap limit live data may take, the host's included, before this node's groups refuse new keys and large commands.
     /// The node warns 10 points earlier. 20 to 100, which turns the check off. Default: 70.
     /// </summary>

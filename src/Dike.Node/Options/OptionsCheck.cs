@@ -139,6 +139,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         Range("Dike:Limits:MaxTimers", limits.MaxTimers, 0, 1 << 24);
         Range("Dike:Limits:IdempotencyRetention", limits.IdempotencyRetention, TimeSpan.FromMinutes(1), TimeSpan.FromDays(365));
         Range("Dike:Limits:MaxIdempotencyBytes", limits.MaxIdempotencyBytes, 4 << 10, 1 << 30);
+        Range("Dike:Limits:MaxOutboxBytes", limits.MaxOutboxBytes, 4 << 10, 1 << 30);
         Range("Dike:Limits:MaxMemoryPercent", limits.MaxMemoryPercent, 20, 100);
         Range("Dike:Limits:MaxConnections", limits.MaxConnections, 1, 1 << 20);
         Range("Dike:Limits:MaxPendingHandshakes", limits.MaxPendingHandshakes, 8, 1 << 16);

@@ -94,7 +94,7 @@ internal sealed class ReplyRunner(
     }
 
     /// <summary>What delegates see if the host gave no services.</summary>
-    private sealed class NoServices : IServiceProvider
+    internal sealed class NoServices : IServiceProvider
     {
         public static NoServices Instance { get; } = new();
 

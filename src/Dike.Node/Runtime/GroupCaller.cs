@@ -30,7 +30,7 @@ internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, Shard
             Extras = telemetry.TraceOf(from.Value, call.Origin) is { } trace ? new() { Trace = trace } : null,
         };
         begin(WithPlan(request, call), (answer, error) =>
-            queue.Post(new GroupCallEnded(from, call, error is null ? ResultOf((CallResult)answer!) : ResultOf(error, to))));
+            queue.Post(new GroupCallEnded(from, call, error is null ? ResultOf((CallResult)answer!) : ResultOf(error, call))));
     }
 
     /// <summary>Lets the client convert a part for a participant of another build. If it cannot, the mismatch is a vote against.</summary>
@@ -55,7 +55,8 @@ internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, Shard
     private static StoredResult ResultOf(CallResult answer) => new(answer.Status, answer.Slot, answer.Code, answer.Message, answer.Value, false);
 
     // What the error says of its outcome is true of this one call, and would mislead whoever reads it of the transaction.
-    private static StoredResult ResultOf(Exception error, GroupAddress to) => error is ContractMismatchException
+    private static StoredResult ResultOf(Exception error, GroupCall call) => error is ContractMismatchException
         ? new StoredResult(CallStatus.ContractMismatch, 0, "", error.Message, default, false)
-        : StoredResult.Aborted(Slot.None, $"{to} gave no answer: {(error as DikeException)?.Code.ToString() ?? error.Message}");
+        : call is DeliveryCall ? StoredResult.Aborted(Slot.None, error.Message)
+        : StoredResult.Aborted(Slot.None, $"{call.To} gave no answer: {(error as DikeException)?.Code.ToString() ?? error.Message}");
 }

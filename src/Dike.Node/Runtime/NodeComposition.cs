@@ -65,6 +65,7 @@ internal static class NodeComposition
             RunShard = host.RunShard,
             Snapshots = host.Snapshots,
             Replies = replies,
+            Effects = new EffectRunner(new EffectInvoker(options, host.Loggers, logger, host.Stopping), options.Platform, host.Queue),
             CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines).Call,
             AddressOf = host.AddressOf,
             OnMembersDecided = host.Roster.Decided,
@@ -79,7 +80,8 @@ internal static class NodeComposition
     public static Shard MakeShard(ShardSetup setup)
     {
         var groups = new GroupTable();
-        return new Shard(setup, groups, new NodeControl(setup, groups));
+        var control = new NodeControl(setup, groups);
+        return new Shard(setup with { GroupOptions = setup.GroupOptions with { Routes = () => control.Routes } }, groups, control);
     }
 
     /// <summary>Each shard has its own watch, but a node reports each finding once.</summary>

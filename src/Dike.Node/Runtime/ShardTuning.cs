@@ -27,6 +27,7 @@ internal sealed record ShardTuning(GroupOptions Groups, int TargetFrameBytes, lo
         MaxTimers = options.Limits.MaxTimers,
         IdempotencyRetention = options.Limits.IdempotencyRetention,
         MaxIdempotencyBytes = options.Limits.MaxIdempotencyBytes,
+        MaxOutboxBytes = options.Limits.MaxOutboxBytes,
         MaxBatchBytes = ChunkBytes(options),
         MoveBytesPerTick = (long)(options.Cluster.MoveBytesPerSecond * options.HeartbeatInterval.TotalSeconds),
         SnapshotEverySlots = options.SnapshotEverySlots,

@@ -85,6 +85,8 @@ internal sealed record ShardSetup
 
     public required IReplyRunner Replies { get; init; }
 
+    public required IEffectRunner Effects { get; init; }
+
     /// <summary>Sends what one group has to say to another and returns at once; <see cref="GroupCallEnded"/> is posted in the end.</summary>
     public required Action<GroupId, GroupCall> CallGroup { get; init; }
 

@@ -75,13 +75,18 @@ internal sealed record CallExtras
 
         if (Trace != default)
         {
-            Span<byte> ids = stackalloc byte[IdBytes];
-            Trace.TraceId.CopyTo(ids[..TraceIdBytes]);
-            Trace.SpanId.CopyTo(ids[TraceIdBytes..]);
-            writer.Raw(ids);
-            writer.Byte((byte)Trace.TraceFlags);
-            writer.String(TraceState);
+            WriteTrace(writer);
         }
+    }
+
+    public void WriteTrace(WireWriter writer)
+    {
+        Span<byte> ids = stackalloc byte[IdBytes];
+        Trace.TraceId.CopyTo(ids[..TraceIdBytes]);
+        Trace.SpanId.CopyTo(ids[TraceIdBytes..]);
+        writer.Raw(ids);
+        writer.Byte((byte)Trace.TraceFlags);
+        writer.String(TraceState);
     }
 
     public string? Invalid(Call call)
@@ -95,7 +100,7 @@ internal sealed record CallExtras
         return IdempotencyKey is not null && (call.IsQuery || IdempotencyKey.Length == 0) ? "an idempotency key is empty, or part of a query" : null;
     }
 
-    private static ActivityContext ReadTrace(ref WireReader reader)
+    public static ActivityContext ReadTrace(ref WireReader reader)
     {
         Span<byte> ids = stackalloc byte[IdBytes];
         foreach (ref byte next in ids)

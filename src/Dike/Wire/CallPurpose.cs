@@ -17,6 +17,15 @@ internal enum CallPurpose
 
     /// <summary>Another group asks about work that has begun. It reads no key, so neither locks nor a restore hold it back.</summary>
     GroupQuestion,
+
+    /// <summary>A group delivers messages.</summary>
+    Messages,
+
+    /// <summary>A leader of this group delivers the results of its effects.</summary>
+    Results,
+
+    /// <summary>An operator's <see cref="Wire.OutboxOrder"/>.</summary>
+    OutboxOrder,
 }
 
 internal static class CallPurposes
@@ -29,6 +38,9 @@ internal static class CallPurposes
             TransactionMessageKind.Begin or TransactionMessageKind.BeginWithValues or TransactionMessageKind.Described => CallPurpose.Transaction,
             TransactionMessageKind.Finish => CallPurpose.GroupDecision,
             TransactionMessageKind.Ask => CallPurpose.GroupQuestion,
+            TransactionMessageKind.Messages => CallPurpose.Messages,
+            TransactionMessageKind.Results => CallPurpose.Results,
+            TransactionMessageKind.OutboxOrder => CallPurpose.OutboxOrder,
             _ => CallPurpose.GroupWork,
         };
 }

@@ -17,6 +17,13 @@ internal enum TransactionMessageKind : byte
 
     /// <summary>Only in logs: the layout of the parts of other machines, then a Begin. Needs <see cref="FeatureLevels.Revisions"/>.</summary>
     Described = 10,
+
+    // The outbox shares the method number of transactions. These need FeatureLevels.Outbox.
+    Messages = 11,
+    Results = 12,
+    Acknowledge = 13,
+    GiveUp = 14,
+    OutboxOrder = 15,
 }
 
 /// <summary>One command of a transaction.</summary>

@@ -37,6 +37,7 @@ internal static class PlainSetup
             Marks = new NoMarks(),
             Snapshots = new NoSnapshots(),
             Replies = new NoReplies(),
+            Effects = null!,
             MaxInFlightBytes = 128 << 20,
             MaxLogBytes = 128 << 20,
             RecentLogBytes = long.MaxValue,

@@ -7,7 +7,7 @@ namespace Dike.Node.Groups;
 internal static class CallCheck
 {
     /// <summary>Why the call does not fit, or null.</summary>
-    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options)
+    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options, bool isDelivered = false)
     {
         if (call.Machine != contract.Name)
         {
@@ -27,6 +27,11 @@ internal static class CallCheck
         if (contract.Find(call.Method) is not { } method)
         {
             return $"The machine '{contract.Name}' has no method with the number {call.Method:x8} on this node. Build caller and node from the same contract.";
+        }
+
+        if (method.IsEffect || (method.IsInternal && !isDelivered))
+        {
+            return $"{contract.Name}.{method.Name} is {(method.IsEffect ? "an effect" : "an internal command")}, which clients cannot call.";
         }
 
         if (method.IsQuery != call.IsQuery)
@@ -56,15 +61,18 @@ internal static class CallCheck
 
     private static string? MismatchOfTransaction(Call call, MachineContract contract, GroupOptions options)
     {
+        bool isDelivery = call.Purpose is CallPurpose.Messages or CallPurpose.Results;
         if (call.Arguments.Length > options.MaxCommandBytes)
         {
-            return $"The commands of the transaction take {call.Arguments.Length} bytes, at most {options.MaxCommandBytes} are allowed.";
+            return isDelivery
+                ? $"A message takes {call.Arguments.Length} bytes. Raise Dike:Limits:MaxCommandBytes, which is {options.MaxCommandBytes}."
+                : $"The commands of the transaction take {call.Arguments.Length} bytes, at most {options.MaxCommandBytes} are allowed.";
         }
 
         try
         {
             TransactionMessage message = TransactionMessage.Decode(call.Arguments.Span);
-            if (call.IsQuery ? message is not AskCoordinator : message is not (BeginTransaction or PreparePart or FinishPart))
+            if (call.IsQuery ? message is not AskCoordinator : message is not (BeginTransaction or PreparePart or FinishPart or Delivery or OrderMessage))
             {
                 return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
             }
@@ -80,7 +88,8 @@ internal static class CallCheck
             return $"The call has the number of transactions and is none: {error.Message}.";
         }
 
-        return CommandsOf(call).Select(command => Mismatch(command, contract, options)).FirstOrDefault(reason => reason is not null) ?? (call.IsQuery ? null : InvalidId(call));
+        return CommandsOf(call).Select(command => Mismatch(command, contract, options, isDelivery)).FirstOrDefault(reason => reason is not null)
+            ?? (call.IsQuery ? null : InvalidId(call));
     }
 
     private static string? InvalidId(Call call) => call.CommandId is { SessionStart: >= 1, Sequence: >= 1 }

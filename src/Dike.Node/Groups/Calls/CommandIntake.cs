@@ -11,6 +11,8 @@ namespace Dike.Node.Groups;
 internal sealed class CommandIntake(
     Applier applier, PendingCommands commands, Deliveries deliveries, Reader reader, Leadership leadership, GroupOptions options)
 {
+    private readonly OutboxThrottle _throttle = new(applier, options);
+
     /// <summary>The contracts of the members that run another build, as far as they were ever linked to this process.</summary>
     public BuildContracts[] OtherBuilds { get; set; } = [];
 
@@ -58,7 +60,7 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, Answer.ContractMismatch(ticket, $"It is taken once all members of the group can apply it, and {unable}."));
         }
-        else if (shortage is not null && RefuseShort(ticket, call, shortage, Math.Max(now.UtcTicks, applier.LogTime)) is { } lack)
+        else if ((RefuseShort(ticket, call, shortage, Math.Max(now.UtcTicks, applier.LogTime)) ?? RefuseByOutbox(ticket, call, now)) is { } lack)
         {
             Give(outputs, ticket, lack);
         }
@@ -112,18 +114,42 @@ internal sealed class CommandIntake(
         commands.Telemetry?.Gathered(call, operation, origin);
     }
 
-    private CallResult? RefuseShort(CallTicket ticket, Call call, Shortage shortage, long time)
+    private CallResult? RefuseShort(CallTicket ticket, Call call, Shortage? shortage, long time)
     {
+        if (shortage is null)
+        {
+            return null;
+        }
+
         if (shortage.Memory is not { } pressure)
         {
             return shortage.IsPassing ? Answer.NoQuorum(ticket, shortage.Reason) : Answer.Overloaded(ticket, shortage.Reason);
         }
 
-        // A repeat runs nothing, and must get its first result.
-        bool isRepeat = IdempotencyStamp.Of(call, options.IdempotencyRetention) is { } stamp
-            && applier.Sessions.Idempotency.Find(stamp.Id)?.Expires > time;
-        return !isRepeat && Growth.IsLikely(call, applier.States, pressure) ? Growth.Refuse(ticket, call, shortage.Reason) : null;
+        // A result takes the place of its effect.
+        return call.Purpose != CallPurpose.Results && !IsRepeat(call, time) && Growth.IsLikely(call, applier.States, pressure)
+            ? Growth.Refuse(ticket, call, shortage.Reason)
+            : null;
     }
+
+    /// <summary>A repeat runs nothing, and must get its first result.</summary>
+    private bool IsRepeat(Call call, long time) =>
+        IdempotencyStamp.Of(call, options.IdempotencyRetention) is { } stamp && applier.Sessions.Idempotency.Find(stamp.Id)?.Expires > time;
+
+    private CallResult? RefuseByOutbox(CallTicket ticket, Call call, in Moment now) => call.Purpose switch
+    {
+        CallPurpose.Messages or CallPurpose.Results or CallPurpose.OutboxOrder when options.ClusterLevel() < FeatureLevels.Outbox =>
+            Answer.Of(ticket, StoredResult.TooEarly(default)),
+        CallPurpose.Messages when !_throttle.Admits(now.MonotonicMs) => Growth.Refuse(ticket, call, OutboxIsFull()),
+        CallPurpose.Application or CallPurpose.Transaction or CallPurpose.GroupWork
+            when _throttle.IsFull && !IsRepeat(call, Math.Max(now.UtcTicks, applier.LogTime)) => Growth.Refuse(ticket, call, OutboxIsFull()),
+        _ => null,
+    };
+
+    private string OutboxIsFull() =>
+        $"The outbox of partition {applier.Description.Partition} of ring '{applier.Description.Ring}' is full, with "
+        + $"{applier.Outbox.Messages.Count + applier.Outbox.Inbox.Count} messages, {applier.Outbox.Effects.Count} effects and "
+        + $"{applier.Outbox.DeadLetters.Count} dead letters. See why with 'dike outbox list', or raise Dike:Limits:MaxOutboxBytes.";
 
     /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>
     private CallResult? RefuseKey(CallTicket ticket, Call call, long time)

@@ -4,7 +4,13 @@ namespace Dike.Node.Groups;
 
 /// <summary>What a group proposes at the end of a turn, and when a deploy or a stop holds that back.</summary>
 internal sealed class LeaderTurn(
-    Proposer proposer, TransactionDriver transactions, Progress progress, Referrals referrals, Leadership leadership, RestingSnapshot resting)
+    Proposer proposer,
+    TransactionDriver transactions,
+    OutboxDriver outbox,
+    Progress progress,
+    Referrals referrals,
+    Leadership leadership,
+    RestingSnapshot resting)
 {
     /// <summary>Whether this replica leads, and must neither log commands nor act on its transactions.</summary>
     public bool IsHeld() => leadership.IsLeader
@@ -12,6 +18,7 @@ internal sealed class LeaderTurn(
 
     public void End(Moment now, GroupOutputs outputs, bool runsTimers)
     {
+        outbox.Follow(outputs);
         if (IsHeld())
         {
             // What is decided already may end the hold.
@@ -26,6 +33,11 @@ internal sealed class LeaderTurn(
         referrals.Unproposed(left, outputs);
         progress.Absorb(now, outputs);
         if (runsTimers && !outputs.IsSuspended && !IsHeld() && transactions.Advance(now, outputs))
+        {
+            progress.Absorb(now, outputs);
+        }
+
+        if (runsTimers && !outputs.IsSuspended && !IsHeld() && outbox.Advance(now, outputs))
         {
             progress.Absorb(now, outputs);
         }

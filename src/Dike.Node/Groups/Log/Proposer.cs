@@ -24,6 +24,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     private readonly SortedSet<long> _skips = [];
     private readonly List<Unproposed> _unproposed = [];
     private readonly TimerPlan _timers = new(replica, applier);
+    private readonly OutboxThrottle _throttle = new(applier, options);
     private int _batchBytes;
     private long _logTime;
     private bool _hasTimers;
@@ -31,6 +32,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
     /// <summary>This process.</summary>
     public Holder Self => self;
+
+    public InboxPlan Inbox { get; } = new(replica, applier);
 
     public RevisionPlan Revisions { get; } = new(replica, applier, options);
 
@@ -78,6 +81,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             {
                 var stamp = IdempotencyStamp.Of(pending.Call, options.IdempotencyRetention);
                 Add(LogEntry.Command(pending.Call, self) with { Stamp = stamp }, pending, now, outputs);
+                RunDelivered(pending.Call, now, outputs);
             }
         }
 
@@ -146,6 +150,12 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             Extend([], isRestore: true, now, outputs);
             RaiseVersion(hasCommands: true, now, outputs);
             RaiseLevel(hasWork: true, now, outputs);
+            if (step.Action == BackupAction.Open && !applier.Type.Effects.IsEmpty)
+            {
+                // A trial restore must not send mail.
+                Add(LogEntry.Transaction(new OrderMessage(new OutboxOrder(OutboxAction.Pause)), self), null, now, outputs);
+            }
+
             Add(LogEntry.Restore(step.Encode()), null, now, outputs);
             CloseBatch(now, outputs);
         }
@@ -200,9 +210,33 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         _skips.Clear();
     }
 
+    /// <summary>Each message runs at a slot of its own. Right after their delivery, those take no further round.</summary>
+    private void RunDelivered(Call call, Moment now, GroupOutputs outputs)
+    {
+        if (call.Purpose is CallPurpose.Messages or CallPurpose.Results)
+        {
+            foreach (Letter letter in ((Delivery)TransactionMessage.Decode(call.Arguments.Span)).Letters)
+            {
+                Add(LogEntry.Receive(self, letter.Step.Key), null, now, outputs);
+            }
+        }
+    }
+
+    /// <summary>Also runs the messages that have waited for a lock.</summary>
     private void RunTimers(Moment now, GroupOutputs outputs)
     {
-        foreach (TimerId timer in _timers.Next(LogTimeAt(now)))
+        if (Inbox.IsDue)
+        {
+            foreach (string key in Inbox.Next)
+            {
+                Add(LogEntry.Receive(self, key), null, now, outputs);
+            }
+
+            CloseBatch(now, outputs);
+            Inbox.Proposed();
+        }
+
+        foreach (TimerId timer in HasDueTimer(now) && _throttle.Admits(now.MonotonicMs) ? _timers.Next(LogTimeAt(now)) : [])
         {
             Add(LogEntry.FireTimer(timer, self), null, now, outputs);
             _hasTimers = true;

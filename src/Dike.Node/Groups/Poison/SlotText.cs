@@ -16,8 +16,9 @@ internal static class SlotText
     /// <summary>Whether handlers may run for an entry: only such a one can be skipped.</summary>
     public static bool RunsHandlers(LogEntry? entry) => entry switch
     {
-        { Kind: LogEntryKind.Command, Method: TransactionPart.Tag } message => !TransactionMessage.Decode(message.Arguments.Span).OwnSteps.IsEmpty,
-        _ => entry is { Kind: LogEntryKind.Command or LogEntryKind.FireTimer } || Resumed(entry) is not null,
+        { Kind: LogEntryKind.Command, Method: TransactionPart.Tag } message =>
+            TransactionMessage.Decode(message.Arguments.Span) is BeginTransaction or PreparePart,
+        _ => entry is { Kind: LogEntryKind.Command or LogEntryKind.FireTimer or LogEntryKind.Receive } || Resumed(entry) is not null,
     };
 
     /// <summary>For a command its machine, method and key, and its id or that a timer runs it.</summary>
@@ -31,6 +32,11 @@ internal static class SlotText
         if (Resumed(entry) is { } since && applier.Transactions.FindWaiter(since) is { } waiter)
         {
             return $"{NameOf(applier.Contract, waiter.Method, waiter.Key, waiter.Arguments)} ({waiter.CommandId}), which has waited for a lock";
+        }
+
+        if (entry is { Kind: LogEntryKind.Receive } next && applier.Outbox.Peek(next.Key) is { } item)
+        {
+            return $"{NameOf(applier.Contract, item.Method, item.Key, default)}, run by a message or an effect";
         }
 
         return entry is { Kind: LogEntryKind.FireTimer } due && applier.Timers.Find(due.Timer) is { } timer
@@ -52,6 +58,7 @@ internal static class SlotText
 
     private static string NameOf(MachineContract machine, uint method, string key, ReadOnlyMemory<byte> arguments) => method != TransactionPart.Tag
         ? $"{machine.Name}.{machine.Find(method)?.Name ?? method.ToString("x8", CultureInfo.InvariantCulture)} on key '{PlainText.Escape(key)}'"
+        : TransactionMessage.Decode(arguments.Span) is OutboxMessage work ? $"an outbox entry of kind {work.Kind}"
         : TransactionMessage.Decode(arguments.Span).OwnSteps is { IsEmpty: false } steps
             ? $"a transaction with {string.Join(", ", steps.Select(step => NameOf(machine, step.Method, step.Key, default)))}"
             : "the decision of a transaction";

@@ -85,6 +85,8 @@ internal sealed class Applier
 
     public TimerTable Timers => _tables.Timers;
 
+    public OutboxTable Outbox => _tables.Outbox;
+
     public TransactionTable Transactions => _tables.Transactions;
 
     public StateTable States => _tables.States;
@@ -194,7 +196,7 @@ internal sealed class Applier
     [MemberNotNull(nameof(_runner), nameof(_transactions), nameof(_evictor))]
     private void MakeRunners()
     {
-        _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes);
+        _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes) { Level = () => _tables.Level };
         _transactions = new TransactionRunner(this, _runner, _self);
         _evictor = new Evictor(_type, States, Transactions);
     }
@@ -249,6 +251,9 @@ internal sealed class Applier
         LogTime = Math.Max(previous, header.LogTime);
         Invariant.Require(LogTime >= previous, $"{LogTime} after {previous}");
         Sessions.Expire(LogTime, header.SessionExpiry);
+
+        // The groups of a node share the seed of a turn.
+        Outbox.BeginBatch(LogTime, header.Seed ^ (ulong)_description.Group.Value);
     }
 
     private void ApplyEntry(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
@@ -290,6 +295,9 @@ internal sealed class Applier
                 break;
             case LogEntryKind.FireTimer:
                 ApplyTimer(entry, at, applied, outputs);
+                break;
+            case LogEntryKind.Receive:
+                ApplyReceived(entry, at, applied, outputs);
                 break;
             case LogEntryKind.Transaction:
                 ApplyOwn(entry, at, applied, outputs);
@@ -338,7 +346,10 @@ internal sealed class Applier
             return;
         }
 
-        Sessions.Store(entry.CommandId, Execute(entry, held: null, at, applied, outputs));
+        if (Execute(entry, held: null, at, applied, outputs) is { AwaitsLevel: false } executed)
+        {
+            Sessions.Store(entry.CommandId, executed);
+        }
     }
 
     /// <summary>A command with an idempotency key runs only if the key is new.</summary>
@@ -349,6 +360,10 @@ internal sealed class Applier
         if (first is null && !stamp.IsClaim)
         {
             result = Execute(entry, held: null, at, applied, outputs);
+            if (result.AwaitsLevel)
+            {
+                return;
+            }
         }
         else
         {
@@ -386,10 +401,29 @@ internal sealed class Applier
         }
 
         StoredResult result = Execute(timer.ToCommand(_description.Group, slot, entry.Holder), timer, at, applied, outputs);
-        if (!result.KeepsChanges && entry.Holder == _self)
+        if (result.AwaitsLevel)
+        {
+            Timers.Add(timer with { Id = new TimerId(LogTime + TimeSpan.TicksPerSecond, slot, 0) });
+        }
+        else if (!result.KeepsChanges && entry.Holder == _self)
         {
             string command = _type.Contract.Find(timer.Method)?.Name ?? timer.Method.ToString("x8", CultureInfo.InvariantCulture);
             outputs.FailedTimers.Add(new FailedTimer(command, timer.Key, slot, $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}"));
+        }
+    }
+
+    /// <summary>Runs a message or the result of an effect. One that is refused becomes a dead letter, because no caller learns of it.</summary>
+    private void ApplyReceived(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        if (IsClosed || Transactions.IsLocked(entry.Key) || Outbox.Take(entry.Key) is not { IsOrphan: false } item)
+        {
+            Chain.Advance(at.Slot, entry.Kind, 0);
+        }
+        else if (Execute(item.ToCommand(_description.Group, at.Slot, entry.Holder), item, at, applied, outputs) is { KeepsChanges: false } result)
+        {
+            string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}".TrimEnd(' ', ':');
+            Outbox.AddDeadLetter(item, reason);
+            outputs.FailedWork.AddRange(entry.Holder == _self ? [new($"{Contract.Name}.{Contract.Find(item.Method)?.Name}", item.Key, reason)] : []);
         }
     }
 

@@ -14,4 +14,6 @@ internal class ApplyOutputs
 
     /// <summary>Handlers that threw, for the node's log.</summary>
     public List<FailedHandler> FailedHandlers { get; } = [];
+
+    public List<FailedWork> FailedWork { get; } = [];
 }

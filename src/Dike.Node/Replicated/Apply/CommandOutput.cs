@@ -15,12 +15,15 @@ internal sealed record CommandOutput(
 {
     public static CommandOutput None { get; } = new([], [], []);
 
+    /// <summary>Messages, effects and cancellations, in their order. <see cref="Write"/> leaves them out.</summary>
+    public ImmutableArray<OutboxDraft> Drafts { get; init; } = [];
+
     /// <param name="context">The command's context, if it has used one.</param>
     /// <param name="scope">The machine's scope. Only the timers of a key go with its state.</param>
     /// <param name="at">Where in the log it ran.</param>
     /// <param name="firstTimer">How many timers earlier commands of the slot have set.</param>
     public static CommandOutput Of(CommandContext? context, StateScope scope, in Occasion at, int firstTimer = 0) =>
-        context is null or { IsForgotten: false, Timers.Count: 0, Completions.Count: 0 }
+        context is null or { IsForgotten: false, Timers.Count: 0, Completions.Count: 0, Requests.Count: 0 }
             ? None
             : Collect(context, context.IsForgotten && scope == StateScope.Key, at, firstTimer);
 
@@ -63,11 +66,14 @@ internal sealed record CommandOutput(
     /// <summary>The output of this command followed by another.</summary>
     public CommandOutput Then(CommandOutput next) => ReferenceEquals(next, None) ? this : new(
         [.. Forgotten.Union(next.Forgotten)],
-        [.. Timers.Where(timer => !next.Forgotten.Contains(timer.Key)), .. next.Timers],
-        [.. Answers, .. next.Answers]);
+        [.. Timers.Where(timer => !next.Forgotten.Contains(timer.Key) && !next.Drafts.Any(draft => draft.Cancels(timer))), .. next.Timers],
+        [.. Answers, .. next.Answers])
+    {
+        Drafts = [.. Drafts.Select(draft => next.Forgotten.Contains(draft.Item.Key) ? draft.Forgotten() : draft), .. next.Drafts],
+    };
 
     public bool IsSameAs(CommandOutput other) =>
-        Forgotten.SequenceEqual(other.Forgotten) && Payloads.Encode(Write).Span.SequenceEqual(Payloads.Encode(other.Write).Span);
+        Forgotten.SequenceEqual(other.Forgotten) && Payloads.Encode(WriteAll).Span.SequenceEqual(Payloads.Encode(other.WriteAll).Span);
 
     /// <summary>Makes it part of the replicated state. It cannot fail, because a transaction has promised it with its vote.</summary>
     public void Commit(RecordTable table, List<AppliedCommand> applied)
@@ -75,6 +81,19 @@ internal sealed record CommandOutput(
         foreach (string key in Forgotten)
         {
             table.Timers.Forget(key);
+            table.Outbox.Forget(key);
+        }
+
+        foreach (OutboxDraft draft in Drafts)
+        {
+            if (draft.Item.Kind == WorkKind.Cancellation)
+            {
+                table.Timers.Cancel(draft.Item);
+            }
+            else
+            {
+                table.Outbox.Commit(draft);
+            }
         }
 
         foreach (PendingTimer timer in Timers)
@@ -100,5 +119,14 @@ internal sealed record CommandOutput(
     private static CommandOutput Collect(CommandContext context, bool dropsTimers, Occasion at, int firstTimer) => new(
         dropsTimers ? [context.Key] : [],
         dropsTimers ? [] : [.. context.Timers.Select((timer, index) => PendingTimer.Of(timer, context.Key, at, firstTimer + index))],
-        [.. context.Completions.Select(completion => (completion.CommandId, StoredResult.Of(completion)))]);
+        [.. context.Completions.Select(completion => (completion.CommandId, StoredResult.Of(completion)))])
+    {
+        Drafts = [.. context.Requests.Select(request => OutboxDraft.Of(request, context, dropsTimers))],
+    };
+
+    private void WriteAll(WireWriter writer)
+    {
+        Write(writer);
+        writer.List(Drafts, draft => draft.Write(writer));
+    }
 }

@@ -46,6 +46,7 @@ internal sealed class CommandRunner
     private string _key = "";
     private CommandId _commandId;
     private Occasion _at;
+    private HeldCommand? _held;
 
     // The last slot that ran in a SubclassScope.
     private Slot _refusedThrough;
@@ -68,6 +69,9 @@ internal sealed class CommandRunner
 
     public MachineType Type => _type;
 
+    /// <summary>The group's logged level.</summary>
+    public Func<int> Level { get; init; } = static () => 0;
+
     /// <summary>The next commands are of this stretch.</summary>
     public void Enter(in BatchStretch stretch) => _undo.Enter(stretch, _timers.BytesEverSet);
 
@@ -79,7 +83,7 @@ internal sealed class CommandRunner
     public CommandOutcome Run(in LogEntry entry, HeldCommand? held, in Occasion at)
     {
         Invariant.Require(at.Slot > _at.Slot, $"slot {at.Slot} after {_at.Slot}");
-        UndoKind way = Begin(entry, at);
+        UndoKind way = Begin(entry, at, held);
         try
         {
             ref KeptMachine existing = ref _states.At(entry.Key);
@@ -167,7 +171,7 @@ internal sealed class CommandRunner
             : outcome.Result;
 
     /// <returns>How the command is undone.</returns>
-    private UndoKind Begin(in LogEntry entry, in Occasion at)
+    private UndoKind Begin(in LogEntry entry, in Occasion at, HeldCommand? held = null)
     {
         if (!_type.TryFindCommand(entry.Method, out UndoKind way))
         {
@@ -177,7 +181,7 @@ internal sealed class CommandRunner
                 + "Start this node with the build that the other members run.");
         }
 
-        (_key, _commandId, _at) = (entry.Key, entry.CommandId, at);
+        (_key, _commandId, _at, _held) = (entry.Key, entry.CommandId, at, held);
         _scratch.Prepare(_makeContext);
         _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, at.Slot));
         if (!_states.KeepsRecords)
@@ -229,7 +233,12 @@ internal sealed class CommandRunner
         _at.Header.Seed,
         _commandId,
         Tickets,
-        Math.Max(0, _at.Header.MaxTimers - _timers.Count));
+        Math.Max(0, _at.Header.MaxTimers - _timers.Count))
+    {
+        Ring = _description.Ring,
+        Sender = (_held as OutboxItem)?.Sender,
+        LacksOutbox = Level() < FeatureLevels.Outbox,
+    };
 
     private CommandOutcome RunOnNew(in LogEntry entry)
     {
@@ -483,7 +492,11 @@ internal sealed class CommandRunner
         command.Stretch.Seed,
         command.Entry.CommandId,
         new PastTickets(command.Findings, Tickets),
-        command.Findings?.TimersLeft ?? int.MaxValue);
+        command.Findings?.TimersLeft ?? int.MaxValue)
+    {
+        Ring = _description.Ring,
+        Sender = (command.Held as OutboxItem)?.Sender,
+    };
 
     private CommandOutput TakeOutput() => CommandOutput.Of(_scratch.ContextIfUsed, _type.Contract.Scope, _at);
 
@@ -511,6 +524,10 @@ internal sealed class CommandRunner
             var call = new MachineCall(method, arguments, _scratch);
             DeferralScope.Enter(slot.Value, _commandId);
             _type.Invoke(machine, ref call);
+        }
+        catch (OutboxNotActiveException)
+        {
+            return new CommandOutcome(StoredResult.TooEarly(slot), null, null);
         }
         catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
         {

@@ -14,4 +14,10 @@ internal enum BackupItemKind : byte
 
     /// <summary>An empty key, then the text of a layout that idempotency records name.</summary>
     Layout = 4,
+
+    /// <summary>An empty key, then an <see cref="Replicated.OutboxHead"/>.</summary>
+    OutboxHead = 5,
+
+    /// <summary>An empty key, then an <see cref="OutboxItem"/>.</summary>
+    Outbox = 6,
 }

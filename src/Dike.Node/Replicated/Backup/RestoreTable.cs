@@ -86,7 +86,8 @@ internal sealed class RestoreTable
         }
     }
 
-    private static bool HasData(Applier applier) => applier.States.Count > 0 || applier.Timers.Count > 0 || !applier.Transactions.IsIdle;
+    private static bool HasData(Applier applier) =>
+        applier.States.Count > 0 || applier.Timers.Count > 0 || applier.Outbox.Count > 0 || !applier.Transactions.IsIdle;
 
     private static void Import(ReadOnlySpan<byte> item, Applier applier, Slot slot)
     {

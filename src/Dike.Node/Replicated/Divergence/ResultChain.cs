@@ -48,6 +48,13 @@ internal sealed class ResultChain
             Append(answer.Value.Span);
         }
 
+        foreach (OutboxDraft draft in output.Drafts)
+        {
+            Append(draft.Item.PeerKey);
+            Append(draft.IsOwn ? draft.Item.Method : 0);
+            Append(draft.IsOwn ? draft.Item.Arguments.Span : []);
+        }
+
         End();
     }
 

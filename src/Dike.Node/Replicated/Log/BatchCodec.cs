@@ -27,6 +27,7 @@ namespace Dike.Node.Replicated;
 ///   Kind 9: UInt64 high and UInt64 low half of the idempotency id | Int64 retention | Byte is a claim | the fields of Command
 ///   RaiseLevel: Int64 level
 ///   Revision: Bytes change, which is Byte kind | Int64 base slot | String code | String schema
+///   Receive: UInt64 holder's incarnation | UInt64 holder's boot | String key
 /// </code>
 /// Integers are little-endian, String and Bytes have a UInt32 length, as in <see cref="WireWriter"/>.
 /// </remarks>
@@ -60,6 +61,7 @@ internal static class BatchCodec
         LogEntryKind.SkipSlot => SkipSlotBytes,
         LogEntryKind.FireTimer => FireTimerBytes,
         LogEntryKind.TakeSnapshot => TakeSnapshotBytes,
+        LogEntryKind.Receive => TransactionBytes + Encoding.UTF8.GetByteCount(entry.Key),
         LogEntryKind.Transaction => TransactionBytes + entry.Arguments.Length,
         LogEntryKind.Restore or LogEntryKind.Revision => sizeof(byte) + sizeof(uint) + entry.Arguments.Length,
     };
@@ -105,6 +107,7 @@ internal static class BatchCodec
                 LogEntryKind.SkipSlot => WriteSkipSlot(writer, entry),
                 LogEntryKind.FireTimer => WriteFireTimer(writer, entry),
                 LogEntryKind.TakeSnapshot => WriteTakeSnapshot(writer, entry),
+                LogEntryKind.Receive => WriteReceive(writer, entry),
                 LogEntryKind.Transaction => WriteTransaction(writer, entry),
                 LogEntryKind.Restore or LogEntryKind.Revision => WriteArguments(writer, entry),
             };
@@ -147,6 +150,7 @@ internal static class BatchCodec
                 LogEntryKind.FireTimer => ReadFireTimer(ref reader),
                 LogEntryKind.TakeSnapshot => ReadTakeSnapshot(ref reader),
                 LogEntryKind.Transaction => LogEntry.Transaction(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
+                LogEntryKind.Receive => LogEntry.Receive(new Holder(reader.UInt64(), reader.UInt64()), reader.String(KeyRing.MaxKeyBytes)),
                 LogEntryKind.Restore => ReadRestore(ref reader),
                 LogEntryKind.Revision when count == 1 => LogEntry.Revision(reader.Bytes(int.MaxValue)),
                 LogEntryKind.RaiseLevel => LogEntry.RaiseLevel(RecordTable.RequireKnown(reader.Int64())),
@@ -239,6 +243,14 @@ internal static class BatchCodec
         writer.UInt64(entry.Holder.Incarnation);
         writer.UInt64(entry.Holder.Boot);
         writer.Bytes(entry.Arguments.Span);
+        return writer;
+    }
+
+    private static WireWriter WriteReceive(WireWriter writer, in LogEntry entry)
+    {
+        writer.UInt64(entry.Holder.Incarnation);
+        writer.UInt64(entry.Holder.Boot);
+        writer.String(entry.Key);
         return writer;
     }
 

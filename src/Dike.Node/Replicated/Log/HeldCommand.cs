@@ -3,7 +3,7 @@ using Dike.Storage;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>A command that the replicated state holds until an entry has it run: that of a timer, or one that waits for a lock.</summary>
+/// <summary>A command that the replicated state holds until an entry has it run: that of a timer or a message, or one that waits for a lock.</summary>
 /// <param name="Key">The key it runs on.</param>
 /// <param name="Method">The number of the command.</param>
 /// <param name="Arguments">The serialized arguments.</param>
@@ -11,6 +11,8 @@ internal abstract record HeldCommand(string Key, uint Method, ReadOnlyMemory<byt
 {
     /// <summary>The command, as an entry that runs at a slot.</summary>
     public LogEntry ToCommand(GroupId group, Slot slot, Holder holder) => new(LogEntryKind.Command, 0, IdAt(group, slot), 0, holder, Method, Key, Arguments);
+
+    public bool IsSameCallAs(HeldCommand other) => Key == other.Key && Method == other.Method && Arguments.Span.SequenceEqual(other.Arguments.Span);
 
     protected abstract CommandId IdAt(GroupId group, Slot slot);
 }

@@ -37,6 +37,9 @@ internal enum LogEntryKind : byte
 
     /// <summary>Its arguments are a <see cref="RevisionChange"/>. Needs <see cref="FeatureLevels.Revisions"/>, and raises the group to it.</summary>
     Revision = 11,
+
+    /// <summary>The oldest item of a key's inbox runs at this slot, unless the key is locked. Needs <see cref="FeatureLevels.Outbox"/>.</summary>
+    Receive = 12,
 }
 
 /// <summary>What one slot says. The fields behind <paramref name="Number"/> belong to <see cref="LogEntryKind.Command"/>.</summary>
@@ -101,6 +104,8 @@ internal readonly record struct LogEntry(
     public static LogEntry Restore(ReadOnlyMemory<byte> step) => new(LogEntryKind.Restore, 0, default, 0, default, 0, "", step);
 
     public static LogEntry Revision(ReadOnlyMemory<byte> change) => new(LogEntryKind.Revision, 0, default, 0, default, 0, "", change);
+
+    public static LogEntry Receive(Holder holder, string key) => new(LogEntryKind.Receive, 0, default, 0, holder, 0, key, default);
 
     public static LogEntry StateCheck(ulong checkId) => new(LogEntryKind.StateCheck, checkId, default, 0, default, 0, "", default);
 

@@ -32,6 +32,28 @@ internal sealed class CallMigration
     /// <summary>Null if this build has every stored command and reads its bytes as they are.</summary>
     public static CallMigration? From(string storedSchema, MachineType type) => Plans.GetOrCreateValue(type).GetOrAdd(storedSchema, Plan, type);
 
+    /// <summary>Contracts list an effect as a command, so no conversion notices that one has become the other.</summary>
+    /// <exception cref="MigrationException">That happened to the method of a pending call.</exception>
+    public static void RequireKinds(RecordTable table)
+    {
+        CommandOutput[] prepared = [.. table.Transactions.Prepared.Select(one => one.Effects?.Output ?? CommandOutput.None)];
+        IEnumerable<(uint Method, bool IsEffect)> calls = table.Outbox.ToArray()
+            .Concat(prepared.SelectMany(output => output.Drafts, (_, draft) => draft.Item))
+            .Where(item => item.Kind != WorkKind.Message)
+            .Select(item => (item.Method, item.Kind == WorkKind.Effect))
+            .Concat(table.Timers.Methods.Concat(prepared.SelectMany(output => output.Timers, (_, timer) => timer.Method))
+                .Concat(table.Transactions.Waiters.Select(waiter => waiter.Method)).Select(method => (method, false)));
+        foreach ((uint tag, bool isEffect) in calls)
+        {
+            if (table.Type.Contract.Find(tag) is { } method && method.IsEffect != isEffect)
+            {
+                throw new MigrationException(
+                    $"{table.Type.Contract.Name}.{method.Name} has pending calls as {(isEffect ? "an effect" : "a command")}, which it no longer is. "
+                    + "Keep it until none is pending, and give the new method another name.");
+            }
+        }
+    }
+
     /// <summary>Converts a table that was loaded from the stored build's records. Call it once.</summary>
     /// <exception cref="MigrationException">A pending call cannot run on this build. The table is unchanged.</exception>
     public void Migrate(RecordTable table)
@@ -39,6 +61,7 @@ internal sealed class CallMigration
         PendingTimer[] timers = [.. table.Timers.All.Select(Convert)];
         Waiter[] waiters = [.. table.Transactions.Waiters.Select(Convert)];
         PreparedTransaction[] prepared = [.. table.Transactions.Prepared.Select(Convert)];
+        OutboxItem[] items = [.. table.Outbox.ToArray().Select(Convert)];
         if (waiters.Length > 1 && waiters.Sum(waiter => (long)waiter.Arguments.Length) > TransactionTable.MostWaitingBytes)
         {
             throw new MigrationException($"Too many calls of {_contract.Name} wait for locks. Let the previous build finish their transactions.");
@@ -50,6 +73,7 @@ internal sealed class CallMigration
             table.Timers.Add(timer);
         }
 
+        Array.ForEach(items, item => table.Outbox.ListOf(item).Replace(item));
         Array.ForEach([.. table.Transactions.Waiters], table.Transactions.Remove);
         bool allFit = waiters.All(table.Transactions.TryAdd);
         Invariant.Require(allFit, $"{waiters.Length} converted waiters do not fit the queue");
@@ -127,7 +151,17 @@ internal sealed class CallMigration
         new(was.Slot, was.Since, was.CommandId, was.Key, was.Method, Convert(new(was.Method, was.Key, was.Arguments), "waiting call"));
 
     private PreparedTransaction Convert(PreparedTransaction transaction) =>
-        WithOutput(transaction, output => output with { Timers = [.. output.Timers.Select(Convert)] });
+        WithOutput(transaction, output => output with
+        {
+            Timers = [.. output.Timers.Select(Convert)],
+            Drafts = [.. output.Drafts.Select(draft => draft with { Item = Convert(draft.Item) })],
+        });
+
+    /// <summary>A message that has yet to leave keeps its signature, and its receiver converts it.</summary>
+    private OutboxItem Convert(OutboxItem item) => item.Kind == WorkKind.Message ? item : item with
+    {
+        Arguments = Convert(new(item.Method, item.Key, item.Arguments), item.Failure is null ? "pending effect or message" : "dead letter"),
+    };
 
     private ReadOnlyMemory<byte> Convert(TransactionStep call, string kind) =>
         MachineCalls.Rewrite(_contract.Name, call, (machine, step) => machine == _contract.Name ? ConvertStep(step, kind) : step.Arguments);

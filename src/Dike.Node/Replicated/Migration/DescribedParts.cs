@@ -41,7 +41,7 @@ internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
     }
 
     /// <summary>The lines and notes of a method, and of the types that it reaches.</summary>
-    private static string Excerpt(MachineSchema schema, string method)
+    public static string Excerpt(MachineSchema schema, string method)
     {
         string machine = schema.Sheet.Machine;
         SchemaNote[] notes = [.. SchemaNote.AllIn(schema.Text, machine)];

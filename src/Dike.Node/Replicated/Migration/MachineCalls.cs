@@ -30,6 +30,9 @@ internal sealed record MachineCalls(MachineSchema Schema, Func<uint, MethodContr
             BeginTransaction begin =>
                 (begin with { Parts = [.. begin.Parts.Select(part => part with { Steps = All(part.Address.Machine, part.Steps) })] }).Encode(),
             PreparePart part => (part with { Steps = All(machine, part.Steps) }).Encode(),
+            Delivery delivery =>
+                (delivery with { Letters = [.. delivery.Letters.Zip(All(machine, delivery.OwnSteps), (was, now) => was with { Step = now })] })
+                .Encode(),
             _ => call.Arguments,
         };
 

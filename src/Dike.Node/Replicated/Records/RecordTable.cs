@@ -15,7 +15,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     [
         new RevisionRecord(),
         new HorizonRecord(), new SessionRecords(), new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
-        new LayoutRecords(), new StateRecords(),
+        new LayoutRecords(), new OutboxHeadRecord(), new OutboxRecords(), new StateRecords(),
     ];
 
     public MachineType Type => type;
@@ -31,6 +31,8 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
 
     public TimerTable Timers { get; } = new();
 
+    public OutboxTable Outbox { get; } = new();
+
     public TransactionTable Transactions { get; } = new(type.Contract.Scope);
 
     public RestoreTable Restore { get; set; } = new();
@@ -44,7 +46,8 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     public long DiskBytes => Disk?.Totals.Bytes ?? 0;
 
     /// <summary>The records that space snapshots out. None without a level, because older releases must have the same ones due.</summary>
-    public long ScheduledRecords => Level == 0 ? 0 : Disk is not null ? Timers.Count : (long)States.Count + Timers.Count + Sessions.Idempotency.Count;
+    public long ScheduledRecords =>
+        Level == 0 ? 0 : (Disk is not null ? 0 : (long)States.Count + Sessions.Idempotency.Count) + Timers.Count + Outbox.Count;
 
     /// <summary>A level that is not higher changes nothing, so its entry may be decided twice.</summary>
     /// <param name="level">The level.</param>

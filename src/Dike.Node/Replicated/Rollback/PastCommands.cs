@@ -10,7 +10,8 @@ namespace Dike.Node.Replicated;
 /// <param name="Entry">The command.</param>
 /// <param name="Stretch">What its context had in common with others.</param>
 /// <param name="Findings">What it learnt from its context.</param>
-internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, BatchStretch Stretch, CommandFindings? Findings);
+/// <param name="Held">What it ran from, unless that is its own entry.</param>
+internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, BatchStretch Stretch, CommandFindings? Findings, HeldCommand? Held);
 
 /// <summary>Slots of a batch that are applied one after the other under one version.</summary>
 /// <param name="Batch">The batch.</param>
@@ -139,7 +140,7 @@ internal struct PastCommands()
                 LogEntry entry = HeldAt(slot, group) ?? entries[(int)(slot.Value - stretch.Batch.First.Value)];
                 if (entry.Kind == LogEntryKind.Command && !_passed.Contains(slot) && isOfMachine(entry.Key))
                 {
-                    found.Push(new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot)));
+                    found.Push(new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot), HeldAt(slot)));
                 }
             }
         }
@@ -193,7 +194,9 @@ internal struct PastCommands()
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int IndexOf(Slot slot) => (int)(slot.Value - _first.Value);
 
-    private LogEntry? HeldAt(Slot slot, GroupId group) => IndexOf(slot) < _held.Length ? _held[IndexOf(slot)].Item1?.ToCommand(group, slot, default) : null;
+    private LogEntry? HeldAt(Slot slot, GroupId group) => HeldAt(slot)?.ToCommand(group, slot, default);
+
+    private HeldCommand? HeldAt(Slot slot) => IndexOf(slot) < _held.Length ? _held[IndexOf(slot)].Item1 : null;
 
     private PastCommand At(int index, GroupId group)
     {
@@ -202,7 +205,7 @@ internal struct PastCommands()
         BatchStretch stretch = _stretches[found >= 0 ? found : Math.Max(0, ~found - 1)];
         Invariant.Require(stretch.First <= slot && slot <= stretch.Batch.Last, $"slot {slot} in {Slots} slots from {_first}");
         LogEntry entry = HeldAt(slot, group) ?? BatchCodec.CommandAt(stretch.Batch.Payload, _places[index].Offset);
-        return new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot));
+        return new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot), HeldAt(slot));
     }
 
     /// <param name="Offset">A command's <see cref="LogEntry.Offset"/>.</param>

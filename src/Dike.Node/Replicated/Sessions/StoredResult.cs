@@ -14,6 +14,8 @@ namespace Dike.Node.Replicated;
 /// <param name="IsComputedElsewhere">The command is done, but its value is computed by a delegate on the process that held the request, so only that process has it.</param>
 internal sealed record StoredResult(CallStatus Status, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value, bool IsComputedElsewhere)
 {
+    private const string LevelCode = "feature-level";
+
     // Every replica allocates a result for every command, and nearly all have none of these.
     private Details _details = Code.Length + Message.Length == 0 ? Details.None : new Details(Code, Message);
 
@@ -26,6 +28,9 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
     /// <summary>Whether what the handler did to the state is kept.</summary>
     public bool KeepsChanges => Status is CallStatus.Done or CallStatus.Deferred;
+
+    /// <summary>Whether it is <see cref="TooEarly"/>.</summary>
+    public bool AwaitsLevel => Status == CallStatus.Aborted && Code == LevelCode;
 
     /// <summary>Which process computes the value, if it is <see cref="IsComputedElsewhere"/>.</summary>
     public Holder Holder { get => _details.Holder; init => _details = value == Holder ? _details : _details with { Holder = value }; }
@@ -78,6 +83,10 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     public static StoredResult Waiting(Dike.Paxos.Slot slot) => new(CallStatus.Waiting, slot.Value, "", "", default, false);
 
     public static StoredResult Aborted(Dike.Paxos.Slot slot, string reason) => new(CallStatus.Aborted, slot.Value, "", reason, default, false);
+
+    /// <summary>The command used the outbox before its group could. No session keeps this result, so that a retry runs.</summary>
+    public static StoredResult TooEarly(Dike.Paxos.Slot slot) => Aborted(
+        slot, "messages, effects and cancelling timers need feature level 5. 'dike status' shows which node holds it back") with { Code = LevelCode };
 
     /// <summary>What a command has answered a ticket with.</summary>
     public static StoredResult Of(Completion completion) =>

@@ -42,6 +42,12 @@ internal enum SnapshotSection : ushort
     /// <summary>One item per text of the <see cref="LayoutTable"/>. Left out where there are none.</summary>
     Layouts = 13,
 
+    /// <summary>Left out of groups that never used their outbox.</summary>
+    OutboxHead = 15,
+
+    /// <summary>One item per message, effect and dead letter. Left out where there are none.</summary>
+    Outbox = 16,
+
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,
 

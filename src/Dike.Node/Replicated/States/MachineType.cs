@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
@@ -54,6 +55,8 @@ internal abstract class MachineType
 
     /// <inheritdoc cref="IStateMachine{TSelf}.MigrationSteps"/>
     public virtual MigrationStep[] MigrationSteps => [];
+
+    public virtual ImmutableArray<EffectPolicy> Effects => [];
 
     /// <summary>Whether some command is undone by running others again.</summary>
     public bool Replays => !HasStateCollections && (Contract.Undo == UndoKind.Replay || ProvenCommands.Length > 0);
@@ -160,7 +163,8 @@ internal abstract class MachineType
     }
 
     private FrozenDictionary<uint, UndoKind> WaysOfCommands() =>
-        Contract.Methods.Where(method => !method.IsQuery).ToFrozenDictionary(method => method.Tag, method => ProvenCommands.Contains(method.Tag) ? UndoKind.Replay : Contract.Undo);
+        Contract.Methods.Where(method => !method.IsQuery && !method.IsEffect)
+            .ToFrozenDictionary(method => method.Tag, method => ProvenCommands.Contains(method.Tag) ? UndoKind.Replay : Contract.Undo);
 }
 
 /// <inheritdoc/>
@@ -178,6 +182,8 @@ internal sealed class MachineType<T> : MachineType
     public override bool HasStateCollections { get; } = T.HasStateCollections;
 
     public override MigrationStep[] MigrationSteps => T.MigrationSteps();
+
+    public override ImmutableArray<EffectPolicy> Effects { get; } = [.. T.Effects().Select(effect => new EffectPolicy(T.Contract, effect))];
 
     protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
 

@@ -14,13 +14,13 @@ namespace Dike.Node.Replicated;
 internal sealed class TimerTable
 {
     private const int IdBytes = sizeof(long) + sizeof(long) + sizeof(int);
-    private const int HashBytes = sizeof(uint);
+    private const int HashBytes = 2 * sizeof(uint);
     private const int HeadBytes = sizeof(uint) + sizeof(ushort);
 
     // From the id to the method, the length of the key, the key and the arguments.
     private readonly PackedMap _byId = new();
 
-    // The hash of the key and the id, without a value.
+    // The hash of the key, that of the call, and the id, without a value.
     private readonly PackedMap _byKey = new();
     private readonly SortedDictionary<uint, int> _methods = [];
 
@@ -42,11 +42,11 @@ internal sealed class TimerTable
     public IEnumerable<TimerId> DueAt(long logTime) => _byId.From([]).Select(record => IdOf(record.Key.Span)).TakeWhile(id => id.Due <= logTime);
 
     public PendingTimer? Find(TimerId id) =>
-        _byId.TryGet(IndexKey("", id).AsSpan(HashBytes), out ReadOnlyMemory<byte> value) ? Unpack(id, value.Span) : null;
+        _byId.TryGet(IndexKey("", null, id).AsSpan(HashBytes), out ReadOnlyMemory<byte> value) ? Unpack(id, value.Span) : null;
 
     public void Add(PendingTimer timer)
     {
-        (int before, byte[] index, int keyBytes) = (Count, IndexKey(timer.Key, timer.Id), Encoding.UTF8.GetByteCount(timer.Key));
+        (int before, byte[] index, int keyBytes) = (Count, IndexKey(timer.Key, timer, timer.Id), Encoding.UTF8.GetByteCount(timer.Key));
         Span<byte> value = _byId.Put(index.AsSpan(HashBytes), HeadBytes + keyBytes + timer.Arguments.Length);
         MemoryMarshal.Write(value, timer.Method);
         MemoryMarshal.Write(value[sizeof(uint)..], checked((ushort)keyBytes));
@@ -67,7 +67,7 @@ internal sealed class TimerTable
             return null;
         }
 
-        byte[] index = IndexKey(timer.Key, id);
+        byte[] index = IndexKey(timer.Key, timer, id);
         bool wasThere = _byId.Remove(index.AsSpan(HashBytes)) & _byKey.Remove(index);
         Invariant.Require(wasThere && _byKey.Count == Count, $"{id} of {Count}, {_byKey.Count} by key");
         _methods[timer.Method]--;
@@ -75,21 +75,26 @@ internal sealed class TimerTable
     }
 
     /// <summary>Drops all timers of a key.</summary>
-    public void Forget(string key)
+    public void Forget(string key) => Drop(IndexKey(key, null, default)[..sizeof(uint)], timer => timer.Key == key);
+
+    /// <summary>Drops the timers that have this key, method and arguments.</summary>
+    public void Cancel(HeldCommand call) => Drop(IndexKey(call.Key, call, default)[..HashBytes], call.IsSameCallAs);
+
+    private void Drop(byte[] hash, Func<PendingTimer, bool> matches)
     {
-        byte[] hash = IndexKey(key, default)[..HashBytes];
         IEnumerable<PackedRecord> ofHash = _byKey.From(hash).TakeWhile(record => record.Key.Span.StartsWith(hash));
-        foreach (TimerId id in ofHash.Select(record => IdOf(record.Key.Span[HashBytes..])).Where(id => Find(id)!.Key == key).ToArray())
+        foreach (TimerId id in ofHash.Select(record => IdOf(record.Key.Span[HashBytes..])).Where(id => matches(Find(id)!)).ToArray())
         {
             Take(id, id.Due);
         }
     }
 
     /// <summary>Big-endian, so that the bytes of ids sort as the ids do.</summary>
-    private static byte[] IndexKey(string key, TimerId id)
+    private static byte[] IndexKey(string key, HeldCommand? call, TimerId id)
     {
         byte[] index = new byte[HashBytes + IdBytes];
         XxHash32.Hash(MemoryMarshal.AsBytes(key.AsSpan()), index);
+        XxHash32.Hash(call is null ? [] : call.Arguments.Span, index.AsSpan(sizeof(uint)), unchecked((int)(call?.Method ?? 0)));
         BinaryPrimitives.WriteInt64BigEndian(index.AsSpan(HashBytes), id.Due);
         BinaryPrimitives.WriteInt64BigEndian(index.AsSpan(HashBytes + sizeof(long)), id.Slot.Value);
         BinaryPrimitives.WriteInt32BigEndian(index.AsSpan(^sizeof(int)), id.Ordinal);

@@ -18,19 +18,26 @@ internal static class TransactionCodec
 
         /// <summary>The id and the layout of a transaction that stands before it. Needs <see cref="FeatureLevels.Revisions"/>.</summary>
         Layout = 6,
+
+        /// <summary>The id and the <see cref="CommandOutput.Drafts"/> of such a transaction. Needs <see cref="FeatureLevels.Outbox"/>.</summary>
+        Drafts = 7,
     }
 
     public static int CountOf(TransactionTable table) => table.Prepared.Count + table.Prepared.Count(one => one.Layout != 0)
-        + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
+        + table.Prepared.Count(HasDrafts) + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
 
     /// <summary>Each is valid until the next is asked for.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> ItemsOf(TransactionTable table) =>
         Items(ItemKind.Prepared, table.Prepared.Where(one => !HasValues(one)), Write)
         .Concat(Items(ItemKind.PreparedWithValues, table.Prepared.Where(HasValues), Write))
         .Concat(Items(ItemKind.Layout, table.Prepared.Where(one => one.Layout != 0), WriteLayout))
+            .Concat(Items(ItemKind.Drafts, table.Prepared.Where(HasDrafts), WriteDrafts))
             .Concat(Items(ItemKind.Waiter, table.Waiters, Write))
         .Concat(Items(ItemKind.DecidedBelow, table.Tombstones.DecidedBelow, static (writer, id) => id.Write(writer)))
         .Concat(Items(ItemKind.Finished, table.Tombstones.Finished, static (writer, id) => id.Write(writer)));
+
+    /// <summary>How much of an item is hashed. Drafts are hashed once they commit; see <see cref="OutboxItem.Write"/>.</summary>
+    public static int HashedLength(ReadOnlySpan<byte> item) => item is [(byte)ItemKind.Drafts, ..] ? 1 : item.Length;
 
     /// <summary>Adds what an item says to a table.</summary>
     /// <exception cref="InvalidFrameException">The bytes are no item, or contradict those before them.</exception>
@@ -53,6 +60,9 @@ internal static class TransactionCodec
                 break;
             case ItemKind.Layout:
                 ReadLayout(ref reader, table);
+                break;
+            case ItemKind.Drafts:
+                ReadDrafts(ref reader, table);
                 break;
             case ItemKind.Waiter:
                 var waiter = new Waiter(new Slot(reader.Int64()), reader.Int64(), ReadCommandId(ref reader), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
@@ -115,6 +125,25 @@ internal static class TransactionCodec
             write(writer, one);
             yield return output.WrittenMemory;
         }
+    }
+
+    private static bool HasDrafts(PreparedTransaction transaction) => transaction.Effects is { Output.Drafts.IsEmpty: false };
+
+    private static void WriteDrafts(WireWriter writer, PreparedTransaction transaction)
+    {
+        transaction.Id.Write(writer);
+        writer.List(transaction.Effects!.Output.Drafts, draft => draft.Write(writer));
+    }
+
+    private static void ReadDrafts(ref WireReader reader, TransactionTable table)
+    {
+        if (table.Find(TransactionId.Read(ref reader)) is not { Effects: { } effects } transaction)
+        {
+            throw new InvalidFrameException("messages and effects have no transaction");
+        }
+
+        table.Remove(transaction);
+        table.Add(transaction with { Effects = effects with { Output = effects.Output with { Drafts = reader.List(OutboxDraft.Read) } } });
     }
 
     private static void WriteLayout(WireWriter writer, PreparedTransaction transaction)

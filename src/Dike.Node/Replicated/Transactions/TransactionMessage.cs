@@ -41,6 +41,10 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
             TransactionMessageKind.Decide => new DecideTransaction(TransactionId.Read(ref reader), TransactionCodec.ReadResult(ref reader)),
             TransactionMessageKind.Forget => new ForgetTransaction(TransactionId.Read(ref reader)),
             TransactionMessageKind.Resume => new ResumeWaiter(reader.Int64()),
+            TransactionMessageKind.Messages or TransactionMessageKind.Results => Delivery.Read((TransactionMessageKind)kind, ref reader),
+            TransactionMessageKind.Acknowledge => new Acknowledge(reader.List(static (ref item) => item.Int64())),
+            TransactionMessageKind.GiveUp => new GiveUp(reader.Int64(), reader.String(int.MaxValue)),
+            TransactionMessageKind.OutboxOrder => new OrderMessage(OutboxOrder.Read(ref reader)),
             _ => throw new InvalidFrameException($"the message about a transaction is of kind {kind}, which this build does not know"),
         };
         reader.End();

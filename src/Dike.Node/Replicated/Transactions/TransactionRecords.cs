@@ -8,7 +8,7 @@ internal sealed class TransactionRecords() : RecordKind(SnapshotSection.Transact
     protected override int Count(RecordTable table) => TransactionCodec.CountOf(table.Transactions);
 
     protected override IEnumerable<bool> SaveAll(RecordTable table, StateHash hash, ContentWriter content) =>
-        content.Steps([.. TransactionCodec.ItemsOf(table.Transactions).Select(item => new EncodedItem(item, item).Copy())], hash);
+        content.Steps([.. TransactionCodec.ItemsOf(table.Transactions).Select(Encode)], hash);
 
     protected override void LoadAll(RecordTable table, StateHash hash, ContentReader content, int count, Slot applied)
     {
@@ -17,8 +17,10 @@ internal sealed class TransactionRecords() : RecordKind(SnapshotSection.Transact
         for (int left = count; left > 0; left--)
         {
             ReadOnlySpan<byte> item = content.Item();
-            hash.Item(item);
+            hash.Item(item[..TransactionCodec.HashedLength(item)]);
             TransactionCodec.Read(item, table.Transactions, table.Type, table.Revision);
         }
     }
+
+    private static EncodedItem Encode(ReadOnlyMemory<byte> item) => new EncodedItem(item, item[..TransactionCodec.HashedLength(item.Span)]).Copy();
 }

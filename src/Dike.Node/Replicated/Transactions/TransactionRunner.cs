@@ -36,6 +36,9 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         TransactionMessage? message = entry.Method == TransactionPart.Tag ? MessageOf(entry, at.Slot) : null;
         switch (message)
         {
+            case OutboxMessage work:
+                int count = OutboxRules.Apply(work, applier.Outbox, at.Slot);
+                return StoredResult.Done(at.Slot, work is OrderMessage ? Payloads.Encode(writer => writer.Int32(count)) : default);
             case FinishPart finish:
                 Finish(finish, applied, outputs);
                 return StoredResult.Done(at.Slot, default);
@@ -102,6 +105,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
                 return true;
             case FinishPart finish:
                 return Finish(finish, applied, outputs);
+            case OutboxMessage work:
+                return OutboxRules.Apply(work, applier.Outbox, slot) > 0;
             default:
                 return false;
         }
@@ -134,7 +139,11 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
             out StoredResult? refusal, outputs))
         {
             // Asked again, it must not reject, and run the delegates of that, once more.
-            Table.Tombstones.Add(part.Id);
+            if (!refusal.AwaitsLevel)
+            {
+                Table.Tombstones.Add(part.Id);
+            }
+
             return refusal;
         }
 

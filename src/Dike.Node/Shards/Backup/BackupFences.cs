@@ -6,12 +6,13 @@ using Dike.Wire;
 
 namespace Dike.Node.Shards.Backup;
 
-/// <summary>The groups that begin no two-phase commit for now. Clients retry by themselves, and every fence expires.</summary>
+/// <summary>The groups that begin no two-phase commit and take no message for now. Clients retry by themselves, and every fence expires.</summary>
 internal sealed class BackupFences
 {
     private const long LongestMs = 10_000;
 
     private static readonly Shortage Fenced = new("a backup holds new transactions back for a moment", IsPassing: true);
+    private static readonly Shortage FencedMessages = new("a backup holds messages back for a moment", IsPassing: true);
 
     private readonly Dictionary<int, (ulong Backup, long UntilMs)> _fences = [];
 
@@ -58,7 +59,8 @@ internal sealed class BackupFences
 
     /// <summary>Why a call must come again later, or null.</summary>
     public Shortage? Refuse(Call call, long nowMs) =>
-        call.Purpose == CallPurpose.Transaction && Holds(call.Group, nowMs) && SpansGroups(call) ? Fenced : null;
+        call.Purpose == CallPurpose.Messages && Holds(call.Group, nowMs) ? FencedMessages
+        : call.Purpose == CallPurpose.Transaction && Holds(call.Group, nowMs) && SpansGroups(call) ? Fenced : null;
 
     private static bool SpansGroups(Call call)
     {

@@ -143,14 +143,20 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             BackupAction.Fence => request.Interrupted("its transactions did not end in time; 'dike transactions' shows what they wait for"),
             BackupAction.Capture when core.Applier.IsClosed => request.Failed(RestoreTable.ClosedReason),
             BackupAction.Capture => _running.Capture(request, core.Applier, nowMs),
-            BackupAction.Unfence => Unfence(request, core.Applier.Transactions),
+            BackupAction.Unfence => Unfence(request, core.Applier.Transactions, core.Applier.Outbox),
             _ => isApplied ? Status(request, core.Applier) : null,
         };
     }
 
-    private CallResult Unfence(BackupRequest request, TransactionTable transactions)
+    private CallResult Unfence(BackupRequest request, TransactionTable transactions, OutboxTable outbox)
     {
         Fences.Lift(request.Call.Id, request.Call.Group);
+        if (outbox.LastReceived > request.Call.Number)
+        {
+            // Its sender and its receiver may have been captured on different sides of the delivery.
+            return request.Interrupted("a message arrived during the capture, because the leader changed or the cluster was slow");
+        }
+
         return BackupFences.LastBegun(transactions, request.Scope) <= request.Call.Number
             ? request.Done(request.Call.Payload)
             : request.Interrupted("a transaction began during the capture, because the leader changed or the cluster was slow");

@@ -18,6 +18,7 @@ internal sealed class Errands(ShardSetup setup)
 {
     private readonly MarkGate _marks = new(setup.Marks);
     private readonly HandlerFailureLog _failures = new(setup.Identity.Name, setup.Logger);
+    private readonly OutboxErrands _outbox = new(setup);
     private readonly HashSet<GroupId> _stalled = [];
 
     public void Run(GroupHost host)
@@ -40,6 +41,7 @@ internal sealed class Errands(ShardSetup setup)
         }
 
         _marks.Update(host);
+        _outbox.Run(host);
         foreach (SnapshotRequest request in outputs.SnapshotRequests)
         {
             bool isUrgent = host.Core.Deploy is { IsPaused: true } or { Status.Stage: DeployStage.Switching };

@@ -56,7 +56,7 @@ internal static class DroppedMachine
             SnapshotSection section = Enum.GetValues<SnapshotSection>().FirstOrDefault(content.IsNext);
             for (int left = content.Section(section); left > 0; left--)
             {
-                if (section is SnapshotSection.Timers or SnapshotSection.Transactions)
+                if (section is SnapshotSection.Timers or SnapshotSection.Transactions or SnapshotSection.Outbox)
                 {
                     return false;
                 }

@@ -1,0 +1,17 @@
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Node.Diagnostics;
+
+/// <summary>The log events about messages and effects. Each is written at most once in 10 s for one method or ring.</summary>
+internal static partial class OutboxLog
+{
+    [LoggerMessage(2510, LogLevel.Warning, "Node {Node}: attempt {Attempt} of the effect {Effect} {Id} on key '{Key}' failed, and {Next}")]
+    public static partial void EffectFailed(
+        ILogger logger, string node, int attempt, string effect, Guid id, string key, string next, Exception error);
+
+    [LoggerMessage(2511, LogLevel.Error, "Node {Node}: {Method} on key '{Key}' of ring '{Ring}' is a dead letter; see 'dike outbox list'. {Reason}")]
+    public static partial void DeadLetter(ILogger logger, string node, string method, string key, string ring, string reason);
+
+    [LoggerMessage(2512, LogLevel.Warning, "Node {Node}: messages from ring '{Ring}' to ring '{Target}' wait, and are kept. {Reason}")]
+    public static partial void DeliveryFails(ILogger logger, string node, string ring, string target, string reason);
+}

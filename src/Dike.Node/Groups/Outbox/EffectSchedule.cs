@@ -1,0 +1,169 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+
+namespace Dike.Node.Groups;
+
+/// <summary>When a leader tries which effect. Each method has its own queue, so a service that hangs delays no other. Not replicated.</summary>
+internal sealed class EffectSchedule(Applier applier, GroupOptions options)
+{
+    private readonly OutboxTable _table = applier.Outbox;
+    private readonly MethodQueue[] _queues = [.. applier.Type.Effects.Select(policy => new MethodQueue(policy))];
+    private readonly SortedDictionary<long, Run> _runs = [];
+    private long _queuedThrough;
+    private int _failing;
+
+    /// <summary>The last failure, while some effect waits for a retry; otherwise null.</summary>
+    public string? Error { get => _failing > 0 ? field : null; private set; }
+
+    public (int Attempts, string? Error) Describe(OutboxItem effect) =>
+        _runs.TryGetValue(effect.Sequence, out Run? run) ? (run.Attempts, run.Error) : default;
+
+    public void Advance(in Moment now, GroupOutputs outputs)
+    {
+        foreach (OutboxItem effect in _table.Effects.MayHaveAfter(_queuedThrough) ? _table.Effects.After(_queuedThrough) : [])
+        {
+            Add(effect, now.MonotonicMs);
+        }
+
+        foreach (MethodQueue queue in _table.Head.IsPaused ? [] : _queues)
+        {
+            while (queue.Running < queue.Policy.MaxConcurrency && queue.Due.TryPeek(out Run? run, out _) && run.DueMs <= now.MonotonicMs)
+            {
+                Start(queue.Due.Dequeue(), queue, now, outputs);
+            }
+        }
+    }
+
+    /// <returns>Whether the effect has ended by this attempt.</returns>
+    public bool Ended(EffectAttempt attempt, AttemptOutcome outcome, in Moment now)
+    {
+        if (!_runs.TryGetValue(attempt.Effect.Sequence, out Run? run) || run.Attempt != attempt)
+        {
+            return false;
+        }
+
+        run.Attempt = null;
+        run.Queue!.Running--;
+        Invariant.Require(run.Queue.Running >= 0, $"{run.Queue.Running} attempts of {attempt.Policy.Name}");
+        if (outcome.IsFinal)
+        {
+            Remove(run);
+            return true;
+        }
+
+        Fail(run, $"{attempt.Policy.Name}: {outcome.Error}");
+        Enqueue(run, Math.Min(attempt.GiveUpAtMs, now.MonotonicMs + attempt.Policy.DelayMs(run.Attempts, now.Entropy ^ (ulong)run.Sequence)));
+        return false;
+    }
+
+    /// <summary>Follows an operator's order.</summary>
+    public void Recheck(bool retriesNow, GroupOutputs outputs)
+    {
+        Array.ForEach(_queues, queue => queue.Due.Clear());
+        foreach (Run run in _runs.Values.ToArray())
+        {
+            bool isGone = _table.Effects.Find(run.Sequence) is null;
+            if (isGone || _table.Head.IsPaused)
+            {
+                Cancel(run, outputs);
+            }
+
+            if (isGone)
+            {
+                Remove(run);
+            }
+            else if (run.Attempt is null)
+            {
+                Enqueue(run, retriesNow ? 0 : run.DueMs);
+            }
+        }
+    }
+
+    public void Stop(GroupOutputs outputs)
+    {
+        foreach (Run run in _runs.Values)
+        {
+            Cancel(run, outputs);
+        }
+    }
+
+    private static void Cancel(Run run, GroupOutputs outputs)
+    {
+        if (run.Attempt is { } attempt)
+        {
+            outputs.CancelledAttempts.Add(attempt);
+            run.Attempt = null;
+            run.Queue!.Running--;
+        }
+    }
+
+    private static void Enqueue(Run run, long dueMs) => run.Queue?.Due.Enqueue(run, (run.DueMs = dueMs, run.Sequence));
+
+    private void Add(OutboxItem effect, long nowMs)
+    {
+        MethodQueue? queue = Array.Find(_queues, one => one.Policy.Handler.Method.Tag == effect.Method);
+        var run = new Run(effect.Sequence, queue, options.Telemetry?.BoxedTraceOf(applier.Description.Group.Value, effect.Origin));
+        _runs.Add(_queuedThrough = effect.Sequence, run);
+        Enqueue(run, nowMs);
+        if (queue is null)
+        {
+            Fail(run, $"This build of {applier.Contract.Name} has no effect with the number {effect.Method:x8}. Deploy one that has, or discard it.");
+        }
+    }
+
+    private void Start(Run run, MethodQueue queue, in Moment now, GroupOutputs outputs)
+    {
+        // The result of an earlier leader's attempt may have arrived.
+        if (_table.Effects.Find(run.Sequence) is not { } effect)
+        {
+            Remove(run);
+            return;
+        }
+
+        long ageMs = (Math.Max(applier.LogTime, now.UtcTicks) - effect.Sequence) / TimeSpan.TicksPerMillisecond;
+        queue.Running++;
+        outputs.Attempts.Add(run.Attempt = new EffectAttempt
+        {
+            Policy = queue.Policy,
+            Effect = effect,
+            Number = ++run.Attempts,
+            GiveUpAtMs = (now.MonotonicMs + queue.Policy.GiveUpAfterMs - ageMs) ?? long.MaxValue,
+            Trace = run.Trace?.Value,
+        });
+    }
+
+    private void Fail(Run run, string error)
+    {
+        // The effects that wait for one service share one string.
+        _failing += run.Error is null ? 1 : 0;
+        run.Error = Error = error == Error ? Error : error;
+    }
+
+    private void Remove(Run run)
+    {
+        _runs.Remove(run.Sequence);
+        _failing -= run.Error is null ? 0 : 1;
+    }
+
+    private sealed class MethodQueue(EffectPolicy policy)
+    {
+        public EffectPolicy Policy => policy;
+
+        public PriorityQueue<Run, (long DueMs, long Sequence)> Due { get; } = new();
+
+        public int Running { get; set; }
+    }
+
+    private sealed record Run(long Sequence, MethodQueue? Queue, StrongBox<ActivityContext>? Trace)
+    {
+        public long DueMs { get; set; }
+
+        public int Attempts { get; set; }
+
+        public string? Error { get; set; }
+
+        public EffectAttempt? Attempt { get; set; }
+    }
+}

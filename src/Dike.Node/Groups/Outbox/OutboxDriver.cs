@@ -1,0 +1,178 @@
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>
+/// What a leader does about its group's outbox: delivers messages, has effects run, and logs what is done. All of it may be repeated, so a
+/// new leader starts over from the replicated table. Owned by the <see cref="GroupCore"/>.
+/// </summary>
+internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer proposer, GroupOptions options)
+{
+    /// <summary>No caller waits for an acknowledgement, so many share one entry.</summary>
+    private const int AcknowledgeMs = 50;
+
+    private const int MaxAcknowledged = 4_096;
+
+    private (ConfigurationId, Ballot) _epoch;
+    private Slot _inherited;
+    private Term? _term;
+
+    /// <summary>Whether it needs ticks.</summary>
+    public bool IsBusy => replica.IsLeader && (applier.Outbox.HasWork || _term is { IsIdle: false });
+
+    /// <summary>Why some pending work does not end, as far as this leader knows; or null.</summary>
+    public string? Error =>
+        Current is { } term ? term.Router.Error ?? (term.Results.Count > 0 ? term.Results.Error : null) ?? term.Effects.Error : null;
+
+    private Term? Current => replica.IsLeader && _epoch == (replica.Configuration, replica.Promised) && _term?.Table == applier.Outbox ? _term : null;
+
+    /// <summary>How often this leader has tried a pending item, and its last error.</summary>
+    public (int Attempts, string? Error) Describe(OutboxItem item) => item.Failure is not null || Current is not { } term ? (0, item.Failure)
+        : item.Kind == WorkKind.Message ? term.Router.Describe(item)
+        : term.Effects.Describe(item);
+
+    /// <summary>Notices a change of leader. Call it in every turn, before anything is proposed.</summary>
+    public void Follow(GroupOutputs outputs)
+    {
+        if (_term is not null && Current is null)
+        {
+            Stop(outputs);
+        }
+
+        if (replica.IsLeader && _epoch != (replica.Configuration, replica.Promised))
+        {
+            (_epoch, _inherited) = ((replica.Configuration, replica.Promised), replica.Last);
+        }
+    }
+
+    public void Stop(GroupOutputs outputs)
+    {
+        _term?.Effects.Stop(outputs);
+        _term = null;
+    }
+
+    /// <returns>Whether it has proposed something.</returns>
+    public bool Advance(in Moment now, GroupOutputs outputs)
+    {
+        if (_term is null && !IsBusy)
+        {
+            return false;
+        }
+
+        // An inherited entry may hold an effect's result, or a pause.
+        Follow(outputs);
+        if (!replica.IsLeader || applier.Applied < _inherited || applier.IsClosed)
+        {
+            return false;
+        }
+
+        Term term = _term ??= new Term(applier, options);
+        term.FollowOrders(outputs);
+        term.Router.Advance(now.MonotonicMs, isBusy: replica.Last > applier.Applied, outputs);
+        term.Effects.Advance(now, outputs);
+        if (term.Results is { Count: > 0, IsUnderWay: false } results && results.DueMs <= now.MonotonicMs)
+        {
+            outputs.Calls.Add(results.Send(now.MonotonicMs));
+        }
+
+        return Propose(term, now, outputs);
+    }
+
+    public void Answered(DeliveryCall call, StoredResult result, long nowMs, GroupOutputs outputs)
+    {
+        if (call.Lane == _term?.Results)
+        {
+            call.Lane.Answered(call.Delivery, result, nowMs);
+        }
+        else if (call.Delivery.Kind == TransactionMessageKind.Messages && Current is { } term)
+        {
+            term.Router.Answered(call, result, nowMs, outputs);
+            term.Done.AddRange(result.Status == CallStatus.Done ? call.Delivery.Letters.Select(letter => letter.Sequence) : []);
+        }
+    }
+
+    public void Ended(EffectAttempt attempt, AttemptOutcome outcome, in Moment now, GroupOutputs outputs)
+    {
+        if (Current is not { } term || !term.Effects.Ended(attempt, outcome, now))
+        {
+            return;
+        }
+
+        OutboxItem effect = attempt.Effect;
+        if (outcome.Result is { } arguments)
+        {
+            // As a call and not as an entry of this leader, it passes the checks of a deploy, and reaches a successor too.
+            MethodContract command = attempt.Policy.Handler.Result!;
+            term.Results.Add(new Parcel(
+                effect with { Method = command.Tag, Arguments = arguments, PeerRing = applier.Description.Ring, PeerKey = effect.Key },
+                Signature.Of(applier.Contract, command),
+                attempt.Trace is { } trace ? new(trace) : null));
+        }
+        else if (outcome.Error is { } error)
+        {
+            term.GivenUp.Add(new GiveUp(effect.Sequence, error));
+            outputs.FailedWork.Add(new FailedWork(attempt.Policy.Name, effect.Key, error));
+        }
+        else
+        {
+            term.Done.Add(effect.Sequence);
+        }
+    }
+
+    private bool Propose(Term term, in Moment now, GroupOutputs outputs)
+    {
+        if (!proposer.Inbox.IsDue && (term.Done.Count + term.GivenUp.Count == 0 || now.MonotonicMs < term.AcknowledgeAtMs))
+        {
+            return false;
+        }
+
+        OutboxMessage[] messages = [.. term.Done.Chunk(MaxAcknowledged).Select(done => new Acknowledge([.. done])), .. term.GivenUp];
+        Slot last = replica.Last;
+        proposer.ProposeOwn([.. messages.Select(message => LogEntry.Transaction(message, proposer.Self))], now, outputs);
+        term.AcknowledgeAtMs = now.MonotonicMs + AcknowledgeMs;
+        if (replica.Last > last)
+        {
+            // They are decided unless the term ends.
+            term.Done.Clear();
+            term.GivenUp.Clear();
+        }
+
+        return replica.Last > last;
+    }
+
+    /// <summary>All that lasts only while this replica leads in one ballot.</summary>
+    private sealed class Term(Applier applier, GroupOptions options)
+    {
+        private (int All, int Retries) _orders = applier.Outbox.Orders;
+
+        public OutboxTable Table { get; } = applier.Outbox;
+
+        public MessageRouter Router { get; } = new(applier.Outbox, applier.Description, options);
+
+        public EffectSchedule Effects { get; } = new(applier, options);
+
+        public Lane Results { get; } =
+            new(TransactionMessageKind.Results, applier.Description.Ring, applier.Description.Group.Value, options.MaxDeliveryBytes);
+
+        public List<long> Done { get; } = [];
+
+        public List<GiveUp> GivenUp { get; } = [];
+
+        public long AcknowledgeAtMs { get; set; }
+
+        public bool IsIdle => Results.Count + Done.Count + GivenUp.Count == 0 && _orders == Table.Orders;
+
+        public void FollowOrders(GroupOutputs outputs)
+        {
+            if (_orders != Table.Orders)
+            {
+                Router.Recheck(_orders.Retries != Table.Orders.Retries);
+                Effects.Recheck(_orders.Retries != Table.Orders.Retries, outputs);
+                Results.Keep(Table.Effects);
+                _orders = Table.Orders;
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>One message or result of a <see cref="Delivery"/>.</summary>
+/// <param name="Sequence">That of the message in its outbox, or of the effect.</param>
+/// <param name="Sender">The key that sent it.</param>
+/// <param name="Step">The command that it runs.</param>
+internal readonly record struct Letter(long Sequence, string Sender, TransactionStep Step);
+
+/// <summary>
+/// The oldest messages that one outbox has for one group, or results of a group's own effects. Because no earlier message is left out, one mark
+/// for each outbox tells new from repeated.
+/// </summary>
+/// <param name="Kind">Messages or Results.</param>
+/// <param name="Group">The only group that may take it. The sender's routes may be those of a deleted ring.</param>
+/// <param name="Outbox">The <see cref="OutboxHead.Id"/> that they started under.</param>
+/// <param name="Ring">The sender's ring.</param>
+/// <param name="Letters">In their order.</param>
+internal sealed record Delivery(TransactionMessageKind Kind, int Group, ulong Outbox, string Ring, ImmutableArray<Letter> Letters)
+    : OutboxMessage(Kind)
+{
+    /// <summary>One for each method. The receiving leader converts the arguments, and logs none of these.</summary>
+    public ImmutableArray<Signature> Signatures { get; init; } = [];
+
+    /// <summary>The traces of letters, by their sequences. Not logged either.</summary>
+    public ImmutableArray<(long Sequence, ActivityContext Trace)> Traces { get; init; } = [];
+
+    public override ImmutableArray<TransactionStep> OwnSteps => [.. Letters.Select(letter => letter.Step)];
+
+    public static Delivery Read(TransactionMessageKind kind, ref WireReader reader) =>
+        new(kind, reader.Int32(), reader.UInt64(), reader.String(FrameLimits.MaxNameBytes), reader.List(ReadLetter))
+        {
+            Signatures = reader.List(Signature.Read),
+            Traces = reader.List(static (ref item) => (item.Int64(), CallExtras.ReadTrace(ref item))),
+        };
+
+    protected override void Write(WireWriter writer)
+    {
+        writer.Int32(Group);
+        writer.UInt64(Outbox);
+        writer.String(Ring);
+        writer.List(Letters, letter =>
+        {
+            writer.Int64(letter.Sequence);
+            writer.String(letter.Sender);
+            writer.UInt32(letter.Step.Method);
+            writer.String(letter.Step.Key);
+            writer.Bytes(letter.Step.Arguments.Span);
+        });
+        writer.List(Signatures, signature => signature.Write(writer));
+        writer.List(Traces, traced =>
+        {
+            writer.Int64(traced.Sequence);
+            new CallExtras { Trace = traced.Trace }.WriteTrace(writer);
+        });
+    }
+
+    private static Letter ReadLetter(ref WireReader reader)
+    {
+        (long sequence, string sender) = (reader.Int64(), reader.String(KeyRing.MaxKeyBytes));
+        var step = new TransactionStep(reader.UInt32(), reader.String(KeyRing.MaxKeyBytes), reader.Bytes(int.MaxValue));
+        return step.Method != TransactionPart.Tag ? new(sequence, sender, step) : throw new InvalidFrameException("a message has no command");
+    }
+}

@@ -1,0 +1,95 @@
+using Dike.Paxos;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Items in the order of their sequences. They join at the end and leave anywhere.</summary>
+internal sealed class ItemList
+{
+    private const int KeptCapacity = 1_024;
+
+    // A removed item leaves a gap, until the gaps outnumber the items.
+    private readonly List<long> _sequences = [];
+    private readonly List<OutboxItem?> _items = [];
+    private int _first;
+
+    public int Count { get; private set; }
+
+    public long Bytes { get; private set; }
+
+    public OutboxItem? Oldest => Count == 0 ? null : _items[_first];
+
+    /// <summary>Valid until the list changes.</summary>
+    public IEnumerable<OutboxItem> All => After(0);
+
+    public bool MayHaveAfter(long sequence) => Count > 0 && _sequences[^1] > sequence;
+
+    /// <inheritdoc cref="All"/>
+    public IEnumerable<OutboxItem> After(long sequence)
+    {
+        int found = _sequences.BinarySearch(sequence);
+        for (int index = found < 0 ? ~found : found + 1; index < _items.Count; index++)
+        {
+            if (_items[index] is { } item)
+            {
+                yield return item;
+            }
+        }
+    }
+
+    public OutboxItem? Find(long sequence) => _sequences.BinarySearch(sequence) is >= 0 and int index ? _items[index] : null;
+
+    public void Add(OutboxItem item)
+    {
+        Invariant.Require(!MayHaveAfter(item.Sequence - 1), $"item {item.Sequence} is out of order");
+        _sequences.Add(item.Sequence);
+        _items.Add(item);
+        (Count, Bytes) = (Count + 1, Bytes + item.Bytes);
+    }
+
+    /// <summary>Replaces the item that has the same sequence.</summary>
+    public void Replace(OutboxItem item)
+    {
+        int index = _sequences.BinarySearch(item.Sequence);
+        Bytes += item.Bytes - _items[index]!.Bytes;
+        _items[index] = item;
+    }
+
+    public OutboxItem? Remove(long sequence)
+    {
+        if (_sequences.BinarySearch(sequence) is not (>= 0 and int index) || _items[index] is not { } item)
+        {
+            return null;
+        }
+
+        (_items[index], Count, Bytes) = (null, Count - 1, Bytes - item.Bytes);
+        Invariant.Require(Count > 0 || Bytes == 0, $"an empty list has {Bytes} bytes");
+        if (2 * Count < _items.Count)
+        {
+            CloseGaps();
+        }
+
+        while (Count > 0 && _items[_first] is null)
+        {
+            _first++;
+        }
+
+        return item;
+    }
+
+    private void CloseGaps()
+    {
+        _first = 0;
+        _items.RemoveAll(static item => item is null);
+        _sequences.Clear();
+        foreach (OutboxItem? item in _items)
+        {
+            _sequences.Add(item!.Sequence);
+        }
+
+        if (_items.Capacity > KeptCapacity + (4 * Count))
+        {
+            _items.TrimExcess();
+            _sequences.TrimExcess();
+        }
+    }
+}

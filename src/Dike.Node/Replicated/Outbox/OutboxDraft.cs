@@ -1,0 +1,40 @@
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>An item whose command or transaction has not committed yet.</summary>
+/// <param name="Item">It has no sequence.</param>
+/// <param name="Signature">Null unless it is a message.</param>
+/// <param name="IsOwn">Whether the method is of the group's own machine, so that all replicas must have the same arguments. Not stored.</param>
+internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signature, bool IsOwn = false)
+{
+    public static OutboxDraft Of(CommandRequest request, CommandContext context, bool isForgotten)
+    {
+        Signature? signature = request.Kind == RequestKind.Message ? Signature.Of(request.Machine, request.Method) : null;
+        WorkKind kind = signature is not null ? WorkKind.Message : request.Kind == RequestKind.Effect ? WorkKind.Effect : WorkKind.Cancellation;
+        var item = new OutboxItem(kind, context.Key, request.Method.Tag, request.Arguments)
+        {
+            PeerRing = signature is null ? "" : request.To.Ring,
+            PeerKey = request.To.Key,
+            EffectId = request.Id,
+            SignatureId = signature?.Id ?? 0,
+            IsOrphan = isForgotten && kind == WorkKind.Effect,
+            Origin = context.CommandId,
+        };
+        return new OutboxDraft(item, signature, request.Machine.Name == context.Kind);
+    }
+
+    public static OutboxDraft Read(ref WireReader reader) => new(OutboxItem.Read(ref reader), reader.Bool() ? Signature.Read(ref reader) : null);
+
+    public void Write(WireWriter writer)
+    {
+        Item.Write(writer);
+        writer.Bool(Signature is not null);
+        Signature?.Write(writer);
+    }
+
+    public bool Cancels(PendingTimer timer) => Item.Kind == WorkKind.Cancellation && timer.IsSameCallAs(Item);
+
+    /// <summary>The draft after a later command of its transaction has forgotten its key.</summary>
+    public OutboxDraft Forgotten() => Item.Kind == WorkKind.Effect ? this with { Item = Item with { IsOrphan = true } } : this;
+}

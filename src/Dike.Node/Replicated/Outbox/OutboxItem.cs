@@ -1,0 +1,113 @@
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Ordinals of snapshots and backups: never reused.</summary>
+internal enum WorkKind : byte
+{
+    /// <summary>A message that its target has not acknowledged.</summary>
+    Message = 1,
+
+    Effect = 2,
+
+    /// <summary>A message that has arrived and has not run.</summary>
+    Received = 3,
+
+    /// <summary>The result of an effect, likewise.</summary>
+    Result = 4,
+
+    /// <summary>Only in a <see cref="CommandOutput"/>: the timers to cancel.</summary>
+    Cancellation = 5,
+}
+
+/// <summary>One piece of a group's pending work.</summary>
+/// <param name="Kind">What it is.</param>
+/// <param name="Key">The key of this group that it belongs to.</param>
+/// <param name="Method">The command or effect; of a <see cref="WorkKind.Message"/>, that of the target.</param>
+/// <param name="Arguments">In the layout of the group's revision; of a <see cref="WorkKind.Message"/>, in that of its signature.</param>
+internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOnlyMemory<byte> Arguments) : HeldCommand(Key, Method, Arguments)
+{
+    /// <summary>The objects of the table, and those that a leader adds.</summary>
+    private const int OverheadBytes = 400;
+
+    /// <summary>Its name in the group, and about the log time at which it joined its list. 0 before its command commits.</summary>
+    public long Sequence { get; init; }
+
+    /// <summary>The other end of a message, or empty.</summary>
+    public string PeerRing { get; init; } = "";
+
+    /// <inheritdoc cref="PeerRing"/>
+    public string PeerKey { get; init; } = "";
+
+    /// <summary>The outbox that it started in, and its sequence there.</summary>
+    public (ulong Outbox, long Sequence) Source { get; init; }
+
+    public Guid EffectId { get; init; }
+
+    /// <summary>The <see cref="Signature.Id"/> of a <see cref="WorkKind.Message"/>.</summary>
+    public ulong SignatureId { get; init; }
+
+    /// <summary>Whether the key was forgotten since it started this effect, so that the result is dropped.</summary>
+    public bool IsOrphan { get; init; }
+
+    /// <summary>Why it is a dead letter, or null.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>The command whose trace it continues. Not replicated.</summary>
+    public CommandId Origin { get; init; }
+
+    /// <summary>About how much memory it takes.</summary>
+    public long Bytes => OverheadBytes + Arguments.Length + (sizeof(char) * (Key.Length + PeerKey.Length + (Failure?.Length ?? 0)));
+
+    public MessageSender? Sender => Kind == WorkKind.Received ? new(PeerRing, PeerKey) : null;
+
+    /// <summary>The id under which a delivered item runs. No caller can have it, because the sessions of callers have a start.</summary>
+    public static CommandId CommandIdOf(ulong outbox, long sequence) => new(0, outbox, (ulong)sequence);
+
+    /// <exception cref="InvalidFrameException">The bytes are no item.</exception>
+    public static OutboxItem Read(ref WireReader reader)
+    {
+        var item = new OutboxItem((WorkKind)reader.Byte(), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue))
+        {
+            Sequence = reader.Int64(),
+            PeerRing = reader.String(FrameLimits.MaxNameBytes),
+            PeerKey = reader.String(KeyRing.MaxKeyBytes),
+            Source = (reader.UInt64(), reader.Int64()),
+            EffectId = reader.Guid(),
+            SignatureId = reader.UInt64(),
+            IsOrphan = reader.Bool(),
+            Failure = reader.Bool() ? reader.String(int.MaxValue) : null,
+        };
+        return Enum.IsDefined(item.Kind) ? item : throw new InvalidFrameException($"an outbox item is of the unknown kind {item.Kind}");
+    }
+
+    /// <param name="writer">Where to.</param>
+    /// <param name="isWhole">
+    /// False for the hash, which leaves out what may differ between builds of one revision: texts, and the layout of another machine's commands.
+    /// </param>
+    public void Write(WireWriter writer, bool isWhole = true)
+    {
+        bool hasCall = isWhole || Kind != WorkKind.Message;
+        writer.Byte((byte)Kind);
+        writer.String(Key);
+        writer.UInt32(hasCall ? Method : 0);
+        writer.Bytes(hasCall ? Arguments.Span : []);
+        writer.Int64(Sequence);
+        writer.String(PeerRing);
+        writer.String(PeerKey);
+        writer.UInt64(Source.Outbox);
+        writer.Int64(Source.Sequence);
+        writer.Guid(EffectId);
+        writer.UInt64(isWhole ? SignatureId : 0);
+        writer.Bool(IsOrphan);
+        writer.Bool(Failure is not null);
+        if (isWhole && Failure is not null)
+        {
+            writer.String(Failure);
+        }
+    }
+
+    protected override CommandId IdAt(GroupId group, Slot slot) => CommandIdOf(Source.Outbox, Source.Sequence);
+}

@@ -1,0 +1,81 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>The <see cref="OutboxHead"/>, if the group has used it.</summary>
+internal sealed class OutboxHeadRecord() : RecordKind<OutboxHead>(SnapshotSection.OutboxHead)
+{
+    public override BackupItemKind? InBackup => BackupItemKind.OutboxHead;
+
+    protected override bool HasMessages => true;
+
+    public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
+    {
+        if (table.Outbox.Count > 0)
+        {
+            return false;
+        }
+
+        // Rings that were not restored have marks from after the backup, which must not hide new messages. Pending ones keep their id.
+        table.Outbox.Head = Read(ref reader);
+        table.Outbox.Head.Id = 0;
+        return true;
+    }
+
+    protected override int Count(RecordTable table) => table.Outbox.Head.IsUsed ? 1 : 0;
+
+    protected override IEnumerable<OutboxHead> All(RecordTable table) => table.Outbox.Head.IsUsed ? [table.Outbox.Head] : [];
+
+    // A copy, because a backup encodes it after the marks have moved on.
+    protected override (IEnumerable<OutboxHead> Records, int Count) ForBackup(RecordTable table) =>
+        ([.. All(table).Select(head => Payloads.Decode(Payloads.Encode(writer => head.Write(writer)), OutboxHead.Read))], Count(table));
+
+    protected override void Write(WireWriter writer, OutboxHead record, bool hasMessages) => record.Write(writer, hasMessages);
+
+    protected override OutboxHead Read(ref WireReader reader) => OutboxHead.Read(ref reader);
+
+    protected override void Add(RecordTable table, IEnumerable<OutboxHead> records, Slot applied)
+    {
+        foreach (OutboxHead head in records)
+        {
+            (table.Outbox.Head, table.Outbox.LastReceived) = (head, applied.Value);
+        }
+    }
+}
+
+/// <summary>The items of the <see cref="OutboxTable"/>.</summary>
+internal sealed class OutboxRecords() : RecordKind<OutboxItem>(SnapshotSection.Outbox)
+{
+    public override BackupItemKind? InBackup => BackupItemKind.Outbox;
+
+    protected override bool HasMessages => true;
+
+    protected override bool HasView => true;
+
+    public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
+    {
+        Add(table, [Read(ref reader)], slot);
+        return true;
+    }
+
+    protected override int Count(RecordTable table) => table.Outbox.Count;
+
+    protected override IEnumerable<OutboxItem> All(RecordTable table) => table.Outbox.ToArray();
+
+    protected override void Write(WireWriter writer, OutboxItem record, bool hasMessages) => record.Write(writer, hasMessages);
+
+    protected override OutboxItem Read(ref WireReader reader) => OutboxItem.Read(ref reader);
+
+    protected override void Add(RecordTable table, IEnumerable<OutboxItem> records, Slot applied)
+    {
+        OutboxTable outbox = table.Outbox;
+        foreach (OutboxItem item in records)
+        {
+            bool fits = item is { Sequence: > 0, Kind: not WorkKind.Cancellation } && item.Sequence <= outbox.Head.LastSequence
+                && !outbox.ListOf(item).MayHaveAfter(item.Sequence - 1)
+                && (item.Kind != WorkKind.Message || outbox.Head.Signatures.ContainsKey(item.SignatureId));
+            outbox.Add(fits ? item : throw new InvalidFrameException($"the outbox item {item.Sequence} is out of order or has no signature"));
+        }
+    }
+}

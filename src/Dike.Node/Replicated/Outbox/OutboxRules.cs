@@ -1,0 +1,100 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>What log entries do to an <see cref="OutboxTable"/>. Those of leaders may be decided twice or late, and then change nothing.</summary>
+internal static class OutboxRules
+{
+    /// <returns>How many items it concerned.</returns>
+    public static int Apply(OutboxMessage message, OutboxTable table, Slot slot)
+    {
+        switch (message)
+        {
+            case Delivery { Kind: TransactionMessageKind.Messages } delivery:
+                return ReceiveMessages(delivery, table, slot);
+            case Delivery delivery:
+                return delivery.Letters.Count(letter => ReceiveResult(letter, delivery.Outbox, table));
+            case Acknowledge done:
+                return done.Sequences.Count(sequence => table.Remove(sequence) is not null);
+            case GiveUp end when table.Remove(end.Sequence) is { } effect:
+                table.AddDeadLetter(effect, end.Reason);
+                return 1;
+            case OrderMessage given:
+                return Obey(given.Order, table);
+            default:
+                return 0;
+        }
+    }
+
+    private static int ReceiveMessages(Delivery delivery, OutboxTable table, Slot slot)
+    {
+        (long mark, int count) = (table.Head.Marks.GetValueOrDefault(delivery.Outbox), 0);
+        foreach ((long sequence, string sender, TransactionStep step) in delivery.Letters)
+        {
+            if (sequence > mark)
+            {
+                (mark, count) = (sequence, count + 1);
+                table.Add(new OutboxItem(WorkKind.Received, step.Key, step.Method, step.Arguments)
+                {
+                    Sequence = table.NextSequence(),
+                    PeerRing = delivery.Ring,
+                    PeerKey = sender,
+                    Source = (delivery.Outbox, sequence),
+                });
+            }
+        }
+
+        if (count > 0)
+        {
+            table.Head.Marks[delivery.Outbox] = mark;
+            table.LastReceived = slot.Value;
+        }
+
+        return count;
+    }
+
+    /// <summary>The first result replaces its effect. Those of overlapping attempts find none.</summary>
+    private static bool ReceiveResult(Letter letter, ulong outbox, OutboxTable table)
+    {
+        if (table.Effects.Find(letter.Sequence) is not { } effect)
+        {
+            return false;
+        }
+
+        table.Remove(letter.Sequence);
+        table.Add(effect with
+        {
+            Kind = WorkKind.Result,
+            Method = letter.Step.Method,
+            Arguments = letter.Step.Arguments,
+            Sequence = table.NextSequence(),
+            Source = (outbox, letter.Sequence),
+        });
+        return true;
+    }
+
+    private static int Obey(OutboxOrder order, OutboxTable table)
+    {
+        table.Orders = (table.Orders.All + 1, table.Orders.Retries);
+        if (order.Action is OutboxAction.Pause or OutboxAction.Resume)
+        {
+            table.Head.IsPaused = order.Action == OutboxAction.Pause;
+            return table.Effects.Count;
+        }
+
+        OutboxItem[] pending = [.. Select(table.Messages, OutboxLists.Messages), .. Select(table.Effects, OutboxLists.Effects)];
+        OutboxItem[] dead = [.. Select(table.DeadLetters, OutboxLists.DeadLetters)];
+        Array.ForEach(order.Action == OutboxAction.Discard ? [.. pending, .. dead] : dead, item => table.Remove(item.Sequence));
+        if (order.Action == OutboxAction.Retry)
+        {
+            Array.ForEach(dead, item => table.Add(item with { Sequence = table.NextSequence(), Failure = null }));
+            table.Orders = (table.Orders.All, table.Orders.Retries + Math.Sign(pending.Length));
+        }
+
+        return pending.Length + dead.Length;
+
+        IEnumerable<OutboxItem> Select(ItemList list, OutboxLists flag) => (order.Lists.HasFlag(flag) ? list.All : [])
+            .Where(item => (order.Sequence == 0 || item.Sequence == order.Sequence) && (order.Ring.Length == 0 || item.PeerRing == order.Ring));
+    }
+}

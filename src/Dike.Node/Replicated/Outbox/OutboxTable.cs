@@ -1,0 +1,145 @@
+using System.Runtime.InteropServices;
+using Dike.Paxos;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// A group's pending work: messages to deliver, effects to run, what has arrived and waits for its slot, and dead letters. Replicated state,
+/// changed only while an entry is applied. It has no limit of its own, because leaders refuse work before the log.
+/// </summary>
+internal sealed class OutboxTable
+{
+    private const int MaxFailureLength = 500;
+
+    private readonly SortedDictionary<string, Queue<long>> _inboxes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<long>> _effectsByKey = new(StringComparer.Ordinal);
+    private long _logTime;
+    private ulong _seed;
+
+    public OutboxHead Head { get; set; } = new();
+
+    public ItemList Messages { get; } = new();
+
+    public ItemList Effects { get; } = new();
+
+    /// <summary>Received messages and results. They stay only while a transaction locks their key.</summary>
+    public ItemList Inbox { get; } = new();
+
+    public ItemList DeadLetters { get; } = new();
+
+    public int Count => Messages.Count + Effects.Count + Inbox.Count + DeadLetters.Count;
+
+    public long Bytes => Messages.Bytes + Effects.Bytes + Inbox.Bytes + DeadLetters.Bytes;
+
+    /// <summary>Whether a leader has something to do.</summary>
+    public bool HasWork => Messages.Count + Inbox.Count > 0 || (Effects.Count > 0 && !Head.IsPaused);
+
+    /// <summary>The keys that have items in the <see cref="Inbox"/>, with the number of those.</summary>
+    public IEnumerable<(string Key, int Count)> Receivers => _inboxes.Select(inbox => (inbox.Key, inbox.Value.Count));
+
+    /// <summary>No message has arrived after this slot. Not replicated: a loaded snapshot gives its own slot.</summary>
+    public long LastReceived { get; set; }
+
+    /// <summary>Counts operators' orders, and those among them that end the waits for retries, so that a leader notices. Not replicated.</summary>
+    public (int All, int Retries) Orders { get; set; }
+
+    /// <summary>A copy of all items, list by list.</summary>
+    public OutboxItem[] ToArray() => Count == 0 ? [] : [.. Messages.All, .. Effects.All, .. Inbox.All, .. DeadLetters.All];
+
+    public ItemList ListOf(OutboxItem item) => item.Failure is not null ? DeadLetters
+        : item.Kind == WorkKind.Message ? Messages
+        : item.Kind == WorkKind.Effect ? Effects
+        : Inbox;
+
+    /// <param name="logTime">That of the batch.</param>
+    /// <param name="seed">Random, and different for each group.</param>
+    public void BeginBatch(long logTime, ulong seed) => (_logTime, _seed) = (logTime, seed);
+
+    public void Commit(in OutboxDraft draft)
+    {
+        Head.Id = Head.Id == 0 ? Math.Max(_seed, 1) : Head.Id;
+        if (draft.Signature is { } signature)
+        {
+            Head.Signatures[signature.Id] = signature;
+        }
+
+        long sequence = NextSequence();
+        Add(draft.Item with { Sequence = sequence, Source = (Head.Id, sequence) });
+    }
+
+    /// <summary>It follows log time, so that a group which lost the end of its log does not use a delivered sequence again.</summary>
+    public long NextSequence() => Head.LastSequence = Math.Max(Head.LastSequence + 1, _logTime);
+
+    public void Add(OutboxItem item)
+    {
+        Invariant.Require(item.Sequence <= Head.LastSequence && item.Kind != WorkKind.Cancellation, $"{item.Kind} {item.Sequence}");
+        ItemList list = ListOf(item);
+        list.Add(item);
+        if (list == Inbox)
+        {
+            (_inboxes.GetValueOrDefault(item.Key) ?? (_inboxes[item.Key] = new())).Enqueue(item.Sequence);
+        }
+        else if (list == Effects && !item.IsOrphan)
+        {
+            (CollectionsMarshal.GetValueRefOrAddDefault(_effectsByKey, item.Key, out _) ??= new(1)).Add(item.Sequence);
+        }
+    }
+
+    public void AddDeadLetter(OutboxItem item, string reason) => Add(item with { Sequence = NextSequence(), Failure = Shorten(reason) });
+
+    /// <summary>An error's text as it is stored: bounded, and valid UTF-16.</summary>
+    public static string Shorten(string error) => string.Concat(error.EnumerateRunes().Take(MaxFailureLength));
+
+    /// <summary>Takes out a message, an effect or a dead letter. Null if it is gone already.</summary>
+    public OutboxItem? Remove(long sequence)
+    {
+        OutboxItem? item = Messages.Remove(sequence) ?? Effects.Remove(sequence) ?? DeadLetters.Remove(sequence);
+        if (item is { Kind: WorkKind.Effect, Failure: null, IsOrphan: false })
+        {
+            List<long> ofKey = _effectsByKey[item.Key];
+            ofKey.RemoveAt(ofKey.BinarySearch(sequence));
+            _ = ofKey.Count == 0 && _effectsByKey.Remove(item.Key);
+        }
+
+        if (Messages.Count == 0)
+        {
+            Head.Signatures.Clear();
+        }
+
+        return item;
+    }
+
+    /// <summary>The oldest item in a key's inbox, or null.</summary>
+    public OutboxItem? Peek(string key) => _inboxes.TryGetValue(key, out Queue<long>? inbox) ? Inbox.Find(inbox.Peek()) : null;
+
+    /// <inheritdoc cref="Peek"/>
+    public OutboxItem? Take(string key)
+    {
+        if (!_inboxes.TryGetValue(key, out Queue<long>? inbox))
+        {
+            return null;
+        }
+
+        OutboxItem? item = Inbox.Remove(inbox.Dequeue());
+        _ = inbox.Count == 0 && _inboxes.Remove(key);
+        Invariant.Require(item?.Key == key && (Inbox.Count == 0) == (_inboxes.Count == 0), $"{Inbox.Count} items in {_inboxes.Count} inboxes");
+        return item;
+    }
+
+    /// <summary>The key's effects still run, but their results must not reach a state that did not start them.</summary>
+    public void Forget(string key)
+    {
+        if (_effectsByKey.Remove(key, out List<long>? effects))
+        {
+            effects.ForEach(sequence => Effects.Replace(Effects.Find(sequence)! with { IsOrphan = true }));
+        }
+
+        foreach (long sequence in _inboxes.GetValueOrDefault(key) ?? Enumerable.Empty<long>())
+        {
+            if (Inbox.Find(sequence) is { Kind: WorkKind.Result } result)
+            {
+                Inbox.Replace(result with { IsOrphan = true });
+            }
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using Dike.Client;
+using Dike.Node.Diagnostics;
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using Dike.Node.Shards;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Node.Replies;
+
+/// <summary>Runs one attempt of an effect, in a scope of the host's services and within its timeout. Thread-safe.</summary>
+internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory loggers, ILogger logger, CancellationToken stopping)
+{
+    private static readonly Histogram<double> Duration = Instrumentation.Duration("dike.effect.duration", "One attempt of an effect.");
+
+    private readonly IServiceProvider _services = options.Services ?? ReplyRunner.NoServices.Instance;
+    private readonly NodePlatform _platform = options.Platform;
+    private readonly ConcurrentDictionary<(EffectPolicy, Type, bool), long> _nextLineMs = new();
+
+    /// <returns>Null if the attempt was cancelled, or the node stops.</returns>
+    public async Task<AttemptOutcome?> TryAsync(EffectAttempt attempt, Task cancelled)
+    {
+        if (cancelled.IsCompleted || stopping.IsCancellationRequested)
+        {
+            return null;
+        }
+
+        // The attempt that made room for this one has left its span behind.
+        Activity.Current = null;
+        TagList tags = [new(Instrumentation.NodeTag, options.Node.Name), new("dike.effect", attempt.Policy.Name)];
+        using Activity? span =
+            Instrumentation.Source.StartActivity($"effect {attempt.Policy.Name}", ActivityKind.Internal, attempt.Trace ?? default, tags);
+        long start = _platform.Time.GetTimestamp();
+        (Task? done, Exception? error) = await InvokeInTimeAsync(attempt, cancelled).ConfigureAwait(false);
+        if (cancelled.IsCompleted || stopping.IsCancellationRequested)
+        {
+            return null;
+        }
+
+        if (error is not null)
+        {
+            Instrumentation.SetError(span, error.GetType().FullName);
+            tags.Add(Instrumentation.ErrorTag, error.GetType().FullName);
+        }
+
+        Duration.Record(_platform.Time.GetElapsedTime(start).TotalSeconds, tags);
+        return error is not null ? Fail(attempt, error)
+            : options.RepeatsEffect?.Invoke() == true ? new AttemptOutcome("the simulation dropped its success, as a crash would", IsFinal: false)
+            : End(attempt, done, null);
+    }
+
+#pragma warning disable CA1031 // User code may throw anything, and it is the outcome of the attempt.
+    private async Task<(Task? Done, Exception? Error)> InvokeInTimeAsync(EffectAttempt attempt, Task cancelled)
+    {
+        using var source = new CancellationTokenSource();
+        CancellationToken token = source.Token;
+        (Task? Done, Exception? Error) outcome = default;
+
+        // A task of its own, so that the timeout also holds for an effect that blocks, or ignores its token.
+        Task body = _platform.RunAsync(async () => outcome = await InvokeAsync(attempt, token).ConfigureAwait(false));
+        Task wait = Task.WhenAny(body, cancelled).WaitAsync(attempt.Policy.Timeout, _platform.Time, stopping);
+        await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (body.IsCompleted)
+        {
+            return outcome;
+        }
+
+        Exception? inCallback = Cancel(source);
+        return (null, new TimeoutException($"The attempt did not end within {attempt.Policy.Handler.Options.Timeout}.", inCallback));
+    }
+
+    private static AggregateException? Cancel(CancellationTokenSource source)
+    {
+        try
+        {
+            source.Cancel();
+            return null;
+        }
+        catch (AggregateException error)
+        {
+            return error;
+        }
+    }
+
+    private async Task<(Task? Done, Exception? Error)> InvokeAsync(EffectAttempt attempt, CancellationToken token)
+    {
+        try
+        {
+            AsyncServiceScope? scope = _services.GetService<IServiceScopeFactory>()?.CreateAsyncScope();
+            try
+            {
+                (OutboxItem effect, ILogger own) = (attempt.Effect, loggers.CreateLogger(attempt.Policy.Machine.Name));
+                var context = new EffectContext(scope?.ServiceProvider ?? _services, effect.EffectId, effect.Key, attempt.Number, own, token);
+                Task task = attempt.Policy.Handler.InvokeAsync(effect.Arguments.Span, context);
+                await task.ConfigureAwait(false);
+                return (task, null);
+            }
+            finally
+            {
+                await (scope?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+            }
+        }
+        catch (Exception error)
+        {
+            return (null, error);
+        }
+    }
+
+    /// <summary>A success that cannot be stored becomes a dead letter. To report it as a failure would be a wrong answer.</summary>
+    private AttemptOutcome End(EffectAttempt attempt, Task? done, string? error)
+    {
+        (EffectHandler handler, Guid id) = (attempt.Policy.Handler, attempt.Effect.EffectId);
+        if (handler.Result is not { } command)
+        {
+            return new AttemptOutcome(error, IsFinal: true);
+        }
+
+        try
+        {
+            byte[] result = error is null ? handler.EncodeSuccess(id, done!) : handler.EncodeFailure(id, error);
+            return result.Length > options.Limits.MaxCommandBytes / 2 ? Unstored("it takes more than half of Dike:Limits:MaxCommandBytes.")
+                : attempt.Policy.Machine.Check(command.Tag, result) == Fit.No ? Unstored("it has a null where its type allows none.")
+                : new AttemptOutcome(error, IsFinal: true, result);
+        }
+        catch (Exception refusal)
+        {
+            return Unstored(refusal.Message);
+        }
+
+        static AttemptOutcome Unstored(string why) => new(OutboxTable.Shorten($"It ran, but its result cannot be stored: {why}"), IsFinal: true);
+    }
+#pragma warning restore CA1031
+
+    private AttemptOutcome Fail(EffectAttempt attempt, Exception error)
+    {
+        long nowMs = _platform.MonotonicMs;
+        bool isFinal = error is PermanentEffectException || nowMs >= attempt.GiveUpAtMs;
+        (EffectPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal);
+        if (_nextLineMs.GetOrAdd(kind, nowMs) is var due && nowMs >= due && _nextLineMs.TryUpdate(kind, nowMs + HandlerFailureLog.IntervalMs, due))
+        {
+            (OutboxItem effect, string next) = (attempt.Effect, isFinal ? "it gives up" : "it will be retried");
+            OutboxLog.EffectFailed(logger, options.Node.Name, attempt.Number, attempt.Policy.Name, effect.EffectId, effect.Key, next, error);
+        }
+
+        string text = OutboxTable.Shorten(error is PermanentEffectException ? error.Message : $"{error.GetType()}: {error.Message}");
+        return isFinal ? End(attempt, null, text) : new AttemptOutcome(text, IsFinal: false);
+    }
+}

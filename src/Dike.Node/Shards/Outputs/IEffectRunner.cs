@@ -1,0 +1,18 @@
+using Dike.Node.Groups;
+using Dike.Storage;
+
+namespace Dike.Node.Shards;
+
+/// <summary>Runs effects off the shard's thread. Both methods return at once.</summary>
+internal interface IEffectRunner
+{
+    /// <summary>Posts <see cref="EffectEnded"/> in the end, unless the attempt is cancelled.</summary>
+    void Run(GroupId group, EffectAttempt attempt);
+
+    void Cancel(EffectAttempt attempt);
+}
+
+internal sealed record EffectEnded(GroupId Group, EffectAttempt Attempt, AttemptOutcome Outcome) : GroupInput(Group)
+{
+    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.EffectEnded(Attempt, Outcome, now, outputs);
+}
