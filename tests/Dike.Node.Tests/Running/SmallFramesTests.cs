@@ -74,6 +74,9 @@ public sealed class SmallFramesTests
         {
             Configure(index, options);
             options.Node.Name = new string('n', 64);
+
+            // To save 950 groups at the stop takes a third of this test's time.
+            options.SavesAtRest = Tier.IsFull;
         }
     }
 

@@ -18,6 +18,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>The same for one that has to take effect first.</summary>
     public static readonly DikeCallOptions Unanswered = new() { Timeout = TimeSpan.FromSeconds(5) };
 
+    /// <summary>Only catches a hang. A clean stop syncs a snapshot of each changed group, at the speed of a disk that other tests share.</summary>
+    private static readonly TimeSpan StopBound = TimeSpan.FromMinutes(3);
+
     private readonly string _root = System.IO.Directory.CreateTempSubdirectory("dike-node-").FullName;
     private readonly DikeListener?[] _listeners;
     private readonly Action<int, DikeNodeOptions> _configure;
@@ -127,7 +130,7 @@ internal sealed class TestCluster : IAsyncDisposable
     {
         DikeNode node = Nodes[index]!;
         Nodes[index] = null;
-        await node.DisposeAsync().AsTask().WaitAsync(Bound);
+        await node.DisposeAsync().AsTask().WaitAsync(StopBound);
     }
 
     /// <summary>Stops a node as a crash would.</summary>
@@ -184,7 +187,7 @@ internal sealed class TestCluster : IAsyncDisposable
         {
             if (node is not null)
             {
-                await node.DisposeAsync().AsTask().WaitAsync(Bound);
+                await node.DisposeAsync().AsTask().WaitAsync(StopBound);
             }
         }
 
