@@ -26,6 +26,7 @@ internal static class CommandLine
         root.Add(Compare.CompareVerb.Make());
         root.Add(ScaleVerb.Make());
         root.Add(ManyKeys.KeysVerb.Make());
+        root.Add(Outbox.OutboxVerb.Make());
         root.Add(ManyKeys.SavingsHost.Make());
         root.Add(Deploys.DeployVerb.Make());
         root.Add(Deploys.WalletHost.Make());

@@ -91,6 +91,7 @@ internal sealed class SimulateCommand : ICliVerb
             SimulateWorkloadCommand.Backup(terminal),
             SimulateWorkloadCommand.Idempotency(terminal),
             SimulateWorkloadCommand.Deploy(terminal),
+            SimulateWorkloadCommand.Outbox(terminal),
         };
         OptionNumbers.Require(_from, long.MinValue, long.MaxValue);
         OptionNumbers.Require(_seeds, 1, int.MaxValue);

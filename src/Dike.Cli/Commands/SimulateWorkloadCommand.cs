@@ -21,6 +21,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
     public static Command Deploy(Terminal terminal) => new SimulateWorkloadCommand(terminal, "deploy", seed => new DeployWorkload(seed))
         .Create("Deploys changed code to whole nodes, and rolls it back, under virtual time and faults.");
 
+    public static Command Outbox(Terminal terminal) => new SimulateWorkloadCommand(terminal, "outbox", seed => new OutboxWorkload(seed))
+        .Create("Moves money by messages and bills it by effects, on whole nodes under virtual time and faults.");
+
     private Command Create(string description)
     {
         var from = new Option<int>("--from") { HelpName = "N", Description = "The first seed.", DefaultValueFactory = _ => 1 };

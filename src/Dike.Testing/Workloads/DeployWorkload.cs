@@ -1,4 +1,5 @@
 using Dike.Node;
+using Dike.Node.Replicated;
 
 namespace Dike.Testing.Workloads;
 
@@ -6,7 +7,8 @@ namespace Dike.Testing.Workloads;
 internal sealed class DeployWorkload(int seed) : Workload(seed)
 {
     private readonly Dictionary<(string Key, int Place), int> _stamps = [];
-    private readonly Deployer _deployer = new(isCalm: seed % 4 == 1);
+    private readonly Deployer _deployer = new(
+        isCalm: seed % 4 == 1, () => [new MachineType<FirstLogbook>(), new MachineType<EditedLogbook>(), new MachineType<MigratedLogbook>()]);
 
     protected override TimeSpan Length => TimeSpan.FromSeconds(2);
 

@@ -4,15 +4,15 @@ using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Workloads;
 
-/// <summary>An operator who deploys builds of the logbook, and does what a refusal asks for.</summary>
+/// <summary>An operator who deploys builds of a machine, and does what a refusal asks for.</summary>
 /// <param name="isCalm">Whether nothing else disturbs the cluster. Then every stop is clean, and no deploy may need the previous build.</param>
-internal sealed class Deployer(bool isCalm)
+/// <param name="makeBuilds">Each process needs its own, because they hold its cache limits and its disk.</param>
+internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
 {
-    private static readonly MachineType[] Builds = MakeBuilds();
-
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<VirtualNode, int> _installed = [];
+    private readonly MachineType[] _builds = makeBuilds();
     private int _target;
 
     public bool IsCalm => isCalm;
@@ -21,7 +21,7 @@ internal sealed class Deployer(bool isCalm)
     public void Install(VirtualNode node, DikeNodeOptions options)
     {
         _installed.TryAdd(node, _target);
-        options.StateMachines.Add(MakeBuilds()[_installed[node]]);
+        options.StateMachines.Add(makeBuilds()[_installed[node]]);
     }
 
     /// <summary>Nodes must not start under the workload's synchronization context, so it runs as an event of the loop.</summary>
@@ -37,17 +37,13 @@ internal sealed class Deployer(bool isCalm)
         await work.ConfigureAwait(true);
     }
 
-    /// <summary>Each process needs its own, because they hold its cache limits and its disk.</summary>
-    private static MachineType[] MakeBuilds() =>
-        [new MachineType<FirstLogbook>(), new MachineType<EditedLogbook>(), new MachineType<MigratedLogbook>()];
-
     private static bool HasCaughtUp(VirtualNode node) => node.Shard?.Health is { Lag: null };
 
     /// <summary>The nodes whose status names a build that must run once more.</summary>
-    private static IEnumerable<(VirtualNode Node, int Build)> Refusals(SimulationContext run) =>
+    private IEnumerable<(VirtualNode Node, int Build)> Refusals(SimulationContext run) =>
         from node in run.Cluster.Nodes
         from replica in node.Replicas
-        from build in Builds.Index()
+        from build in _builds.Index()
         where replica.IsLeader
         where replica.Deploy.Status?.Text.Contains($"revision {BuildRevision.Of(build.Item).Own}", StringComparison.Ordinal) == true
         select (node, build.Index);
@@ -68,7 +64,7 @@ internal sealed class Deployer(bool isCalm)
         for (int left = run.Random.Next(2, 4); left > 0; left--)
         {
             await run.Cluster.Loop.DelayAsync(Poll * run.Random.Next(15)).ConfigureAwait(false);
-            _target = (_target + run.Random.Next(1, Builds.Length)) % Builds.Length;
+            _target = (_target + run.Random.Next(1, _builds.Length)) % _builds.Length;
             VirtualNode[] nodes = [.. run.Cluster.Nodes];
             run.Random.Shuffle(nodes.AsSpan());
             if (run.Random.Next(3) == 0)

@@ -29,11 +29,13 @@ internal abstract class Workload
     /// <summary>The kind of each fault.</summary>
     public List<string> Faults { get; } = [];
 
-    public int Acknowledged => History.Writes.Count(write => write.Outcome == Outcome.Applied);
+    public virtual int Acknowledged => History.Writes.Count(write => write.Outcome == Outcome.Applied);
 
     protected int Seed { get; }
 
     protected LogbookHistory History { get; } = new();
+
+    protected virtual string Machine => nameof(Logbook);
 
     protected virtual TimeSpan Length => TimeSpan.FromSeconds(8);
 
@@ -121,7 +123,7 @@ internal abstract class Workload
     private void DeclareRing(DikeNodeOptions node)
     {
         AddMachine(node.StateMachines);
-        StateMachineOptions ring = node.StateMachines.OptionsOf(nameof(Logbook));
+        StateMachineOptions ring = node.StateMachines.OptionsOf(Machine);
         (ring.Partitions, ring.Replicas) = (_partitions, 3);
     }
 

@@ -22,4 +22,5 @@ namespace Dike.Benchmarks.Figures;
 [JsonSerializable(typeof(ScaleOptions))]
 [JsonSerializable(typeof(DeployOptions))]
 [JsonSerializable(typeof(ManyKeys.KeysOptions))]
+[JsonSerializable(typeof(Outbox.OutboxOptions))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

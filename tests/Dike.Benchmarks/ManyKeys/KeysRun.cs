@@ -49,7 +49,7 @@ internal sealed class KeysRun(KeysOptions options, Report report, CancellationTo
     }
 
     /// <returns>The calls a second.</returns>
-    private static async Task<double> CallAsync(int callers, int calls, int seconds, Func<int, Task> call)
+    public static async Task<double> CallAsync(int callers, int calls, int seconds, Func<int, Task> call)
     {
         (var clock, int begun) = (Stopwatch.StartNew(), 0);
         await Task.WhenAll(Enumerable.Range(0, callers).Select(async _ =>
@@ -96,13 +96,7 @@ internal sealed class KeysRun(KeysOptions options, Report report, CancellationTo
 
     private void Kill()
     {
-        foreach (Process node in _nodes)
-        {
-            node.Kill();
-            node.WaitForExit();
-            node.Dispose();
-        }
-
+        SavingsHost.Kill(_nodes);
         _nodes = [];
     }
 }

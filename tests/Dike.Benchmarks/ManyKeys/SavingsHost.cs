@@ -28,6 +28,16 @@ internal static class SavingsHost
             RedirectStandardOutput = true,
         })!;
 
+    public static void Kill(Process[] nodes)
+    {
+        foreach (Process node in nodes)
+        {
+            node.Kill();
+            node.WaitForExit();
+            node.Dispose();
+        }
+    }
+
     public static async Task<long> HeapBytesAsync(Process node)
     {
         await node.StandardInput.WriteLineAsync();
@@ -38,7 +48,7 @@ internal static class SavingsHost
     {
         var options = new DikeNodeOptions { Node = { Name = $"n{index}", Listen = seeds[index], DataDirectory = Path.Combine(root, $"{index}") } };
         Array.ForEach(seeds, options.Cluster.Seeds.Add);
-        options.StateMachines.Add<Savings>();
+        options.StateMachines.Add<Savings>().Add<Outbox.Payer>();
         await using DikeNode node = await DikeNode.StartAsync(rocksDb ? options.UseRocksDb() : options);
         while (await Task.Factory.StartNew(Console.ReadLine, default, TaskCreationOptions.LongRunning, TaskScheduler.Default) is not null)
         {

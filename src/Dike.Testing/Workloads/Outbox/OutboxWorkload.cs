@@ -1,0 +1,151 @@
+using Dike.Client;
+using Dike.Node;
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Testing.Workloads;
+
+/// <summary>
+/// Money moves by messages, and orders are billed by effects, from commands and transactions. Some seeds also deploy another layout, restore
+/// a backup, or have tiny outboxes.
+/// </summary>
+internal sealed class OutboxWorkload(int seed) : Workload(seed)
+{
+    private static readonly string[] Keys = ["a", "b", "c", "d", "e", "f"];
+
+    private readonly Deployer? _deployer = seed % 8 == 0 ? new(isCalm: false, () => [new MachineType<Purse>(), new MachineType<WidePurse>()]) : null;
+    private readonly List<(int[] Entries, Outcome Outcome)> _calls = [];
+    private readonly List<(int Entry, Guid Id)> _requests = [];
+    private (byte[] File, int CallsBefore)? _backup;
+    private int _lastEntry;
+
+    public override int Acknowledged => _calls.Count(call => call.Outcome == Outcome.Applied);
+
+    protected override string Machine => nameof(Purse);
+
+    protected override TimeSpan Length => TimeSpan.FromSeconds(4);
+
+    protected override bool UpgradesDike => _deployer is null;
+
+    private bool IsTiny => Seed % 5 == 0;
+
+    public override async Task RunAsync()
+    {
+        await base.RunAsync().ConfigureAwait(false);
+        if (_backup is var (file, callsBefore))
+        {
+            int first = _requests.Count;
+            await SeededRun.RunAsync(DrawOptions(1), Seed, run => RestoreAsync(run, file), run => AuditAsync(run, callsBefore, first))
+                .ConfigureAwait(false);
+            Faults.Add("restore");
+        }
+    }
+
+    protected override void AddMachine(StateMachineCollection machines) => _ = _deployer is null ? machines.Add<Purse>() : machines;
+
+    protected override DikeTestClusterOptions DrawOptions(int nodes)
+    {
+        DikeTestClusterOptions options = base.DrawOptions(nodes);
+        options.ConfigureNode += _deployer is null ? null : _deployer.Install;
+        return IsTiny ? options.Configure(node => node.Limits.MaxOutboxBytes = 4 << 10) : options;
+    }
+
+    protected override async Task OperateAsync(SimulationContext run)
+    {
+        run.Cluster.Services = new Biller(run, _requests);
+        await (_deployer?.RunAsync(run) ?? PauseAsync(run, 3000)).ConfigureAwait(true);
+        for (int attempt = 0; Seed % 4 == 1 && _backup is null && attempt < 2; attempt++)
+        {
+            try
+            {
+                int callsBefore = _calls.Count;
+                using var file = new MemoryStream();
+                await DikeBackup.CreateAsync(run.Client, file, run.Random.Next(3) == 0 ? new() { Rings = { Machine } } : new()).ConfigureAwait(true);
+                _backup = (file.ToArray(), callsBefore);
+            }
+            catch (DikeException error) when (error.IsTransient)
+            {
+                run.Cluster.NoteFault("interrupt a backup");
+            }
+        }
+    }
+
+    protected override async Task CallAsync(SimulationContext run)
+    {
+        (string one, string other, int kind) = (Keys[run.Random.Next(Keys.Length)], Keys[run.Random.Next(Keys.Length)], run.Random.Next(5));
+        int[] entries = kind == 0 ? [++_lastEntry, ++_lastEntry] : [++_lastEntry];
+        try
+        {
+            await (kind switch
+            {
+                0 => run.Client.TransactAsync(transaction =>
+                {
+                    transaction.Purse(one).Pay(entries[0], other, MayBounce(entries[0]));
+                    transaction.Purse(other).Buy(entries[1]);
+                }),
+                1 => run.Client.Purse(one).BuyAsync(entries[0]),
+                _ => run.Client.Purse(one).PayAsync(entries[0], other, MayBounce(entries[0])),
+            }).ConfigureAwait(true);
+            _calls.Add((entries, Outcome.Applied));
+        }
+        catch (DikeException error) when (error is not CommandFailedException)
+        {
+            _calls.Add((entries, error.Outcome));
+            run.Cluster.Note($"Entry {entries[0]}: {error.Message}");
+        }
+    }
+
+    protected override Task CheckAsync(SimulationContext run, bool isLast) => AuditAsync(run, _calls.Count, firstRequest: 0);
+
+    private static async Task DrainAsync(SimulationContext run)
+    {
+        for (int look = 0; run.Cluster.Replicas.Any(IsBusy); look++)
+        {
+            run.Require(look < 2000, $"Work stays pending. {string.Concat(run.Cluster.Replicas.Select(replica => replica.Outbox.Error))}");
+            await PauseAsync(run, 100).ConfigureAwait(true);
+        }
+
+        static bool IsBusy(Node.Groups.GroupCore replica) => replica.Members.Role == Paxos.ReplicaRole.Voter
+            && (replica.Applier.Outbox.HasWork || replica.HasOpenTransactions || replica.Applied < replica.Last);
+    }
+
+    private static Task OrderAsync(SimulationContext run, OutboxOrder order) => Task.WhenAll(Keys.Select(key => RetryAsync(run, async _ =>
+        await ((DikeClient)run.Client).CallAsync(new KeyedRequest(
+            nameof(Purse), nameof(Purse), TransactionPart.Command, Consistency.Linearizable, key, new OrderMessage(order).Encode(), null)
+        {
+            Timeout = TimeSpan.FromSeconds(30),
+        }).ConfigureAwait(true))));
+
+    /// <summary>Dead letters would fill a tiny outbox for good.</summary>
+    private bool MayBounce(int entry) => !IsTiny && entry > 0 && entry % 11 == 0;
+
+    private async Task RestoreAsync(SimulationContext run, byte[] file)
+    {
+        int requests = _requests.Count;
+        run.Cluster.Services = new Biller(run, _requests);
+        await RetryAsync(run, _ => DikeBackup.RestoreAsync(run.Client, new MemoryStream(file))).ConfigureAwait(true);
+        await PauseAsync(run, 500).ConfigureAwait(true);
+        run.Require(_requests.Count == requests, "A restored cluster has run an effect before it was resumed.");
+        await OrderAsync(run, new OutboxOrder(OutboxAction.Resume)).ConfigureAwait(true);
+    }
+
+    private async Task AuditAsync(SimulationContext run, int certainCalls, int firstRequest)
+    {
+        await DrainAsync(run).ConfigureAwait(true);
+        if (run.Cluster.Replicas.Any(replica => replica.Applier.Outbox.DeadLetters.Count > 0))
+        {
+            await Task.WhenAll(Keys.Select(key => run.Client.Purse(key).OpenAsync())).ConfigureAwait(true);
+            await OrderAsync(run, new OutboxOrder(OutboxAction.Retry, OutboxLists.DeadLetters)).ConfigureAwait(true);
+            await DrainAsync(run).ConfigureAwait(true);
+        }
+
+        Posting[][] purses = await Task.WhenAll(Keys.Select(key => run.Client.Purse(key).PostingsAsync())).ConfigureAwait(true);
+        var audit = new PurseAudit(run, Keys.Zip(purses).ToDictionary());
+        audit.CheckMessages(MayBounce);
+        audit.CheckEffects(_requests, firstRequest);
+        foreach ((int index, (int[] entries, Outcome outcome)) in _calls.Index())
+        {
+            audit.CheckCall(entries, index < certainCalls ? outcome : Outcome.Unknown);
+        }
+    }
+}

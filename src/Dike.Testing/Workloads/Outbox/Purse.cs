@@ -1,0 +1,140 @@
+namespace Dike.Testing.Workloads;
+
+internal enum PostingKind
+{
+    Called,
+    Sent,
+    Received,
+    Started,
+    Ended,
+    Reminded,
+}
+
+/// <param name="Kind">What happened.</param>
+/// <param name="Entry">Unique for a call or a message. Its magnitude is the amount.</param>
+/// <param name="Other">The other key, or the effect's id.</param>
+internal sealed record Posting(PostingKind Kind, int Entry, string Other);
+
+/// <summary>An account that pays by messages and buys by effects. Its postings show all that was lost, doubled or reordered.</summary>
+internal abstract class PurseBase
+{
+    /// <summary>Added to an entry for the message that a receiver sends back.</summary>
+    protected const int Change = 1_000_000;
+
+    private readonly List<Posting> _postings = [];
+
+    protected bool IsOpen { get; private set; }
+
+    /// <summary>From now on no message bounces.</summary>
+    [Command]
+    public void Open() => IsOpen = true;
+
+    [Command(Internal = true)]
+    public void Remind(int entry) => Post(PostingKind.Reminded, entry, "");
+
+    [Query]
+    public Posting[] Postings() => [.. _postings];
+
+    protected void Post(PostingKind kind, int entry, string other) => _postings.Add(new Posting(kind, entry, other));
+
+    /// <summary>Some calls reject after they have sent, which must leave nothing.</summary>
+    protected Reply End(int entry)
+    {
+        Post(PostingKind.Called, entry, "");
+        return entry % 7 == 0 ? Reply.Reject("unlucky") : Reply.Done;
+    }
+}
+
+/// <summary>The first build.</summary>
+[StateMachine]
+internal sealed partial class Purse : PurseBase
+{
+    [Effect(Result = nameof(Billed), Timeout = "400ms", RetryDelay = "50ms", MaxRetryDelay = "400ms", GiveUpAfter = "3s", MaxConcurrency = 2)]
+    public static async Task<int> Bill(int entry, EffectContext effect) => await Biller.BillAsync(entry, effect).ConfigureAwait(false);
+
+    [Command]
+    public Reply Pay(int entry, string to, bool mayBounce, CommandContext context)
+    {
+        context.Send<Purse>(to).Credit(entry, mayBounce);
+        context.Send<Purse>(to).Credit(-entry, mayBounce: false);
+        Post(PostingKind.Sent, entry, to);
+        Post(PostingKind.Sent, -entry, to);
+        return End(entry);
+    }
+
+    [Command]
+    public Reply Buy(int entry, CommandContext context)
+    {
+        Post(PostingKind.Started, entry, $"{context.Start(this).Bill(entry)}");
+        context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
+        return End(entry);
+    }
+
+    [Command(Internal = true)]
+    public Reply Credit(int entry, bool mayBounce, CommandContext context)
+    {
+        string sender = context.Sender!.Key;
+        Post(PostingKind.Received, entry, sender);
+        if (entry is > 0 and < Change && entry % 3 == 0)
+        {
+            context.Send<Purse>(sender).Credit(Change + entry, mayBounce: false);
+            Post(PostingKind.Sent, Change + entry, sender);
+        }
+
+        return mayBounce && !IsOpen ? Reply.Reject("shut") : Reply.Done;
+    }
+
+    [Command(Internal = true)]
+    public void Billed(EffectResult<int> result, CommandContext context)
+    {
+        context.Cancel(this).Remind(result.Value);
+        Post(PostingKind.Ended, result.Value, $"{result.Id}");
+    }
+}
+
+/// <summary>Its messages, effects and results have another layout.</summary>
+[StateMachine(nameof(Purse), ClientName = nameof(WidePurse))]
+internal sealed partial class WidePurse : PurseBase
+{
+    [Effect(Result = nameof(Billed), Timeout = "400ms", RetryDelay = "50ms", MaxRetryDelay = "400ms", GiveUpAfter = "3s", MaxConcurrency = 2)]
+    public static async Task<long> Bill(long entry, EffectContext effect) => await Biller.BillAsync((int)entry, effect).ConfigureAwait(false);
+
+    [Command]
+    public Reply Pay(int entry, string to, bool mayBounce, CommandContext context)
+    {
+        context.Send<WidePurse>(to).Credit(entry, mayBounce);
+        context.Send<WidePurse>(to).Credit(-entry, mayBounce: false);
+        Post(PostingKind.Sent, entry, to);
+        Post(PostingKind.Sent, -entry, to);
+        return End(entry);
+    }
+
+    [Command]
+    public Reply Buy(int entry, CommandContext context)
+    {
+        Post(PostingKind.Started, entry, $"{context.Start(this).Bill(entry)}");
+        context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
+        return End(entry);
+    }
+
+    [Command(Internal = true)]
+    public Reply Credit(long entry, bool mayBounce, CommandContext context)
+    {
+        string sender = context.Sender!.Key;
+        Post(PostingKind.Received, (int)entry, sender);
+        if (entry is > 0 and < Change && entry % 3 == 0)
+        {
+            context.Send<WidePurse>(sender).Credit(Change + entry, mayBounce: false);
+            Post(PostingKind.Sent, Change + (int)entry, sender);
+        }
+
+        return mayBounce && !IsOpen ? Reply.Reject("shut") : Reply.Done;
+    }
+
+    [Command(Internal = true)]
+    public void Billed(EffectResult<long> result, CommandContext context)
+    {
+        context.Cancel(this).Remind((int)result.Value);
+        Post(PostingKind.Ended, (int)result.Value, $"{result.Id}");
+    }
+}

@@ -1,0 +1,51 @@
+namespace Dike.Testing.Workloads;
+
+/// <summary>Checks the postings of all purses, once nothing is pending.</summary>
+internal sealed class PurseAudit(SimulationContext run, Dictionary<string, Posting[]> purses)
+{
+    /// <summary>A dead letter that is retried comes after later messages, so those that may bounce have no order.</summary>
+    public void CheckMessages(Func<int, bool> mayBounce)
+    {
+        long lost = All(PostingKind.Sent).Sum(Amount) - All(PostingKind.Received).Sum(Amount);
+        run.Require(lost == 0, $"Messages have {(lost > 0 ? "lost" : "invented")} money: {Math.Abs(lost)}.");
+        foreach ((string from, string to) in purses.Keys.SelectMany(_ => purses.Keys, (one, other) => (one, other)))
+        {
+            (string sent, string received) = (Entries(from, PostingKind.Sent, to), Entries(to, PostingKind.Received, from));
+            run.Require(sent == received, $"{from} has sent {sent} to {to}, which has received {received}.");
+        }
+
+        static long Amount(Posting posting) => Math.Abs(posting.Entry);
+
+        string Entries(string key, PostingKind kind, string other) => string.Join(' ', purses[key]
+            .Where(one => one.Kind == kind && one.Other == other).Select(one => one.Entry).OrderBy(entry => mayBounce(entry) ? entry : 0));
+    }
+
+    /// <param name="requests">What the service was asked, by this cluster and by the one that it was restored from.</param>
+    /// <param name="first">The first request of this cluster.</param>
+    public void CheckEffects(List<(int Entry, Guid Id)> requests, int first)
+    {
+        ILookup<int, string> ids = requests.Distinct().ToLookup(request => request.Entry, request => $"{request.Id}");
+        ILookup<string, int> results = All(PostingKind.Ended).ToLookup(result => result.Other, result => result.Entry);
+        foreach ((_, int entry, string id) in All(PostingKind.Started))
+        {
+            run.Require(ids[entry].SequenceEqual([id]), $"Entry {entry} was started as {id}, and billed as [{string.Join(", ", ids[entry])}].");
+            run.Require(results[id].ToArray() is [int value] && (value == 0 || value == entry), $"Entry {entry} has {results[id].Count()} results.");
+        }
+
+        int[] unknown = [.. requests.Skip(first).Select(request => request.Entry).Except(All(PostingKind.Started).Select(one => one.Entry))];
+        run.Require(unknown.Length == 0, $"Entry {unknown.FirstOrDefault()} was billed, and its command has not committed.");
+        foreach (IGrouping<int, PostingKind> entry in purses.Values.SelectMany(purse => purse).GroupBy(one => one.Entry, one => one.Kind))
+        {
+            run.Require(entry.ToArray() is not [.., PostingKind.Ended, PostingKind.Reminded], $"The cancelled timer of entry {entry.Key} has fired.");
+        }
+    }
+
+    public void CheckCall(int[] entries, Outcome outcome)
+    {
+        int[] times = [.. entries.Select(entry => All(PostingKind.Called).Count(one => one.Entry == entry))];
+        int expected = outcome switch { Outcome.Applied => 1, Outcome.Unknown => Math.Min(times[0], 1), _ => 0 };
+        run.Require(times.All(count => count == expected), $"Entry {entries[0]} ({outcome}) ran {string.Join(" and ", times)} times.");
+    }
+
+    private IEnumerable<Posting> All(PostingKind kind) => purses.Values.SelectMany(purse => purse).Where(posting => posting.Kind == kind);
+}
